@@ -144,11 +144,13 @@ static void readmitted(struct partition *partition)
                             .term = partition->consensus.incarnation};
     job->append.token = partition->consensus.last_token;
     submit_append(partition, job);
+    partition->consensus.appends_unadmitted = partition->consensus.appends_out;
 }
 
 void consensus_appended(struct partition *partition, struct job *job)
 {
     partition->consensus.appends_out--;
+    partition->consensus.appends_unadmitted -= partition->consensus.appends_unadmitted > 0;
     partition->consensus.sync_count += job->append.sync_count;
     struct raft_input input = {.kind = RAFT_IN_SYNCED, .synced = job->append.token};
     job_free(job);

@@ -20,8 +20,16 @@ struct consensus {
     uint64_t incarnation;          /* of the log */
     struct raft_synced last_token; /* of the newest append handed out */
     uint32_t appends_out;          /* to the log, and not reported yet */
+    uint32_t appends_unadmitted;   /* of those, up to the one that says that the vote is back */
     uint64_t sync_count;
 };
+
+/* As people are told it: whoever waits for this node before he stops the next one must be able to
+ * count on it after a power cut too. */
+static inline bool consensus_lacks_vote(const struct consensus *consensus)
+{
+    return consensus->is_vote_withheld || consensus->appends_unadmitted > 0;
+}
 
 /* restored: with the vote withheld also where this node was started elsewhere. */
 void consensus_init(struct partition *partition, const struct replica_restored *restored,

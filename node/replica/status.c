@@ -41,7 +41,7 @@ struct replica_status replica_status(const struct replica *replica)
                                    .clock_off_us = partition->timekeeper.watch.off_us,
                                    .is_clock_off = partition->timekeeper.watch.is_off,
                                    .is_active = partition->role.is_active,
-                                   .is_vote_withheld = partition->consensus.is_vote_withheld,
+                                   .is_vote_withheld = consensus_lacks_vote(&partition->consensus),
                                    .is_out_of_space = members_lack_space(partition),
                                    .is_failed = partition->window.is_failed,
                                    .is_drained = partition->fitness.is_drained,
