@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "proto/value.h"
 #include "tests/bench/load.h"
 
 enum { SAMPLES_MAX = 1 << 20, TICK_US = 500, SHOWS_PER_S = 100, LISTS_PER_S = 20, LIST_ROWS = 50 };
@@ -91,6 +92,11 @@ static void answered(struct pawl_answer *answer, void *user)
     struct asked *asked = user;
     if (pawl_answer_error(answer) != PAWL_OK)
         load_die("a request failed", pawl_answer_detail(answer));
+    size_t size;
+    const void *value = pawl_answer_msgpack(answer, &size);
+    if (asked->kind == PACED_FIND &&
+        value_map_is_true(bytes_of(value, size), BYTES_LITERAL("scans")))
+        asked->kind = PACED_SCAN;
     asked_over(asked);
 }
 
@@ -131,7 +137,7 @@ static enum pawl_error ask_list(struct asked *asked, struct pawl_diag *diag)
     return pawl_list_async(asked->paced->pawl, &list, answered, asked, diag);
 }
 
-/* What indexes answer: by what workflows are called, by when they began, and by both. */
+/* By what workflows are called, by when they began, and by both. */
 static enum pawl_error ask_find(struct asked *asked, struct pawl_diag *diag)
 {
     static const struct {
@@ -145,10 +151,10 @@ static enum pawl_error ask_find(struct asked *asked, struct pawl_diag *diag)
         {"status in (paused, failed) or order = ", ""},
     };
     enum { QUERIES = sizeof queries / sizeof queries[0] };
-    const uint64_t number = asked->due_us / 1000;
+    const uint64_t number = asked->due_us / (1000000 / LISTS_PER_S); /* one more each time */
     char query[80];
     snprintf(query, sizeof query, "%s%" PRIu64 "%s", queries[number % QUERIES].begin,
-             number % CUSTOMERS, queries[number % QUERIES].end);
+             number * 37 % CUSTOMERS, queries[number % QUERIES].end);
     const struct pawl_list list = {.size = sizeof list, .limit = LIST_ROWS, .query = query};
     return pawl_list_async(asked->paced->pawl, &list, answered, asked, diag);
 }
@@ -165,6 +171,7 @@ static enum pawl_error ask_one(struct asked *asked, struct pawl_diag *diag)
     case PACED_FIND:
         return ask_find(asked, diag);
     case PACED_HANDOUT:
+    case PACED_SCAN:
     case PACED_KIND_COUNT:
         break;
     }

@@ -12,6 +12,7 @@ enum paced_kind {
     PACED_SHOW,
     PACED_LIST,
     PACED_FIND,
+    PACED_SCAN, /* a query whose answer says that no index helps */
     PACED_KIND_COUNT
 };
 

@@ -320,6 +320,7 @@ static void measure_paced(struct scale *scale)
     report_latency(scale, "show", PACED_SHOW);
     report_latency(scale, "list of 50", PACED_LIST);
     report_latency(scale, "50 of a query", PACED_FIND);
+    report_latency(scale, "a piece of a query that scans", PACED_SCAN);
 }
 
 static void measure_idle(const struct scale *scale)
