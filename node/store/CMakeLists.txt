@@ -14,6 +14,6 @@ pawl_room(store
 # A real node links this too.
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb)
 pawl_room(store_lmdb
-  SOURCES rows_lmdb.c lmdb_state.c lmdb_flush.c lmdb_read.c lmdb_map.c lmdb_file.c
+  SOURCES rows_lmdb.c lmdb_state.c lmdb_flush.c lmdb_read.c lmdb_map.c lmdb_ahead.c lmdb_file.c
   ROOMS store
   LIBRARIES PkgConfig::LMDB)

@@ -7,6 +7,7 @@ struct rows_snapshot {
     MDB_txn *txn;
     uint32_t partition;
     struct rows_mark mark;
+    struct lmdb_ahead ahead;
 };
 
 static enum pawl_error snapshot_begin(struct rows_lmdb *store, struct rows_snapshot *snapshot)
@@ -150,12 +151,13 @@ static bool scan_ends_well(struct scan *scan)
     return scan->end.size > 0 && is_end(scan, scan->end, 1);
 }
 
-static enum pawl_error scan_rows(struct scan *scan, size_t row_max, struct row *rows_out,
-                                 size_t *count_out)
+static enum pawl_error scan_rows(struct scan *scan, struct lmdb_ahead *ahead, size_t row_max,
+                                 struct row *rows_out, size_t *count_out)
 {
     size_t count = 0;
     int code = row_max == 0 ? MDB_NOTFOUND : scan_first(scan);
     while (code == 0 && count < row_max && scan_is_inside(scan)) {
+        lmdb_ahead_row(ahead, scan->value);
         rows_out[count].key = scan->place.key;
         if (!scan_value(scan, &rows_out[count].value))
             return PAWL_E_CORRUPT;
@@ -222,7 +224,7 @@ enum pawl_error lmdb_scan(void *self, struct rows_snapshot *snapshot, enum row_t
     if (store->tables[snapshot->partition][table] == LMDB_NO_TABLE)
         return PAWL_OK;
     TRY(scan_open(store, snapshot, table, &scan));
-    const enum pawl_error error = scan_rows(&scan, row_max, rows_out, count_out);
+    const enum pawl_error error = scan_rows(&scan, &snapshot->ahead, row_max, rows_out, count_out);
     mdb_cursor_close(scan.cursor);
     return error;
 }

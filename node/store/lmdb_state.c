@@ -52,6 +52,7 @@ const struct rows_sum_key lmdb_state_key = {"the state of a store of pawl"};
 bool lmdb_value_open(const struct rows_sum_key *key, const struct row_place *place, MDB_val stored,
                      struct bytes *value_out)
 {
+    lmdb_ahead_value(stored);
     return row_digest_open(key, place, lmdb_bytes(stored), value_out);
 }
 

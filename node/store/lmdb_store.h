@@ -82,6 +82,18 @@ void lmdb_file_complete(const struct rows_lmdb *store);
 /* It is, or there is none yet. */
 bool lmdb_file_is_whole(const struct rows_lmdb *store);
 
+/* ---- lmdb_ahead.c: what will be wanted of the disk ---- */
+
+/* Where the scans of a snapshot have been. Zeroed: nowhere. */
+struct lmdb_ahead {
+    uintptr_t page;
+    uint32_t near_count;
+};
+/* A scan has come to this value. */
+void lmdb_ahead_row(struct lmdb_ahead *ahead, MDB_val value);
+/* All of it is about to be read. */
+void lmdb_ahead_value(MDB_val value);
+
 /* ---- lmdb_flush.c ---- */
 
 enum pawl_error lmdb_flush(void *self, uint32_t partition, const struct rows_mark *mark,

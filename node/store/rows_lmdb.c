@@ -166,7 +166,7 @@ static enum pawl_error env_open(struct rows_lmdb *store, const char *path, struc
 {
     const struct rows_lmdb_options *options = &store->options;
     const unsigned database_count = options->partition_count * TABLE_COUNT + 1;
-    const unsigned flags = MDB_NOTLS | MDB_NOMEMINIT |
+    const unsigned flags = MDB_NOTLS | MDB_NOMEMINIT | MDB_NORDAHEAD /* lmdb_ahead.c */ |
                            (options->is_read_only ? MDB_RDONLY | MDB_NOLOCK : 0) |
                            (options->is_synced_late ? MDB_NOSYNC : 0);
     const uint64_t map_bytes = lmdb_map_begin(options->map_bytes, file_bytes_at(path));
