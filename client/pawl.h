@@ -489,7 +489,7 @@ PAWL_MUST_USE enum pawl_error pawl_list_async(struct pawl *pawl, const struct pa
                                               pawl_answered answered, void *user,
                                               struct pawl_diag *diag);
 /* How many there are. Answer: count, of those up to `next`, from where the next call goes on (null:
- * that was all); scans. */
+ * that was all); scans. One call looks at some 3,000, or at `limit`, up to 20,000. */
 enum pawl_error pawl_count(struct pawl *pawl, const struct pawl_list *list,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Definitions, by their names. Answer: definitions, each with namespace, name, version, deployedAt;

@@ -28,8 +28,8 @@ struct top {
 static enum pawl_error ask_open(struct pawl *pawl, struct pawl_answer **answer_out,
                                 struct pawl_diag *diag)
 {
-    const struct pawl_list open = {.size = sizeof open,
-                                   .query = "status in (running, waiting, paused)"};
+    const struct pawl_list open = {
+        .size = sizeof open, .limit = UINT32_MAX, .query = "status in (running, waiting, paused)"};
     return pawl_count(pawl, &open, answer_out, diag);
 }
 

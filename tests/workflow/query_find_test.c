@@ -185,6 +185,29 @@ static void test_rows_find_what_looking_through_all_runs_finds(void **state)
     done(&play);
 }
 
+/* More than could be picked one by one, among values that few have. */
+static void test_range_of_common_values_needs_no_scan(void **state)
+{
+    enum { MANY = 10000 };
+    struct play play;
+    bool scans;
+    (void)state;
+    setup(&play);
+    play.world.misses_rows = play.world.is_checked_inside = false;
+    for (int i = 0; i < MANY; i++) {
+        char input[40];
+        play.world.now_us += 700;
+        snprintf(input, sizeof input, "{\"who\":\"%c%d\"}", i % 10 == 0 ? 'b' : 'a',
+                 i % 37 == 0 ? i : i % 7);
+        assert_int_equal(start(&play, input, NULL)->rejection, PAWL_OK);
+    }
+    const struct bytes found = find_all(&play, "customer = a*", 700, &scans);
+    assert_false(scans);
+    assert_int_equal(found.size / 36, MANY - MANY / 10);
+    assert_true(bytes_equal(found, find_all(&play, "not not (customer = a*)", 1000, &scans)));
+    done(&play);
+}
+
 /* Others come and go between two pages. */
 static void test_pages_have_once_what_is_there_all_the_time(void **state)
 {
@@ -242,6 +265,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_rows_find_what_looking_through_all_runs_finds),
+        cmocka_unit_test(test_range_of_common_values_needs_no_scan),
         cmocka_unit_test(test_pages_have_once_what_is_there_all_the_time),
         cmocka_unit_test(test_start_with_attributes_that_cannot_be_has_no_effect),
     };

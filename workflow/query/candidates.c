@@ -132,28 +132,56 @@ static int newest_first(const void *a, const void *b)
     return -memcmp(a, b, sizeof(struct id128));
 }
 
-/* The runs with a key of a range; false in is_all_out: there are too many. */
+/* The runs with a value of a range. */
+struct range {
+    struct source *picked;
+    struct source *all; /* those, and a source for each value that many runs have */
+    bool is_whole;      /* else there are too many */
+};
+
+/* A key of TABLE_SEARCH without its run. */
+static struct bytes value_of(const struct row *row)
+{
+    return bytes_of(row->key.data, row->key.size - sizeof(struct id128));
+}
+
+/* Its runs are in order already, and are read when they are wanted. */
+static enum pawl_error common_add(struct search *search, struct bytes value, struct range *range)
+{
+    struct source *source;
+    TRY(source_new(search, SOURCE_VALUE, &source));
+    source->prefix = arena_copy(search->arena, value);
+    if (source->prefix.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    return either_of(search, range->all, source, &range->all);
+}
+
 static enum pawl_error range_pick(struct search *search, struct bytes begin, struct bytes end,
-                                  struct source *source, bool *is_all_out)
+                                  struct range *range)
 {
     enum { PAGE = 128 };
     const struct view *view = search->view;
+    struct source *picked = range->picked;
     struct row rows[PAGE];
-    for (size_t count = PAGE; count == PAGE;) {
+    for (;;) {
+        size_t count;
         if (begin.data == NULL || end.data == NULL)
             return PAWL_E_NO_MEMORY;
         TRY(view->scan(view->self, TABLE_SEARCH, begin, end, PAGE, rows, &count));
         search->looked_at++;
-        *is_all_out = source->run_count + count <= PICKED_MAX;
-        if (!*is_all_out)
-            return PAWL_OK;
-        for (size_t i = 0; i < count; i++)
-            if (!key_search_run(rows[i].key, &source->runs[source->run_count++]))
+        range->is_whole = picked->run_count + count <= PICKED_MAX;
+        for (size_t i = 0; i < count && range->is_whole; i++)
+            if (!key_search_run(rows[i].key, &picked->runs[picked->run_count++]))
                 return PAWL_E_CORRUPT;
-        if (count > 0)
-            begin = arena_next(search->arena, rows[count - 1].key);
+        if (!range->is_whole || count < PAGE)
+            return PAWL_OK;
+        const struct bytes value = value_of(&rows[0]);
+        const bool is_common = bytes_equal(value, value_of(&rows[PAGE - 1]));
+        if (is_common)
+            TRY(common_add(search, value, range));
+        begin = is_common ? key_end(search->arena, value)
+                          : arena_next(search->arena, rows[PAGE - 1].key);
     }
-    return PAWL_OK;
 }
 
 static enum pawl_error range_source(struct search *search, const struct filter *filter,
@@ -162,23 +190,23 @@ static enum pawl_error range_source(struct search *search, const struct filter *
     struct arena *arena = search->arena;
     const bool is_from = filter->order == IS_ABOVE || filter->order == IS_AT_LEAST;
     const bool is_to = filter->order == IS_BELOW || filter->order == IS_AT_MOST;
-    bool is_all = !search->has_more_spaces;
     TRY(source_new(search, SOURCE_PICKED, source_out));
     struct source *source = *source_out;
+    struct range range = {.picked = source, .all = source, .is_whole = !search->has_more_spaces};
     source->runs = arena_array(arena, PICKED_MAX, sizeof *source->runs);
     if (source->runs == NULL)
         return PAWL_E_NO_MEMORY;
-    for (size_t i = 0; i < search->space_count && is_all; i++) {
+    for (size_t i = 0; i < search->space_count && range.is_whole; i++) {
         const struct bytes term =
             key_search_term(arena, search->spaces[i], filter->name, &filter->value);
         const struct bytes kind =
             key_search_kind(arena, search->spaces[i], filter->name, &filter->value);
-        TRY(range_pick(search, is_to ? kind : term, key_end(arena, is_from ? kind : term), source,
-                       &is_all));
+        TRY(range_pick(search, is_to ? kind : term, key_end(arena, is_from ? kind : term), &range));
     }
-    if (!is_all)
+    if (!range.is_whole)
         return scan_new(search, source_out);
     qsort(source->runs, source->run_count, sizeof *source->runs, newest_first);
+    *source_out = range.all;
     return PAWL_OK;
 }
 

@@ -9,7 +9,8 @@
 enum {
     PAGE_DEFAULT = 50,
     PAGE_MAX = 1000,
-    LOOKED_AT_MAX = 20000, /* of one page */
+    LOOKED_AT_USUAL = 3000, /* for one page: some milliseconds, for which other readers wait */
+    LOOKED_AT_MAX = 20000,  /* for a count that asks for more */
 };
 
 struct page {
@@ -17,7 +18,7 @@ struct page {
     const struct filter *filter;
     struct source *source;
     struct bytes namespace_name; /* empty: all */
-    uint32_t limit;
+    uint32_t limit, looked_max;
     uint32_t count;
     struct id128 last; /* the next candidate is at most this one */
     bool is_done;      /* there are no more */
@@ -62,7 +63,9 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
 
 static enum pawl_error page_fill(struct query *query, struct page *page)
 {
-    while (!page->is_done && page->count < page->limit && page->search.looked_at < LOOKED_AT_MAX) {
+    page->search.looked_at = 0; /* however many conditions there are, it gets on */
+    while (!page->is_done && page->count < page->limit &&
+           page->search.looked_at < page->looked_max) {
         struct id128 run;
         bool is_found;
         TRY(source_find(&page->search, page->source, page->last, &run, &is_found));
@@ -147,6 +150,9 @@ static enum pawl_error page_open(struct query *query, const struct msg_list *lis
         page->limit = PAGE_MAX;
     if (list->is_count)
         page->limit = UINT32_MAX;
+    page->looked_max = LOOKED_AT_USUAL;
+    if (list->is_count && list->limit > LOOKED_AT_USUAL)
+        page->looked_max = list->limit < LOOKED_AT_MAX ? list->limit : LOOKED_AT_MAX;
     page->last = newest_of_all;
     if (list->after.size > 0 && !id128_parse(list->after, &page->last))
         return diag_fail(query->diag, PAWL_E_INVALID, "'after' is no `next` of a page before");

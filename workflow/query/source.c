@@ -55,6 +55,7 @@ static enum pawl_error read_ahead(struct search *search, struct source *source, 
     for (size_t i = 0; i < source->run_count; i++)
         if (!key_search_run(rows[i].key, &source->runs[i]))
             return PAWL_E_CORRUPT;
+    search->looked_at++;
     source->at = 0;
     source->is_over = source->run_count < count;
     source->ahead = count * 4 < AHEAD_MANY ? count * 4 : AHEAD_MANY;
@@ -99,13 +100,16 @@ static enum pawl_error both_find(struct search *search, const struct source *sou
     return PAWL_OK;
 }
 
+static enum pawl_error bounded_find(struct search *search, struct source *source, struct id128 last,
+                                    struct id128 *run_out, bool *is_found_out);
+
 static enum pawl_error either_find(struct search *search, const struct source *source,
                                    struct id128 last, struct id128 *run_out, bool *is_found_out)
 {
     struct id128 left, right;
     bool has_left, has_right;
-    TRY(source_find(search, source->left, last, &left, &has_left));
-    TRY(source_find(search, source->right, last, &right, &has_right));
+    TRY(bounded_find(search, source->left, last, &left, &has_left));
+    TRY(bounded_find(search, source->right, last, &right, &has_right));
     *is_found_out = has_left || has_right;
     if (*is_found_out)
         *run_out = has_left && (!has_right || id_order(left, right) > 0) ? left : right;
@@ -133,14 +137,20 @@ static enum pawl_error any_find(struct search *search, struct source *source, st
     return PAWL_OK;
 }
 
-enum pawl_error source_find(struct search *search, struct source *source, struct id128 last,
-                            struct id128 *run_out, bool *is_found_out)
+static enum pawl_error bounded_find(struct search *search, struct source *source, struct id128 last,
+                                    struct id128 *run_out, bool *is_found_out)
 {
-    search->looked_at++;
     if (id_order(last, source->newest) > 0)
         last = source->newest;
     TRY(any_find(search, source, last, run_out, is_found_out));
     if (*is_found_out && id_order(*run_out, source->oldest) < 0)
         *is_found_out = false;
     return PAWL_OK;
+}
+
+enum pawl_error source_find(struct search *search, struct source *source, struct id128 last,
+                            struct id128 *run_out, bool *is_found_out)
+{
+    search->looked_at++;
+    return bounded_find(search, source, last, run_out, is_found_out);
 }
