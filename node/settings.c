@@ -308,6 +308,12 @@ void settings_help(struct buffer *out)
         char option[64];
         snprintf(option, sizeof option, "--%s %s", setting->name,
                  setting->argument != NULL ? setting->argument : "");
+        if (strlen(option) >= HELP_COLUMN - 2) { /* a line of its own */
+            write_text(out, "  ");
+            write_text(out, option);
+            write_text(out, "\n");
+            option[0] = '\0';
+        }
         for (const char *end = line; end != NULL; line = end + 1, option[0] = '\0') {
             char text[160];
             end = strchr(line, '\n');
