@@ -29,6 +29,8 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
     TRY(text_given_check(start.definition, "the name of the definition", diag));
     TRY(text_given_check(start.version, "the version", diag));
     TRY(text_given_check(start.workflow_id, "the workflow id", diag));
+    if (start.priority > PRIORITY_LAST)
+        return diag_fail(diag, PAWL_E_INVALID, "a priority is a number from 1 (first) to 5");
     enum pawl_error error = input_read(&start, &input, diag);
     if (error == PAWL_OK && start.attributes_json != NULL)
         error = json_read(bytes_string(start.attributes_json), NULL, &attributes, diag);
@@ -41,6 +43,7 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
             .input = buffer_bytes(&input),
             .on_conflict = (uint8_t)start.on_conflict,
             .on_reuse = (uint8_t)start.on_reuse,
+            .priority = (uint8_t)start.priority,
             .attributes = buffer_bytes(&attributes),
         };
         const struct question question = {.kind = REQUEST_START,

@@ -95,7 +95,8 @@ enum pawl_error pawl_limits(struct pawl *pawl, const char *type, const char *aft
 enum pawl_error pawl_steps(struct pawl *pawl, struct pawl_answer **answer_out,
                            struct pawl_diag *diag)
 {
-    const struct msg_list message = {.namespace_name = bytes_string(pawl_namespace(pawl))};
+    const struct msg_list message = {.namespace_name = bytes_string(pawl->namespace_name),
+                                     .asked_us = question_now_us()};
     const struct question question = {
         .kind = REQUEST_STEPS, .message = &message, .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);

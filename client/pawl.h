@@ -108,6 +108,7 @@ struct pawl_start {
     uint32_t timeout_ms;               /* 0: the handle's */
     const char *attributes_json;       /* a map of texts, numbers, true and false by which it is
                                           found, beside those of its definition; NULL: none */
+    uint32_t priority;                 /* from 1 (first) to 5; 0: its definition's, or 3 */
 };
 
 /* Start a workflow. Answer: run, workflowId, existing (true: it is one that was there).
@@ -137,6 +138,7 @@ struct pawl_target {
  *                  incident), completed, faulted, cancelled or terminated
  *   startedAt, endedAt (null while it is open)
  *   parent         the run that has started it with a task of its own; left out if none has
+ *   priority       left out if none was given
  *   attributes     by which it is found; left out if it has none
  *   position       the task it is at, or failed at; "" when it has ended otherwise
  *   due            when the wait that it is in ends, or its next attempt begins; else null
@@ -383,8 +385,9 @@ struct pawl_limit {
 };
 
 /* Limit how steps of a type are handed to workers, in the handle's namespace. Answer: what holds
- * for them now: namespace, type, limits, setAt, isPaused and pausedKeys. PAWL_E_NOT_FOUND: there is
- * nothing to remove. */
+ * for them now: namespace, type, limits, declaredBy (a definition; null: a person has set them),
+ * setAt, isPaused and pausedKeys. PAWL_E_NOT_FOUND: there is nothing to remove; PAWL_E_CONFLICT:
+ * nothing but what a definition declares. */
 enum pawl_error pawl_limit(struct pawl *pawl, const struct pawl_limit *limit,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Which types have limits, in the handle's namespace, or in all if it names none. Answer: limits,
@@ -398,9 +401,9 @@ enum pawl_error pawl_limit(struct pawl *pawl, const struct pawl_limit *limit,
 enum pawl_error pawl_limits(struct pawl *pawl, const char *type, const char *after,
                             struct pawl_answer **answer_out, struct pawl_diag *diag);
 
-/* Steps that wait for a worker, in the handle's namespace. Answer: steps, a line for each type:
- * type, namespace, waiting (how many), areMore (there are more than that), since (when the first of
- * them began to); areMore: there are more types. */
+/* Steps that wait, in the handle's namespace, or in all if it names none. Answer: steps, a line for
+ * each type: type, namespace, waiting (how many), areMore (there are more than that), since and
+ * seconds (the oldest of them has waited); areMore: there are more types. */
 enum pawl_error pawl_steps(struct pawl *pawl, struct pawl_answer **answer_out,
                            struct pawl_diag *diag);
 

@@ -353,6 +353,7 @@ static void submit(void *self, struct job *job)
     case JOB_QUERY:
     case JOB_PAGE:
     case JOB_ENDED:
+    case JOB_BACKLOG:
     case JOB_BATCHES:
         lane_put(&runner->query, job);
         return;

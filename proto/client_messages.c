@@ -160,6 +160,8 @@ static const struct field start_fields[] = {
           .meaning = "when the workflow id has ended: 0 allow, 1 if failed, 2 reject"),
     FIELD(struct msg_start, attributes, 8, FIELD_VALUE, .max = VALUE_BYTES_MAX,
           .meaning = "a map of texts, numbers and truths by which it is found; empty: none"),
+    FIELD(struct msg_start, priority, 9, FIELD_U8,
+          .meaning = "1 (first) to 5; 0: as its definition says"),
 };
 SCHEMA_LOOPS(start)
 const struct schema schema_start = SCHEMA_LOOPED("start", struct msg_start, start);

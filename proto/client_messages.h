@@ -144,6 +144,9 @@ enum conflict_policy {
 };
 enum reuse_policy { ON_REUSE_ALLOW = 0, ON_REUSE_ALLOW_IF_FAILED = 1, ON_REUSE_REJECT = 2 };
 
+/* Which of the steps that wait go first. 0: nobody has said. */
+enum { PRIORITY_FIRST = 1, PRIORITY_USUAL = 3, PRIORITY_LAST = 5 };
+
 struct msg_start {
     struct bytes namespace_name; /* empty: "default" */
     struct bytes definition;
@@ -151,6 +154,7 @@ struct msg_start {
     struct bytes workflow_id; /* empty: the request id as text */
     struct bytes input;       /* value; empty: null */
     uint8_t on_conflict, on_reuse;
+    uint8_t priority;
     struct bytes
         attributes; /* value: what the run is found by, beside its definition's; or empty */
 };

@@ -18,7 +18,8 @@
  * are listed, tries that ask a person, attributes, what runs are found by, how far those have
  * reached that were deleted, runs that have come to another version, tasks side by side, schemas,
  * and runs that have the past of another one. 4: what runs do to each other, and what
- * connectors do. */
+ * connectors do. 5: priorities, limits that definitions declare, steps that leave their queue
+ * when a breaker opens. */
 enum {
     LEVEL_INCIDENTS = 3,
     LEVEL_SEARCH = 3,
@@ -36,7 +37,10 @@ enum {
     LEVEL_LIMITS = 4,
     LEVEL_FUNCTIONS = 4,
     LEVEL_BATCHES = 4,
-    RELEASE_LEVEL = 4,
+    LEVEL_PRIORITIES = 5,
+    LEVEL_DECLARED_LIMITS = 5,
+    LEVEL_SHEDDING = 5,
+    RELEASE_LEVEL = 5,
 };
 
 struct msg_peer_hello {

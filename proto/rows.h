@@ -51,8 +51,9 @@ enum row_table {
     TABLE_BATCH = 32, /* namespace NUL batch -> what is asked of which runs; and what came of it,
                          once it has ended */
     TABLE_BATCH_OPEN = 33, /* the same key -> how far it has come, until then */
+    TABLE_FAIL_FAST = 34,  /* a key of TABLE_READY -> nothing: that step waits for no breaker */
 };
-enum { TABLE_COUNT = 34 };
+enum { TABLE_COUNT = 35 };
 
 /* In TABLE_META: ids of the clusters whose backup this one was made of, 16 bytes each, the newest
  * first. Their clients are welcome. */

@@ -146,11 +146,14 @@ static void check_awaited(struct check *check, uint32_t number, const struct ste
     struct queued queued = {.cost = 0};
     assert(step->queued.size == 0 ||
            codec_decode(&schema_queued, step->queued, &check->arena, &queued, NULL) == PAWL_OK);
-    if (step->state == STEP_READY)
-        assert(has_row(check, TABLE_READY,
-                       key_ready(&check->arena,
-                                 step_type_name(check->row.namespace_name, step->type, room),
-                                 queued.key, step->ready_us, check->run, number)));
+    if (step->state == STEP_READY) {
+        const struct ready_place place = {step_priority(&check->row, step), step->ready_us,
+                                          check->run, number};
+        const struct bytes type = step_type_name(check->row.namespace_name, step->type, room);
+        const struct bytes key = key_ready(&check->arena, type, queued.key, &place);
+        assert(has_row(check, TABLE_READY, key));
+        assert(has_row(check, TABLE_FAIL_FAST, key) == step->fails_fast);
+    }
     assert(step->queued.size == 0 || (queued.out_us != 0) == (step->state == STEP_OUT));
     if (step->state != STEP_OUT || step->is_child)
         return;

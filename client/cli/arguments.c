@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/cli/command.h"
+#include "proto/client_messages.h"
 #include "proto/suggestion.h"
 #include "proto/text_place.h"
 #include "proto/utf8.h"
@@ -93,6 +94,8 @@ const struct option_row option_rows[OPTION_COUNT] = {
                    "where it goes on: a task by its name or place, or a version of its definition"},
     [OPTION_ATTRIBUTES] = {"attributes", 0, KIND_TEXT, 0, "JSON|@FILE|-",
                            "what it is found by, as {\"customer\": \"acme\"}"},
+    [OPTION_PRIORITY] = {"priority", 0, KIND_NUMBER, PRIORITY_LAST, "N",
+                         "its steps go first (1) or last (5) (default: its definition's, or 3)"},
     [OPTION_EVERY] = {"every", 0, KIND_DURATION, 0, "DURATION", "look again after (default: 1s)"},
     [OPTION_ONCE] = {"once", 0, KIND_FLAG, 0, NULL, "print it once, as without a terminal"},
     [OPTION_FOLLOW] = {"follow", 'f', KIND_FLAG, 0, NULL,

@@ -71,6 +71,7 @@ enum option {
     OPTION_QUERY,
     OPTION_RATE,
     OPTION_YES,
+    OPTION_PRIORITY,
     OPTION_COUNT,
 };
 

@@ -63,6 +63,9 @@ static void state_print(struct bytes limit)
     text_print(stdout, value_map_string(limit, BYTES_LITERAL("type")));
     fputs(words.size > 0 ? " is limited: " : " has no limits", stdout);
     text_print(stdout, buffer_bytes(&words));
+    text = value_map_string(limit, BYTES_LITERAL("declaredBy"));
+    fputs(text.size > 0 ? ", as declared by " : "", stdout);
+    text_print(stdout, text);
     putchar('\n');
     buffer_done(&words);
     if (value_map_is_true(limit, BYTES_LITERAL("isPaused")))

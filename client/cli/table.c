@@ -108,7 +108,7 @@ const struct command commands[] = {
      "pawl wf start order -i '{\"item\":\"book\"}' --id order-17 --wait",
      TAKES(OPTION_INPUT) | TAKES(OPTION_ID) | TAKES(OPTION_WAIT) | TAKES(OPTION_VERSION) |
          TAKES(OPTION_ON_CONFLICT) | TAKES(OPTION_ON_REUSE) | TAKES(OPTION_REQUEST) |
-         TAKES(OPTION_ATTRIBUTES),
+         TAKES(OPTION_ATTRIBUTES) | TAKES(OPTION_PRIORITY),
      1, 1, false, workflow_start, NULL},
     {"wf", "show", "ID", "show a workflow: where it is, its steps, its incidents",
      "pawl wf show order-17", TAKES(OPTION_BY), 1, 1, false, workflow_show, NULL},

@@ -85,6 +85,7 @@ static enum exit_code start_given(const struct arguments *arguments, struct byte
         .request_id = arguments->values[OPTION_REQUEST],
         .input_msgpack = input.data,
         .input_msgpack_bytes = input.size,
+        .priority = option_number(arguments, OPTION_PRIORITY),
         .attributes_json = attributes,
         .on_conflict = (enum pawl_on_conflict)option_choice(arguments, OPTION_ON_CONFLICT),
         .on_reuse = (enum pawl_on_reuse)option_choice(arguments, OPTION_ON_REUSE)};

@@ -29,6 +29,7 @@ enum {
     WAITING_MAX = 16384,
     WAITING_BYTES_MAX = 64 << 20,
     DISPATCHES_PER_TURN = 64,
+    DISPATCH_AGAIN_US = 1000000, /* after one that was refused */
     TIMERS_UNCOMMITTED_BYTES_MAX = 256 << 10,
     TURN_US = 20000,
     CHAIN_US = 2000,
@@ -68,8 +69,6 @@ static uint64_t next_index(const struct partition *partition)
 
 static void adopt_dispatch(struct partition *partition, const struct decision *decision)
 {
-    if (decision->limited.size > 0)
-        dispatch_limits_know(partition->dispatch, decision->limited, false);
     for (size_t i = 0; i < decision->release_count; i++) {
         const struct decision_release *release = &decision->releases[i];
         if (release->is_withdrawn)
@@ -79,9 +78,12 @@ static void adopt_dispatch(struct partition *partition, const struct decision *d
     }
     for (size_t i = 0; i < decision->handout_count; i++)
         dispatch_take(partition->dispatch, decision->handouts[i].session);
-    for (size_t i = 0; i < decision->readied_count; i++)
-        dispatch_type_waits(partition->dispatch, decision->readied[i].type,
-                            decision->readied[i].from_us);
+    for (size_t i = 0; i < decision->readied_count; i++) {
+        const struct decision_readied *readied = &decision->readied[i];
+        dispatch_type_waits(partition->dispatch, readied->type, readied->from_us);
+        if (readied->is_ordered)
+            dispatch_know_plain(partition->dispatch, readied->type, false);
+    }
     dispatch_adopt(&decision->draft);
 }
 
@@ -250,6 +252,9 @@ static void note_refusal(struct partition *partition, const struct command *comm
     struct command again = *command;
     if (command->kind == CMD_TIMER_FIRE)
         timers_pass_over(partition, command->timer_key);
+    if (command->kind == CMD_DISPATCH)
+        dispatch_type_waits(partition->dispatch, command->type,
+                            timekeeper_now_us(partition) + DISPATCH_AGAIN_US);
     if (command->kind == CMD_BATCH_STEP && batch_step_is_given_up(&again.batch_step, error))
         commands_take(partition, &again, (struct origin){0});
 }
@@ -281,7 +286,7 @@ static bool conclude(struct partition *partition, const struct command *command,
             return false;
     }
     if (command->kind == CMD_DISPATCH) {
-        dispatch_limits_know(partition->dispatch, command->type, !decision->is_limited);
+        dispatch_know_plain(partition->dispatch, command->type, decision->is_plain);
         if (decision->has_more)
             dispatch_type_waits(partition->dispatch, command->type, decision->more_us);
     }

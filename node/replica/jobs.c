@@ -386,6 +386,22 @@ static enum pawl_error find_batches(const struct rows_port *rows, struct rows_sn
     return stored.is_damaged ? PAWL_E_CORRUPT : error;
 }
 
+static enum pawl_error find_backlog(const struct rows_port *rows, struct rows_snapshot *snapshot,
+                                    struct engine *engine, struct job *job)
+{
+    struct rows_view stored = {.rows = rows, .snapshot = snapshot, .arena = &job->arena};
+    const struct view view = rows_view_of(&stored);
+    const struct msg_list all = {.asked_us = job->backlog.now_us};
+    const struct bytes body = codec_encode_in(&job->arena, &schema_list, &all);
+    enum pawl_error error = wf_query(engine, &view, REQUEST_STEPS, body, &job->arena,
+                                     &job->backlog.steps, NULL, &job->diag);
+    if (error == PAWL_OK)
+        error = wf_query(engine, &view, REQUEST_LIMIT_LIST, body, &job->arena, &job->backlog.limits,
+                         NULL, &job->diag);
+    job->is_store_damaged = stored.is_damaged;
+    return stored.is_damaged ? PAWL_E_CORRUPT : error;
+}
+
 /* It opens snapshots by itself. */
 static enum pawl_error run_backup(const struct rows_port *rows, struct job *job)
 {
@@ -413,6 +429,8 @@ void job_run_read(const struct rows_port *rows, struct engine *engine, struct jo
         job->error = find_ended(rows, snapshot, job);
     } else if (job->kind == JOB_BATCHES) {
         job->error = find_batches(rows, snapshot, job);
+    } else if (job->kind == JOB_BACKLOG) {
+        job->error = find_backlog(rows, snapshot, engine, job);
     } else if (job->kind == JOB_QUERY) {
         struct net_change change = {0};
         job->error = run_query(rows, snapshot, engine, &change, job);

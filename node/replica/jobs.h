@@ -31,6 +31,7 @@ enum job_kind {
     JOB_STAGE,   /* ... which stages them */
     JOB_ENDED,   /* runs that have ended, for which something is due */
     JOB_BATCHES, /* to which runs batches come next */
+    JOB_BACKLOG, /* queues and gates, for metrics */
 };
 
 enum stage_kind {
@@ -139,6 +140,10 @@ struct job {
             uint64_t now_us;   /* the cluster's time */
             struct list steps; /* brought back: struct batch_step */
         } batches;
+        struct {
+            uint64_t now_us;            /* the cluster's time */
+            struct bytes steps, limits; /* brought back: as STEPS and LIMIT_LIST answer; or empty */
+        } backlog;
     };
 };
 

@@ -8,6 +8,7 @@
 #include "node/replica/tally.h"
 #include "node/replica/window.h"
 #include "proto/json.h"
+#include "proto/value.h"
 
 /* ---- what there is ---- */
 
@@ -128,6 +129,66 @@ static void write_steps(const char *name, const struct partition *partition, str
             print_value(out, (double)type->events[events[k].kind]);
         }
     }
+}
+
+/* One field of each line of a list that the backlog has: a number, or a text as the label `by`. */
+static void write_types(const char *name, struct bytes lines, const char *field, struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(lines);
+    struct value_head head;
+    struct bytes line;
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    for (uint32_t i = 0; i < head.count && value_take(&cursor, &line) == PAWL_OK; i++) {
+        const struct bytes by = value_map_string(line, bytes_string(field));
+        int64_t number = 1;
+        if (by.size == 0 && !value_integer(value_map_part(line, bytes_string(field)), &number))
+            continue;
+        print(out, "pawl_%s{namespace=", name);
+        print_quoted(out, value_map_string(line, BYTES_LITERAL("namespace")));
+        print(out, ",type=");
+        print_quoted(out, value_map_string(line, BYTES_LITERAL("type")));
+        if (by.size > 0)
+            print(out, ",by=\"%.*s\"", (int)by.size, (const char *)by.data);
+        print(out, "}");
+        print_value(out, (double)number);
+    }
+}
+
+static struct bytes queues_of(const struct partition *partition)
+{
+    const struct job *seen = partition->backlog.seen;
+    return value_map_part(seen != NULL ? seen->backlog.steps : value_empty_map,
+                          BYTES_LITERAL("steps"));
+}
+
+static struct bytes gates_of(const struct partition *partition)
+{
+    const struct job *seen = partition->backlog.seen;
+    return value_map_part(seen != NULL ? seen->backlog.limits : value_empty_map,
+                          BYTES_LITERAL("limits"));
+}
+
+static void write_queue_steps(const char *name, const struct partition *partition,
+                              struct buffer *out)
+{
+    write_types(name, queues_of(partition), "waiting", out);
+}
+
+static void write_queue_age(const char *name, const struct partition *partition, struct buffer *out)
+{
+    write_types(name, queues_of(partition), "seconds", out);
+}
+
+static void write_gate_running(const char *name, const struct partition *partition,
+                               struct buffer *out)
+{
+    write_types(name, gates_of(partition), "running", out);
+}
+
+static void write_gate_shut(const char *name, const struct partition *partition, struct buffer *out)
+{
+    write_types(name, gates_of(partition), "heldBy", out);
 }
 
 static void write_refusals(const char *name, const struct partition *partition, struct buffer *out)

@@ -241,6 +241,7 @@ void replica_free(struct replica *replica)
     timers_done(partition);
     commands_done(partition);
     forgetting_done(partition);
+    backlog_done(partition);
     batches_done(partition);
     flush_done(partition);
     flows_done(partition);

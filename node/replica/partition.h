@@ -6,6 +6,7 @@
 #define PAWL_NODE_REPLICA_PARTITION_H
 
 #include "node/replica/attaching.h"
+#include "node/replica/backlog.h"
 #include "node/replica/batches.h"
 #include "node/replica/changes.h"
 #include "node/replica/commands.h"
@@ -95,6 +96,7 @@ struct partition {
     struct timers timers;
     struct commands commands;
     struct forgetting forgetting;
+    struct backlog backlog;
     struct batches batches;
     struct outcomes outcomes;
     struct reads reads;

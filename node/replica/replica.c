@@ -95,7 +95,8 @@ static void weigh_damage(struct partition *partition, struct job *job)
         job->error = PAWL_E_NOT_FOUND; /* as if it had been cut before */
         return;
     }
-    if ((job->kind == JOB_ENDED || job->kind == JOB_BATCHES) && !job->is_store_damaged)
+    if ((job->kind == JOB_ENDED || job->kind == JOB_BATCHES || job->kind == JOB_BACKLOG) &&
+        !job->is_store_damaged)
         return; /* it is read again all the time */
     if (job->kind == JOB_QUERY && !job->is_store_damaged) {
         scrubbing_hurry(partition);
@@ -156,6 +157,9 @@ static void job_done(struct replica *replica, struct job *job)
         return;
     case JOB_ENDED:
         forgetting_found(partition, job);
+        return;
+    case JOB_BACKLOG:
+        backlog_seen(partition, job);
         return;
     case JOB_BATCHES:
         batches_found(partition, job);
@@ -299,6 +303,7 @@ void replica_turn(struct replica *replica, const struct replica_input *inputs, s
     flush_due(partition);
     scrubbing_due(partition);
     comparing_due(partition);
+    backlog_due(partition);
     arena_reset(&replica->turn_arena);
 }
 
@@ -310,7 +315,8 @@ uint64_t replica_deadline_us(const struct replica *replica)
                                flows_deadline_us(partition),      scrubbing_deadline_us(partition),
                                comparing_deadline_us(partition),  filling_deadline_us(partition),
                                forgetting_deadline_us(partition), surveys_deadline_us(partition),
-                               feeds_deadline_us(partition),      batches_deadline_us(partition)};
+                               feeds_deadline_us(partition),      batches_deadline_us(partition),
+                               backlog_deadline_us(partition)};
     const bool is_due = reads_are_due(partition) || window_is_remembering(partition);
     uint64_t deadline_us = is_due ? 0 : UINT64_MAX;
     for (size_t i = 0; i < sizeof due_us / sizeof due_us[0]; i++)

@@ -52,6 +52,7 @@ static inline enum table_place table_place(enum row_table table)
     case TABLE_TURN:
     case TABLE_BATCH:
     case TABLE_BATCH_OPEN:
+    case TABLE_FAIL_FAST:
         return PLACE_IN_ORDER;
     }
     return PLACE_IN_ORDER;

@@ -1,6 +1,7 @@
 """Limits for steps of a type: a bank is closed behind its breaker while the rest of a shop works,
 and nothing passes its limits, whoever leads."""
 import os
+import re
 import time
 
 from cluster import main, wait_until
@@ -104,4 +105,69 @@ def case_a_bank_is_closed(test):
               f'{time.monotonic() - begin:.1f} s')
 
 
-main([case_a_bank_is_closed])
+# Limits of its own, and something else to do while the bank is closed.
+HASTY = '''
+document:
+  { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0', metadata: { pawl: {
+    priority: '${ .priority }',
+    limits: { payment.charge: { running: 1, breaker: { failures: 1, wait: 1h } } } } } }
+do:
+  - pay:
+      try: [ { charge: { call: payment.charge, metadata: { pawl: { failFast: true } } } } ]
+      catch: { do: [ { later: { set: { invoice: true } } } ] }
+'''
+
+
+def _backlog(test, count, more):
+    cluster = test.cluster(3).form()
+    test.pawl_soon(lambda said: said.code == 0, 'def', 'deploy', test.write('shop.yaml', HASTY))
+    bulk = Feed(test, 'bulk', count, more)
+    wait_until('all to wait', lambda: _limit(test)['waiting'] == count)
+    return cluster, bulk
+
+
+def _bank(test, script):
+    test.spawn('bank', test.words('run', '--type', 'payment.charge', '--concurrency', 4, '--', 'sh',
+                                  '-c', script, namespace='shop'))
+
+
+def case_urgent_orders_go_first(test):
+    cluster, bulk = _backlog(test, 200, ',"priority":5')
+    test.check('the definition has set the limits', _limit(test)['declaredBy'] == 'order')
+    other = test.pawl_ok('def', 'deploy', test.write(
+        'other.yaml', HASTY.replace('name: order', 'name: other').replace('1h', '2h')))
+    test.check('another one that differs is told so',
+               "'order' declares other limits" in other.out + other.err, other)
+    for i in range(5):
+        test.pawl_ok('wf', 'start', 'order', '--id', f'u{i}', '--priority', 1, '-i',
+                     '{"urgent": true}', namespace='shop')
+    shown = test.pawl_ok('-o', 'json', 'wf', 'show', 'u0', namespace='shop')
+    test.check('a workflow tells its priority', shown.json['priority'] == 1, shown)
+    test.pawl_ok('limit', 'pause', 'payment.charge', namespace='shop')
+    cluster.leader().kill()
+    served = test.path('served')
+    _bank(test, f'echo "$(cat)" >>{served}')
+    listed = test.pawl_ok('worker', 'ls')
+    test.check('workers are listed with what waits, and why',
+               re.search(r'shop +payment.charge +205 +\d+ +paused', listed.out), listed)
+    test.pawl_ok('limit', 'resume', 'payment.charge', namespace='shop')
+    test.check('all are served', bulk.program.wait(120) == 0, bulk.program.log())
+    with open(served) as file:
+        places = [i for i, line in enumerate(file) if 'urgent' in line]
+    test.check('the urgent ones first, but for a few that may have aged',
+               len(places) == 5 and places[-1] < 20, places)
+
+
+def case_a_breaker_opens_before_many_that_do_not_wait(test):
+    cluster, bulk = _backlog(test, 900, '')
+    tried = test.path('tried')
+    _bank(test, f'echo >>{tried}; exit 69')
+    wait_until('the breaker to open', lambda: _limit(test)['breaker'] == 'open')
+    cluster.leader().kill()
+    test.check('all do without the bank', bulk.program.wait(120) == 0, bulk.program.log())
+    test.check('which was called once', os.path.getsize(tried) == 1)
+    test.check('and nothing waits for it', _limit(test)['waiting'] == 0)
+
+
+main([case_a_bank_is_closed, case_urgent_orders_go_first,
+      case_a_breaker_opens_before_many_that_do_not_wait])

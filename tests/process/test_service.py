@@ -69,6 +69,13 @@ def case_metrics(test):
     test.check_soon('every node has the workflows', lambda: all(
         _value(_get(node, '/metrics')[1], 'pawl_workflows') == 3 for node in cluster.nodes))
     test.check('the worker goes on', worker.is_running())
+    test.pawl_ok('limit', 'pause', 'greet')
+    test.pawl_ok('wf', 'start', 'hello', '-i', '{"name": "x"}')
+    greet = '{namespace="default",type="greet"'
+    for name in (f'pawl_queue_steps{greet}}}', f'pawl_queue_age_seconds{greet}}}',
+                 f'pawl_gate_shut{greet},by="paused"}}'):
+        test.check_soon(f'the leader tells {name}',
+                        lambda: _value(_get(cluster.leader(), '/metrics')[1], name) >= 1)
     for node in cluster.nodes:
         text = _get(node, '/metrics')[1]
         checked = subprocess.run([PROMTOOL, 'check', 'metrics'], input=text, text=True,

@@ -255,6 +255,24 @@ static const char later_rounds[] =
     "        workflow: { namespace: " SIM_NAMESPACE ", name: chain, version: latest }\n"           \
     "  - ship: { call: ship, with: { n: 4 } }\n"
 
+/* Steps with priorities, of a type whose limits are declared, and which wait for no breaker. */
+#define HASTE(version, limits)                                                                     \
+    "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: haste, version: '" version      \
+    "',\n"                                                                                         \
+    "  metadata: { pawl: { priority: '${ .n % 5 + 1 }', limits: { h.rate: " limits " } } } }\n"    \
+    "do:\n"                                                                                        \
+    "  - all:\n"                                                                                   \
+    "      for: { in: '[1, 2, 1]' }\n"                                                             \
+    "      do:\n"                                                                                  \
+    "        - ask:\n"                                                                             \
+    "            try:\n"                                                                           \
+    "              - rate:\n"                                                                      \
+    "                  call: h.rate\n"                                                             \
+    "                  with: { n: '${ $item }' }\n"                                                \
+    "                  metadata: { pawl: { failFast: true } }\n"                                   \
+    "            catch: { do: [ { usual: { call: a.two, with: { n: 2 } } } ] }\n"                  \
+    "  - done: { call: a.three, with: { n: 3 }, metadata: { pawl: { priority: 1 } } }\n"
+
 /* Workflows that tell each other news, and wait for some: of all, of those that are like them, and
  * for a word of their own. */
 #define HEAR "do: [ { one: { call: a.one, with: { n: 1 } } } ]\n"
@@ -448,6 +466,9 @@ const struct sim_definition sim_definitions[] = {
     {"ask", HEAD("ask") ASK, LATER("ask") ASK, false},
     {"saga-asks", SAGA_ASKS("1.0.0"), SAGA_ASKS("2.0.0"), false},
     {"saga-family", FAMILY("1.0.0"), FAMILY("2.0.0"), false},
+    {"haste", HASTE("1.0.0", "{ running: 2, breaker: { failures: 1, wait: 1s } }"),
+     HASTE("2.0.0", "{ running: 1, key: .n, each: { breaker: { failures: 1, wait: 1s } } }"),
+     false},
     {"news", NEWS("1.0.0"), NEWS("2.0.0"), false},
     {SIM_HEARD,
      HEAD(SIM_HEARD) "schedule: { on: { one: { with: { type: news } } }, read: envelope }\n" HEAR,
@@ -470,7 +491,7 @@ const char sim_rounds_result[] = "[[0,0],[0,1],0,1,[2,0],2]";
 const char *const sim_step_types[] = {
     "a.one",     "a.two",    "a.three",      "b.left",      "b.right",     "c.flaky", "c.mend",
     "d.reserve", "d.charge", "d.book",       "d.ship",      "e.pay",       "e.ask",   "f.slow",
-    "g.pack",    "g.seal",   "undo.release", "undo.refund", "undo.cancel",
+    "g.pack",    "g.seal",   "undo.release", "undo.refund", "undo.cancel", "h.rate",
 };
 const size_t sim_step_type_count = sizeof sim_step_types / sizeof sim_step_types[0];
 

@@ -19,7 +19,7 @@ struct sim_definition {
 extern const struct sim_definition sim_definitions[];
 extern const size_t sim_definition_count;
 /* The last of them are for nodes of the newest release, and some wait for a person now and then. */
-enum { SIM_NEWEST_COUNT = 8 };
+enum { SIM_NEWEST_COUNT = 9 };
 /* The last of all begins by itself, until somebody pauses that. */
 #define SIM_SCHEDULED "tick"
 /* Before it: each event of the type "news" begins one, and two of them that are alike one. */

@@ -543,6 +543,9 @@ static void story_goes_on(const struct page *page, struct story *story,
         step_given_back(page, story, event);
     else if (event->kind == EV_WAIT_STARTED)
         wait_started(page, story, event);
+    else if (event->kind == EV_TIMER_FIRED &&
+             bytes_equal(event->detail, BYTES_LITERAL("breaker-open")))
+        totals_count(&page->sim->totals, TOTAL_SHED);
     else if (event->kind == EV_TIMER_FIRED)
         timer_fired(page, story, event);
     else if (event->kind == EV_COMPENSATION_CAPTURED)

@@ -48,6 +48,7 @@ struct sim {
     struct ledger ledger;
     struct passes passes;
     struct incidents incidents;
+    struct gating gating;
     struct beginnings beginnings;
     struct membership membership;
     struct restoration restoration;

@@ -50,6 +50,8 @@
     X(SCHEDULED, "that have begun by themselves")                                                  \
     X(CHILDREN, "that another workflow has started")                                               \
     X(GATED, "times that a step left by a gate")                                                   \
+    X(PREFERRED, "steps that left before others by their priority")                                \
+    X(SHED, "steps that did not wait for a breaker")                                               \
     X(LIMITS_SET, "limits set, paused, resumed or removed")                                        \
     X(EVENTS_PUBLISHED, "events and signals acknowledged")                                         \
     X(EVENTS_TAKEN, "events that workflows took")                                                  \

@@ -97,6 +97,8 @@ static void add_start(struct workload *workload, struct random *random, const st
     intent->request = random_id(random);
     intent->at_us = random_between(random, plan->start_from_us, plan->start_until_us);
     intent->input = (int32_t)random_below(random, 100);
+    if (plan->has_mender && random_chance(random, 400000))
+        intent->priority = (uint8_t)random_between(random, PRIORITY_FIRST, PRIORITY_LAST);
     if (plan->ballast_bytes_max > 0 && random_chance(random, 200000))
         intent->ballast_bytes = (uint32_t)random_between(random, 1, plan->ballast_bytes_max);
     snprintf(intent->workflow_id, sizeof intent->workflow_id, "w-%u", (unsigned)number);
@@ -222,9 +224,11 @@ static void add_schedule(struct workload *workload, const struct random *root,
 }
 
 /* In half of the runs steps are limited, now by this and now by that. What is paused is resumed. */
-static const char *const limited_types[] = {"a.one", "a.two", "a.three", "d.charge", "g.pack"};
+static const char *const limited_types[] = {"a.one",    "a.two",  "a.three",
+                                            "d.charge", "g.pack", "h.rate"};
 static const char *const limits[] = {
     "{\"running\": 1}",
+    "{\"key\": \".n % 3\", \"running\": 2, \"keys\": {\"1\": {\"weight\": 2}}}",
     "{\"running\": 3, \"rate\": \"50/s\"}",
     "{\"rate\": \"20/s\", \"burst\": 2}",
     "{\"key\": \".n\", \"each\": {\"running\": 1}}",
@@ -529,6 +533,7 @@ void workload_encode(const struct intent *intent, struct buffer *out)
         .workflow_id = bytes_string(intent->workflow_id),
         .input = buffer_bytes(&input),
         .on_conflict = intent->on_conflict,
+        .priority = intent->priority,
         .attributes = buffer_bytes(&attributes),
     };
     codec_encode(&schema_start, &start, out);

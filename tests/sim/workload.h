@@ -18,6 +18,7 @@ struct intent {
     char workflow_id[40];
     uint64_t at_us;
     uint8_t on_conflict;
+    uint8_t priority;
     enum control_act act; /* of a control */
     size_t after;         /* asked once this intent is done, counted from 1; 0: at its time */
     int32_t input;

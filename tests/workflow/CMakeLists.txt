@@ -1,6 +1,7 @@
 pawl_test(workflow_cron_test SOURCES cron_test.c ROOMS workflow)
 pawl_test(workflow_gate_test SOURCES gate_test.c ROOMS gate)
 pawl_test(workflow_limit_test SOURCES limit_test.c ROOMS definition)
+pawl_test(workflow_shares_test SOURCES shares_test.c world.c ROOMS workflow)
 pawl_test(workflow_definition_test SOURCES definition_test.c world.c ROOMS workflow)
 pawl_test(workflow_lint_test SOURCES lint_test.c ROOMS workflow)
 pawl_test(workflow_trial_test SOURCES trial_test.c ROOMS trial)

@@ -98,6 +98,8 @@ static void call_write(struct author *author)
         chance(author, 30) ? ", retry: { limit: { attempt: { count: 1 } } }" : "");
     if (chance(author, 30))
         say(author, ", compensateOn: [completed, unknown]");
+    if (type % 2 == 0)
+        say(author, ", failFast: true, priority: %u", 1 + type * 2 % 5);
     say(author, ", atMostOnce: %s } }", chance(author, 25) ? "true" : "false");
 }
 

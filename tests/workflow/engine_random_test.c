@@ -228,11 +228,10 @@ static bool timer_check(struct play *play, struct arena *arena, const struct she
 static bool ready_check(struct play *play, struct arena *arena, const struct shelf_row *row)
 {
     struct run_row header;
-    struct id128 run;
-    uint32_t number;
-    if (!key_ready_parse(row->key, &run, &number) || !header_of(play, arena, run, &header))
+    struct ready_place place;
+    if (!key_ready_parse(row->key, &place) || !header_of(play, arena, place.run, &header))
         return fail(play, "a ready row has no run");
-    const struct step_row *step = awaited_step(&header, number);
+    const struct step_row *step = awaited_step(&header, place.step);
     if (step == NULL)
         return fail(play, "a ready row has no step");
     return step->state == STEP_READY || fail(play, "a ready row's step is not ready");
@@ -246,7 +245,7 @@ static bool rows_check(struct play *play)
         const struct shelf_row *row = &play->world.shelf.row[i];
         if (row->table == TABLE_TIMER)
             is_sound = timer_check(play, &arena, row);
-        else if (row->table == TABLE_READY)
+        else if (row->table == TABLE_READY || row->table == TABLE_FAIL_FAST)
             is_sound = ready_check(play, &arena, row);
     }
     arena_done(&arena);

@@ -8,6 +8,11 @@ document:
   summary: What the language has and pawl runs
   tags: { for: tests }
   metadata: { pawl: { attributes: { customer: '${ .customer }' }, onFault: compensate,
+                      priority: '${ .priority }',
+                      limits: { http: { running: 2, rate: 5/s, burst: 2, key: .endpoint,
+                                        each: { running: 1 }, keys: { a: { weight: 2 } },
+                                        breaker: { failures: 50%, least: 4, probes: 2, window: 9s,
+                                                   wait: 5s, slow: 1s, errors: [timeout] } } },
                       schedule: { timeZone: UTC, overlap: skip, catchUp: PT1M, input: { a: 1 } } } }
 schedule: { every: PT1H }
 input: { from: '{ customer: .customer, items: .items }' }
@@ -79,6 +84,7 @@ do:
         pawl:
           atMostOnce: true
           failFast: false
+          priority: 2
           compensateOn: [completed, unknown]
           compensate: { call: stock.forget, with: { sku: '${ $input.sku }' }, retry: patient }
   - guarded:

@@ -223,6 +223,7 @@ static const char *const table_names[TABLE_COUNT] = {
     [TABLE_TURN] = "turn",
     [TABLE_BATCH] = "batch",
     [TABLE_BATCH_OPEN] = "open-batch",
+    [TABLE_FAIL_FAST] = "fail-fast",
 };
 
 static void show_rows(struct film *film, const struct decision *decision)
@@ -402,6 +403,8 @@ static bool do_start(struct film *film, const struct line *line)
         .version = arena_copy(&film->lasting, bytes_string(version)),
         .input = json_of(film, line, 3),
     };
+    if (option(line, "priority") != NULL)
+        start.priority = (uint8_t)atoi(option(line, "priority"));
     if (conflict != NULL)
         start.on_conflict =
             strcmp(conflict, "use") == 0 ? ON_CONFLICT_USE_EXISTING : ON_CONFLICT_TERMINATE;

@@ -221,6 +221,29 @@ static void test_limit_has_exceptions(void **state)
     assert_int_equal(limit_rule_of(&limit, bytes_of(NULL, 0), &weight).running, 0);
 }
 
+static void test_gate_follows_a_rate_that_is_raised(void **state)
+{
+    (void)state;
+    const struct gate_rule slow = {.rate = 1, .rate_us = 3600 * SECOND, .burst = 1};
+    const struct gate_rule quick = {.rate = 100, .rate_us = SECOND, .burst = 1};
+    struct gate gate = {.running = 0};
+    call(&slow, &gate, GATE_GOOD, NOW);
+    assert_int_equal(gate_room(&slow, &gate, NOW).until_us, NOW + 3600 * SECOND);
+    assert_int_equal(gate_room(&quick, &gate, NOW).until_us, NOW + SECOND / 100);
+}
+
+static void test_breaker_closes_when_fewer_probes_are_wanted_than_it_has_had(void **state)
+{
+    (void)state;
+    struct gate_rule rule = {.breaker = half_fail};
+    struct gate gate = {.breaker = BREAKER_OPEN};
+    call(&rule, &gate, GATE_GOOD, NOW);
+    rule.breaker.probes = 1;
+    assert_int_equal(gate_room(&rule, &gate, NOW + 2).count, 1);
+    call(&rule, &gate, GATE_GOOD, NOW + 2);
+    assert_int_equal(gate.breaker, BREAKER_CLOSED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -231,6 +254,8 @@ int main(void)
         cmocka_unit_test(test_breaker_never_has_more_probes_out),
         cmocka_unit_test(test_breaker_forgets_old_failures),
         cmocka_unit_test(test_breaker_takes_slow_calls_for_failures),
+        cmocka_unit_test(test_gate_follows_a_rate_that_is_raised),
+        cmocka_unit_test(test_breaker_closes_when_fewer_probes_are_wanted_than_it_has_had),
         cmocka_unit_test(test_gate_becomes_blank),
         cmocka_unit_test(test_limit_has_exceptions),
     };

@@ -77,6 +77,8 @@ static void test_limit_refuses_what_it_does_not_know(void **state)
         {"{\"each\": {\"running\": 1}}", "need a 'key'"},
         {"{\"key\": \".a |\"}", "no expression"},
         {"{\"key\": \".a\", \"keys\": {\"b\": {\"weight\": 0}}}", "a weight is"},
+        {"{\"key\": \".a\", \"each\": {\"rate\": \"1/s\"}, \"keys\": {\"b\": {\"rate\": 7}}}",
+         "a rate is"},
         {"[]", "must be a map"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {

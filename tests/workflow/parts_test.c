@@ -263,11 +263,16 @@ static void test_keys_split_into_what_they_were_made_of(void **state)
     struct msg_fence fence_read;
     uint32_t number;
     uint64_t due_us;
-    struct bytes ready = key_ready(&arena, BYTES_LITERAL("a.b"), BYTES_LITERAL("q"), 77, run, 12);
+    const struct ready_place place = {PRIORITY_USUAL, 77, run, 12};
+    struct ready_place place_read;
+    struct bytes ready = key_ready(&arena, BYTES_LITERAL("a.b"), BYTES_LITERAL("q"), &place);
+    assert_int_equal(ready.data[sizeof "a.b" + sizeof "q"], 0x80); /* as stores have it */
     assert_true(bytes_have_prefix(ready, key_ready_prefix(&arena, BYTES_LITERAL("a.b"))));
-    assert_true(key_ready_parse(ready, &run_read, &number));
-    assert_true(id128_equal(run_read, run));
-    assert_int_equal(number, 12);
+    assert_true(key_ready_parse(ready, &place_read));
+    assert_true(id128_equal(place_read.run, run));
+    assert_int_equal(place_read.priority, PRIORITY_USUAL);
+    assert_int_equal(place_read.ready_us, 77);
+    assert_int_equal(place_read.step, 12);
     struct bytes timer = key_timer(&arena, 99, run, 13);
     assert_true(key_timer_parse(timer, &due_us, &run_read, &number));
     assert_int_equal(timer_key_due_us(timer), 99);
@@ -279,7 +284,7 @@ static void test_keys_split_into_what_they_were_made_of(void **state)
     assert_true(id128_equal(session_read, session));
     assert_false(handout_key_parse(timer, &session_read, &fence_read));
     assert_false(key_timer_parse(handout, &due_us, &run_read, &number));
-    assert_false(key_ready_parse(BYTES_LITERAL("a"), &run_read, &number));
+    assert_false(key_ready_parse(BYTES_LITERAL("a"), &place_read));
     assert_true(bytes_equal(key_end(&arena, BYTES_LITERAL("a\xff\xff")), BYTES_LITERAL("b")));
     assert_int_equal(key_end(&arena, BYTES_LITERAL("\xff")).size, 0);
     arena_done(&arena);

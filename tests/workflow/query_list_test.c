@@ -117,7 +117,7 @@ static struct bytes at_key(struct bytes answer, const char *name)
 
 static void test_list_with_a_filter_looks_at_a_bounded_number_of_rows(void **state)
 {
-    enum { RUNS = 40000, LOOKED_AT_LIMIT = 20100 };
+    enum { RUNS = 40000, LOOKED_AT_LIMIT = 3100 };
     (void)state;
     struct arena arena = {.limit = (size_t)512 << 20};
     struct many many = {.arena = &arena, .run_count = RUNS};
@@ -137,7 +137,7 @@ static void test_list_with_a_filter_looks_at_a_bounded_number_of_rows(void **sta
         after = head.bytes;
     }
     assert_int_equal(found, 1);
-    assert_int_equal(pages, 3);
+    assert_int_equal(pages, 14);
     arena_done(&arena);
 }
 

@@ -10,48 +10,28 @@
 #include "workflow/engine.h"
 #include "workflow/rows/state.h"
 
-enum { ROWS_MAX = 400, RUNS_MAX = 4 };
+enum { ROWS_MAX = 400 };
 
 struct queue {
     struct arena arena;
     struct bytes keys[ROWS_MAX]; /* of TABLE_READY, ascending */
-    struct bytes runs[RUNS_MAX]; /* by the first byte of their ids; each waits for many steps */
     size_t count;
-    uint8_t run_count;
 };
 
-/* The run that has waited longest is looked at, and only that one. */
+/* The youngest of them has a priority, and stands first. */
 static void wait_for(struct queue *queue, const char *namespace_name, const char *type,
                      uint64_t since_us, uint32_t count)
 {
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
-    struct buffer header = {0};
-    struct token_row token = {
-        .state = TOKEN_STEP,
-        .step = 1,
-        .awaited = {.state = STEP_READY, .type = bytes_string(type), .ready_us = since_us}};
-    const struct run_row run = {.status = RUN_RUNNING,
-                                .namespace_name = bytes_string(namespace_name),
-                                .workflow_id = BYTES_LITERAL("w"),
-                                .tokens = {&token, 1}};
-    const struct bytes name = step_type_name(run.namespace_name, token.awaited.type, room);
-    codec_encode(&schema_run_row, &run, &header);
-    queue->runs[queue->run_count] = arena_copy(&queue->arena, buffer_bytes(&header));
-    buffer_done(&header);
-    for (uint32_t i = 0; i < count; i++)
-        queue->keys[queue->count++] =
-            key_ready(&queue->arena, name, bytes_of(NULL, 0), since_us + i * 1000000,
-                      (struct id128){{queue->run_count}}, i + 1);
-    queue->run_count++;
-}
-
-static enum pawl_error get(void *self, enum row_table table, struct bytes key,
-                           struct bytes *value_out)
-{
-    const struct queue *queue = self;
-    assert_int_equal(table, TABLE_INSTANCE);
-    *value_out = queue->runs[key.data[0]];
-    return PAWL_OK;
+    const struct bytes name =
+        step_type_name(bytes_string(namespace_name), bytes_string(type), room);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct ready_place place = {
+            .priority = i == 0 ? PRIORITY_FIRST : PRIORITY_USUAL,
+            .ready_us = since_us + (uint64_t)((i == 0 ? count : i) - 1) * 1000000,
+            .step = i + 1};
+        queue->keys[queue->count++] = key_ready(&queue->arena, name, bytes_of(NULL, 0), &place);
+    }
 }
 
 static enum pawl_error scan(void *self, enum row_table table, struct bytes begin, struct bytes end,
@@ -70,7 +50,7 @@ static enum pawl_error scan(void *self, enum row_table table, struct bytes begin
 
 static void check(struct queue *queue, const char *namespace_name, const char *wanted)
 {
-    const struct view view = {.self = queue, .get = get, .scan = scan};
+    const struct view view = {.self = queue, .scan = scan};
     const struct msg_list list = {.namespace_name = bytes_string(namespace_name)};
     struct engine *engine = engine_new();
     struct buffer body = {0}, json = {0};
@@ -90,7 +70,7 @@ static void check(struct queue *queue, const char *namespace_name, const char *w
 
 static void test_steps_that_wait_are_counted_by_type(void **state)
 {
-    struct queue queue = {.run_count = 0};
+    struct queue queue = {.count = 0};
     (void)state;
     check(&queue, "", "{\"steps\":[],\"areMore\":false}");
     wait_for(&queue, "east", "pack", 5000000, 300);

@@ -99,6 +99,11 @@ $defs:
               attributes:
                 description: What workflows are found by, each an expression over their input.
                 type: object
+              priority: { $ref: '#/$defs/priority' }
+              limits:
+                description: What limits the steps of a type, whoever calls it; by that type.
+                type: object
+                additionalProperties: { $ref: '#/$defs/limits' }
               onFault:
                 description: Before an error ends a workflow, all that it has done is undone.
                 const: compensate
@@ -540,7 +545,46 @@ $defs:
       failFast:
         description: While the breaker of its type is open it fails at once, with breaker-open.
         type: boolean
+      priority: { $ref: '#/$defs/priority' }
     dependentRequired: { compensateOn: [compensate] }
+  priority:
+    description: Which of the steps that wait go first, from 1 (first) to 5; usually 3.
+    anyOf: [{ type: integer, minimum: 1, maximum: 5 }, { type: string, pattern: '^\s*\$\{' }]
+  limits:
+    $ref: '#/$defs/gate'
+    propertyNames: { enum: [running, rate, burst, breaker, key, each, keys] }
+    dependentRequired: { each: [key], burst: [rate] }
+    properties:
+      key: { description: An expression over the input of a step., type: string }
+      each:
+        description: What holds for each key.
+        $ref: '#/$defs/gate'
+        propertyNames: { enum: [running, rate, burst, breaker] }
+      keys:
+        description: What is different for some of them.
+        type: object
+        additionalProperties:
+          $ref: '#/$defs/gate'
+          propertyNames: { enum: [running, rate, burst, breaker, weight] }
+          properties: { weight: { type: integer, minimum: 1, maximum: 1000 } }
+  gate:
+    type: object
+    properties:
+      running: { description: So many at once., type: integer, minimum: 1 }
+      rate: { description: As 100/s., type: string, pattern: '^[0-9]+/[0-9]*(ms|s|m|h|d)$' }
+      burst: { description: So many of them at one moment., type: integer, minimum: 1 }
+      breaker:
+        type: object
+        additionalProperties: false
+        required: [failures]
+        properties:
+          failures: { type: [integer, string], minimum: 1, pattern: '^[0-9]+%$' }
+          least: { type: integer, minimum: 1 }
+          probes: { type: integer, minimum: 1 }
+          window: { type: [string, object] }
+          wait: { type: [string, object] }
+          slow: { type: [string, object] }
+          errors: { type: array, minItems: 1, items: { type: string } }
   tryMetadata:
     type: object
     additionalProperties: false

@@ -5,6 +5,8 @@
 #include "workflow/definition/compile.h"
 #include "workflow/definition/connector.h"
 #include "workflow/definition/function.h"
+#include "workflow/definition/limit.h"
+#include "workflow/definition/priority.h"
 #include "workflow/definition/trap.h"
 #include "workflow/definition/version.h"
 
@@ -97,6 +99,8 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
 {
     static const struct key_rule rules[] = {
         {"attributes", NULL},
+        {"limits", NULL},
+        {"priority", NULL},
         {"onFault", NULL},
         {"schedule", NULL},
         {"onCancel", "whoever ends a run chooses: wf cancel compensates, wf terminate does not"},
@@ -108,6 +112,9 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
     CHECK(compile, node_want_keys(compile, pawl, "document.metadata.pawl", rules));
     if (node_get(pawl, "attributes", &part))
         CHECK(compile, attributes_read(compile, part));
+    if (node_get(pawl, "priority", &part))
+        CHECK(compile, compile_priority(compile, part, PLACE_WORKFLOW_INPUT,
+                                        &compile->definition->priority));
     return node_get(pawl, "onFault", &part) ? onfault_read(compile, part) : PAWL_OK;
 }
 
@@ -287,6 +294,7 @@ enum pawl_error compile_document(struct compile *compile)
     CHECK(compile, use_read(compile));
     TRY(compile_kind_keys(compile));
     TRY(root_read(compile));
+    CHECK(compile, compile_limits(compile));
     if (compile->findings != NULL && compile->findings->error_count == 0)
         TRY(traps_find(compile));
     struct definition *definition = compile->definition;

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/json.h"
+#include "proto/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/duration.h"
 #include "workflow/definition/problem.h"
@@ -98,6 +99,7 @@ static enum pawl_error rate_read(const struct compile *compile, struct bytes nod
 {
     struct bytes text = {NULL, 0};
     uint32_t count = 0, units = 1;
+    rule->rate_us = 0;
     if (value_string(node, &text) && number_take(&text, &count) && text.size > 1 &&
         text.data[0] == '/') {
         text = bytes_of(text.data + 1, text.size - 1);
@@ -228,6 +230,7 @@ static enum pawl_error key_read(struct compile *compile, struct bytes node, stru
     const struct expression *expression;
     struct pawl_diag diag;
     TRY(node_want_string(compile, node, "'key'", &limit->key));
+    limit->key = text_expression(limit->key);
     const enum pawl_error error =
         expression_compile(limit->key, &none, compile->arena, &expression, &diag);
     if (error != PAWL_OK && error != PAWL_E_NO_MEMORY)
@@ -235,30 +238,82 @@ static enum pawl_error key_read(struct compile *compile, struct bytes node, stru
     return error;
 }
 
+static enum pawl_error whole_read(struct compile *compile, struct bytes document,
+                                  struct limit *limit_out)
+{
+    struct limit limit = {.document = document};
+    struct bytes part, each = {NULL, 0};
+    if (document.size > LIMIT_DOCUMENT_BYTES_MAX)
+        return compile_fail(compile, document, PAWL_E_LIMIT, "limits can have at most %d bytes",
+                            LIMIT_DOCUMENT_BYTES_MAX);
+    TRY(node_want_keys(compile, document, "the limits of a step type", whole_keys));
+    TRY(rule_read(compile, document, &limit.whole));
+    if (node_get(document, "key", &part))
+        TRY(key_read(compile, part, &limit));
+    if (node_get(document, "each", &each)) {
+        TRY(node_want_keys(compile, each, "'each'", each_keys));
+        TRY(rule_read(compile, each, &limit.each));
+    }
+    if (node_get(document, "keys", &part))
+        TRY(exceptions_read(compile, part, &limit));
+    if (limit.key.size == 0 && (each.size > 0 || limit.exceptions.count > 0))
+        return compile_fail(compile, document, PAWL_E_INVALID,
+                            "'each' and 'keys' need a 'key': an expression over the arguments of a "
+                            "step, such as .customer");
+    *limit_out = limit;
+    return PAWL_OK;
+}
+
 enum pawl_error limit_read(struct bytes document, struct arena *arena, struct limit *limit_out,
                            struct pawl_diag *diag)
 {
     struct compile compile = {.arena = arena, .document = document, .diag = diag};
-    struct limit limit = {.document = document};
-    struct bytes part, each = {NULL, 0};
-    if (document.size > LIMIT_DOCUMENT_BYTES_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "limits can have at most %d bytes",
-                         LIMIT_DOCUMENT_BYTES_MAX);
-    TRY(node_want_keys(&compile, document, "the limits of a step type", whole_keys));
-    TRY(rule_read(&compile, document, &limit.whole));
-    if (node_get(document, "key", &part))
-        TRY(key_read(&compile, part, &limit));
-    if (node_get(document, "each", &each)) {
-        TRY(node_want_keys(&compile, each, "'each'", each_keys));
-        TRY(rule_read(&compile, each, &limit.each));
+    return whole_read(&compile, document, limit_out);
+}
+
+/* ---- in a definition ---- */
+
+struct bytes limits_declared(struct bytes definition)
+{
+    static const char *const way[] = {"document", "metadata", "pawl", "limits"};
+    struct bytes at = definition;
+    for (size_t i = 0; i < sizeof way / sizeof way[0]; i++)
+        if (!node_get(at, way[i], &at))
+            return value_empty_map;
+    return at;
+}
+
+/* A name that is misspelt would limit nothing, and nobody would see it. */
+static enum pawl_error type_check(const struct compile *compile, const struct node_pair *pair)
+{
+    for (uint32_t i = 1; i < compile->task_count && utf8_is_name(pair->key); i++) {
+        const struct task *task = compile->tasks[i];
+        if (bytes_equal(task->call_type, pair->key) ||
+            (task->compensation != NULL && bytes_equal(task->compensation->type, pair->key)))
+            return PAWL_OK;
     }
-    if (node_get(document, "keys", &part))
-        TRY(exceptions_read(&compile, part, &limit));
-    if (limit.key.size == 0 && (each.size > 0 || limit.exceptions.count > 0))
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "'each' and 'keys' need a 'key': an expression over the arguments of a "
-                         "step, such as .customer");
-    *limit_out = limit;
+    return compile_fail(compile, pair->key_node, PAWL_E_INVALID,
+                        "these are limits of '%.*s', but no step of the definition has that type",
+                        TEXT_OF(pair->key));
+}
+
+enum pawl_error compile_limits(struct compile *compile)
+{
+    const struct bytes node = limits_declared(compile->document);
+    const bool are_tasks_whole = compile->findings == NULL || compile->findings->error_count == 0;
+    struct node_pair pair;
+    struct limit limit;
+    TRY(node_want_map(compile, node, "'limits'"));
+    struct node_pairs pairs = node_pairs_of(node);
+    if (pairs.left > LIMIT_DECLARED_MAX)
+        return compile_fail(compile, node, PAWL_E_LIMIT, "a definition can limit at most %d types",
+                            LIMIT_DECLARED_MAX);
+    while (node_pair_next(&pairs, &pair)) {
+        compile_need_level(compile, LEVEL_DECLARED_LIMITS);
+        if (are_tasks_whole)
+            CHECK(compile, type_check(compile, &pair));
+        CHECK(compile, whole_read(compile, pair.value, &limit));
+    }
     return PAWL_OK;
 }
 

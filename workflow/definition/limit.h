@@ -11,10 +11,16 @@
 
 #include "workflow/gate/gate.h"
 
+struct compile;
+
 /* Fills the rules, the key and the document; all of it lies in the document and the arena.
  * PAWL_E_INVALID says what is wrong. */
 MUST_USE enum pawl_error limit_read(struct bytes document, struct arena *arena,
                                     struct limit *limit_out, struct pawl_diag *diag);
+/* What the value of a definition declares: such documents by their step types. */
+struct bytes limits_declared(struct bytes definition);
+/* Check them, when its tasks have been read. */
+MUST_USE enum pawl_error compile_limits(struct compile *compile);
 /* Which key the arguments of a step have, in the arena; no bytes: none, or none that can be found.
  * It has LIMIT_KEY_BYTES_MAX at most, and no NUL. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error limit_key_find(struct bytes expression, struct bytes arguments,

@@ -63,6 +63,7 @@ struct task {
     struct bytes call_type;                       /* of a call */
     bool is_at_most_once;                         /* of a call */
     bool fails_fast;                              /* likewise: while its type's breaker is open */
+    const struct template *priority;              /* of a call; NULL: that of its run */
     const struct compensation_spec *compensation; /* NULL: none */
     struct catch_spec *catch_spec;                /* of a try */
     bool asks_person;                             /* of a try: before an error leaves it */
@@ -88,6 +89,7 @@ struct definition {
     bool compensates_on_fault;
     uint32_t level;                    /* nodes below it do not know all that it says */
     const struct template *attributes; /* of its runs, found in their input; NULL: none */
+    const struct template *priority;   /* likewise */
     const struct schedule *schedule;   /* when they begin by themselves; NULL: they do not */
     struct task **tasks;
     uint32_t task_count;

@@ -10,15 +10,23 @@ static uint64_t interval_ns(const struct gate_rule *rule)
     return (rule->rate_us * 1000 + rule->rate - 1) / rule->rate;
 }
 
+/* What has left under a slower rate than this one counts as one burst at most. */
+static uint64_t full_ns_of(const struct gate_rule *rule, const struct gate *gate)
+{
+    const uint64_t latest_ns = gate->left_us * 1000 + interval_ns(rule) * rule->burst;
+    return gate->left_us != 0 && latest_ns < gate->full_ns ? latest_ns : gate->full_ns;
+}
+
 /* Each takes its interval of a time that may lie ahead of the clock by the burst's. */
 static uint32_t rate_room(const struct gate_rule *rule, const struct gate *gate, uint64_t now_us,
                           uint64_t *until_us_out)
 {
     const uint64_t interval = interval_ns(rule), now_ns = now_us * 1000;
-    const uint64_t ahead_ns = gate->full_ns > now_ns ? gate->full_ns - now_ns : 0;
+    const uint64_t full_ns = full_ns_of(rule, gate);
+    const uint64_t ahead_ns = full_ns > now_ns ? full_ns - now_ns : 0;
     const uint64_t burst_ns = interval * rule->burst;
     if (ahead_ns + interval > burst_ns) {
-        *until_us_out = (gate->full_ns + interval - burst_ns + 999) / 1000;
+        *until_us_out = (full_ns + interval - burst_ns + 999) / 1000;
         return 0;
     }
     const uint64_t count = (burst_ns - ahead_ns) / interval;
@@ -32,10 +40,11 @@ static bool has_breaker(const struct gate_rule *rule)
     return rule->breaker.failures > 0 || rule->breaker.share > 0;
 }
 
+/* Where the rule has come to ask for fewer than have succeeded, one more closes the breaker. */
 static uint32_t probe_room(const struct gate_rule *rule, const struct gate *gate)
 {
     const uint64_t used = (uint64_t)gate->probing + gate->proved;
-    return used < rule->breaker.probes ? rule->breaker.probes - (uint32_t)used : 0;
+    return used < rule->breaker.probes ? rule->breaker.probes - (uint32_t)used : gate->probing == 0;
 }
 
 static void window_turn(const struct breaker_rule *rule, struct gate *gate, uint64_t now_us)
@@ -155,9 +164,10 @@ bool gate_take(const struct gate_rule *rule, struct gate *gate, uint64_t now_us)
     assert(gate_room(rule, gate, now_us).count > 0);
     gate->running++;
     if (rule->rate > 0) {
-        const uint64_t now_ns = now_us * 1000;
-        gate->full_ns = (gate->full_ns > now_ns ? gate->full_ns : now_ns) + interval_ns(rule);
+        const uint64_t now_ns = now_us * 1000, full_ns = full_ns_of(rule, gate);
+        gate->full_ns = (full_ns > now_ns ? full_ns : now_ns) + interval_ns(rule);
     }
+    gate->left_us = now_us;
     if (!has_breaker(rule) || gate->breaker == BREAKER_CLOSED)
         return false;
     gate->breaker = BREAKER_HALF_OPEN;
@@ -176,7 +186,7 @@ void gate_end(const struct gate_rule *rule, struct gate *gate, const struct gate
 uint64_t gate_blank_us(const struct gate_rule *rule, const struct gate *gate)
 {
     const uint64_t window_us = rule->breaker.window_us;
-    uint64_t blank_us = rule->rate > 0 ? (gate->full_ns + 999) / 1000 : 0;
+    uint64_t blank_us = rule->rate > 0 ? (full_ns_of(rule, gate) + 999) / 1000 : 0;
     uint64_t heard_us = 0;
     if (gate->running > 0 || gate->probing > 0)
         return UINT64_MAX;

@@ -38,6 +38,7 @@ enum breaker_state { BREAKER_CLOSED, BREAKER_OPEN, BREAKER_HALF_OPEN };
 struct gate {
     uint32_t running;   /* out now */
     uint64_t full_ns;   /* nanoseconds since 1970: from then on the whole burst may leave again */
+    uint64_t left_us;   /* when the last one left */
     uint8_t breaker;    /* enum breaker_state */
     uint64_t window_us; /* when the window began in which `calls` and `failed` are counted */
     uint32_t calls, failed;
@@ -92,6 +93,7 @@ uint64_t gate_blank_us(const struct gate_rule *rule, const struct gate *gate);
 enum {
     LIMIT_KEY_BYTES_MAX = 64,
     LIMIT_EXCEPTIONS_MAX = 100,
+    LIMIT_DECLARED_MAX = 32, /* types in a definition, and definitions for a type */
     LIMIT_PAUSED_MAX = 100,
     LIMIT_WEIGHT_MAX = 1000,
     LIMIT_DOCUMENT_BYTES_MAX = 16384,
@@ -104,9 +106,15 @@ struct limit_exception {
     struct gate_rule rule;
 };
 
+/* What the newest release of a definition says of the type. */
+struct limit_declared {
+    struct bytes definition;
+    struct bytes document; /* value */
+};
+
 struct limit {
     struct bytes document; /* value: as it was given */
-    struct bytes by;       /* who has set it; of a definition its name */
+    struct bytes by;       /* the definition that declares it; empty: a person has set it */
     uint64_t set_us;
     bool is_removed;       /* it limits nothing any more, and goes when nothing is left behind it */
     bool is_reviewed;      /* it has changed: keys that could not go on are looked at again */
@@ -116,6 +124,7 @@ struct limit {
     struct gate_rule each;  /* of those of one key */
     struct list exceptions; /* struct limit_exception */
     struct list paused;     /* struct bytes: keys */
+    struct list declared;   /* struct limit_declared, in the order in which they came */
 };
 
 /* ---- queues ---- */
@@ -146,6 +155,7 @@ struct queued {
     uint64_t out_us; /* 0: it waits */
     uint64_t cost;   /* that was added to the turn; 0: none */
     bool is_probe, is_probe_of_key;
+    bool was_held; /* a gate was shut when it came */
 };
 
 extern const struct schema schema_limit, schema_lane, schema_queued;

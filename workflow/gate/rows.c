@@ -33,6 +33,13 @@ static const struct field exception_fields[] = {
 static const struct schema schema_exception =
     SCHEMA("limit-exception", struct limit_exception, exception_fields);
 
+static const struct field declared_fields[] = {
+    FIELD(struct limit_declared, definition, 1, FIELD_STRING),
+    FIELD(struct limit_declared, document, 2, FIELD_BINARY),
+};
+static const struct schema schema_declared =
+    SCHEMA("limit-declared", struct limit_declared, declared_fields);
+
 static const struct field limit_fields[] = {
     FIELD(struct limit, document, 1, FIELD_VALUE),
     FIELD(struct limit, by, 2, FIELD_STRING),
@@ -46,6 +53,7 @@ static const struct field limit_fields[] = {
     FIELD(struct limit, exceptions, 10, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_exception),
     FIELD(struct limit, paused, 11, FIELD_STRING, .is_list = true),
+    FIELD(struct limit, declared, 12, FIELD_MESSAGE, .is_list = true, .schema = &schema_declared),
 };
 const struct schema schema_limit = SCHEMA("limit", struct limit, limit_fields);
 
@@ -65,6 +73,7 @@ static const struct field gate_fields[] = {
     FIELD(struct gate, opened_calls, 13, FIELD_U32),
     FIELD(struct gate, opened_failed, 14, FIELD_U32),
     FIELD(struct gate, error, 15, FIELD_STRING),
+    FIELD(struct gate, left_us, 16, FIELD_U64),
 };
 static const struct schema schema_gate = SCHEMA("gate", struct gate, gate_fields);
 
@@ -84,5 +93,6 @@ static const struct field queued_fields[] = {
     FIELD(struct queued, cost, 3, FIELD_U64),
     FIELD(struct queued, is_probe, 4, FIELD_BOOL),
     FIELD(struct queued, is_probe_of_key, 5, FIELD_BOOL),
+    FIELD(struct queued, was_held, 6, FIELD_BOOL),
 };
 const struct schema schema_queued = SCHEMA("queued", struct queued, queued_fields);

@@ -55,7 +55,7 @@ MUST_USE enum pawl_error query_incidents(struct query *query, struct bytes body,
 MUST_USE enum pawl_error query_retention(struct query *query, struct bytes body,
                                          struct bytes *answer_out); /* retention.c */
 /* namespace_name: empty: all. */
-MUST_USE enum pawl_error query_steps(struct query *query, struct bytes namespace_name,
+MUST_USE enum pawl_error query_steps(struct query *query, const struct msg_list *list,
                                      struct bytes *answer_out); /* steps.c */
 /* Of the type that `definition` names, with those of its keys that come behind `after`; or of all,
  * without keys. PAWL_E_NOT_FOUND. */

@@ -219,7 +219,8 @@ static enum pawl_error limit_pack(struct query *query, struct bytes type, const 
     const bool has_keys = list->definition.size > 0;
     struct gate_lane whole;
     TRY(lane_find(query, type, &whole));
-    pack_map(query->scratch, 6 + GATE_PAIRS + WAITING_PAIRS + (has_keys ? KEYS_PAIRS : 0));
+    pack_map(query->scratch,
+             LIMIT_PAIRS + GATE_PAIRS + WAITING_PAIRS + (has_keys ? KEYS_PAIRS : 0));
     wf_limit_pack(query->scratch, type, limit);
     gate_pack(query, &limit->whole, &whole.gate, list->asked_us);
     TRY(waiting_pack(query, key_ready_prefix(query->arena, type)));

@@ -188,7 +188,7 @@ static enum pawl_error list_query(struct query *query, enum request_kind kind, s
     if (kind == REQUEST_LIST || kind == REQUEST_FIND)
         return query_find(query, &list, answer_out);
     if (kind == REQUEST_STEPS)
-        return query_steps(query, list.namespace_name, answer_out);
+        return query_steps(query, &list, answer_out);
     if (kind == REQUEST_LIMIT_LIST)
         return query_limits(query, &list, answer_out);
     if (kind == REQUEST_SCHEDULE_LIST)

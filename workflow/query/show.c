@@ -307,10 +307,12 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     uint32_t kinds = 0;
     for (size_t i = 0; i < 3; i++)
         kinds += omitted[i].count > 0;
-    pack_map(out, 15u + (kinds > 0) + (run->row.tokens.count > 1) +
+    pack_map(out, 15u + (run->row.priority != 0) + (kinds > 0) + (run->row.tokens.count > 1) +
                       (run->row.has_attributes ? 1 : 0) + !id128_is_none(run->row.parent.run));
     query_head_pack(out, run);
     parent_pack(out, &run->row);
+    if (run->row.priority != 0)
+        pack_pair_unsigned(out, "priority", run->row.priority);
     TRY(attributes_pack(query, run));
     TRY(positions_pack(out, run, definition));
     pack_text(out, "input");

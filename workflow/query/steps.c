@@ -1,72 +1,89 @@
 /* Steps that wait for a worker: a line for each type. */
 #include "workflow/definition/time.h"
 #include "workflow/query/answer.h"
-#include "workflow/rows/find.h"
-#include "workflow/run/dispatch.h"
 
 enum {
     TYPES_MAX = 1000,
     COUNTED_MAX = 10000, /* of one type; then there are "more than" that */
+    QUEUES_MAX = 1000,   /* of one type, in which the oldest step is looked for */
     LOOKED_AT_MAX = 100000,
 };
 
 struct page {
     struct bytes begin, end; /* keys that are still to be looked at */
     uint32_t count, looked_at;
+    uint64_t now_us; /* of who asks; 0: he does not say */
     bool is_done;
 };
 
-/* The step that a row stands for, as its run has it. */
-static enum pawl_error step_find(struct query *query, struct bytes key, struct run_row *run_out,
-                                 const struct step_row **step_out)
+/* The oldest step of a type is the first one of some queue and priority. row: its very first. */
+static enum pawl_error oldest_find(struct query *query, struct page *page, struct row row,
+                                   struct bytes end, uint64_t *since_us_out)
 {
-    struct id128 run;
-    uint32_t number;
-    if (!key_ready_parse(key, &run, &number))
-        return PAWL_E_CORRUPT;
-    TRY(find_run(&query->rows, run, run_out));
-    *step_out = awaited_step(run_out, number);
-    return *step_out != NULL ? PAWL_OK : PAWL_E_CORRUPT;
+    const struct view *view = query->rows.view;
+    *since_us_out = UINT64_MAX;
+    for (size_t i = 0, found = 1; i < QUEUES_MAX && found > 0; i++) {
+        struct ready_place place;
+        if (!key_ready_parse(row.key, &place))
+            return PAWL_E_CORRUPT;
+        if (place.ready_us < *since_us_out)
+            *since_us_out = place.ready_us;
+        const struct bytes begin = key_ready_next_priority(query->arena, row.key);
+        if (begin.data == NULL || end.data == NULL)
+            return PAWL_E_NO_MEMORY;
+        TRY(view->scan(view->self, TABLE_READY, begin, end, 1, &row, &found));
+        page->looked_at++;
+    }
+    return PAWL_OK;
 }
 
-/* Those of a type are one behind the other, the one that has waited longest first. */
+/* Up to the NUL that ends it, which is taken too. */
+static struct bytes name_take(struct bytes *key)
+{
+    const struct bytes name = bytes_of(key->data, strnlen((const char *)key->data, key->size));
+    const size_t taken = name.size + (name.size < key->size);
+    *key = bytes_of(key->data + taken, key->size - taken);
+    return name;
+}
+
+/* Those of a type are one behind the other. */
 static enum pawl_error type_add(struct query *query, struct page *page)
 {
     const struct view *view = query->rows.view;
     struct buffer *out = query->scratch;
-    uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     struct row row;
-    struct run_row run;
-    const struct step_row *step;
     size_t found;
     uint32_t count;
+    uint64_t since_us;
     TRY(view->scan(view->self, TABLE_READY, page->begin, page->end, 1, &row, &found));
     page->is_done = found == 0;
     if (page->is_done)
         return PAWL_OK;
-    TRY(step_find(query, row.key, &run, &step));
-    const struct bytes prefix =
-        key_ready_prefix(query->arena, step_type_name(run.namespace_name, step->type, room));
+    struct bytes rest = row.key;
+    pack_map(out, page->now_us != 0 ? 6 : 5);
+    pack_pair_string(out, "namespace", name_take(&rest));
+    pack_pair_string(out, "type", name_take(&rest));
+    const struct bytes prefix = bytes_of(row.key.data, row.key.size - rest.size);
+    page->begin = key_end(query->arena, prefix);
     TRY(query_count(query, TABLE_READY, prefix, COUNTED_MAX, &count));
-    pack_map(out, 5);
-    pack_pair_string(out, "namespace", run.namespace_name);
-    pack_pair_string(out, "type", step->type);
+    TRY(oldest_find(query, page, row, page->begin, &since_us));
     pack_pair_unsigned(out, "waiting", count);
     pack_text(out, "areMore");
     pack_bool(out, count >= COUNTED_MAX);
     pack_text(out, "since");
-    time_pack(step->ready_us, out);
+    time_pack(since_us, out);
+    if (page->now_us != 0)
+        pack_pair_unsigned(out, "seconds",
+                           page->now_us > since_us ? (page->now_us - since_us) / 1000000 : 0);
     page->count++;
     page->looked_at += count;
-    page->begin = key_end(query->arena, prefix);
-    return page->begin.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static enum pawl_error page_open(struct query *query, struct bytes namespace_name,
                                  struct page *page)
 {
     const size_t begin = query->scratch->size;
-    *page = (struct page){.is_done = false};
     if (namespace_name.size == 0)
         return PAWL_OK;
     buffer_append(query->scratch, namespace_name.data, namespace_name.size);
@@ -76,13 +93,13 @@ static enum pawl_error page_open(struct query *query, struct bytes namespace_nam
     return page->end.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
-enum pawl_error query_steps(struct query *query, struct bytes namespace_name,
+enum pawl_error query_steps(struct query *query, const struct msg_list *list,
                             struct bytes *answer_out)
 {
     struct buffer *out = query->scratch;
     struct bytes lines = {NULL, 0};
-    struct page page;
-    TRY(page_open(query, namespace_name, &page));
+    struct page page = {.now_us = list->asked_us};
+    TRY(page_open(query, list->namespace_name, &page));
     const size_t begin = out->size;
     while (!page.is_done && page.count < TYPES_MAX && page.looked_at < LOOKED_AT_MAX)
         TRY(type_add(query, &page));

@@ -89,7 +89,7 @@ struct bytes key_run_number(struct arena *arena, struct id128 run, uint32_t numb
 }
 
 enum {
-    READY_PRIORITY = 0x80, /* the only one for now */
+    READY_PRIORITY_BASE = 0x80 - PRIORITY_USUAL,
     READY_TAIL_BYTES = 8 + 16 + 4,
 };
 
@@ -109,26 +109,33 @@ struct bytes key_ready_queue(struct arena *arena, struct bytes type, struct byte
 }
 
 struct bytes key_ready(struct arena *arena, struct bytes type, struct bytes queue,
-                       uint64_t ready_us, struct id128 run, uint32_t step)
+                       const struct ready_place *place)
 {
-    const uint8_t priority = READY_PRIORITY;
+    const uint8_t priority = (uint8_t)(READY_PRIORITY_BASE + place->priority);
     struct key key = key_begin(arena, type.size + queue.size + 3 + READY_TAIL_BYTES);
     key_add_text(&key, type);
     key_add_text(&key, queue);
     key_add(&key, bytes_of(&priority, 1));
-    key_add_u64(&key, ready_us);
-    key_add(&key, id128_bytes(&run));
-    key_add_u32(&key, step);
+    key_add_u64(&key, place->ready_us);
+    key_add(&key, id128_bytes(&place->run));
+    key_add_u32(&key, place->step);
     return key_bytes(&key);
 }
 
-bool key_ready_parse(struct bytes key, struct id128 *run_out, uint32_t *step_out)
+struct bytes key_ready_next_priority(struct arena *arena, struct bytes key)
+{
+    return key_end(arena, bytes_of(key.data, key.size - READY_TAIL_BYTES));
+}
+
+bool key_ready_parse(struct bytes key, struct ready_place *place_out)
 {
     if (key.size < READY_TAIL_BYTES + 4)
         return false;
-    const uint8_t *tail = key.data + key.size - 20;
-    memcpy(run_out->byte, tail, 16);
-    *step_out = be32_get(tail + 16);
+    const uint8_t *tail = key.data + key.size - READY_TAIL_BYTES;
+    place_out->priority = (uint8_t)(tail[-1] - READY_PRIORITY_BASE);
+    place_out->ready_us = be64_get(tail);
+    memcpy(place_out->run.byte, tail + 8, 16);
+    place_out->step = be32_get(tail + 24);
     return true;
 }
 

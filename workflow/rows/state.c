@@ -77,6 +77,8 @@ static const struct field step_row_fields[] = {
     TASK_NAME(struct step_row, 26),
     FIELD(struct step_row, is_child, 28, FIELD_BOOL),
     FIELD(struct step_row, queued, 29, FIELD_BINARY),
+    FIELD(struct step_row, priority, 30, FIELD_U8),
+    FIELD(struct step_row, fails_fast, 31, FIELD_BOOL),
 };
 SCHEMA_LOOPS(step_row)
 const struct schema schema_step_row = SCHEMA_LOOPED("step-row", struct step_row, step_row);
@@ -130,6 +132,7 @@ static const struct field parent_fields[] = {
     FENCE(struct parent, fence, 3),
     FIELD(struct parent, depth, 7, FIELD_U32),
     FIELD(struct parent, links, 8, FIELD_U32),
+    FIELD(struct parent, priority, 9, FIELD_U8),
 };
 static const struct schema schema_parent = SCHEMA("parent", struct parent, parent_fields);
 
@@ -177,6 +180,7 @@ static const struct field run_row_fields[] = {
           .schema = &schema_pending_event),
     FIELD(struct run_row, has_taken, 31, FIELD_BOOL),
     FIELD(struct run_row, is_scheduled, 32, FIELD_BOOL),
+    FIELD(struct run_row, priority, 33, FIELD_U8),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);

@@ -117,6 +117,8 @@ struct step_row {
     bool has_row;             /* it has ended before, and is done again */
     bool was_handed_over;     /* a worker that stopped had begun it */
     bool is_child;            /* a run of its own does it, whose workflow id is `session` */
+    uint8_t priority;         /* 0: that of its run */
+    bool fails_fast;          /* it does not wait for a breaker */
     struct task_name name;    /* of its task */
     struct bytes queued; /* struct queued, encoded: of a type that has limits; empty: of none */
 };
@@ -187,6 +189,7 @@ struct parent {
     struct msg_fence fence;
     uint32_t depth; /* how many runs stand above the other one, each waiting for the next */
     uint32_t links; /* how many began one after the other, for which nobody waits; up to a limit */
+    uint8_t priority; /* of the other one, unless its definition has one */
 };
 
 /* Of its definition, that the run was under before. */
@@ -220,7 +223,14 @@ struct run_row {
     struct list arrivals; /* struct pending_event, in the order in which they came */
     bool has_taken;       /* events: which, TABLE_TAKEN says */
     bool is_scheduled;    /* it has begun by itself */
+    uint8_t priority;     /* 0: the usual one */
 };
+
+static inline uint8_t step_priority(const struct run_row *run, const struct step_row *step)
+{
+    const uint8_t given = step->priority != 0 ? step->priority : run->priority;
+    return given != 0 ? given : PRIORITY_USUAL;
+}
 
 /* What is done again inside of the task is new work, as often as it was undone. */
 struct undo_scope {
@@ -253,6 +263,7 @@ enum timer_kind {
     TIMER_LISTEN = 11,      /* the run looks for events */
     TIMER_SCHEDULE = 12,    /* the key names the schedule of `errand.type` in its namespace */
     TIMER_HEARD = 13,       /* of an event again: that schedule is told of it */
+    TIMER_SHED = 14,        /* a breaker is open for the steps whose keys begin with `row` */
 };
 
 enum errand_kind {
@@ -467,9 +478,18 @@ struct bytes key_definition(struct arena *arena, struct bytes namespace_name, st
 struct bytes key_name(struct arena *arena, struct bytes namespace_name, struct bytes name);
 struct bytes key_run(struct arena *arena, struct id128 run);
 struct bytes key_run_number(struct arena *arena, struct id128 run, uint32_t number);
+/* Where a step stands in its queue. */
+struct ready_place {
+    uint8_t priority;
+    uint64_t ready_us;
+    struct id128 run;
+    uint32_t step;
+};
 /* queue: the key that the step has for the limits of its type, if any. */
 struct bytes key_ready(struct arena *arena, struct bytes type, struct bytes queue,
-                       uint64_t ready_us, struct id128 run, uint32_t step);
+                       const struct ready_place *place);
+/* Of such a key: the smallest one behind all steps of that queue and priority. */
+struct bytes key_ready_next_priority(struct arena *arena, struct bytes key);
 /* Of all steps of a type; of those in one of its queues. */
 struct bytes key_ready_prefix(struct arena *arena, struct bytes type);
 struct bytes key_ready_queue(struct arena *arena, struct bytes type, struct bytes queue);
@@ -482,7 +502,7 @@ struct bytes key_turn(struct arena *arena, struct bytes type, uint8_t place, uin
 bool key_turn_parse(struct bytes key, struct bytes type, uint8_t *place_out, uint64_t *by_out,
                     struct bytes *queue_out);
 /* False: not a key of TABLE_READY. */
-bool key_ready_parse(struct bytes key, struct id128 *run_out, uint32_t *step_out);
+bool key_ready_parse(struct bytes key, struct ready_place *place_out);
 struct bytes key_handout(struct arena *arena, struct id128 session, const struct msg_fence *fence);
 struct bytes key_attempt(struct arena *arena, struct id128 run, uint32_t step,
                          const struct msg_fence *fence);

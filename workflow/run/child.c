@@ -82,7 +82,7 @@ enum pawl_error wf_child_start(struct decide *decide, struct run *run, struct by
     const uint32_t links = before < CHILD_LINKS_QUICK ? before + 1 : before;
     *child_out = wf_id_make(decide);
     struct errand errand = errand_of(run, ERRAND_START, *child_out);
-    errand.parent = (struct parent){.run = run->id, .links = links};
+    errand.parent = (struct parent){.run = run->id, .links = links, .priority = run->row.priority};
     errand.type = type;
     errand.value = input;
     return run->reliving != NULL
@@ -99,7 +99,8 @@ enum pawl_error wf_child_send(struct decide *decide, struct run *run, uint32_t n
                                     .step = number,
                                     .fence = step->fence,
                                     .depth = run->row.parent.depth + 1,
-                                    .links = run->row.parent.links};
+                                    .links = run->row.parent.links,
+                                    .priority = run->row.priority};
     if (!step->is_undo) {
         errand.type = step->type;
         errand.value = step->arguments;

@@ -120,6 +120,7 @@ struct decision {
     struct decision_readied {              /* steps that now wait for a worker */
         struct bytes type;                 /* by dispatch's name */
         uint64_t from_us;                  /* none of them can be handed out before; 0: now */
+        bool is_ordered; /* by limits or priorities: it is not plain (dispatch.h) */
     } * readied;
     size_t readied_count;
     struct decision_record { /* what it told of a run; the last one first */
@@ -132,9 +133,8 @@ struct decision {
     /* CMD_DISPATCH: more steps of the type may be ready; again, from when on */
     bool has_more;
     uint64_t more_us;
-    bool is_limited;      /* the type has limits */
-    struct bytes limited; /* CMD_LIMIT: the type whose limits are others now */
-    size_t opened_count;  /* circuit breakers that it has opened */
+    bool is_plain;       /* the type is (dispatch.h) */
+    size_t opened_count; /* circuit breakers that it has opened */
     struct dispatch_draft draft;
 };
 

@@ -121,6 +121,15 @@ enum pawl_error wf_decision_readied(struct decide *decide, struct bytes type, ui
     return PAWL_OK;
 }
 
+enum pawl_error wf_decision_ordered(struct decide *decide, struct bytes type)
+{
+    struct decision *decision = decide->decision;
+    TRY(wf_decision_readied(decide, type, 0));
+    for (size_t i = 0; i < decision->readied_count; i++)
+        decision->readied[i].is_ordered |= bytes_equal(decision->readied[i].type, type);
+    return PAWL_OK;
+}
+
 enum pawl_error wf_decision_told(struct decide *decide, struct bytes namespace_name,
                                  struct list events)
 {

@@ -29,6 +29,8 @@ MUST_USE enum pawl_error wf_decision_release(struct decide *decide, struct id128
 /* Steps of the type wait; none can be handed out before from_us (0: now). */
 MUST_USE enum pawl_error wf_decision_readied(struct decide *decide, struct bytes type,
                                              uint64_t from_us);
+/* The same from now on, and no new step of the type may go past them unseen. */
+MUST_USE enum pawl_error wf_decision_ordered(struct decide *decide, struct bytes type);
 /* Decide something else in the place of decide->command, as part of this decision. */
 MUST_USE enum pawl_error wf_decide_instead(struct decide *decide, const struct command *command,
                                            enum pawl_error (*decided)(struct decide *decide));

@@ -4,12 +4,15 @@
 #include "workflow/run/cache.h"
 #include "workflow/run/commands.h"
 #include "workflow/run/decision.h"
+#include "workflow/run/declared.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/permit.h"
 #include "workflow/run/request.h"
 #include "workflow/run/schedule.h"
 
 #include "workflow/definition/connector.h"
+#include "workflow/definition/limit.h"
+#include "workflow/definition/node.h"
 #include "workflow/definition/version.h"
 
 static void warning_pack(struct buffer *buffer, const struct pawl_diag *diag)
@@ -54,17 +57,33 @@ static uint32_t unserved_pack(struct decide *decide, const struct definition *de
     return count;
 }
 
+static enum pawl_error dissents_pack(struct decide *decide, const struct definition *definition,
+                                     struct buffer *buffer, uint32_t *count)
+{
+    struct node_pairs pairs = node_pairs_of(limits_declared(definition->value));
+    struct node_pair pair;
+    while (node_pair_next(&pairs, &pair)) {
+        struct pawl_diag dissent;
+        TRY(wf_limits_dissent(decide, definition, pair.key, pair.value, &dissent));
+        if (dissent.text[0] == '\0')
+            continue;
+        warning_pack(buffer, &dissent);
+        ++*count;
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error answer_make(struct decide *decide, const struct definition *definition,
                                    bool is_existing)
 {
-    struct buffer *buffer = decide->scratch, unserved = {.limit = 0};
+    struct buffer *buffer = decide->scratch;
+    struct bytes more = {NULL, 0}; /* warnings that only a cluster can give */
     size_t begin = buffer->size, count;
     const struct definition_warning *warnings = definition_warnings(definition, &count);
-    const uint32_t unserved_count = unserved_pack(decide, definition, &unserved);
-    if (unserved.is_failed) {
-        buffer_done(&unserved);
-        return PAWL_E_NO_MEMORY;
-    }
+    uint32_t more_count = unserved_pack(decide, definition, buffer);
+    TRY(dissents_pack(decide, definition, buffer, &more_count));
+    if (more_count > 0)
+        TRY(wf_scratch_take(decide, begin, &more));
     pack_map(buffer, 5);
     pack_pair_string(buffer, "namespace", definition->namespace_name);
     pack_pair_string(buffer, "name", definition->name);
@@ -72,11 +91,10 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
     pack_text(buffer, "existing");
     pack_bool(buffer, is_existing);
     pack_text(buffer, "warnings");
-    pack_array(buffer, (uint32_t)count + unserved_count);
+    pack_array(buffer, (uint32_t)count + more_count);
     for (size_t i = 0; i < count; i++)
         warning_pack(buffer, &warnings[i].diag);
-    buffer_append(buffer, unserved.data, unserved.size);
-    buffer_done(&unserved);
+    buffer_append(buffer, more.data, more.size);
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
 
@@ -111,14 +129,16 @@ static bool is_newer(struct bytes version, struct bytes latest)
 static enum pawl_error latest_put(struct decide *decide, const struct definition *definition)
 {
     struct bytes key = key_name(decide->arena, definition->namespace_name, definition->name);
-    struct bytes latest;
+    struct bytes latest = {NULL, 0};
     enum pawl_error error = changes_get(&decide->changes, TABLE_LATEST, key, &latest);
     if (error == PAWL_OK && !is_newer(definition->version, latest))
         return PAWL_OK;
-    if (version_is_release(definition->version))
-        TRY(wf_schedule_adopt(decide, definition));
     if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
         return error;
+    if (version_is_release(definition->version)) {
+        TRY(wf_schedule_adopt(decide, definition));
+        TRY(wf_limits_declare(decide, definition, latest));
+    }
     struct bytes version = arena_copy(decide->arena, definition->version);
     if (version.data == NULL)
         return PAWL_E_NO_MEMORY;

@@ -28,9 +28,9 @@ struct type_row {
     size_t member_count, member_capacity;
     size_t free_count;
     uint64_t turn;
-    bool has_waiting;  /* steps of it may wait for a session */
-    uint64_t from_us;  /* and cannot leave before; 0: now */
-    bool is_unlimited; /* it is known to have no limits */
+    bool has_waiting; /* steps of it may wait for a session */
+    uint64_t from_us; /* and cannot leave before; 0: now */
+    bool is_plain;    /* dispatch.h, 4 */
     bool is_offer;
     LIST_LINK(struct type_row) offer;
 };
@@ -612,11 +612,11 @@ bool dispatch_pick(const struct dispatch *dispatch, struct bytes type_name,
     return type != NULL && member_pick(dispatch, type, draft, session_out);
 }
 
-bool dispatch_pick_unlimited(const struct dispatch *dispatch, struct bytes type_name,
-                             struct dispatch_draft *draft, struct id128 *session_out)
+bool dispatch_pick_plain(const struct dispatch *dispatch, struct bytes type_name,
+                         struct dispatch_draft *draft, struct id128 *session_out)
 {
     struct type_row *type = type_find(dispatch, type_name);
-    return type != NULL && type->is_unlimited && member_pick(dispatch, type, draft, session_out);
+    return type != NULL && type->is_plain && member_pick(dispatch, type, draft, session_out);
 }
 
 void dispatch_adopt(const struct dispatch_draft *draft)
@@ -640,17 +640,17 @@ void dispatch_type_waits(struct dispatch *dispatch, struct bytes name, uint64_t 
     offer_settle(dispatch, type);
 }
 
-void dispatch_limits_know(struct dispatch *dispatch, struct bytes name, bool has_none)
+void dispatch_know_plain(struct dispatch *dispatch, struct bytes name, bool is_plain)
 {
     struct type_row *type = type_find(dispatch, name);
     if (type != NULL)
-        type->is_unlimited = has_none;
+        type->is_plain = is_plain;
 }
 
-bool dispatch_is_unlimited(const struct dispatch *dispatch, struct bytes name)
+bool dispatch_is_plain(const struct dispatch *dispatch, struct bytes name)
 {
     const struct type_row *type = type_find(dispatch, name);
-    return type != NULL && type->is_unlimited;
+    return type != NULL && type->is_plain;
 }
 
 uint64_t dispatch_wake_us(const struct dispatch *dispatch)

@@ -6,6 +6,8 @@
  * 2. Picking is fair: the sessions of a type take turns. One that let a step go without a report is
  * asked last, until it reports one: it may hang, and others do not.
  * 3. Deterministic: the order of sessions is the order in which they were put.
+ * 4. A type is plain when it is known to have no limits, and that no step with a priority waits:
+ * a new step may then go to a session without a look at any row.
  *
  * What is called a type here is a step type of one namespace, under one name: step_type_name. So no
  * worker ever sees the steps of another namespace.
@@ -71,9 +73,9 @@ struct dispatch_draft {
  * none has credit. */
 bool dispatch_pick(const struct dispatch *dispatch, struct bytes type, struct dispatch_draft *draft,
                    struct id128 *session_out);
-/* The same of a type that is known to have no limits; false as well: it may have some. */
-bool dispatch_pick_unlimited(const struct dispatch *dispatch, struct bytes type,
-                             struct dispatch_draft *draft, struct id128 *session_out);
+/* The same of a type that is plain; false as well: it is not. */
+bool dispatch_pick_plain(const struct dispatch *dispatch, struct bytes type,
+                         struct dispatch_draft *draft, struct id128 *session_out);
 /* The draft's session gave one back (its report is being decided). */
 void dispatch_draft_give_back(struct dispatch_draft *draft, struct id128 session);
 /* After a decision was adopted: turn-taking moves on past the session picked last for each type. No
@@ -84,9 +86,9 @@ void dispatch_adopt(const struct dispatch_draft *draft);
  * type that nobody serves is not remembered: when a session is put, say again what may wait for it.
  */
 void dispatch_type_waits(struct dispatch *dispatch, struct bytes type, uint64_t from_us);
-/* Whether the type is known to have no limits; until then it may have some. */
-void dispatch_limits_know(struct dispatch *dispatch, struct bytes type, bool has_none);
-bool dispatch_is_unlimited(const struct dispatch *dispatch, struct bytes type);
+/* Until that is said it is not plain. */
+void dispatch_know_plain(struct dispatch *dispatch, struct bytes type, bool is_plain);
+bool dispatch_is_plain(const struct dispatch *dispatch, struct bytes type);
 /* When the next of those that may wait can leave; UINT64_MAX: none of them waits for a time. Then
  * dispatch_wake makes it an offer. */
 uint64_t dispatch_wake_us(const struct dispatch *dispatch);

@@ -45,3 +45,16 @@ enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct tok
     TRY(wf_fault_interrupt(decide, run, token, depth, is_attempt));
     return wf_advance(decide, run);
 }
+
+enum pawl_error wf_breaker_fire(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct bytes type = token->row.awaited.type;
+    TRY(wf_failure_note(decide, run, token));
+    TRY(fired(decide, run, wf_token_top(token), "breaker-open"));
+    (void)wf_fault(decide, PROBLEM_BREAKER_OPEN,
+                   "calls of '%.*s' fail, and its breaker is open: it was not tried%s",
+                   (int)type.size, (const char *)type.data,
+                   step_was_out(&token->row.awaited) ? " again" : "");
+    TRY(wf_fault_interrupt(decide, run, token, token->frame_count - 1, false));
+    return wf_advance(decide, run);
+}

@@ -11,5 +11,8 @@ MUST_USE enum pawl_error wf_token_fire(struct decide *decide, struct run *run, s
  */
 MUST_USE enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct token *token,
                                        uint32_t depth, bool is_attempt);
+/* The token's step waits behind a breaker that is open, and is not to. The run is advanced. */
+MUST_USE enum pawl_error wf_breaker_fire(struct decide *decide, struct run *run,
+                                         struct token *token);
 
 #endif

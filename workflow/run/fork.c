@@ -140,6 +140,7 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
                                             .definition = old->definition,
                                             .version = version_first(old),
                                             .workflow_id = id_choose(decide, old),
+                                            .priority = old->priority,
                                             .attributes = past->attributes}};
     struct branch branch = {
         .run = past->run,

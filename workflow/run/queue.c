@@ -3,7 +3,7 @@
 #include "workflow/definition/limit.h"
 #include "workflow/definition/time.h"
 #include "workflow/run/decision.h"
-#include "workflow/run/fault.h"
+#include "workflow/run/timer_rows.h"
 
 enum { COST_MIN = 1000 }; /* microseconds: a step takes something */
 #define COST_MAX ((uint64_t)3600 * 1000000)
@@ -38,6 +38,8 @@ enum pawl_error wf_queues_get(struct decide *decide, struct bytes type, struct q
     TRY(lane_find(decide, queues.type, &queues.whole));
     if (WF_MUTANT(GATE_PASSED))
         queues.limit.whole.running *= 2;
+    if (WF_MUTANT(RATE_PASSED))
+        queues.limit.whole.rate *= 2;
     *queues_out = queues;
     *is_limited_out = true;
     return PAWL_OK;
@@ -47,6 +49,30 @@ enum pawl_error wf_queues_put(struct decide *decide, const struct queues *queues
 {
     return changes_put_row(&decide->changes, TABLE_LANE, queues->type, &schema_lane, &queues->whole,
                            false);
+}
+
+enum pawl_error wf_queues_open(struct decide *decide, struct bytes type, struct queues *queues_out)
+{
+    bool is_limited;
+    TRY(wf_queues_get(decide, type, queues_out, &is_limited));
+    if (!is_limited)
+        *queues_out = (struct queues){.type = arena_copy(decide->arena, type),
+                                      .limit = {.document = value_empty_map, .is_removed = true}};
+    return PAWL_OK;
+}
+
+enum pawl_error wf_queues_change(struct decide *decide, struct queues *queues)
+{
+    struct limit *limit = &queues->limit;
+    limit->is_removed = !limit->whole.is_paused && limit->paused.count == 0 &&
+                        limit->declared.count == 0 && bytes_equal(limit->document, value_empty_map);
+    limit->set_us = decide->context->now_us;
+    limit->is_reviewed = true;
+    limit->reviewed = bytes_of(NULL, 0);
+    queues->whole.is_waiting = true; /* steps may wait since before it had limits */
+    TRY(changes_put_row(&decide->changes, TABLE_LIMIT, queues->type, &schema_limit, limit, false));
+    TRY(wf_queues_put(decide, queues));
+    return wf_decision_ordered(decide, queues->type);
 }
 
 enum pawl_error wf_queues_forget(struct decide *decide, const struct queues *queues)
@@ -185,6 +211,7 @@ enum pawl_error wf_queue_join(struct decide *decide, struct queues *queues, stru
     const struct gate_room own = gate_room(&rule, &lane.gate, decide->context->now_us);
     const struct gate_room whole = room_of(decide, queues);
     TRY(readied(decide, queues, own.count == 0 ? &own : &whole));
+    queued.was_held = own.count == 0 || whole.count == 0;
     return queued_put(decide, &queued, step);
 }
 
@@ -202,50 +229,72 @@ static bool is_broken(const struct gate_room *room)
     return room->hold == GATE_OPEN || room->hold == GATE_PROBING;
 }
 
-enum pawl_error wf_queue_pass(struct decide *decide, const struct run *run, struct bytes type,
-                              struct bytes arguments)
+/* Only what leaves and what opens its breaker shuts a gate by itself. */
+static bool has_moved(const struct gate *gate, uint64_t since_us)
 {
-    const struct step_row step = {.type = type};
-    struct queues queues;
-    struct gate_lane lane;
-    struct bytes key;
-    uint32_t weight;
-    bool is_limited;
-    TRY(queues_of(decide, run, &step, &queues, &is_limited));
-    if (!is_limited)
-        return PAWL_OK;
-    TRY(limit_key_find(queues.limit.key, arguments, decide->arena, &key));
-    TRY(wf_lane_get(decide, &queues, key, &lane));
-    const struct gate_rule rule = limit_rule_of(&queues.limit, key, &weight);
-    const struct gate_room whole = room_of(decide, &queues);
-    const struct gate_room own = gate_room(&rule, &lane.gate, decide->context->now_us);
-    if (!is_broken(&whole) && !is_broken(&own))
-        return PAWL_OK;
-    return wf_fault(decide, PROBLEM_BREAKER_OPEN,
-                    "calls of '%.*s' fail, and its breaker is open: it was not tried",
-                    (int)type.size, (const char *)type.data);
+    return gate->left_us >= since_us || gate->opened_us >= since_us;
 }
 
-enum pawl_error wf_queue_is_shut(struct decide *decide, const struct run *run,
-                                 const struct step_row *step, bool *is_shut_out)
+enum pawl_error wf_queue_hold(struct decide *decide, const struct run *run,
+                              const struct step_row *step, enum queue_hold *hold_out)
 {
-    const uint64_t now_us = decide->context->now_us;
     struct queues queues;
     struct queued queued;
     struct gate_lane lane;
     uint32_t weight;
-    *is_shut_out = false;
-    if (step->state != STEP_READY || step->queued.size == 0)
+    bool is_limited;
+    *hold_out = QUEUE_FREE;
+    TRY(queues_of(decide, run, step, &queues, &is_limited));
+    if (!is_limited)
         return PAWL_OK;
     TRY(wf_queued_read(decide, step, &queued));
-    TRY(queues_of(decide, run, step, &queues, is_shut_out));
-    if (!*is_shut_out)
-        return PAWL_OK;
     TRY(wf_lane_get(decide, &queues, queued.key, &lane));
     const struct gate_rule rule = limit_rule_of(&queues.limit, queued.key, &weight);
-    *is_shut_out =
-        room_of(decide, &queues).count == 0 || gate_room(&rule, &lane.gate, now_us).count == 0;
+    const struct gate_room whole = room_of(decide, &queues);
+    const struct gate_room own = gate_room(&rule, &lane.gate, decide->context->now_us);
+    if (is_broken(&whole) || is_broken(&own))
+        *hold_out = QUEUE_BROKEN;
+    else if (whole.count == 0 || own.count == 0 || queued.was_held ||
+             queues.limit.set_us > step->ready_us ||
+             has_moved(&queues.whole.gate, step->ready_us) || has_moved(&lane.gate, step->ready_us))
+        *hold_out = QUEUE_HELD;
     return PAWL_OK;
+}
+
+/* ---- steps that wait for no breaker ---- */
+
+enum pawl_error wf_queue_shed(struct decide *decide, struct bytes prefix)
+{
+    const struct timer_row row = {.kind = TIMER_SHED, .row = prefix};
+    return wf_timer_row_put(decide, decide->context->now_us, wf_id_make(decide),
+                            REQUEST_TIMER_NUMBER, &row);
+}
+
+enum pawl_error wf_queue_failing_fast(struct decide *decide, struct bytes prefix, size_t max,
+                                      struct row *rows_out, size_t *count_out)
+{
+    const struct view *view = decide->changes.view;
+    const struct bytes end = key_end(decide->arena, prefix);
+    if (prefix.data == NULL || end.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    return view->scan(view->self, TABLE_FAIL_FAST, prefix, end, max, rows_out, count_out);
+}
+
+static enum pawl_error shed_if_any(struct decide *decide, struct bytes prefix)
+{
+    struct row first;
+    size_t count;
+    TRY(wf_queue_failing_fast(decide, prefix, 1, &first, &count));
+    return count > 0 ? wf_queue_shed(decide, prefix) : PAWL_OK;
+}
+
+enum pawl_error wf_queue_fail_fast(struct decide *decide, const struct run *run,
+                                   const struct step_row *step, struct bytes key)
+{
+    enum queue_hold hold;
+    TRY(changes_put_new(&decide->changes, TABLE_FAIL_FAST, key, bytes_of(NULL, 0)));
+    TRY(wf_queue_hold(decide, run, step, &hold));
+    return hold == QUEUE_BROKEN ? wf_queue_shed(decide, key) : PAWL_OK;
 }
 
 /* ---- what is heard of a step that was out ---- */
@@ -306,7 +355,7 @@ static void turn_correct(struct gate_lane *lane, const struct queued *queued, ui
     uint64_t took_us = now_us > queued->out_us ? now_us - queued->out_us : 0;
     took_us = took_us < COST_MIN ? COST_MIN : took_us < COST_MAX ? took_us : COST_MAX;
     lane->took_us = took_us;
-    lane->turn += took_us / weight;
+    lane->turn += WF_MUTANT(TURN_UNPAID) ? 0 : took_us / weight;
     lane->turn -= queued->cost < lane->turn ? queued->cost : lane->turn;
 }
 
@@ -344,6 +393,10 @@ enum pawl_error wf_queue_end(struct decide *decide, const struct run *run, struc
         TRY(wf_lane_settle(decide, &queues, queued.key, &lane));
     }
     TRY(wf_queues_put(decide, &queues));
+    if (queues.whole.gate.opened_us == now_us)
+        TRY(shed_if_any(decide, key_ready_prefix(decide->arena, queues.type)));
+    else if (lane.gate.opened_us == now_us)
+        TRY(shed_if_any(decide, key_ready_queue(decide->arena, queues.type, queued.key)));
     const struct gate_room room = room_of(decide, &queues);
     return was_shut && queues.whole.is_waiting ? readied(decide, &queues, &room) : PAWL_OK;
 }
@@ -358,6 +411,11 @@ void wf_limit_pack(struct buffer *out, struct bytes type, const struct limit *li
     pack_pair_string(out, "type", bytes_of(type.data + space + 1, type.size - space - 1));
     pack_text(out, "limits");
     pack_value(out, limit->document);
+    pack_text(out, "declaredBy");
+    if (limit->by.size > 0)
+        pack_string(out, limit->by);
+    else
+        pack_null(out);
     pack_text(out, "setAt");
     time_pack(limit->set_us, out);
     pack_text(out, "isPaused");

@@ -29,6 +29,11 @@ struct queues {
 MUST_USE enum pawl_error wf_queues_get(struct decide *decide, struct bytes type,
                                        struct queues *queues_out, bool *is_limited_out);
 MUST_USE enum pawl_error wf_queues_put(struct decide *decide, const struct queues *queues);
+/* For who changes its limits: where it has none, they are as if they had been removed. */
+MUST_USE enum pawl_error wf_queues_open(struct decide *decide, struct bytes type,
+                                        struct queues *queues_out);
+/* They are queues->limit from now on, and whoever waits is looked at again. */
+MUST_USE enum pawl_error wf_queues_change(struct decide *decide, struct queues *queues);
 /* Nothing limits the type any more, and nothing waits behind its gates. */
 MUST_USE enum pawl_error wf_queues_forget(struct decide *decide, const struct queues *queues);
 
@@ -42,12 +47,14 @@ MUST_USE enum pawl_error wf_lane_settle(struct decide *decide, const struct queu
 /* The step begins to wait, in the queue of its key. arguments: its own. */
 MUST_USE enum pawl_error wf_queue_join(struct decide *decide, struct queues *queues,
                                        struct bytes arguments, struct step_row *step);
-/* A step that is not to wait for a breaker: a fault while that of its type or key is open. */
-MUST_USE enum pawl_error wf_queue_pass(struct decide *decide, const struct run *run,
-                                       struct bytes type, struct bytes arguments);
-/* A step that may wait behind a gate is not kept from leaving by anything but workers. */
-MUST_USE enum pawl_error wf_queue_is_shut(struct decide *decide, const struct run *run,
-                                          const struct step_row *step, bool *is_shut_out);
+/* What keeps a step that is ready from leaving. */
+enum queue_hold {
+    QUEUE_FREE,   /* nothing but workers, nor has anything else since it came */
+    QUEUE_HELD,   /* a gate does, or may have */
+    QUEUE_BROKEN, /* a breaker that is open */
+};
+MUST_USE enum pawl_error wf_queue_hold(struct decide *decide, const struct run *run,
+                                       const struct step_row *step, enum queue_hold *hold_out);
 /* The step is out no more, by what this decision is about. step->queued is empty afterwards. */
 MUST_USE enum pawl_error wf_queue_end(struct decide *decide, const struct run *run,
                                       struct step_row *step);
@@ -55,7 +62,17 @@ MUST_USE enum pawl_error wf_queue_end(struct decide *decide, const struct run *r
 MUST_USE enum pawl_error wf_queued_read(struct decide *decide, const struct step_row *step,
                                         struct queued *queued_out);
 
-/* For answers: namespace, type, limits, setAt, isPaused and pausedKeys, 6 pairs. type: by
+/* A step that begins to wait under this key of TABLE_READY waits for no breaker (shed.h). */
+MUST_USE enum pawl_error wf_queue_fail_fast(struct decide *decide, const struct run *run,
+                                            const struct step_row *step, struct bytes key);
+/* The first such steps whose keys begin so. */
+MUST_USE enum pawl_error wf_queue_failing_fast(struct decide *decide, struct bytes prefix,
+                                               size_t max, struct row *rows_out, size_t *count_out);
+/* All of those fail, in decisions that follow this one at once. */
+MUST_USE enum pawl_error wf_queue_shed(struct decide *decide, struct bytes prefix);
+
+enum { LIMIT_PAIRS = 7 };
+/* For answers: namespace, type, limits, declaredBy, setAt, isPaused and pausedKeys. type: by
  * dispatch's name. */
 void wf_limit_pack(struct buffer *out, struct bytes type, const struct limit *limit);
 

@@ -1,6 +1,7 @@
 /* CMD_DISPATCH: steps that waited for a worker are handed out to sessions with credit. */
 #include "workflow/run/commands.h"
 #include "workflow/run/limit.h"
+#include "workflow/run/priority.h"
 #include "workflow/run/step.h"
 #include "workflow/run/turns.h"
 
@@ -19,14 +20,14 @@ static enum pawl_error queue_leave(struct decide *decide, struct run *run, struc
 static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
                                   const struct queued *queued, bool *is_out_out)
 {
-    struct id128 id, session;
-    uint32_t number;
+    struct id128 session;
+    struct ready_place place;
     struct run run;
     *is_out_out = false;
-    if (!key_ready_parse(ready, &id, &number))
+    if (!key_ready_parse(ready, &place))
         return PAWL_E_CORRUPT;
-    TRY(wf_run_load(decide, id, &run));
-    struct token *token = wf_step_token(&run, number);
+    TRY(wf_run_load(decide, place.run, &run));
+    struct token *token = wf_step_token(&run, place.step);
     if (token == NULL)
         return PAWL_E_CORRUPT;
     struct step_row step = token->row.awaited;
@@ -35,7 +36,7 @@ static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
         return PAWL_OK;
     *is_out_out = true;
     if (!WF_MUTANT(STEP_HANDED_OUT_TWICE))
-        TRY(changes_delete(&decide->changes, TABLE_READY, arena_copy(decide->arena, ready)));
+        TRY(wf_ready_delete(decide, &step, arena_copy(decide->arena, ready)));
     if (queued != NULL)
         TRY(queue_leave(decide, &run, token, queued, &step));
     else
@@ -69,11 +70,10 @@ static enum pawl_error ready_touch(struct decide *decide, const struct row *rows
     enum pawl_error first = PAWL_OK;
     size_t bytes = 0;
     for (size_t i = 0; i < *count; i++) {
-        struct id128 id;
-        uint32_t number;
-        if (!key_ready_parse(rows[i].key, &id, &number))
+        struct ready_place place;
+        if (!key_ready_parse(rows[i].key, &place))
             return PAWL_E_CORRUPT;
-        enum pawl_error error = step_touch(decide, id, number, &bytes);
+        enum pawl_error error = step_touch(decide, place.run, place.step, &bytes);
         if (first == PAWL_OK)
             first = error;
         if (bytes >= DECISION_BYTES_MAX / 4)
@@ -96,23 +96,19 @@ static size_t free_count(struct decide *decide, struct bytes type)
 /* So many of a type that has no limits. */
 static enum pawl_error free_take(struct decide *decide, size_t room)
 {
-    struct bytes begin = key_ready_prefix(decide->arena, decide->command->type);
-    struct bytes end = key_end(decide->arena, begin);
-    struct row *rows = arena_array(decide->arena, room, sizeof *rows);
-    if (rows == NULL || begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
-    const struct view *view = decide->changes.view;
-    size_t found, count;
-    TRY(view->scan(view->self, TABLE_READY, begin, end, room, rows, &found));
-    count = found;
-    TRY(ready_touch(decide, rows, &count));
+    struct front front;
+    TRY(wf_front_find(decide, key_ready_prefix(decide->arena, decide->command->type), room,
+                      &front));
+    decide->decision->is_plain = front.is_usual;
+    size_t count = front.count;
+    TRY(ready_touch(decide, front.steps, &count));
     for (size_t i = 0; i < count; i++) {
         bool is_out;
-        TRY(ready_take(decide, rows[i].key, NULL, &is_out));
+        TRY(ready_take(decide, front.steps[i].key, NULL, &is_out));
         if (!is_out)
             return PAWL_OK;
     }
-    decide->decision->has_more = found == room || count < found;
+    decide->decision->has_more = front.count == room || count < front.count;
     return PAWL_OK;
 }
 
@@ -157,10 +153,10 @@ enum pawl_error wf_ready(struct decide *decide)
 {
     const size_t room = free_count(decide, decide->command->type);
     struct queues queues;
+    bool is_limited;
     decide->decision->has_more = true; /* until fewer than there is room for were ready */
-    TRY(wf_queues_get(decide, decide->command->type, &queues, &decide->decision->is_limited));
+    TRY(wf_queues_get(decide, decide->command->type, &queues, &is_limited));
     if (room == 0)
         return PAWL_OK;
-    return decide->decision->is_limited ? limited_take(decide, &queues, room)
-                                        : free_take(decide, room);
+    return is_limited ? limited_take(decide, &queues, room) : free_take(decide, room);
 }

@@ -193,6 +193,15 @@ static enum pawl_error limit_again(struct replay *replay, const struct journal_e
     return otherwise(replay, event);
 }
 
+static enum pawl_error breaker_again(struct replay *replay, const struct journal_event *event)
+{
+    for (struct token *token = replay->run->tokens; token != NULL; token = token->next)
+        if (step_is_awaited(&token->row.awaited) &&
+            bytes_equal(token->row.awaited.pointer, event->task))
+            return wf_breaker_fire(replay->decide, replay->run, token);
+    return otherwise(replay, event);
+}
+
 /* The token that waits for a moment in that task; NULL: none does. */
 static struct token *waiting_in(const struct run *run, struct bytes task)
 {
@@ -211,6 +220,8 @@ static enum pawl_error timer_again(struct replay *replay, const struct journal_e
         return limit_again(replay, event, false);
     if (bytes_equal(event->detail, BYTES_LITERAL("attempt-timeout")))
         return limit_again(replay, event, true);
+    if (bytes_equal(event->detail, BYTES_LITERAL("breaker-open")))
+        return breaker_again(replay, event);
     struct token *token = waiting_in(run, event->task);
     if (token == NULL)
         return otherwise(replay, event);

@@ -12,6 +12,7 @@
 #include "workflow/run/ending.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/permit.h"
+#include "workflow/run/priority.h"
 #include "workflow/run/request.h"
 #include "workflow/run/value.h"
 
@@ -252,6 +253,7 @@ enum pawl_error wf_run_enter(struct decide *decide, struct run *run)
     TRY(wf_value_receive(decide, run, input, &run->row.input));
     TRY(wf_search_begin(decide));
     TRY(wf_attributes_give(decide, run, input, start_of(decide)->attributes));
+    TRY(wf_priority_give(decide, run, input, start_of(decide)->priority));
     struct journal_event event = {
         .kind = EV_WORKFLOW_STARTED, .value_number = run->row.input, .value = input};
     TRY(wf_journal(decide, run, &event));

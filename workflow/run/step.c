@@ -15,6 +15,7 @@
 #include "workflow/run/journal.h"
 #include "workflow/run/limit.h"
 #include "workflow/run/name.h"
+#include "workflow/run/priority.h"
 #include "workflow/run/queue.h"
 #include "workflow/run/value.h"
 #include "workflow/run/visit.h"
@@ -176,8 +177,10 @@ static enum pawl_error ready_key(struct decide *decide, const struct run *run, u
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     struct queued queued;
     TRY(wf_queued_read(decide, step, &queued));
+    const struct ready_place place = {step_priority(&run->row, step), step->ready_us, run->id,
+                                      number};
     *key_out = key_ready(decide->arena, step_type_name(run->row.namespace_name, step->type, room),
-                         queued.key, step->ready_us, run->id, number);
+                         queued.key, &place);
     return PAWL_OK;
 }
 
@@ -188,27 +191,55 @@ static enum pawl_error ready_put(struct decide *decide, struct run *run, struct 
     struct bytes arguments = step->arguments, key;
     if (queues != NULL && step->arguments_value != 0)
         TRY(wf_value_get(decide, run, step->arguments_value, &arguments));
-    TRY(queues != NULL ? wf_queue_join(decide, queues, arguments, step)
-                       : wf_decision_readied(decide, type, 0));
+    if (queues != NULL)
+        TRY(wf_queue_join(decide, queues, arguments, step));
+    else if (step_priority(&run->row, step) != PRIORITY_USUAL && !WF_MUTANT(PRIORITY_PASSED))
+        TRY(wf_decision_ordered(decide, type));
+    else
+        TRY(wf_decision_readied(decide, type, 0));
     TRY(ready_key(decide, run, token->row.step, step, &key));
     TRY(changes_put_new(&decide->changes, TABLE_READY, key, bytes_of(NULL, 0)));
+    if (step->fails_fast)
+        TRY(wf_queue_fail_fast(decide, run, step, key));
     step->state = STEP_READY;
     return wf_step_put(decide, run, token, step);
 }
 
-/* Nobody takes it at once, or its type may have limits. */
+enum pawl_error wf_ready_delete(struct decide *decide, const struct step_row *step,
+                                struct bytes key)
+{
+    if (step->fails_fast)
+        TRY(changes_delete(&decide->changes, TABLE_FAIL_FAST, key));
+    return changes_delete(&decide->changes, TABLE_READY, key);
+}
+
+/* Where priorities have a say, a new step goes past none that waits. */
+static enum pawl_error way_look(struct decide *decide, struct bytes type, bool is_usual,
+                                bool *is_free_out)
+{
+    const struct dispatch *dispatch = decide->context->dispatch;
+    struct front front;
+    *is_free_out = dispatch_serves(dispatch, type);
+    if (!*is_free_out || (is_usual && dispatch_is_plain(dispatch, type)))
+        return PAWL_OK;
+    TRY(wf_front_find(decide, key_ready_prefix(decide->arena, type), 1, &front));
+    *is_free_out = front.count == 0 || (is_usual && front.is_usual);
+    return PAWL_OK;
+}
+
+/* Nobody takes it at once, or limits or priorities may have a say. */
 static enum pawl_error offer_slowly(struct decide *decide, struct run *run, struct token *token,
                                     struct bytes type, bool can_go, struct step_row *step)
 {
     const struct dispatch *dispatch = decide->context->dispatch;
     struct id128 session;
     struct queues queues;
-    bool is_limited = false;
-    const bool is_unlimited = dispatch_is_unlimited(dispatch, type);
-    if (!is_unlimited)
+    bool is_limited = false, is_free = false;
+    if (!dispatch_is_plain(dispatch, type))
         TRY(wf_queues_get(decide, type, &queues, &is_limited));
-    if (can_go && !is_unlimited && !is_limited &&
-        dispatch_pick(dispatch, type, &decide->decision->draft, &session))
+    if (can_go && !is_limited)
+        TRY(way_look(decide, type, step_priority(&run->row, step) == PRIORITY_USUAL, &is_free));
+    if (is_free && dispatch_pick(dispatch, type, &decide->decision->draft, &session))
         return wf_step_hand_out(decide, run, token, step, session);
     return ready_put(decide, run, token, type, is_limited ? &queues : NULL, step);
 }
@@ -230,7 +261,8 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
     const bool is_late = step->deadline_us != 0 && step->deadline_us <= step->ready_us;
     const bool can_go = !is_late && decide->decision->handout_count < HANDOUTS_MAX;
     struct dispatch_draft *draft = &decide->decision->draft;
-    if (!can_go || !dispatch_pick_unlimited(decide->context->dispatch, type, draft, &session))
+    if (!can_go || step_priority(&run->row, step) != PRIORITY_USUAL ||
+        !dispatch_pick_plain(decide->context->dispatch, type, draft, &session))
         return offer_slowly(decide, run, token, type, can_go, step);
     if (WF_MUTANT(STEP_HANDED_OUT_TWICE))
         TRY(ready_put(decide, run, token, type, NULL, step));
@@ -249,7 +281,7 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, const s
             TRY(wf_limit_extend(decide, run, token, step->ready_us));
         step->ready_us = 0;
         step->queued = bytes_of(NULL, 0);
-        return changes_delete(&decide->changes, TABLE_READY, key);
+        return wf_ready_delete(decide, step, key);
     }
     if (step->state != STEP_OUT)
         return PAWL_OK;

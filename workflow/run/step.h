@@ -29,6 +29,9 @@ MUST_USE enum pawl_error wf_step_offer(struct decide *decide, struct run *run, s
 MUST_USE enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run,
                                           struct token *token, struct step_row *step,
                                           struct id128 session);
+/* What says that the step waits goes. key: of its row in TABLE_READY, in the arena. */
+MUST_USE enum pawl_error wf_ready_delete(struct decide *decide, const struct step_row *step,
+                                         struct bytes key);
 /* The token's step no longer waits and is no longer out. It is not put. */
 MUST_USE enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run,
                                           const struct token *token, struct step_row *step);

@@ -1,38 +1,31 @@
 /* CMD_LIMIT: a person says what limits the steps of a type. What waits goes on by the new rules at
  * once; steps that were out before a type had any limit do not count. */
 #include "proto/utf8.h"
-#include "workflow/definition/limit.h"
+#include "workflow/definition/node.h"
 #include "workflow/run/audit.h"
 #include "workflow/run/commands.h"
 #include "workflow/run/decision.h"
+#include "workflow/run/declared.h"
 #include "workflow/run/permit.h"
-#include "workflow/run/queue.h"
 #include "workflow/run/request.h"
 
 /* ---- what a person asks ---- */
 
-static enum pawl_error limit_set(struct decide *decide, struct limit *limit)
+/* All that people have set or paused; what definitions declare holds again. */
+static enum pawl_error limit_remove(struct decide *decide, struct limit *limit)
 {
-    const struct limit before = *limit;
-    const struct bytes document = decide->command->limit.document;
-    TRY(limit_read(document.size > 0 ? document : value_empty_map, decide->arena, limit,
-                   &decide->decision->diag));
-    limit->whole.is_paused = before.whole.is_paused;
-    limit->paused = before.paused;
-    return PAWL_OK;
-}
-
-/* Nothing holds its steps any more; the rows go once nothing is left behind its gates. */
-static void limit_remove(struct limit *limit)
-{
-    *limit = (struct limit){.is_removed = true, .document = value_empty_map};
-}
-
-/* What only a pause had made, until it is over. */
-static bool limits_nothing(const struct limit *limit)
-{
-    return !limit->whole.is_paused && limit->paused.count == 0 &&
-           bytes_equal(limit->document, value_empty_map);
+    const struct bytes type = decide->command->limit.type;
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (limit->is_removed)
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "nothing limits the steps of '%.*s'",
+                         TEXT_OF(type));
+    if (limit->by.size > 0 && !limit->whole.is_paused && limit->paused.count == 0)
+        return diag_fail(diag, PAWL_E_CONFLICT,
+                         "the definition '%.*s' declares the limits of '%.*s', and they stay: "
+                         "deploy a release without them, or set others",
+                         TEXT_OF(limit->by), TEXT_OF(type));
+    *limit = (struct limit){.declared = limit->declared};
+    return wf_rules_take_declared(decide, limit);
 }
 
 static enum pawl_error key_pause(struct decide *decide, struct limit *limit, bool is_paused)
@@ -40,7 +33,7 @@ static enum pawl_error key_pause(struct decide *decide, struct limit *limit, boo
     const struct bytes key = decide->command->limit.key, *paused = limit->paused.elements;
     struct bytes *left = arena_array(decide->arena, limit->paused.count + 1, sizeof *left);
     size_t count = 0;
-    if (limit->key.size == 0)
+    if (limit->key.size == 0 && (is_paused || limit->paused.count == 0))
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "the limits of this type know no keys: nothing was done");
     if (left == NULL)
@@ -63,10 +56,10 @@ static enum pawl_error act_carry_out(struct decide *decide, struct limit *limit)
     const struct msg_limit *asked = &decide->command->limit;
     switch ((enum limit_act)asked->act) {
     case LIMIT_SET:
-        return limit_set(decide, limit);
+        return wf_rules_take(decide, asked->document.size > 0 ? asked->document : value_empty_map,
+                             limit);
     case LIMIT_REMOVE:
-        limit_remove(limit);
-        return PAWL_OK;
+        return limit_remove(decide, limit);
     case LIMIT_PAUSE:
     case LIMIT_RESUME:
         if (asked->key.size > 0)
@@ -87,20 +80,6 @@ static const char *act_name(uint8_t act)
     return names[act];
 }
 
-/* Whoever waits is looked at again. */
-static enum pawl_error limit_put(struct decide *decide, struct queues *queues)
-{
-    queues->limit.set_us = decide->context->now_us;
-    queues->limit.is_reviewed = true;
-    queues->limit.reviewed = bytes_of(NULL, 0);
-    queues->whole.is_waiting = true; /* steps may wait since before it had limits */
-    decide->decision->limited = queues->type;
-    TRY(changes_put_row(&decide->changes, TABLE_LIMIT, queues->type, &schema_limit, &queues->limit,
-                        false));
-    TRY(wf_queues_put(decide, queues));
-    return wf_decision_readied(decide, queues->type, 0);
-}
-
 enum pawl_error wf_throttle(struct decide *decide)
 {
     const struct msg_limit *asked = &decide->command->limit;
@@ -109,7 +88,7 @@ enum pawl_error wf_throttle(struct decide *decide)
     struct pawl_diag *diag = &decide->decision->diag;
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     struct queues queues = {.whole = {.has_row = false}};
-    bool is_answered, is_limited;
+    bool is_answered;
     TRY(wf_permit(decide, namespace_name));
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
@@ -118,21 +97,12 @@ enum pawl_error wf_throttle(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID, "'%.*s' is no name of a step type",
                          (int)utf8_cut(asked->type, 80).size, (const char *)asked->type.data);
     const struct bytes type = step_type_name(namespace_name, asked->type, room);
-    TRY(wf_queues_get(decide, type, &queues, &is_limited));
-    if (!is_limited)
-        queues = (struct queues){.type = arena_copy(decide->arena, type),
-                                 .limit = {.document = value_empty_map}};
-    if (asked->act == LIMIT_REMOVE && (!is_limited || queues.limit.is_removed))
-        return diag_fail(diag, PAWL_E_NOT_FOUND, "nothing limits the steps of '%.*s'",
-                         (int)asked->type.size, (const char *)asked->type.data);
-    queues.limit.is_removed = false;
+    TRY(wf_queues_open(decide, type, &queues));
     TRY(act_carry_out(decide, &queues.limit));
-    if (limits_nothing(&queues.limit))
-        limit_remove(&queues.limit);
-    TRY(limit_put(decide, &queues));
+    TRY(wf_queues_change(decide, &queues));
     TRY(wf_audit(decide, act_name(asked->act), asked->type));
     const size_t begin = decide->scratch->size;
-    pack_map(decide->scratch, 6);
+    pack_map(decide->scratch, LIMIT_PAIRS);
     wf_limit_pack(decide->scratch, queues.type, &queues.limit);
     TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
     return wf_request_answer_keep(decide);

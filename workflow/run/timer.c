@@ -8,6 +8,7 @@
 #include "workflow/run/queue.h"
 #include "workflow/run/request.h"
 #include "workflow/run/schedule.h"
+#include "workflow/run/shed.h"
 #include "workflow/run/topics.h"
 
 /* What the innermost task has waited for. While the run is paused it is only noted. */
@@ -31,10 +32,12 @@ static enum pawl_error frame_timer(struct decide *decide, struct run *run, struc
         if (!is_attempt && frame->timeout_timer != number)
             continue;
         *is_found_out = true;
-        bool is_shut = false;
-        if (i >= wf_frames_shared_most(run, token))
-            TRY(wf_queue_is_shut(decide, run, &token->row.awaited, &is_shut));
-        if (!is_shut)
+        const struct step_row *step = &token->row.awaited;
+        enum queue_hold hold = QUEUE_FREE;
+        if (i >= wf_frames_shared_most(run, token) && step->state == STEP_READY &&
+            step->queued.size > 0)
+            TRY(wf_queue_hold(decide, run, step, &hold));
+        if (hold == QUEUE_FREE)
             return wf_limit_fire(decide, run, token, i, is_attempt);
         *(is_attempt ? &frame->attempt_timer : &frame->timeout_timer) = 0; /* wf_limit_extend */
         return PAWL_OK;
@@ -69,8 +72,8 @@ static enum pawl_error run_fire(struct decide *decide, struct id128 id, uint32_t
     return wf_run_finish(decide, &run);
 }
 
-/* An event that is on its way, or goes. */
-static enum pawl_error event_fire(struct decide *decide, const struct timer_row *row)
+/* Its key names no run: an event is on its way or goes, or a breaker is open. */
+static enum pawl_error runless_fire(struct decide *decide, const struct timer_row *row)
 {
     switch ((enum timer_kind)row->kind) {
     case TIMER_EVENT:
@@ -79,6 +82,8 @@ static enum pawl_error event_fire(struct decide *decide, const struct timer_row 
         return wf_event_expire(decide, row);
     case TIMER_TELLING:
         return wf_event_tell(decide, row);
+    case TIMER_SHED:
+        return wf_shed(decide, row);
     case TIMER_WAIT:
     case TIMER_RETRY:
     case TIMER_TIMEOUT:
@@ -121,6 +126,6 @@ enum pawl_error wf_timer(struct decide *decide)
     TRY(changes_delete(&decide->changes, TABLE_TIMER, arena_copy(decide->arena, key)));
     if (row.kind == TIMER_ERRAND || row.kind == TIMER_SCHEDULE || row.kind == TIMER_HEARD)
         return PAWL_OK;
-    return number == REQUEST_TIMER_NUMBER ? event_fire(decide, &row)
+    return number == REQUEST_TIMER_NUMBER ? runless_fire(decide, &row)
                                           : run_fire(decide, run, number);
 }

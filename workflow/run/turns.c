@@ -1,6 +1,7 @@
 #include "workflow/run/turns.h"
 
 #include "workflow/run/decision.h"
+#include "workflow/run/priority.h"
 
 enum {
     REVIEWED_MAX = 256, /* queues, in one decision */
@@ -13,9 +14,9 @@ struct turn {
     struct gate_rule rule;
     uint32_t weight;
     struct gate_lane loaded, lane;
-    struct row *steps; /* that wait in it, the first ones */
-    size_t step_count, next;
-    bool is_cut; /* more do */
+    struct front front;
+    size_t next;
+    bool is_cut; /* more steps wait in it */
 };
 
 /* ---- loading ---- */
@@ -45,17 +46,11 @@ static enum pawl_error key_of(const struct queues *queues, struct bytes row, str
 static enum pawl_error turn_load(struct decide *decide, const struct queues *queues, size_t max,
                                  struct turn *turn)
 {
-    const struct view *view = decide->changes.view;
-    const struct bytes begin = key_ready_queue(decide->arena, queues->type, turn->key);
-    const struct bytes end = key_end(decide->arena, begin);
-    turn->steps = arena_array(decide->arena, max, sizeof *turn->steps);
-    if (begin.data == NULL || end.data == NULL || turn->steps == NULL)
-        return PAWL_E_NO_MEMORY;
+    const struct bytes queue = key_ready_queue(decide->arena, queues->type, turn->key);
     turn->rule = limit_rule_of(&queues->limit, turn->key, &turn->weight);
     const enum pawl_error error = wf_lane_get(decide, queues, turn->key, &turn->loaded);
-    const enum pawl_error scanned =
-        view->scan(view->self, TABLE_READY, begin, end, max, turn->steps, &turn->step_count);
-    turn->is_cut = scanned == PAWL_OK && turn->step_count == max;
+    const enum pawl_error scanned = wf_front_find(decide, queue, max, &turn->front);
+    turn->is_cut = scanned == PAWL_OK && turn->front.count == max;
     return error != PAWL_OK ? error : scanned;
 }
 
@@ -117,7 +112,7 @@ enum pawl_error wf_turns_load(struct decide *decide, struct queues *queues, size
 /* Steps wait in it, and its gate lets one leave. */
 static bool is_open(const struct turn *turn, uint64_t now_us)
 {
-    return (turn->next < turn->step_count || turn->is_cut) &&
+    return (turn->next < turn->front.count || turn->is_cut) &&
            gate_room(&turn->rule, &turn->lane.gate, now_us).count > 0;
 }
 
@@ -136,7 +131,7 @@ static void step_take(struct turns *turns, struct turn *turn, uint64_t now_us, s
 {
     struct queues *queues = turns->queues;
     const uint64_t cost = turn->lane.took_us / turn->weight;
-    *pick = (struct pick){.step = turn->steps[turn->next++].key,
+    *pick = (struct pick){.step = turn->front.steps[turn->next++].key,
                           .queued = {.key = turn->key, .out_us = now_us}};
     pick->queued.is_probe = gate_take(&queues->limit.whole, &queues->whole.gate, now_us);
     if (turn->key.size == 0 && queues->limit.key.size == 0)
@@ -160,7 +155,7 @@ size_t wf_turns_pick(struct turns *turns, uint64_t now_us, size_t room, struct p
     }
     while (count < room && gate_room(&queues->limit.whole, &queues->whole.gate, now_us).count > 0) {
         struct turn *turn = turn_first(turns, now_us);
-        if (turn == NULL || turn->next == turn->step_count)
+        if (turn == NULL || turn->next == turn->front.count)
             break; /* nothing waits, or the one that does is not at hand */
         step_take(turns, turn, now_us, &picks[count++]);
     }
@@ -201,7 +196,7 @@ enum pawl_error wf_turns_end(struct decide *decide, struct turns *turns)
     bool is_waiting = turns->are_more || turns->are_others;
     for (size_t i = 0; i < turns->lane_count; i++) {
         struct turn *turn = &turns->lanes[i];
-        turn->lane.is_waiting = turn->next < turn->step_count || turn->is_cut;
+        turn->lane.is_waiting = turn->next < turn->front.count || turn->is_cut;
         if (is_changed(turn))
             TRY(wf_lane_settle(decide, queues, turn->key, &turn->lane));
         is_waiting |= turn->lane.is_waiting || turn->lane.place != LANE_NOWHERE;

@@ -4,8 +4,9 @@
 #include "proto/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/function.h"
+#include "workflow/definition/priority.h"
 #include "workflow/run/evaluate.h"
-#include "workflow/run/queue.h"
+#include "workflow/run/priority.h"
 #include "workflow/run/step.h"
 #include "workflow/run/value.h"
 #include "workflow/tasks/kinds.h"
@@ -71,11 +72,9 @@ static enum pawl_error compensation_read(struct compile *compile, struct bytes n
 
 static enum pawl_error metadata_read(struct compile *compile, struct bytes node, struct task *task)
 {
-    static const struct key_rule rules[] = {{"compensate", NULL},
-                                            {"compensateOn", NULL},
-                                            {"atMostOnce", NULL},
-                                            {"failFast", NULL},
-                                            {NULL, NULL}};
+    static const struct key_rule rules[] = {{"compensate", NULL}, {"compensateOn", NULL},
+                                            {"atMostOnce", NULL}, {"failFast", NULL},
+                                            {"priority", NULL},   {NULL, NULL}};
     struct bytes part;
     CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a task", rules));
     if (node_get(node, "atMostOnce", &part))
@@ -84,6 +83,8 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
         CHECK(compile, node_want_bool(compile, part, "failFast", &task->fails_fast));
         compile_need_level(compile, LEVEL_LIMITS);
     }
+    if (node_get(node, "priority", &part))
+        CHECK(compile, compile_priority(compile, part, PLACE_TASK, &task->priority));
     if (!node_get(node, "compensate", &part)) {
         if (!node_get(node, "compensateOn", &part) ||
             !node_lacks(compile, node, BYTES_LITERAL("compensate")))
@@ -119,8 +120,9 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
     struct step_row step = {.type = task->call_type, .is_at_most_once = task->is_at_most_once};
     struct bytes arguments;
     TRY(arguments_make(decide, run, token, task, &arguments));
-    if (task->fails_fast)
-        TRY(wf_queue_pass(decide, run, task->call_type, arguments));
+    if (task->priority != NULL)
+        TRY(wf_priority_of_step(decide, run, token, &step.priority));
+    step.fails_fast = task->fails_fast && decide->context->level >= LEVEL_SHEDDING;
     return wf_step_schedule(decide, run, token, arguments, &step);
 }
 
@@ -162,11 +164,11 @@ static enum pawl_error function_metadata(struct compile *compile, struct bytes n
                                          struct task *task)
 {
     TRY(metadata_read(compile, node, task));
-    if (task->is_at_most_once || task->fails_fast ||
+    if (task->is_at_most_once || task->fails_fast || task->priority != NULL ||
         (task->compensation != NULL && task->compensation->on_unknown))
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "'atMostOnce', 'failFast', and 'unknown' in compensateOn, are for a "
-                            "step: say so in the function");
+                            "'atMostOnce', 'failFast', 'priority', and 'unknown' in compensateOn, "
+                            "are for a step: say so in the function");
     return PAWL_OK;
 }
 

@@ -189,6 +189,7 @@ static void run(struct single *single, struct job *job)
     case JOB_QUERY:
     case JOB_PAGE:
     case JOB_ENDED:
+    case JOB_BACKLOG:
     case JOB_BATCHES:
         job_run_read(&rows, single->engine, job);
         return;
