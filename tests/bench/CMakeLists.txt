@@ -16,6 +16,9 @@ target_link_libraries(failover PRIVATE bench_load)
 add_executable(scale scale.c fill.c paced.c)
 target_link_libraries(scale PRIVATE bench_load)
 
+add_executable(gates gates.c fill.c)
+target_link_libraries(gates PRIVATE bench_load)
+
 add_executable(keep keep.c fill.c)
 target_link_libraries(keep PRIVATE bench_load)
 
