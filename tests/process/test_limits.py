@@ -169,5 +169,25 @@ def case_a_breaker_opens_before_many_that_do_not_wait(test):
     test.check('and nothing waits for it', _limit(test)['waiting'] == 0)
 
 
+LOOP = '''
+document: { dsl: '1.0.3', namespace: shop, name: loop, version: '1.0.0' }
+do:
+  - pay: { call: payment.charge, output: { as: $input } }
+  - more: { switch: [ { again: { when: .endless, then: pay } } ] }
+'''
+
+
+def case_nobody_keeps_a_worker_for_himself(test):
+    test.cluster(1).form()
+    test.pawl_ok('def', 'deploy', test.write('loop.yaml', LOOP))
+    for _ in range(6):
+        test.pawl_ok('wf', 'start', 'loop', '-i', '{"endless": true}', namespace='shop')
+    served = test.path('served')
+    _bank(test, f'touch {served}')
+    wait_until('the worker to be busy', lambda: os.path.exists(served))
+    ended = test.pawl('wf', 'start', 'loop', '--wait', namespace='shop')
+    test.check('a step is served beside endless loops', ended.code == 0, ended)
+
+
 main([case_a_bank_is_closed, case_urgent_orders_go_first,
-      case_a_breaker_opens_before_many_that_do_not_wait])
+      case_a_breaker_opens_before_many_that_do_not_wait, case_nobody_keeps_a_worker_for_himself])

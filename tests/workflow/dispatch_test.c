@@ -237,6 +237,58 @@ static void test_offers_that_wait_for_a_time_come_then(void **state)
     dispatch_free(dispatch);
 }
 
+static struct dispatch *one_slot_for_both(void)
+{
+    const struct bytes types[] = {type_a, type_b};
+    struct dispatch *dispatch = dispatch_new();
+    assert_int_equal(dispatch_session_put(dispatch, id(1), types, 2, 1), PAWL_OK);
+    return dispatch;
+}
+
+static void test_offers_for_one_slot_take_turns(void **state)
+{
+    (void)state;
+    struct dispatch *dispatch = one_slot_for_both();
+    dispatch_type_waits(dispatch, type_a, 0);
+    dispatch_type_waits(dispatch, type_b, 0);
+    for (int i = 0; i < 6; i++) {
+        struct bytes type;
+        assert_true(dispatch_offer_take(dispatch, &type));
+        assert_true(bytes_equal(type, i % 2 == 0 ? type_a : type_b));
+        dispatch_type_waits(dispatch, type, 0);
+        assert_int_equal(pick(dispatch, type), 1);
+        dispatch_give_back(dispatch, id(1));
+    }
+    dispatch_free(dispatch);
+}
+
+/* How many new steps of one type go out one after the other, up to 100. */
+static int new_count(struct dispatch *dispatch)
+{
+    struct arena arena = {.limit = 0};
+    struct id128 session;
+    int count = 0;
+    for (; count < 100 &&
+           dispatch_pick_new(dispatch, type_a, &(struct dispatch_draft){.arena = &arena}, &session);
+         count++) {
+        dispatch_take(dispatch, session);
+        dispatch_give_back(dispatch, session);
+    }
+    arena_done(&arena);
+    return count;
+}
+
+static void test_new_steps_give_way_to_those_that_wait(void **state)
+{
+    (void)state;
+    struct dispatch *dispatch = one_slot_for_both();
+    dispatch_type_waits(dispatch, type_b, 0);
+    assert_int_equal(new_count(dispatch), 16);
+    assert_offers(dispatch, "b");
+    assert_int_equal(new_count(dispatch), 100);
+    dispatch_free(dispatch);
+}
+
 /* ---- against a plain model ---- */
 
 enum { MODEL_SESSIONS = 24, MODEL_TYPES = 5 };
@@ -392,6 +444,8 @@ int main(void)
         cmocka_unit_test(test_session_past_its_limits_is_refused),
         cmocka_unit_test(test_offers_are_types_that_wait_and_that_somebody_would_take),
         cmocka_unit_test(test_offers_that_wait_for_a_time_come_then),
+        cmocka_unit_test(test_offers_for_one_slot_take_turns),
+        cmocka_unit_test(test_new_steps_give_way_to_those_that_wait),
         cmocka_unit_test(test_dispatch_at_random_picks_as_a_plain_model_does),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -18,6 +18,8 @@
 #include "proto/list.h"
 #include "workflow/run/mutant.h"
 
+enum { OWED_AFTER = 16 }; /* steps in each slot: dispatch.h, 5 */
+
 /* A session that let a step go without a report is asked last. */
 enum freedom { BUSY, FREE, FREE_LAST };
 
@@ -32,6 +34,7 @@ struct type_row {
     uint64_t from_us; /* and cannot leave before; 0: now */
     bool is_plain;    /* dispatch.h, 4 */
     bool is_offer;
+    uint64_t offer_number; /* when it was taken last, by dispatch->offer_count */
     LIST_LINK(struct type_row) offer;
 };
 
@@ -39,6 +42,7 @@ struct session {
     struct id128 id;
     uint64_t number;
     uint32_t credit, taken;
+    uint64_t take_count;     /* ever */
     bool is_last;            /* since one of its hand-outs was withdrawn */
     uint8_t freedom;         /* as its types have it */
     struct type_row **types; /* that it serves */
@@ -57,6 +61,7 @@ struct dispatch {
     struct type_row **types; /* ascending by name */
     size_t type_count, type_capacity;
     LIST_OF(struct type_row) offers;
+    uint64_t offer_count; /* that were taken */
     uint64_t next_number;
     uint64_t wake_us; /* no type that waits for a time can go on before; UINT64_MAX: none does */
 };
@@ -448,6 +453,7 @@ void dispatch_take(struct dispatch *dispatch, struct id128 id)
     if (session == NULL)
         return;
     session->taken++;
+    session->take_count++;
     session_settle(dispatch, session);
 }
 
@@ -583,8 +589,10 @@ static const struct session *freed_member(const struct dispatch *dispatch,
     return nearest;
 }
 
-static bool member_pick(const struct dispatch *dispatch, struct type_row *type,
-                        struct dispatch_draft *draft, struct id128 *session_out)
+/* NULL: none has credit. */
+static const struct session *member_next(const struct dispatch *dispatch,
+                                         const struct type_row *type,
+                                         const struct dispatch_draft *draft)
 {
     assert(draft->arena != NULL);
     const struct dispatch_pick_row *pick = draft_pick_of(draft, type);
@@ -598,6 +606,23 @@ static bool member_pick(const struct dispatch *dispatch, struct type_row *type,
         session = free_member(type, first, type->member_count, FREE_LAST, draft);
     if (session == NULL)
         session = free_member(type, 0, first, FREE_LAST, draft);
+    return session;
+}
+
+/* Its next slot is for a step that waits. */
+static bool is_owed(const struct session *session)
+{
+    if ((session->take_count + 1) % ((uint64_t)session->credit * OWED_AFTER + 1) != 0)
+        return false;
+    for (size_t i = 0; i < session->type_count; i++)
+        if (session->types[i]->has_waiting && session->types[i]->from_us == 0)
+            return true;
+    return false;
+}
+
+static bool member_pick(struct type_row *type, const struct session *session,
+                        struct dispatch_draft *draft, struct id128 *session_out)
+{
     if (session == NULL || !draft_pick_put(draft, type, session->number) ||
         !draft_add(draft, session->id, 1))
         return false;
@@ -609,14 +634,29 @@ bool dispatch_pick(const struct dispatch *dispatch, struct bytes type_name,
                    struct dispatch_draft *draft, struct id128 *session_out)
 {
     struct type_row *type = type_find(dispatch, type_name);
-    return type != NULL && member_pick(dispatch, type, draft, session_out);
+    return type != NULL &&
+           member_pick(type, member_next(dispatch, type, draft), draft, session_out);
+}
+
+static bool new_pick(const struct dispatch *dispatch, struct type_row *type,
+                     struct dispatch_draft *draft, struct id128 *session_out)
+{
+    const struct session *session = member_next(dispatch, type, draft);
+    return session != NULL && !is_owed(session) && member_pick(type, session, draft, session_out);
+}
+
+bool dispatch_pick_new(const struct dispatch *dispatch, struct bytes type_name,
+                       struct dispatch_draft *draft, struct id128 *session_out)
+{
+    struct type_row *type = type_find(dispatch, type_name);
+    return type != NULL && new_pick(dispatch, type, draft, session_out);
 }
 
 bool dispatch_pick_plain(const struct dispatch *dispatch, struct bytes type_name,
                          struct dispatch_draft *draft, struct id128 *session_out)
 {
     struct type_row *type = type_find(dispatch, type_name);
-    return type != NULL && type->is_plain && member_pick(dispatch, type, draft, session_out);
+    return type != NULL && type->is_plain && new_pick(dispatch, type, draft, session_out);
 }
 
 void dispatch_adopt(const struct dispatch_draft *draft)
@@ -681,6 +721,11 @@ bool dispatch_offer_take(struct dispatch *dispatch, struct bytes *type_out)
     struct type_row *type = dispatch->offers.first;
     if (type == NULL)
         return false;
+    for (struct type_row *other = type->offer.next; other != NULL && type->offer_number > 0;
+         other = other->offer.next)
+        if (other->offer_number < type->offer_number)
+            type = other;
+    type->offer_number = ++dispatch->offer_count;
     type->has_waiting = false;
     offer_remove(dispatch, type);
     *type_out = type->name;

@@ -8,6 +8,9 @@
  * 3. Deterministic: the order of sessions is the order in which they were put.
  * 4. A type is plain when it is known to have no limits, and that no step with a priority waits:
  * a new step may then go to a session without a look at any row.
+ * 5. So a run keeps its slot from step to step, but not for ever: when each slot of a session has
+ * had some steps, the next one is for what waits. Of that, the type comes first whose turn it was
+ * longest ago.
  *
  * What is called a type here is a step type of one namespace, under one name: step_type_name. So no
  * worker ever sees the steps of another namespace.
@@ -73,6 +76,9 @@ struct dispatch_draft {
  * none has credit. */
 bool dispatch_pick(const struct dispatch *dispatch, struct bytes type, struct dispatch_draft *draft,
                    struct id128 *session_out);
+/* The same for a step that has not waited; false as well: it is the turn of those that have. */
+bool dispatch_pick_new(const struct dispatch *dispatch, struct bytes type,
+                       struct dispatch_draft *draft, struct id128 *session_out);
 /* The same of a type that is plain; false as well: it is not. */
 bool dispatch_pick_plain(const struct dispatch *dispatch, struct bytes type,
                          struct dispatch_draft *draft, struct id128 *session_out);

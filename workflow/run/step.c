@@ -239,7 +239,7 @@ static enum pawl_error offer_slowly(struct decide *decide, struct run *run, stru
         TRY(wf_queues_get(decide, type, &queues, &is_limited));
     if (can_go && !is_limited)
         TRY(way_look(decide, type, step_priority(&run->row, step) == PRIORITY_USUAL, &is_free));
-    if (is_free && dispatch_pick(dispatch, type, &decide->decision->draft, &session))
+    if (is_free && dispatch_pick_new(dispatch, type, &decide->decision->draft, &session))
         return wf_step_hand_out(decide, run, token, step, session);
     return ready_put(decide, run, token, type, is_limited ? &queues : NULL, step);
 }
