@@ -30,7 +30,7 @@ pawl_test(workflow_query_events_test SOURCES query_events_test.c world.c ROOMS w
 pawl_test(workflow_query_history_test SOURCES query_history_test.c world.c ROOMS workflow TIMEOUT
   120)
 pawl_test(workflow_transcript_test SOURCES transcript_test.c ../transcripts/transcript.c film.c
-  world.c
+  film_show.c world.c
           ROOMS workflow ARGS tests/transcripts/workflow)
 pawl_test(workflow_language_test SOURCES language_test.c world.c ROOMS workflow ARGS
   docs/language.md)
