@@ -90,6 +90,42 @@ enum pawl_error pawl_limits(struct pawl *pawl, const char *type, const char *aft
     return question_wait(pawl, &question, answer_out, diag);
 }
 
+/* quotas */
+
+enum pawl_error pawl_quota(struct pawl *pawl, const struct pawl_quota *given,
+                           struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct pawl_quota quota = {.size = sizeof quota};
+    struct buffer document = {0};
+    enum pawl_error error = PAWL_OK;
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(options_take(&quota, sizeof quota, given, diag));
+    if (quota.quota_json != NULL)
+        error = json_read(bytes_string(quota.quota_json), NULL, &document, diag);
+    const struct msg_quota message = {.namespace_name = question_namespace(pawl),
+                                      .document = buffer_bytes(&document)};
+    const struct question question = {.kind = REQUEST_QUOTA,
+                                      .message = &message,
+                                      .request_id = quota.request_id,
+                                      .timeout_ms = pawl->timeout_ms};
+    if (error == PAWL_OK)
+        error = question_wait(pawl, &question, answer_out, diag);
+    buffer_done(&document);
+    return error;
+}
+
+enum pawl_error pawl_quotas(struct pawl *pawl, const char *namespace_name,
+                            struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    const struct msg_list message = {
+        .namespace_name =
+            bytes_string(namespace_name != NULL ? namespace_name : pawl->namespace_name)};
+    const struct question question = {
+        .kind = REQUEST_QUOTAS, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
 /* steps */
 
 enum pawl_error pawl_steps(struct pawl *pawl, struct pawl_answer **answer_out,

@@ -401,6 +401,26 @@ enum pawl_error pawl_limit(struct pawl *pawl, const struct pawl_limit *limit,
 enum pawl_error pawl_limits(struct pawl *pawl, const char *type, const char *after,
                             struct pawl_answer **answer_out, struct pawl_diag *diag);
 
+struct pawl_quota {
+    size_t size;
+    const char *quota_json; /* {"open": 1000, ..}, as docs/quotas.md says; NULL: none any more */
+    const char *request_id; /* a UUID; NULL: drawn */
+};
+
+/* Say what the handle's namespace may use; it needs the right admin. Answer: the quota, as
+ * pawl_quotas has it. PAWL_E_NOT_FOUND: there is nothing to remove.
+ * What it does not allow ends at once with PAWL_E_QUOTA or PAWL_E_QUOTA_PAYLOAD, and is not tried
+ * again by the library. That answer has quota (open, starts, stored, payload), max, and until
+ * (null: no time says). */
+enum pawl_error pawl_quota(struct pawl *pawl, const struct pawl_quota *quota,
+                           struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* The quota of a namespace; NULL: of the handle's, or of all if it names none. Answer: quotas, each
+ * with namespace; open and storedBytes, what is used (isCounted false: at least); openMax,
+ * storedBytesMax, payloadBytesMax, startsMax in startsMs and burst (null: any); missed, children
+ * and workflows of schedules that it did not let begin; areMore: there are more. */
+enum pawl_error pawl_quotas(struct pawl *pawl, const char *namespace_name,
+                            struct pawl_answer **answer_out, struct pawl_diag *diag);
+
 /* Steps that wait, in the handle's namespace, or in all if it names none. Answer: steps, a line for
  * each type: type, namespace, waiting (how many), areMore (there are more than that), since and
  * seconds (the oldest of them has waited); areMore: there are more types. */
@@ -620,7 +640,8 @@ enum pawl_task_state {
 
 typedef enum pawl_task_state (*pawl_handler)(struct pawl_task *task, void *user);
 /* A report was answered: PAWL_OK, it counts; PAWL_E_STALE, the step had ended or was handed out
- * again; or another error of the list. On the library's thread. */
+ * again; PAWL_E_QUOTA_PAYLOAD, the step has failed in its place; or another error of the list. On
+ * the library's thread. */
 typedef void (*pawl_acknowledged)(const struct pawl_task *task, enum pawl_error error, void *user);
 
 /* The task was withdrawn: its time is up, its run went on without it, or this worker stops. What it

@@ -282,6 +282,12 @@ struct msg_limit {
     struct bytes key;      /* PAUSE, RESUME; empty: the type */
 };
 
+/* What a namespace may use. */
+struct msg_quota {
+    struct bytes namespace_name;
+    struct bytes document; /* value; empty: it has no quota any more */
+};
+
 /* One thing that is asked of many runs, one after the other. */
 enum batch_act {
     BATCH_BEGIN = 1,
@@ -441,7 +447,7 @@ extern const struct schema schema_fence, schema_hello, schema_member, schema_wel
     schema_limit_act, schema_batch, schema_credential, schema_revoke, schema_compact, schema_status,
     schema_members, schema_transfer, schema_drain, schema_backup, schema_handout, schema_handouts,
     schema_withdrawn, schema_workers, schema_incidents, schema_events, schema_heartbeat,
-    schema_goodbye;
+    schema_goodbye, schema_quota;
 
 /* Every schema of client and peer messages, NULL at the end; for the reference page and for tests.
  */

@@ -26,7 +26,8 @@
     X(DECIDED, PUBLISH, 52, &schema_publish, TIMED, SIGNAL)    /* {id, source, known, ..} */       \
     X(DECIDED, SCHEDULE, 60, &schema_schedule, TIMED, CONTROL) /* the schedule */                  \
     X(DECIDED, LIMIT, 62, &schema_limit_act, TIMED, CONTROL)   /* what limits the type */          \
-    X(DECIDED, BATCH, 70, &schema_batch, TIMED, CONTROL)       /* the batch */
+    X(DECIDED, BATCH, 70, &schema_batch, TIMED, CONTROL)       /* the batch */                     \
+    X(DECIDED, QUOTA, 80, &schema_quota, TIMED, ADMIN)         /* the quota */
 
 /* The leader answers them, as of an index of the log. */
 #define REQUESTS_READ(X)                                                                           \
@@ -44,6 +45,7 @@
     X(READ, SCHEDULE_LIST, 61, &schema_list, NONE, READ)  /* {schedules[], areMore} */             \
     X(READ, LIMIT_LIST, 63, &schema_list, NONE, READ)     /* {limits[], areMore} */                \
     X(READ, BATCHES, 71, &schema_batch, NONE, READ)       /* {batches[]}, newest first */          \
+    X(READ, QUOTAS, 81, &schema_list, NONE, READ)         /* {quotas[], areMore} */                \
     X(READ, WHY, 40, &schema_target, NONE, READ)          /* {says, waits[], ..} */                \
     X(READ, WORKERS, 41, &schema_workers, NONE, READ)     /* {workers[]} */                        \
     X(READ, INCIDENTS, 43, &schema_incidents, NONE, READ) /* {incidents[], next} */                \

@@ -52,8 +52,9 @@ enum row_table {
                          once it has ended */
     TABLE_BATCH_OPEN = 33, /* the same key -> how far it has come, until then */
     TABLE_FAIL_FAST = 34,  /* a key of TABLE_READY -> nothing: that step waits for no breaker */
+    TABLE_QUOTA = 35,      /* namespace -> what it may use, and what it does */
 };
-enum { TABLE_COUNT = 35 };
+enum { TABLE_COUNT = 36 };
 
 /* In TABLE_META: ids of the clusters whose backup this one was made of, 16 bytes each, the newest
  * first. Their clients are welcome. */

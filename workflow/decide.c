@@ -36,6 +36,7 @@ struct id128 command_subject(const struct command *command)
     case CMD_SCHEDULE:
     case CMD_LIMIT:
     case CMD_BATCH:
+    case CMD_QUOTA:
         return command->request;
     case CMD_BATCH_STEP:
         return command->batch_step.batch;
@@ -45,6 +46,7 @@ struct id128 command_subject(const struct command *command)
     case CMD_ACT:
     case CMD_FORGET:
     case CMD_RETAIN_ENDED:
+    case CMD_CENSUS:
         return none;
     }
     return none;
@@ -91,6 +93,10 @@ static enum pawl_error command_decide(struct decide *decide)
         return wf_batch(decide);
     case CMD_BATCH_STEP:
         return wf_batch_step(decide);
+    case CMD_QUOTA:
+        return wf_allot(decide);
+    case CMD_CENSUS:
+        return wf_census(decide);
     }
     return PAWL_E_INVALID;
 }

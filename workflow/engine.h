@@ -16,6 +16,7 @@
 #define PAWL_WORKFLOW_ENGINE_H
 
 #include "workflow/query/batching.h"
+#include "workflow/query/census.h"
 #include "workflow/query/events.h"
 #include "workflow/query/expired.h"
 #include "workflow/query/query.h"

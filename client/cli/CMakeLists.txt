@@ -18,7 +18,7 @@ pawl_room(cli
     find.c functions.c glance.c help.c history.c incidents.c json_given.c limits.c lint.c offline.c
     outcome.c pawld.c print.c program.c publish.c report.c retention.c run.c running.c schedules.c
     screen.c serving.c session.c settings.c sibling.c step_program.c table.c target.c text_file.c
-    token.c top.c trial.c version.c wait.c workers.c workflows.c
+    token.c top.c trial.c version.c wait.c workers.c workflows.c quotas.c
     chart.c difference.c schema.c ${CMAKE_CURRENT_BINARY_DIR}/definition_schema.c
   ROOMS client trial tasks definition expression proto
   LIBRARIES Threads::Threads PkgConfig::ZSTD)

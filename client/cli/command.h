@@ -15,6 +15,7 @@ enum exit_code {
     EXIT_DENIED = 6,
     EXIT_WORKFLOW_FAILED = 7,
     EXIT_WAITS_FOR_PERSON = 8,
+    EXIT_QUOTA = 9,
 };
 
 struct command {
@@ -108,6 +109,10 @@ enum exit_code limit_show(const struct arguments *arguments);
 enum exit_code limit_pause(const struct arguments *arguments);
 enum exit_code limit_resume(const struct arguments *arguments);
 enum exit_code limit_rm(const struct arguments *arguments);
+enum exit_code quota_set(const struct arguments *arguments);
+enum exit_code quota_ls(const struct arguments *arguments);
+enum exit_code quota_show(const struct arguments *arguments);
+enum exit_code quota_rm(const struct arguments *arguments);
 enum exit_code expression_run(const struct arguments *arguments);
 enum exit_code incident_ls(const struct arguments *arguments);
 enum exit_code incident_show(const struct arguments *arguments);
@@ -118,6 +123,7 @@ enum exit_code worker_drain(const struct arguments *arguments);
 enum exit_code worker_run(const struct arguments *arguments);
 void worker_explain(void);
 void limit_explain(void);
+void quota_explain(void);
 enum exit_code connector_become(const struct arguments *arguments);
 enum exit_code version_show(const struct arguments *arguments);
 

@@ -69,5 +69,5 @@ void help_print(const struct command *table, const struct arguments *arguments)
     printf(
         "\nexit codes\n  0 ok, 1 failure, 2 usage, 3 not found, 4 conflict, 5 unavailable or timed "
         "out (retry may help),\n  6 denied, 7 the awaited workflow failed, 8 it waits for a "
-        "person\n");
+        "person, 9 over a quota\n");
 }

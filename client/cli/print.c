@@ -34,6 +34,9 @@ enum exit_code exit_code_of(enum pawl_error error)
         return EXIT_WORKFLOW_FAILED;
     case PAWL_E_WAITS_FOR_PERSON:
         return EXIT_WAITS_FOR_PERSON;
+    case PAWL_E_QUOTA:
+    case PAWL_E_QUOTA_PAYLOAD:
+        return EXIT_QUOTA;
     case PAWL_E_INVALID:
     case PAWL_E_NO_MEMORY:
     case PAWL_E_LIMIT:
@@ -92,6 +95,17 @@ static void problem_print(enum pawl_error error, const char *text, const char *h
     fputc('\n', stderr);
     buffer_done(&problem);
     buffer_done(&json);
+}
+
+void size_write(uint64_t bytes, char text_out[SIZE_TEXT_BYTES])
+{
+    static const char *const units[] = {"B", "KiB", "MiB", "GiB", "TiB"};
+    size_t unit = 0;
+    double size = (double)bytes;
+    for (; size >= 1024 && unit + 1 < sizeof units / sizeof units[0]; unit++)
+        size /= 1024;
+    snprintf(text_out, SIZE_TEXT_BYTES, "%.*f %s", size < 10 && unit > 0 ? 1 : 0, size,
+             units[unit]);
 }
 
 /* U+0080 to U+009F: some terminals take them for the beginning of a sequence, like ESC. */

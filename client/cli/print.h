@@ -41,6 +41,9 @@ void rows_print(struct bytes array, const struct column *columns);
 void field_print(FILE *file, struct bytes map, const char *key);
 /* The texts in `problems` of a report, a line each. */
 void problems_print(FILE *file, struct bytes report);
+/* "1.5 MiB" */
+enum { SIZE_TEXT_BYTES = 24 };
+void size_write(uint64_t bytes, char text_out[SIZE_TEXT_BYTES]);
 /* Text that came from outside, without what could steer a terminal. */
 void text_print(FILE *file, struct bytes text);
 /* The same of what json_write has made; it means what it meant. */

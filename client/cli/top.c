@@ -128,13 +128,8 @@ static void line_write(FILE *file, struct bytes glance, const char *text)
 
 static void size_pack(uint64_t bytes, struct buffer *out)
 {
-    static const char *const units[] = {"B", "KiB", "MiB", "GiB", "TiB"};
-    char text[32];
-    size_t unit = 0;
-    double size = (double)bytes;
-    for (; size >= 1024 && unit + 1 < sizeof units / sizeof units[0]; unit++)
-        size /= 1024;
-    snprintf(text, sizeof text, "%.*f %s", size < 10 && unit > 0 ? 1 : 0, size, units[unit]);
+    char text[SIZE_TEXT_BYTES];
+    size_write(bytes, text);
     pack_text(out, text);
 }
 

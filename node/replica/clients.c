@@ -244,6 +244,9 @@ static enum pawl_error command_decode(struct replica *replica, const struct msg_
     case REQUEST_BATCH:
         out->kind = CMD_BATCH;
         return codec_decode(&schema_batch, request->body, arena, &out->batch, NULL);
+    case REQUEST_QUOTA:
+        out->kind = CMD_QUOTA;
+        return codec_decode(&schema_quota, request->body, arena, &out->quota, NULL);
     case REQUEST_RETENTION_SET:
         out->kind = CMD_RETAIN;
         return codec_decode(&schema_retention, request->body, arena, &out->retention, NULL);
@@ -300,6 +303,8 @@ static uint32_t level_of(const struct command *command)
         return LEVEL_LIMITS;
     if (command->kind == CMD_BATCH)
         return LEVEL_BATCHES;
+    if (command->kind == CMD_QUOTA)
+        return LEVEL_QUOTAS;
     return command->kind == CMD_RETAIN ? 2 : 0;
 }
 

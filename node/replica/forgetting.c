@@ -63,6 +63,10 @@ static void decide(struct partition *partition, const struct job *job)
     const struct bytes beginning = {NULL, 0};
     struct command command;
     partition->forgetting.broken_count += job->ended.over.broken_count;
+    const struct command census = {.kind = CMD_CENSUS, .census = job->ended.quotas.range};
+    const bool is_counting = census.census.namespace_name.size > 0;
+    if (is_counting)
+        commands_take(partition, &census, nobody);
     if (job->error != PAWL_OK) {
         go_on_at(partition, beginning, IDLE_US);
     } else if (job->ended.after.size > 0) {
@@ -76,7 +80,7 @@ static void decide(struct partition *partition, const struct job *job)
         go_on_at(partition, beginning, FLUSHED_US);
     } else {
         const bool was_first = partition->forgetting.after.size == 0;
-        go_on_at(partition, beginning, was_first ? IDLE_US : FLUSHED_US);
+        go_on_at(partition, beginning, was_first && !is_counting ? IDLE_US : FLUSHED_US);
     }
 }
 
@@ -106,7 +110,10 @@ void forgetting_due(struct partition *partition)
     forgetting->found = NULL;
     if (found != NULL && role_decides(partition))
         decide(partition, found);
-    job_free(found);
+    if (found != NULL) {
+        job_free(forgetting->last);
+        forgetting->last = found;
+    }
     if (forgetting_deadline_us(partition) <= partition->replica->now_us)
         look(partition);
 }
@@ -119,8 +126,16 @@ uint64_t forgetting_deadline_us(const struct partition *partition)
                : forgetting->due_us;
 }
 
+struct list forgetting_quotas(const struct partition *partition)
+{
+    const struct job *last = partition->forgetting.last;
+    return last != NULL && role_decides(partition) ? last->ended.quotas.named
+                                                   : (struct list){NULL, 0};
+}
+
 void forgetting_done(struct partition *partition)
 {
+    job_free(partition->forgetting.last);
     job_free(partition->forgetting.found);
     buffer_done(&partition->forgetting.after);
 }

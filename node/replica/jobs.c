@@ -371,6 +371,8 @@ static enum pawl_error find_ended(const struct rows_port *rows, struct rows_snap
                                        &job->ended.over, &job->ended.after);
     if (error == PAWL_OK && job->ended.after.size == 0)
         error = wf_ended(&view, &job->arena, &job->ended.ended);
+    if (error == PAWL_OK)
+        error = wf_quotas_find(&view, &job->arena, &job->ended.quotas);
     job->is_store_damaged = stored.is_damaged;
     return stored.is_damaged ? PAWL_E_CORRUPT : error;
 }

@@ -135,6 +135,7 @@ struct job {
             struct bytes after;  /* brought back: where the next job goes on */
             struct expired over; /* brought back, like the next */
             struct ended ended;  /* if there are none of them */
+            struct quotas_found quotas;
         } ended;
         struct {
             uint64_t now_us;   /* the cluster's time */

@@ -245,6 +245,52 @@ static void write_peer_silence(const char *name, const struct partition *partiti
     write_peers(name, partition, out, silence_of);
 }
 
+/* part: NULL: of the quota as a whole. */
+static void print_quota(const char *name, const struct named_quota *quota, const char *part,
+                        double value, struct buffer *out)
+{
+    print(out, "pawl_%s{namespace=", name);
+    print_quoted(out, quota->namespace_name);
+    if (part != NULL)
+        print(out, ",quota=\"%s\"", part);
+    print(out, "}");
+    print_value(out, value);
+}
+
+static void write_quotas_used(const char *name, const struct partition *partition,
+                              struct buffer *out)
+{
+    const struct list found = forgetting_quotas(partition);
+    const struct named_quota *quotas = found.elements;
+    for (size_t i = 0; i < found.count; i++) {
+        print_quota(name, &quotas[i], "open", (double)quotas[i].row.used.open_count, out);
+        print_quota(name, &quotas[i], "stored", (double)quotas[i].row.used.stored_bytes, out);
+    }
+}
+
+static void write_quotas_allowed(const char *name, const struct partition *partition,
+                                 struct buffer *out)
+{
+    const struct list found = forgetting_quotas(partition);
+    const struct named_quota *quotas = found.elements;
+    for (size_t i = 0; i < found.count; i++) {
+        const struct quota_rule *rule = &quotas[i].row.rule;
+        if (rule->open_count > 0)
+            print_quota(name, &quotas[i], "open", (double)rule->open_count, out);
+        if (rule->stored_bytes > 0)
+            print_quota(name, &quotas[i], "stored", (double)rule->stored_bytes, out);
+    }
+}
+
+static void write_quotas_missed(const char *name, const struct partition *partition,
+                                struct buffer *out)
+{
+    const struct list found = forgetting_quotas(partition);
+    const struct named_quota *quotas = found.elements;
+    for (size_t i = 0; i < found.count; i++)
+        print_quota(name, &quotas[i], NULL, (double)quotas[i].row.missed_count, out);
+}
+
 static void write_version(const char *name, const struct partition *partition, struct buffer *out)
 {
     print(out, "pawl_%s{version=", name);

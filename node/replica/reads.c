@@ -292,7 +292,7 @@ static bool wants_snapshot(enum request_kind kind)
            kind == REQUEST_DEFINITION_LIST || kind == REQUEST_WHY || kind == REQUEST_INCIDENTS ||
            kind == REQUEST_STEPS || kind == REQUEST_SCHEDULE_LIST || kind == REQUEST_LIMIT_LIST ||
            kind == REQUEST_BATCHES || kind == REQUEST_CREDENTIAL_LIST || kind == REQUEST_AUDIT ||
-           kind == REQUEST_BACKUP || kind == REQUEST_CONTROL;
+           kind == REQUEST_BACKUP || kind == REQUEST_CONTROL || kind == REQUEST_QUOTAS;
 }
 
 /* The bytes of the answer, as far as there was one at once. */

@@ -73,6 +73,10 @@ static bool copy_command(struct arena *arena, struct command *command)
         return codec_own(&schema_batch, arena, &command->batch);
     case CMD_BATCH_STEP:
         return codec_own(&schema_batch_step, arena, &command->batch_step);
+    case CMD_QUOTA:
+        return codec_own(&schema_quota, arena, &command->quota);
+    case CMD_CENSUS:
+        return codec_own(&schema_census_range, arena, &command->census);
     case CMD_RETAIN_ENDED:
         return codec_own(&schema_ended, arena, &command->ended);
     case CMD_PUBLISH:

@@ -53,6 +53,7 @@ static inline enum table_place table_place(enum row_table table)
     case TABLE_BATCH:
     case TABLE_BATCH_OPEN:
     case TABLE_FAIL_FAST:
+    case TABLE_QUOTA:
         return PLACE_IN_ORDER;
     }
     return PLACE_IN_ORDER;

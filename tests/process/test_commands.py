@@ -140,6 +140,10 @@ def _limits(story):
     story('limit ls', 'charge .*running=2')
     story('limit show charge', 'OUT +WAITING')
     story('limit rm charge', 'charge has no limits')
+    story('quota set open=1000 stored=1GiB', r'\d of 1000 .* of 1.0 GiB')
+    story('quota ls', 'of 1000')
+    story('quota show', 'OPEN +STORED')
+    story('quota rm', 'has no quota any more')
 
 
 def _connector(story, test):

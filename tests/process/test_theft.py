@@ -44,6 +44,8 @@ ASKING = {
     'limit set': ('charge running=1', 'control'), 'limit rm': ('charge', 'control'),
     'limit pause': ('charge', 'control'), 'limit resume': ('charge', 'control'),
     'limit ls': ('', 'read'), 'limit show': ('charge', 'read'),
+    'quota set': ('open=1', 'admin'), 'quota rm': ('', 'admin'),
+    'quota ls': ('', 'read'), 'quota show': ('', 'read'),
     'batch cancel': ('--query status=running --yes', 'control'),
     'batch terminate': ('--query status=running --yes', 'control'),
     'batch pause': ('--query status=running --yes', 'control'),

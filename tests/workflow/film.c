@@ -576,6 +576,35 @@ static bool do_batches(struct film *film, const struct line *line)
     return true;
 }
 
+static bool do_quota(struct film *film, const struct line *line)
+{
+    film->last = (struct command){
+        .kind = CMD_QUOTA,
+        .request = request_of(film, line),
+        .quota = {.namespace_name = BYTES_LITERAL("test"), .document = json_of(film, line, 1)}};
+    decide(film, &film->last);
+    return true;
+}
+
+static bool do_used(struct film *film, const struct line *line)
+{
+    const struct view view = world_view(&film->world);
+    struct quotas_found found;
+    (void)line;
+    for (;;) {
+        if (wf_quotas_find(&view, &film->lasting, &found) != PAWL_OK || found.named.count == 0)
+            return false;
+        if (found.range.namespace_name.size == 0)
+            break;
+        (void)world_decide(&film->world,
+                           &(struct command){.kind = CMD_CENSUS, .census = found.range});
+    }
+    const struct named_quota *quota = found.named.elements;
+    fprintf(film->out, "  %" PRId64 " open, %" PRId64 " bytes, %" PRIu64 " missed\n",
+            quota->row.used.open_count, quota->row.used.stored_bytes, quota->row.missed_count);
+    return true;
+}
+
 static bool do_rows(struct film *film, const struct line *line)
 {
     (void)line;
@@ -601,7 +630,8 @@ static const struct {
     {"turn", do_settle},       {"schedule", do_schedule},   {"limit", do_limit},
     {"limits", do_query},      {"batch", do_batch},         {"batches", do_batches},
     {"sweep", do_sweep},       {"hold", do_hold},           {"unhold", do_hold},
-    {"drop", do_hold},
+    {"drop", do_hold},         {"quota", do_quota},         {"used", do_used},
+    {"delete", do_control},
 };
 
 static bool line_command_run(struct film *film, const struct line *line)

@@ -15,6 +15,8 @@
  *                                   JSON: the detail, a string
  *   again                           the report or start before, with the same request id
  *   dispatch TYPE                   ready steps to whoever has credit
+ *   quota [JSON]                    what the namespace may use; without: it has no quota
+ *   used                            what it uses, once all is counted
  *   zones [none]                    another node leads, and knows time zones or none
  *   wait MS                         time passes
  *   fire [early]                    the first timer, when it is due, or too early

@@ -133,6 +133,7 @@ static const char *const table_names[TABLE_COUNT] = {
     [TABLE_BATCH] = "batch",
     [TABLE_BATCH_OPEN] = "open-batch",
     [TABLE_FAIL_FAST] = "fail-fast",
+    [TABLE_QUOTA] = "quota",
 };
 
 static void show_rows(struct film *film, const struct decision *decision)
@@ -213,6 +214,9 @@ void show_decision(struct film *film, const struct decision *decision)
         show_named(film, "input", flag);
     if (value_map_get(decision->answer, BYTES_LITERAL("tasks"), &flag))
         show_named(film, "tasks", flag);
+    if (decision->rejection != PAWL_OK &&
+        value_map_get(decision->answer, BYTES_LITERAL("quota"), &flag))
+        show_named(film, "answer", decision->answer);
     show_rows(film, decision);
 }
 

@@ -31,8 +31,8 @@ static const struct key_rule exception_keys[] = {{"running", NULL}, {"rate", NUL
 
 /* ---- numbers and spans ---- */
 
-static enum pawl_error count_read(const struct compile *compile, struct bytes node,
-                                  const char *what, int64_t max, uint32_t *count_out)
+enum pawl_error limit_count_read(const struct compile *compile, struct bytes node, const char *what,
+                                 int64_t max, uint32_t *count_out)
 {
     int64_t count;
     TRY(node_want_integer(compile, node, what, &count));
@@ -43,8 +43,7 @@ static enum pawl_error count_read(const struct compile *compile, struct bytes no
     return PAWL_OK;
 }
 
-/* "10", and where it ends. False: no number from 1 to COUNT_MAX. */
-static bool number_take(struct bytes *text, uint32_t *number_out)
+bool limit_number_take(struct bytes *text, uint32_t *number_out)
 {
     uint64_t number = 0;
     size_t i = 0;
@@ -82,7 +81,7 @@ static enum pawl_error span_read(const struct compile *compile, struct bytes nod
     uint32_t number;
     int64_t us = 0;
     uint64_t span_us = 0;
-    if (value_string(node, &text) && number_take(&text, &number))
+    if (value_string(node, &text) && limit_number_take(&text, &number))
         span_us = number * unit_us(text);
     else if (duration_read(node, &us, &problem) && us > 0)
         span_us = (uint64_t)us;
@@ -93,18 +92,17 @@ static enum pawl_error span_read(const struct compile *compile, struct bytes nod
     return PAWL_OK;
 }
 
-/* "100/s", "5/10m" */
-static enum pawl_error rate_read(const struct compile *compile, struct bytes node,
-                                 struct gate_rule *rule)
+enum pawl_error limit_rate_read(const struct compile *compile, struct bytes node,
+                                struct gate_rule *rule)
 {
     struct bytes text = {NULL, 0};
     uint32_t count = 0, units = 1;
     rule->rate_us = 0;
-    if (value_string(node, &text) && number_take(&text, &count) && text.size > 1 &&
+    if (value_string(node, &text) && limit_number_take(&text, &count) && text.size > 1 &&
         text.data[0] == '/') {
         text = bytes_of(text.data + 1, text.size - 1);
         const bool has_number = text.data[0] >= '0' && text.data[0] <= '9';
-        if (!has_number || number_take(&text, &units))
+        if (!has_number || limit_number_take(&text, &units))
             rule->rate_us = units * unit_us(text);
     }
     if (rule->rate_us == 0 || rule->rate_us > PERIOD_MAX)
@@ -124,9 +122,9 @@ static enum pawl_error failures_read(const struct compile *compile, struct bytes
 {
     struct bytes text;
     if (!value_string(node, &text))
-        return count_read(compile, node, "the failures that open a breaker", COUNT_MAX,
-                          &rule->failures);
-    if (number_take(&text, &rule->share) && rule->share <= 100 &&
+        return limit_count_read(compile, node, "the failures that open a breaker", COUNT_MAX,
+                                &rule->failures);
+    if (limit_number_take(&text, &rule->share) && rule->share <= 100 &&
         bytes_equal(text, BYTES_LITERAL("%")))
         return PAWL_OK;
     return compile_fail(compile, node, PAWL_E_INVALID,
@@ -166,9 +164,9 @@ static enum pawl_error breaker_read(struct compile *compile, struct bytes node,
     TRY(node_want(compile, node, "a breaker", "failures", &part));
     TRY(failures_read(compile, part, rule));
     if (node_get(node, "least", &part))
-        TRY(count_read(compile, part, "least", COUNT_MAX, &rule->least));
+        TRY(limit_count_read(compile, part, "least", COUNT_MAX, &rule->least));
     if (node_get(node, "probes", &part))
-        TRY(count_read(compile, part, "probes", COUNT_MAX, &rule->probes));
+        TRY(limit_count_read(compile, part, "probes", COUNT_MAX, &rule->probes));
     if (node_get(node, "window", &part))
         TRY(span_read(compile, part, "window", &rule->window_us));
     if (node_get(node, "wait", &part))
@@ -185,9 +183,9 @@ static enum pawl_error rule_read(struct compile *compile, struct bytes node, str
 {
     struct bytes part;
     if (node_get(node, "running", &part))
-        TRY(count_read(compile, part, "running", COUNT_MAX, &rule->running));
+        TRY(limit_count_read(compile, part, "running", COUNT_MAX, &rule->running));
     if (node_get(node, "rate", &part))
-        TRY(rate_read(compile, part, rule));
+        TRY(limit_rate_read(compile, part, rule));
     if (node_get(node, "breaker", &part))
         TRY(breaker_read(compile, part, &rule->breaker));
     if (!node_get(node, "burst", &part))
@@ -195,7 +193,7 @@ static enum pawl_error rule_read(struct compile *compile, struct bytes node, str
     if (rule->rate == 0)
         return compile_fail(compile, part, PAWL_E_INVALID,
                             "a burst is of a rate, which is missing");
-    return count_read(compile, part, "burst", rule->rate, &rule->burst);
+    return limit_count_read(compile, part, "burst", rule->rate, &rule->burst);
 }
 
 static enum pawl_error exceptions_read(struct compile *compile, struct bytes node,
@@ -219,7 +217,7 @@ static enum pawl_error exceptions_read(struct compile *compile, struct bytes nod
         TRY(node_want_keys(compile, pair.value, "what holds for a key", exception_keys));
         TRY(rule_read(compile, pair.value, &exception->rule));
         if (node_get(pair.value, "weight", &part))
-            TRY(count_read(compile, part, "a weight", LIMIT_WEIGHT_MAX, &exception->weight));
+            TRY(limit_count_read(compile, part, "a weight", LIMIT_WEIGHT_MAX, &exception->weight));
     }
     return PAWL_OK;
 }

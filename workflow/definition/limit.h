@@ -9,6 +9,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_LIMIT_H
 #define PAWL_WORKFLOW_DEFINITION_LIMIT_H
 
+#include "workflow/definition/node.h"
 #include "workflow/gate/gate.h"
 
 struct compile;
@@ -25,5 +26,16 @@ MUST_USE enum pawl_error compile_limits(struct compile *compile);
  * It has LIMIT_KEY_BYTES_MAX at most, and no NUL. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error limit_key_find(struct bytes expression, struct bytes arguments,
                                         struct arena *arena, struct bytes *key_out);
+
+/* ---- what quotas are written with, too ---- */
+
+/* "10", and where it ends. False: no number from 1 to a million. */
+bool limit_number_take(struct bytes *text, uint32_t *number_out);
+/* From 1 to max. PAWL_E_INVALID, like the next. */
+MUST_USE enum pawl_error limit_count_read(const struct compile *compile, struct bytes node,
+                                          const char *what, int64_t max, uint32_t *count_out);
+/* "100/s", "5/10m" */
+MUST_USE enum pawl_error limit_rate_read(const struct compile *compile, struct bytes node,
+                                         struct gate_rule *rule);
 
 #endif

@@ -24,6 +24,8 @@ static const struct standard standards[] = {
      "Outcome unknown"},
     {PROBLEM_BREAKER_OPEN, "breaker-open", "https://pawl.dev/errors/breaker-open", 503,
      "Breaker open"},
+    {PROBLEM_QUOTA, "quota-exceeded", "https://pawl.dev/errors/quota-exceeded", 429,
+     "Quota exceeded"},
 };
 enum { STANDARD_COUNT = sizeof standards / sizeof standards[0] };
 

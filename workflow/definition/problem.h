@@ -22,6 +22,7 @@ enum problem_kind {
     PROBLEM_RUNTIME,
     PROBLEM_OUTCOME_UNKNOWN, /* pawl's: an at-most-once step whose worker is gone */
     PROBLEM_BREAKER_OPEN,    /* pawl's too: what a step would call is known to fail */
+    PROBLEM_QUOTA,           /* and this: no room for a child, or a result that is too large */
 };
 
 struct problem {

@@ -63,6 +63,15 @@ void time_pack(uint64_t us, struct buffer *out)
     pack_text(out, text);
 }
 
+void time_pair_pack(struct buffer *out, const char *key, uint64_t us)
+{
+    pack_text(out, key);
+    if (us != 0)
+        time_pack(us, out);
+    else
+        pack_null(out);
+}
+
 void time_descriptor_pack(uint64_t us, struct buffer *out)
 {
     pack_map(out, 2);

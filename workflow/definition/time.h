@@ -9,6 +9,8 @@
 void time_format(uint64_t us, char text_out[25]);
 /* The text as a string value. */
 void time_pack(uint64_t us, struct buffer *out);
+/* The same behind a key; 0: null. */
+void time_pair_pack(struct buffer *out, const char *key, uint64_t us);
 /* The language's descriptor: {iso8601, epoch: {seconds, milliseconds}}. */
 void time_descriptor_pack(uint64_t us, struct buffer *out);
 

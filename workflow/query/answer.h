@@ -68,6 +68,8 @@ MUST_USE enum pawl_error query_hold(struct query *query, struct bytes type,
                                     uint64_t *until_us_out); /* limits.c */
 MUST_USE enum pawl_error query_schedules(struct query *query, struct bytes namespace_name,
                                          struct bytes *answer_out); /* schedules.c */
+MUST_USE enum pawl_error query_quotas(struct query *query, struct bytes namespace_name,
+                                      struct bytes *answer_out); /* quotas.c */
 /* body: of BATCHES. */
 MUST_USE enum pawl_error query_batches(struct query *query, struct bytes body,
                                        struct bytes *answer_out); /* batches.c */

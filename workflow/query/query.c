@@ -191,6 +191,8 @@ static enum pawl_error list_query(struct query *query, enum request_kind kind, s
         return query_steps(query, &list, answer_out);
     if (kind == REQUEST_LIMIT_LIST)
         return query_limits(query, &list, answer_out);
+    if (kind == REQUEST_QUOTAS)
+        return query_quotas(query, list.namespace_name, answer_out);
     if (kind == REQUEST_SCHEDULE_LIST)
         return query_schedules(query, list.namespace_name, answer_out);
     if (kind == REQUEST_CREDENTIAL_LIST)
@@ -291,6 +293,7 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
     case REQUEST_STEPS:
     case REQUEST_SCHEDULE_LIST:
     case REQUEST_LIMIT_LIST:
+    case REQUEST_QUOTAS:
         return list_query(&query, kind, body, answer_out);
     case REQUEST_DEFINITION_SHOW:
         TRY(codec_decode(&schema_definition, body, arena, &wanted, diag));

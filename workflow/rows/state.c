@@ -181,6 +181,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, has_taken, 31, FIELD_BOOL),
     FIELD(struct run_row, is_scheduled, 32, FIELD_BOOL),
     FIELD(struct run_row, priority, 33, FIELD_U8),
+    FIELD(struct run_row, stored_bytes, 34, FIELD_U64),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);
@@ -197,6 +198,14 @@ const struct schema schema_ending = {.name = "ending",
                                      .field_count = 4,
                                      .struct_bytes = sizeof(struct ending),
                                      .is_beginning = true};
+
+/* Those that a quota needs. */
+static const struct field run_use_fields[] = {
+    FIELD(struct run_row, status, 1, FIELD_U8),
+    FIELD(struct run_row, namespace_name, 4, FIELD_STRING),
+    FIELD(struct run_row, stored_bytes, 34, FIELD_U64),
+};
+const struct schema schema_run_use = SCHEMA("run-use", struct run_row, run_use_fields);
 
 struct bytes inlined_value(const struct list *values, uint32_t number)
 {

@@ -220,10 +220,11 @@ struct run_row {
     uint32_t names;    /* value: those of tasks that are not called by their place (run/name.c) */
     struct id128 heir; /* run that undoes what this one has done, if need be; none: this one */
     struct parent parent;
-    struct list arrivals; /* struct pending_event, in the order in which they came */
-    bool has_taken;       /* events: which, TABLE_TAKEN says */
-    bool is_scheduled;    /* it has begun by itself */
-    uint8_t priority;     /* 0: the usual one */
+    struct list arrivals;  /* struct pending_event, in the order in which they came */
+    bool has_taken;        /* events: which, TABLE_TAKEN says */
+    bool is_scheduled;     /* it has begun by itself */
+    uint8_t priority;      /* 0: the usual one */
+    uint64_t stored_bytes; /* of its rows in TABLE_JOURNAL and TABLE_VALUE, without their keys */
 };
 
 static inline uint8_t step_priority(const struct run_row *run, const struct step_row *step)
@@ -470,7 +471,7 @@ MUST_USE enum pawl_error journal_record_read(struct bytes value, struct arena *a
 extern const struct schema schema_run_row, schema_ending, schema_step_row, schema_undo_row,
     schema_timer_row, schema_workflow_row, schema_definition_row, schema_handout_row,
     schema_request_row, schema_incident_row, schema_journal_record, schema_journal_link,
-    schema_retention_row, schema_audit_row, schema_schedule_row;
+    schema_retention_row, schema_audit_row, schema_schedule_row, schema_run_use;
 
 /* Keys, in the arena; no data: no memory. */
 struct bytes key_definition(struct arena *arena, struct bytes namespace_name, struct bytes name,

@@ -4,7 +4,7 @@ pawl_room(run
     control.c cancel.c pause.c mend.c reopen.c set.c move.c migrate.c fork.c branch.c replay.c
     forget.c retain.c retention.c child.c errand.c fire.c
     schedule.c schedule_rows.c schedule_events.c
-    credential.c permit.c audit.c act.c
+    credential.c permit.c audit.c act.c allot.c quota.c
     advance.c raise.c failure.c limit.c ending.c journal.c request.c compensate.c retry.c step.c
     undo.c run.c token.c value.c evaluate.c visit.c name.c timer_rows.c
     queue.c turns.c throttle.c declared.c priority.c shed.c batch.c batch_step.c

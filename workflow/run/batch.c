@@ -11,6 +11,7 @@
 #include "workflow/run/decision.h"
 #include "workflow/run/event.h"
 #include "workflow/run/permit.h"
+#include "workflow/run/quota.h"
 #include "workflow/run/request.h"
 
 enum {
@@ -52,15 +53,6 @@ enum pawl_error wf_batch_put(struct decide *decide, struct batch *batch)
 }
 
 /* ---- answers ---- */
-
-static void time_pair_pack(struct buffer *out, const char *key, uint64_t us)
-{
-    pack_text(out, key);
-    if (us != 0)
-        time_pack(us, out);
-    else
-        pack_null(out);
-}
 
 /* "100/s", as people give it too. */
 static void rate_pack(struct buffer *out, const struct msg_batch *asked)
@@ -155,6 +147,7 @@ static enum pawl_error event_make(struct decide *decide, struct id128 id, struct
                           (const char *)asked->namespace_name.data)};
     if (asked->event.size == 0)
         return PAWL_OK;
+    TRY(wf_quota_payload(decide, asked->namespace_name, "the signal", asked->event));
     return wf_event_make(decide, asked->event, &defaults, &asked->event, &decide->decision->diag);
 }
 

@@ -7,6 +7,7 @@
 #include "proto/rows.h"
 #include "workflow/rows/batch.h"
 #include "workflow/rows/expired.h"
+#include "workflow/rows/quota.h"
 #include "workflow/rows/state.h"
 #include "workflow/run/dispatch.h"
 
@@ -38,6 +39,8 @@ enum command_kind {
     CMD_LIMIT,        /* what limits the steps of a type */
     CMD_BATCH,        /* what a person asks of many runs */
     CMD_BATCH_STEP,   /* internal: it comes to the next of them */
+    CMD_QUOTA,        /* what a namespace may use */
+    CMD_CENSUS,       /* internal: what some of its runs use that are older than that */
 };
 
 struct command {
@@ -80,6 +83,8 @@ struct command {
         struct msg_batch batch;
         struct batch_step batch_step;
         struct ended ended;
+        struct msg_quota quota;
+        struct census_range census;
     };
 };
 

@@ -24,5 +24,7 @@ MUST_USE enum pawl_error wf_schedule(struct decide *decide);
 MUST_USE enum pawl_error wf_throttle(struct decide *decide);
 MUST_USE enum pawl_error wf_batch(struct decide *decide);
 MUST_USE enum pawl_error wf_batch_step(struct decide *decide);
+MUST_USE enum pawl_error wf_allot(struct decide *decide);
+MUST_USE enum pawl_error wf_census(struct decide *decide);
 
 #endif

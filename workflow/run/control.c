@@ -15,6 +15,7 @@
 #include "workflow/run/forget.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/permit.h"
+#include "workflow/run/quota.h"
 #include "workflow/run/request.h"
 #include "workflow/run/retention.h"
 
@@ -289,6 +290,7 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
         !(has_failed && act->when_failed == FAILED_STAYS))
         return wf_refuse_ended(decide, run);
     TRY(wf_run_define(decide, run));
+    TRY(wf_quota_given(decide, run->row.namespace_name));
     const bool had_fault = wf_has_fault(run);
     TRY(given_pack(decide, run, &event.value));
     TRY(wf_journal(decide, run, &event));
@@ -297,6 +299,8 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
         return refuse_again(decide, run);
     if (control->act == CONTROL_MIGRATE && wf_has_fault(run) && !had_fault)
         return wf_refuse_fault(decide, "the run would fail at once under that version");
+    if (goes_on && control->act != CONTROL_CANCEL && run_status_is_open(run->row.status))
+        TRY(wf_quota_reopen(decide, run->row.namespace_name));
     return wf_run_finish(decide, run);
 }
 

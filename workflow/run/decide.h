@@ -40,6 +40,7 @@ struct decide {
     uint32_t event_count;  /* that were given a number */
     uint32_t fence_count;  /* drawn for hand-outs, also those that were taken back */
     size_t handout_capacity, release_capacity, readied_capacity, closed_capacity;
+    struct bytes unbounded; /* a namespace that was found to have no quota */
     struct fault fault;
 };
 

@@ -8,6 +8,8 @@
 #include "workflow/run/decision.h"
 #include "workflow/run/fault.h"
 #include "workflow/run/journal.h"
+#include "workflow/run/quota.h"
+#include "workflow/run/request.h"
 
 static struct msg_fault fault_of(const struct errand *errand)
 {
@@ -27,17 +29,29 @@ static struct msg_fault fault_of(const struct errand *errand)
                               .is_final = errand->status == RUN_TERMINATED};
 }
 
-/* The step of its parent ends with it, if that still waits for it. */
-static enum pawl_error report_take(struct decide *decide, const struct errand *errand)
+/* step_out: NULL: the parent waits for it no more. */
+static enum pawl_error awaited_find(struct decide *decide, const struct parent *parent,
+                                    const struct step_row **step_out)
 {
-    const struct parent *parent = &errand->parent;
     struct run_row row;
+    *step_out = NULL;
     const enum pawl_error error = find_run(&decide->changes, parent->run, &row);
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
     TRY(error);
     const struct step_row *step = awaited_step(&row, parent->step);
-    if (step == NULL || step->state != STEP_OUT || !fence_equal(&step->fence, &parent->fence))
+    if (step != NULL && step->state == STEP_OUT && fence_equal(&step->fence, &parent->fence))
+        *step_out = step;
+    return PAWL_OK;
+}
+
+/* The step of its parent ends with it, if that still waits for it. */
+static enum pawl_error report_take(struct decide *decide, const struct errand *errand)
+{
+    const struct parent *parent = &errand->parent;
+    const struct step_row *step;
+    TRY(awaited_find(decide, parent, &step));
+    if (step == NULL)
         return PAWL_OK;
     const bool is_done = errand->status == (step->is_undo ? RUN_CANCELLED : RUN_COMPLETED);
     struct command report = {.kind = CMD_STEP_REPORT,
@@ -72,13 +86,32 @@ static enum pawl_error refusal_note(struct decide *decide, const struct errand *
     return wf_header_put(decide, run.id, &run.row, false);
 }
 
-/* It cannot begin with that input: its parent hears why, as if it had failed of that. */
-static enum pawl_error start_refused(struct decide *decide, const struct errand *errand)
+/* A parent that has stopped waiting does not hear that its child never began, and may want it
+ * undone: a request without a run says that there is nothing to undo. */
+static enum pawl_error unbegun_note(struct decide *decide, struct id128 child)
+{
+    const struct request_row request = {.kind = CMD_TIMER_FIRE};
+    TRY(changes_put_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, child),
+                        &schema_request_row, &request, false));
+    return wf_request_expire(decide, child);
+}
+
+/* It cannot begin with that input, or has no room: its parent hears why, as if it had failed of
+ * that. */
+static enum pawl_error start_refused(struct decide *decide, const struct errand *errand,
+                                     enum pawl_error refusal)
 {
     struct errand report = *errand;
+    const struct step_row *step;
+    if (refusal == PAWL_E_QUOTA)
+        TRY(wf_quota_miss(decide, errand->namespace_name));
     if (errand->parent.step == 0)
         return refusal_note(decide, errand);
-    (void)wf_fault(decide, PROBLEM_VALIDATION, "%s", decide->decision->diag.text);
+    TRY(awaited_find(decide, &errand->parent, &step));
+    if (step == NULL)
+        return unbegun_note(decide, errand->child);
+    (void)wf_fault(decide, refusal == PAWL_E_QUOTA ? PROBLEM_QUOTA : PROBLEM_VALIDATION, "%s",
+                   decide->decision->diag.text);
     TRY(wf_fault_pack(decide, bytes_of(NULL, 0)));
     report.status = RUN_FAULTED;
     report.value = decide->fault.value;
@@ -101,7 +134,7 @@ static enum pawl_error start_take(struct decide *decide, const struct errand *er
                   .version = bytes_of(colon + 1, errand->type.size - name_size - 1),
                   .input = errand->value}};
     TRY(wf_decide_if_allowed(decide, &start, wf_start, &refusal));
-    return refusal != PAWL_OK ? start_refused(decide, errand) : PAWL_OK;
+    return refusal != PAWL_OK ? start_refused(decide, errand, refusal) : PAWL_OK;
 }
 
 /* The child, if it has ever begun and is still known. */
@@ -180,17 +213,29 @@ static enum pawl_error undo_closed(struct decide *decide, struct run *run)
                       : PAWL_OK;
 }
 
+/* There is no such run: its parent alone is left to be told. */
+static enum pawl_error undo_missed(struct decide *decide, const struct errand *errand)
+{
+    struct errand report = *errand;
+    struct request_row request;
+    const enum pawl_error error =
+        changes_get_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, errand->child),
+                        &schema_request_row, &request);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    const bool is_unbegun = error == PAWL_OK && id128_is_none(request.run);
+    report.status = is_unbegun ? RUN_CANCELLED : RUN_TERMINATED;
+    report.value = BYTES_LITERAL("nothing of it was undone: the workflow was deleted");
+    return report_take(decide, &report);
+}
+
 static enum pawl_error undo_take(struct decide *decide, const struct errand *errand)
 {
     struct run run;
     bool is_refused;
     const enum pawl_error error = child_load(decide, errand, &run);
-    if (error == PAWL_E_NOT_FOUND) { /* its parent alone is left to be told */
-        struct errand report = *errand;
-        report.status = RUN_TERMINATED;
-        report.value = BYTES_LITERAL("nothing of it was undone: the workflow was deleted");
-        return report_take(decide, &report);
-    }
+    if (error == PAWL_E_NOT_FOUND)
+        return undo_missed(decide, errand);
     TRY(error);
     run.row.parent = errand->parent;
     return run_status_is_open(run.row.status) ? child_end(decide, &run, CONTROL_CANCEL, &is_refused)

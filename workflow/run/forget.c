@@ -5,6 +5,7 @@
 #include "workflow/run/attributes.h"
 #include "workflow/run/child.h"
 #include "workflow/run/commands.h"
+#include "workflow/run/quota.h"
 #include "workflow/run/request.h"
 #include "workflow/run/retention.h"
 #include "workflow/run/run.h"
@@ -68,9 +69,11 @@ static enum pawl_error rows_delete(struct decide *decide, const struct expired_r
     const struct expired_row *rows = expired->rows.elements;
     for (size_t i = 0; i < expired->rows.count; i++)
         TRY(changes_delete(&decide->changes, (enum row_table)rows[i].table, rows[i].key));
-    if (expired->is_whole)
+    if (expired->is_whole) {
+        TRY(wf_quota_count(decide, expired->run, row, 0, false));
         return changes_delete(&decide->changes, TABLE_INSTANCE,
                               key_run(decide->arena, expired->run));
+    }
     row->last_index = expired->left_index;
     row->last_ordinal = expired->left_ordinal;
     return wf_header_put(decide, expired->run, row, false);

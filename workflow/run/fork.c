@@ -16,6 +16,7 @@
 #include "workflow/run/decision.h"
 #include "workflow/run/fault.h"
 #include "workflow/run/permit.h"
+#include "workflow/run/quota.h"
 #include "workflow/run/replay.h"
 #include "workflow/run/request.h"
 #include "workflow/run/start.h"
@@ -214,6 +215,7 @@ enum pawl_error wf_fork(struct decide *decide)
     if (error == PAWL_E_NOT_FOUND)
         return diag_fail(&decide->decision->diag, error, "the run was deleted meanwhile");
     TRY(error);
+    TRY(wf_quota_given(decide, old.namespace_name));
     TRY(run_fork(decide, &past, &old, &run));
     TRY(answer_make(decide, &run, &past));
     request.answer = decide->decision->answer;

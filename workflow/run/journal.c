@@ -69,7 +69,9 @@ enum pawl_error wf_journal_write(struct decide *decide, struct run *run)
     run->row.last_index = decide->context->index;
     run->row.last_ordinal = decide->record_count;
     events_shorten(run);
+    const size_t written_bytes = decide->changes.bytes;
     TRY(record_put(decide, &record));
+    run->row.stored_bytes += decide->changes.bytes - written_bytes;
     run->event_count = run->event_bytes = 0;
     return record.is_past ? PAWL_OK /* it was told when it happened */
                           : wf_decision_told(decide, run->row.namespace_name, record.events);

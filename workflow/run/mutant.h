@@ -39,6 +39,8 @@ enum wf_mutant {
     WF_MUTANT_GATE_UNTOLD,      /* a gate does not hear of steps whose workers are lost */
     WF_MUTANT_GATE_PASSED,      /* steps leave by a gate that is full */
     WF_MUTANT_BATCH_UNGUARDED,  /* a batch believes what was found before it moved on */
+    WF_MUTANT_QUOTA_PASSED,     /* one run more is open than a quota allows */
+    WF_MUTANT_CENSUS_STALE,     /* what runs do while they are being counted is lost */
 };
 
 #ifdef PAWL_MUTANTS

@@ -5,6 +5,7 @@
 #include "workflow/run/event.h"
 #include "workflow/run/look.h"
 #include "workflow/run/permit.h"
+#include "workflow/run/quota.h"
 #include "workflow/run/request.h"
 
 static enum pawl_error publish_check(struct decide *decide)
@@ -60,6 +61,8 @@ static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_
     bool is_known;
     TRY(wf_run_find(decide, namespace_name, publish->workflow_id, publish->run, &run));
     TRY(wf_signal(decide, &run, event, &sent, &is_known));
+    if (!is_known)
+        TRY(wf_quota_payload(decide, namespace_name, "the signal", publish->event));
     TRY(answer_make(decide, event, is_known, &run));
     return is_known ? PAWL_OK : wf_run_finish(decide, &run);
 }
@@ -96,5 +99,7 @@ enum pawl_error wf_publish(struct decide *decide)
         return run_signal(decide, namespace_name, event);
     TRY(wf_event_publish(decide, namespace_name, event, keep_ms * 1000, &is_known,
                          &decide->decision->diag));
+    if (!is_known)
+        TRY(wf_quota_payload(decide, namespace_name, "the event", publish->event));
     return answer_make(decide, event, is_known, NULL);
 }

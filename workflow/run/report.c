@@ -11,6 +11,7 @@
 #include "workflow/run/journal.h"
 #include "workflow/run/lease.h"
 #include "workflow/run/permit.h"
+#include "workflow/run/quota.h"
 #include "workflow/run/raise.h"
 #include "workflow/run/step.h"
 #include "workflow/run/undo.h"
@@ -169,7 +170,9 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
     TRY(wf_journal(decide, run, &event));
     if (step->is_undo)
         return wf_undo_failed(decide, run, token);
-    if (is_outcome_unknown(&decide->fault.problem))
+    const bool is_result_lost =
+        problem_is(decide->fault.problem.type, PROBLEM_QUOTA) && !step->is_child;
+    if (is_outcome_unknown(&decide->fault.problem) || is_result_lost)
         TRY(wf_undo_capture_unknown(decide, run, token));
     const struct fault fault = decide->fault;
     const enum pawl_error error = child_undo_keep(decide, run, token, step);
@@ -186,6 +189,47 @@ enum pawl_error wf_report_take(struct decide *decide, struct run *run, struct to
     TRY(report_of(decide)->outcome == REPORT_COMPLETED ? report_completed(decide, run, token, step)
                                                        : report_failed(decide, run, token, step));
     return wf_advance(decide, run);
+}
+
+/* The work is done, and would return as much again: the step fails for good, and its worker hears
+ * why. Nobody reads what an undo returns, so that counts without it. */
+static enum pawl_error report_too_large(struct decide *decide, struct run *run, struct token *token,
+                                        struct step_row *step)
+{
+    const struct command *asked = decide->command;
+    struct decision *decision = decide->decision;
+    struct command instead = *asked;
+    instead.report.output = bytes_of(NULL, 0);
+    if (step->is_undo) {
+        decision->answer = value_empty_map;
+        decision->diag = (struct pawl_diag){.text = ""};
+    } else {
+        decision->rejection = PAWL_E_QUOTA_PAYLOAD;
+        instead.report.outcome = REPORT_FAILED;
+        instead.report.fault =
+            (struct msg_fault){.type = problem_of(PROBLEM_QUOTA).type,
+                               .status = (uint32_t)pawl_error_http(PAWL_E_QUOTA_PAYLOAD),
+                               .detail = wf_text(decide, "%s", decision->diag.text),
+                               .is_final = true};
+    }
+    decide->command = &instead;
+    const enum pawl_error error = wf_report_take(decide, run, token, step);
+    decide->command = asked;
+    return error;
+}
+
+static enum pawl_error report_admit(struct decide *decide, struct run *run, struct token *token,
+                                    struct step_row *step)
+{
+    const struct msg_report *report = report_of(decide);
+    if (report->outcome == REPORT_COMPLETED && !step->is_child) {
+        const enum pawl_error error =
+            wf_quota_payload(decide, run->row.namespace_name, "the result", report->output);
+        if (error == PAWL_E_QUOTA_PAYLOAD)
+            return report_too_large(decide, run, token, step);
+        TRY(error);
+    }
+    return wf_report_take(decide, run, token, step);
 }
 
 static enum pawl_error report_check(struct decide *decide)
@@ -228,6 +272,6 @@ enum pawl_error wf_report(struct decide *decide)
         TRY(wf_step_returned(decide, &run, token, &step, report->outcome == REPORT_HANDED_OVER));
         return wf_run_finish(decide, &run);
     }
-    TRY(wf_report_take(decide, &run, token, &step));
+    TRY(report_admit(decide, &run, token, &step));
     return wf_run_finish(decide, &run);
 }

@@ -6,6 +6,7 @@
 #include "workflow/run/cache.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/journal.h"
+#include "workflow/run/quota.h"
 #include "workflow/run/value.h"
 
 static enum pawl_error token_open(const struct token_row *row, struct token *token)
@@ -121,8 +122,12 @@ enum pawl_error wf_header_put(struct decide *decide, struct id128 id, const stru
     struct run_row stored = *row;
     if (row->is_unnamed)
         stored.workflow_id = bytes_of(NULL, 0);
-    return changes_put_row(&decide->changes, TABLE_INSTANCE, key_run(decide->arena, id),
-                           &schema_run_row, &stored, is_new);
+    const struct bytes header = codec_encode_in(decide->arena, &schema_run_row, &stored);
+    if (header.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(wf_quota_count(decide, id, row, header.size, is_new));
+    return (is_new ? changes_put_new : changes_put)(&decide->changes, TABLE_INSTANCE,
+                                                    key_run(decide->arena, id), header);
 }
 
 enum pawl_error wf_run_tell(struct decide *decide, struct run *run)

@@ -16,9 +16,11 @@
 #include "workflow/run/decision.h"
 #include "workflow/run/event.h"
 #include "workflow/run/permit.h"
+#include "workflow/run/quota.h"
 #include "workflow/run/request.h"
 #include "workflow/run/schedule_events.h"
 #include "workflow/run/sum.h"
+#include "workflow/run/timer_rows.h"
 #include "workflow/run/topics.h"
 
 /* One in use: its row, and what its definition says. */
@@ -161,6 +163,13 @@ static enum pawl_error run_begin_at(struct decide *decide, struct plan *plan, ui
     return run_begin(decide, plan, &beginning, refusal_out);
 }
 
+static enum pawl_error missed_count(struct decide *decide, struct plan *plan,
+                                    enum pawl_error refusal)
+{
+    plan->row.missed_count += refusal != PAWL_OK;
+    return refusal == PAWL_E_QUOTA ? wf_quota_miss(decide, plan->place.namespace_name) : PAWL_OK;
+}
+
 /* The time has come. What is due much later than it should be is passed over, at once. */
 static enum pawl_error time_take(struct decide *decide, struct plan *plan, uint64_t due_us)
 {
@@ -173,7 +182,7 @@ static enum pawl_error time_take(struct decide *decide, struct plan *plan, uint6
         TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
     if (!plan->row.is_paused && !is_open && (is_after || due_us >= oldest_us))
         TRY(run_begin_at(decide, plan, due_us, &refusal));
-    plan->row.missed_count += refusal != PAWL_OK;
+    TRY(missed_count(decide, plan, refusal));
     if (!is_after)
         return wf_schedule_arm(decide, &plan->place, &plan->row,
                                next_us(plan, due_us > oldest_us ? due_us : oldest_us));
@@ -208,6 +217,7 @@ static enum pawl_error run_begin_with(struct decide *decide, struct plan *plan,
     return run_begin(decide, plan, &beginning, refusal_out);
 }
 
+/* PAWL_E_QUOTA: nothing was done, and the event has time to wait for room. */
 static enum pawl_error event_take(struct decide *decide, struct plan *plan,
                                   const struct heard *heard, struct gathering *gathering)
 {
@@ -220,9 +230,26 @@ static enum pawl_error event_take(struct decide *decide, struct plan *plan,
         TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
     if (!plan->row.is_paused && !is_open)
         TRY(run_begin_with(decide, plan, heard, gathering->input, &refusal));
-    plan->row.missed_count += refusal != PAWL_OK;
+    if (refusal == PAWL_E_QUOTA)
+        TRY(wf_schedule_gathering_end(decide, plan->place.namespace_name, gathering));
+    if (decide->context->now_us < gathering->until_us)
+        return refusal;
+    TRY(missed_count(decide, plan, refusal));
     TRY(wf_schedule_gathered(decide, plan->place.namespace_name, gathering));
     return wf_schedule_put(decide, &plan->place, &plan->row);
+}
+
+/* Its last try is when its time is over. */
+static enum pawl_error hear_later(struct decide *decide, const struct timer_row *timer,
+                                  uint64_t until_us)
+{
+    struct id128 owner;
+    uint64_t due_us;
+    uint32_t number;
+    if (!key_timer_parse(decide->command->timer_key, &due_us, &owner, &number))
+        return PAWL_E_CORRUPT;
+    TRY(wf_quota_wait(decide, timer->errand.namespace_name, until_us, &due_us));
+    return wf_timer_row_put(decide, due_us, owner, number, timer);
 }
 
 enum pawl_error wf_schedule_hear(struct decide *decide, const struct timer_row *timer)
@@ -239,7 +266,10 @@ enum pawl_error wf_schedule_hear(struct decide *decide, const struct timer_row *
         heard.number.index > plan.row.since_index) {
         heard.id = plan.row.id;
         heard.schedule = plan.schedule;
-        TRY(event_take(decide, &plan, &heard, &gathering));
+        const enum pawl_error taken = event_take(decide, &plan, &heard, &gathering);
+        if (taken == PAWL_E_QUOTA)
+            return hear_later(decide, timer, gathering.until_us);
+        TRY(taken);
     }
     return wf_event_heard(decide, timer->row,
                           gathering.waits.question != 0 ? &gathering.waits : NULL);
@@ -247,15 +277,14 @@ enum pawl_error wf_schedule_hear(struct decide *decide, const struct timer_row *
 
 /* ---- backfill ---- */
 
-static enum pawl_error fill_arm(struct decide *decide, const struct plan *plan)
+static enum pawl_error fill_arm(struct decide *decide, const struct plan *plan, uint64_t due_us)
 {
     const struct timer_row timer = {
         .kind = TIMER_SCHEDULE,
         .errand = {.namespace_name = plan->place.namespace_name, .type = plan->place.name}};
-    return changes_put_row(
-        &decide->changes, TABLE_TIMER,
-        key_timer(decide->arena, decide->context->now_us + 1, plan->row.id, SCHEDULE_FILL_TIMER),
-        &schema_timer_row, &timer, false);
+    return changes_put_row(&decide->changes, TABLE_TIMER,
+                           key_timer(decide->arena, due_us, plan->row.id, SCHEDULE_FILL_TIMER),
+                           &schema_timer_row, &timer, false);
 }
 
 /* One run at a time, so that others have their turn. */
@@ -268,8 +297,12 @@ static enum pawl_error fill_on(struct decide *decide, struct plan *plan)
         return PAWL_OK;
     }
     TRY(run_begin_at(decide, plan, at_us, &refusal));
-    plan->row.filled_us = at_us;
-    return fill_arm(decide, plan);
+    uint64_t due_us = decide->context->now_us + 1;
+    if (refusal == PAWL_E_QUOTA)
+        TRY(wf_quota_wait(decide, plan->place.namespace_name, UINT64_MAX, &due_us));
+    else
+        plan->row.filled_us = at_us;
+    return fill_arm(decide, plan, due_us);
 }
 
 enum pawl_error wf_schedule_due(struct decide *decide, const struct errand *what, uint64_t due_us,
@@ -305,7 +338,7 @@ static enum pawl_error fill_begin(struct decide *decide, struct plan *plan)
                          "an earlier backfill has not ended: nothing was done");
     plan->row.filled_us = asked->from_us - (asked->from_us > 0); /* that moment included */
     plan->row.fill_until_us = asked->until_us;
-    return fill_arm(decide, plan);
+    return fill_arm(decide, plan, decide->context->now_us + 1);
 }
 
 static enum pawl_error act_carry_out(struct decide *decide, struct plan *plan)

@@ -289,3 +289,22 @@ enum pawl_error wf_schedule_gathered(struct decide *decide, struct bytes namespa
     }
     return PAWL_OK;
 }
+
+enum pawl_error wf_schedule_gathering_end(struct decide *decide, struct bytes namespace_name,
+                                          struct gathering *gathering)
+{
+    gathering->until_us = UINT64_MAX;
+    for (size_t i = 0; i < gathering->count; i++) {
+        struct event_id_row known;
+        struct bytes event;
+        uint64_t sum[2];
+        TRY(wf_event_get(decide, namespace_name, gathering->events[i].number, &event));
+        wf_event_sum(event, sum);
+        TRY(changes_get_row(&decide->changes, TABLE_EVENT_ID,
+                            key_event_id(decide->arena, namespace_name, sum), &schema_event_id_row,
+                            &known));
+        if (known.until_us < gathering->until_us)
+            gathering->until_us = known.until_us;
+    }
+    return PAWL_OK;
+}

@@ -25,6 +25,7 @@ struct heard {
 struct gathering {
     struct bytes input; /* of the run that it begins; empty: it begins none ... */
     struct topic waits; /* ... but waits there for others; question 0: nor that */
+    uint64_t until_us;  /* that all of them are kept; 0: nobody has asked */
     struct gathered {   /* all that begin the run, in the order in which they were published */
         struct event_number number;
         struct topic waited; /* question 0: the event itself */
@@ -38,5 +39,9 @@ MUST_USE enum pawl_error wf_schedule_gather(struct decide *decide, const struct 
 /* Whatever became of the run, its events have had their turn. */
 MUST_USE enum pawl_error wf_schedule_gathered(struct decide *decide, struct bytes namespace_name,
                                               const struct gathering *gathering);
+/* Or it cannot begin yet: find `until_us`. */
+MUST_USE enum pawl_error wf_schedule_gathering_end(struct decide *decide,
+                                                   struct bytes namespace_name,
+                                                   struct gathering *gathering);
 
 #endif

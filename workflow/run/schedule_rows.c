@@ -82,15 +82,6 @@ struct id128 wf_schedule_request(struct id128 schedule, struct bytes cause)
     return request;
 }
 
-static void time_pair_pack(struct buffer *out, const char *key, uint64_t us)
-{
-    pack_text(out, key);
-    if (us != 0)
-        time_pack(us, out);
-    else
-        pack_null(out);
-}
-
 void wf_schedule_pack(struct buffer *out, const struct schedule_place *place,
                       const struct schedule_row *row, const struct schedule *schedule)
 {

@@ -13,6 +13,7 @@
 #include "workflow/run/journal.h"
 #include "workflow/run/permit.h"
 #include "workflow/run/priority.h"
+#include "workflow/run/quota.h"
 #include "workflow/run/request.h"
 #include "workflow/run/value.h"
 
@@ -70,9 +71,11 @@ static enum pawl_error workflow_id_default(struct decide *decide, struct bytes g
 static enum pawl_error start_touch(struct decide *decide, const struct target *target)
 {
     const struct msg_start *start = start_of(decide);
+    struct quota_row quota;
     struct bytes value;
     enum pawl_error errors[] = {
         changes_get(&decide->changes, TABLE_META, META_SEARCH_SINCE, &value),
+        wf_quota_get(decide, target->namespace_name, &quota),
         changes_get(&decide->changes, TABLE_REQUEST,
                     key_run(decide->arena, decide->command->request), &value),
         changes_get(&decide->changes, TABLE_WORKFLOW,
@@ -232,7 +235,8 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
         .is_scheduled = decide->command->is_scheduled,
     };
     TRY(wf_run_begin(decide, run));
-    return wf_run_define(decide, run);
+    TRY(wf_run_define(decide, run));
+    return wf_quota_start(decide, target->namespace_name);
 }
 
 /* The workflow id names the run from now on. */

@@ -124,12 +124,22 @@ struct values_bytes wf_values_sweep(struct run *run)
 }
 
 /* A value may point into the view or into a definition, its row must not. */
-static enum pawl_error value_store(struct decide *decide, struct bytes key, struct bytes value)
+static enum pawl_error value_store(struct decide *decide, struct run *run, struct bytes key,
+                                   struct bytes value)
 {
     struct bytes copy = arena_copy(decide->arena, value);
     if (copy.data == NULL)
         return PAWL_E_NO_MEMORY;
+    run->row.stored_bytes += value.size;
     return changes_put_new(&decide->changes, TABLE_VALUE, key, copy);
+}
+
+/* An earlier release may have stored it without counting it. */
+static enum pawl_error value_drop(struct decide *decide, struct run *run, struct bytes key,
+                                  size_t bytes)
+{
+    run->row.stored_bytes -= bytes < run->row.stored_bytes ? bytes : run->row.stored_bytes;
+    return changes_delete(&decide->changes, TABLE_VALUE, key);
 }
 
 /* A small result needs no row: the header of a run that has ended is hardly written again. */
@@ -151,9 +161,9 @@ enum pawl_error wf_values_finish(struct decide *decide, struct run *run)
         bool is_kept = is_named(run, slot->number);
         slot->is_inlined = is_kept && is_for_header(run, slot);
         if ((is_kept || slot->is_lasting) && !slot->is_stored && !slot->is_inlined)
-            TRY(value_store(decide, key, slot->value));
+            TRY(value_store(decide, run, key, slot->value));
         if (!is_kept && slot->is_stored && !slot->is_lasting)
-            TRY(changes_delete(&decide->changes, TABLE_VALUE, key));
+            TRY(value_drop(decide, run, key, slot->value.size));
         slot->is_stored = !slot->is_inlined;
         if (!is_kept)
             continue;

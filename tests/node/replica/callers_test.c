@@ -123,6 +123,7 @@ union body {
     struct msg_retention retention;
     struct msg_schedule schedule;
     struct msg_limit limit;
+    struct msg_quota quota;
     struct msg_batch batch;
     struct msg_credential credential;
     struct msg_revoke revoke;
@@ -157,6 +158,20 @@ static const struct msg_batch pausing = {.namespace_name = BYTES_INITIAL("defaul
                                          .query = BYTES_INITIAL("status = running"),
                                          .control = {.act = CONTROL_PAUSE}};
 
+/* Most that are of no namespace say nothing, or next to nothing. */
+static union body cluster_body_of(enum request_kind kind)
+{
+    if (kind == REQUEST_JOIN)
+        return (union body){.join_at = {.token = BYTES_LITERAL("pawl1")}};
+    if (kind == REQUEST_DRAIN)
+        return (union body){.drain = {.node = 1, .is_over = true}};
+    if (kind == REQUEST_COMPACT)
+        return (union body){.compact = {.node = 1}};
+    if (kind == REQUEST_MEMBERS)
+        return (union body){.members = {.voters = 1}};
+    return (union body){.backup = {.place = {NULL, 0}}};
+}
+
 /* A request that is in order, so that only its caller can be what is wrong with it. */
 static union body body_of(enum request_kind kind, struct id128 run)
 {
@@ -175,6 +190,8 @@ static union body body_of(enum request_kind kind, struct id128 run)
             .schedule = {.namespace_name = space, .definition = one, .act = SCHEDULE_PAUSE}};
     case REQUEST_LIMIT:
         return (union body){.limit = {.namespace_name = space, .type = one, .act = LIMIT_PAUSE}};
+    case REQUEST_QUOTA:
+        return (union body){.quota = {.namespace_name = space, .document = value_empty_map}};
     case REQUEST_BATCH:
         return (union body){.batch = pausing};
     case REQUEST_BATCHES:
@@ -199,6 +216,7 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_STEPS:
     case REQUEST_SCHEDULE_LIST:
     case REQUEST_LIMIT_LIST:
+    case REQUEST_QUOTAS:
         return (union body){.list = {.namespace_name = space}};
     case REQUEST_WORKERS:
     case REQUEST_WORKER_DRAIN:
@@ -213,20 +231,11 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_AUDIT:
     case REQUEST_BACKUP:
     case REQUEST_WHOAMI:
-    case REQUEST_STATUS:
-    case REQUEST_INIT:
-    case REQUEST_TRANSFER:
-        break; /* nothing, or next to nothing */
-    case REQUEST_JOIN:
-        return (union body){.join_at = {.token = BYTES_LITERAL("pawl1")}};
-    case REQUEST_DRAIN:
-        return (union body){.drain = {.node = 1, .is_over = true}};
-    case REQUEST_COMPACT:
-        return (union body){.compact = {.node = 1}};
-    case REQUEST_MEMBERS:
-        return (union body){.members = {.voters = 1}};
+        REQUESTS_OF_NODE(REQUEST_CASE)
+        REQUESTS_OF_CLUSTER(REQUEST_CASE)
+        break;
     }
-    return (union body){.backup = {.place = {NULL, 0}}};
+    return cluster_body_of(kind);
 }
 
 #define REQUEST_NUMBER(way, name, number, schema, id, verb) REQUEST_##name,
