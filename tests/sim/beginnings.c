@@ -166,16 +166,44 @@ static void header_read(const struct page *page, const struct row_write *write)
         run_began(page, run, &row);
 }
 
+/* Only a quota makes these schedules miss events: the one that is heard, and who waited for it. */
+static void events_missed(const struct page *page, bool is_pair)
+{
+    bool has_quota = false;
+    for (size_t i = 0; i < page->entry->write_count; i++)
+        has_quota |= page->entry->writes[i].table == TABLE_QUOTA;
+    for (size_t i = 0; i < page->entry->write_count && has_quota; i++) {
+        const struct row_write *write = &page->entry->writes[i];
+        struct event_id_row row;
+        struct news *news = NULL;
+        if (write->table == TABLE_TOPIC && write->is_deleted)
+            news = news_at(page, key_topic_number(write->key));
+        else if (write->table == TABLE_EVENT_ID &&
+                 codec_decode(&schema_event_id_row, write->value, page->arena, &row, NULL) ==
+                     PAWL_OK &&
+                 (is_pair || row.until_us <= page->entry->clock_us))
+            news = news_at(page, row.number);
+        if (news != NULL)
+            ++*(is_pair ? &news->paired_count : &news->heard_count);
+    }
+}
+
 static void schedule_read(const struct page *page, const struct row_write *write)
 {
     struct beginnings *beginnings = &page->sim->beginnings;
     struct schedule_row row;
     if (codec_decode(&schema_schedule_row, write->value, page->arena, &row, NULL) != PAWL_OK)
         return;
-    if (bytes_equal(write->key, key_name(page->arena, space, BYTES_LITERAL(SIM_HEARD))))
-        beginnings->heard_since = row.since_index;
-    if (bytes_equal(write->key, key_name(page->arena, space, BYTES_LITERAL(SIM_PAIRED))))
-        beginnings->paired_since = row.since_index;
+    const bool is_pair =
+        bytes_equal(write->key, key_name(page->arena, space, BYTES_LITERAL(SIM_PAIRED)));
+    if (!is_pair &&
+        !bytes_equal(write->key, key_name(page->arena, space, BYTES_LITERAL(SIM_HEARD))))
+        return;
+    uint64_t *missed = is_pair ? &beginnings->paired_missed : &beginnings->heard_missed;
+    *(is_pair ? &beginnings->paired_since : &beginnings->heard_since) = row.since_index;
+    if (row.missed_count > *missed)
+        events_missed(page, is_pair);
+    *missed = row.missed_count;
 }
 
 static void write_read(const struct page *page, const struct row_write *write)

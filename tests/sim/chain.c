@@ -313,6 +313,8 @@ static void entry_committed(struct chain *chain, struct sim *sim, const struct s
         trail_entry(sim, index, &entry);
     if (!sim_has_failed(sim))
         batching_entry(sim, index, &entry);
+    if (!sim_has_failed(sim))
+        quotas_entry(sim, index, &entry);
 }
 
 static void entry_known(struct chain *chain, struct sim *sim, const struct sim_node *node,

@@ -35,6 +35,7 @@ static enum request_kind pick_kind(struct random *random)
         REQUEST_WORKERS,
         REQUEST_INCIDENTS,
         REQUEST_BATCHES,
+        REQUEST_QUOTAS,
         REQUEST_LIST,
         REQUEST_FIND,
         REQUEST_FIND,
@@ -78,7 +79,8 @@ static void encode(struct host *host, enum request_kind kind, struct buffer *out
         list.query = pick_query(&host->random);
         list.asked_us = SIM_WALL_ORIGIN_US + host->sim->events.now_us;
     }
-    if (kind == REQUEST_LIST || kind == REQUEST_FIND || kind == REQUEST_DEFINITION_LIST)
+    if (kind == REQUEST_LIST || kind == REQUEST_FIND || kind == REQUEST_DEFINITION_LIST ||
+        kind == REQUEST_QUOTAS)
         codec_encode(&schema_list, &list, out);
     else if (kind == REQUEST_DEFINITION_SHOW)
         codec_encode(&schema_definition, &definition, out);

@@ -143,7 +143,7 @@ static void check_end(struct sim *sim)
     if (!sim->is_healing)
         return;
     if (workload_is_done(&sim->workload) && ledger_all_ended(sim) && are_nodes_even(sim) &&
-        membership_is_settled(sim) && batching_is_over(sim)) {
+        membership_is_settled(sim) && batching_is_over(sim) && quotas_are_counted(sim)) {
         ledger_check(sim);
         trail_check(sim);
         incidents_check(sim);
@@ -158,6 +158,8 @@ static void check_end(struct sim *sim)
     } else if (is_late && !batching_is_over(sim)) {
         sim_fail(sim, "liveness", "batches still go on long after the healing");
         trace_nodes(sim);
+    } else if (is_late && !quotas_are_counted(sim)) {
+        sim_fail(sim, "liveness", "a quota still counts long after the healing");
     } else if (is_late && !membership_is_settled(sim)) {
         sim_fail(sim, "liveness", "members still change long after the healing");
         trace_nodes(sim);

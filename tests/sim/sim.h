@@ -24,6 +24,7 @@
 #include "tests/sim/passes.h"
 #include "tests/sim/plan.h"
 #include "tests/sim/promises.h"
+#include "tests/sim/quotas.h"
 #include "tests/sim/random.h"
 #include "tests/sim/restoration.h"
 #include "tests/sim/totals.h"
@@ -50,6 +51,7 @@ struct sim {
     struct incidents incidents;
     struct gating gating;
     struct beginnings beginnings;
+    struct quotas quotas;
     struct membership membership;
     struct restoration restoration;
     struct workload workload;

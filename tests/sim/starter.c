@@ -60,15 +60,20 @@ static void answer(void *self, const struct client_output *answer)
     const uint64_t number = actor_answered(host, answer);
     struct intent *intent = &sim->workload.intents[number];
     /* A young cluster has not heard yet what each of its nodes knows. */
-    const bool is_young = intent->kind == REQUEST_DEPLOY && answer->error == PAWL_E_VERSION;
+    const bool is_young = (intent->kind == REQUEST_DEPLOY || intent->kind == REQUEST_QUOTA) &&
+                          answer->error == PAWL_E_VERSION;
+    /* Where the cluster was set back, a narrow quota may have been the last to be set. */
+    const bool gives_up = answer->error == PAWL_E_QUOTA && sim->is_healing;
     const bool is_open =
         answer->error != PAWL_OK && (is_young || pawl_error_is_retryable(answer->error) ||
                                      pawl_error_outcome(answer->error) == PAWL_OUTCOME_UNKNOWN);
     /* The cluster was set back to before that: the same request again would do nothing. */
     const bool is_early = !workload_is_in_turn(&sim->workload, intent);
+    if (answer->error == PAWL_E_QUOTA || answer->error == PAWL_E_QUOTA_PAYLOAD)
+        totals_count(&sim->totals, TOTAL_QUOTA_REFUSALS);
     if (is_early)
         intent->request = random_id(&host->random);
-    if (is_open || is_early) {
+    if ((is_open && !gives_up) || is_early) {
         host_timer(host, random_between(&host->random, 20000, 500000), number);
         return;
     }

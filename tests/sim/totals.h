@@ -45,6 +45,8 @@
     X(RUNS_MENDED, "workflows that had failed and went on")                                        \
     X(INCIDENTS_RESOLVED, "incidents resolved by a person")                                        \
     X(RUNS_MIGRATED, "times that one came to another version")                                     \
+    X(QUOTA_STARTS, "workflows begun under a quota")                                               \
+    X(QUOTA_REFUSALS, "requests refused for a quota")                                              \
     X(BATCHED, "things done that were asked of many")                                              \
     X(RUNS_FORKED, "that have the past of another one")                                            \
     X(SCHEDULED, "that have begun by themselves")                                                  \

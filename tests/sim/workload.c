@@ -8,6 +8,7 @@
 #include "tests/sim/batching.h"
 #include "tests/sim/definitions.h"
 #include "tests/sim/must.h"
+#include "tests/sim/quotas.h"
 #include "workflow/rows/state.h"
 
 #define SECONDS(n) ((uint64_t)(n)*1000000)
@@ -319,6 +320,24 @@ static void add_batches(struct workload *workload, const struct random *root,
     }
 }
 
+/* In half of the runs whose nodes all know them the namespace has one quota after the other, and at
+ * last room for all. */
+static void add_quotas(struct workload *workload, const struct random *root,
+                       const struct plan *plan)
+{
+    struct random random = random_fork(root, 23);
+    struct intent set = {.kind = REQUEST_QUOTA, .at_us = plan->start_from_us};
+    if (!plan->has_mender || random_chance(&random, 500000))
+        return;
+    for (uint64_t left = random_between(&random, 2, 7); left > 0; left--) {
+        set.request = random_id(&random);
+        set.at_us += random_below(&random, (plan->start_until_us - set.at_us) / left + 1);
+        set.input = left > 1 ? (int32_t)random_below(&random, SIM_QUOTAS) : 0;
+        *intent_add(workload) = set;
+        set.after = workload->intent_count;
+    }
+}
+
 void workload_draw(struct workload *workload, const struct random *root, const struct plan *plan)
 {
     struct random random = random_fork(root, 3);
@@ -334,6 +353,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     add_events(workload, root, plan);
     add_limits(workload, root, plan);
     add_batches(workload, root, plan);
+    add_quotas(workload, root, plan);
 }
 
 void workload_done(struct workload *workload)
@@ -515,6 +535,10 @@ void workload_encode(const struct intent *intent, struct buffer *out)
     }
     if (intent->kind == REQUEST_BATCH) {
         batch_encode(intent, out);
+        return;
+    }
+    if (intent->kind == REQUEST_QUOTA) {
+        quotas_encode((size_t)intent->input, out);
         return;
     }
     if (intent->kind == REQUEST_RETENTION_SET) {

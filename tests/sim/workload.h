@@ -10,7 +10,7 @@
 struct intent {
     enum request_kind
         kind; /* REQUEST_DEPLOY, _START, _CONTROL, _RETENTION_SET, _SCHEDULE, _LIMIT, _PUBLISH,
-                 _BATCH */
+                 _BATCH, _QUOTA */
     uint32_t starter; /* whose it is */
     uint32_t definition;
     uint32_t version; /* of it, from 0: to deploy, to start, or where a run comes to */
