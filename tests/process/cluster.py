@@ -395,6 +395,14 @@ class Test:
     def cluster(self, count=3, parent=None):
         return Cluster(self, count, parent).connect()
 
+    def watched(self, count):
+        """A cluster whose nodes tell their health and metrics, at `http`."""
+        cluster = self.cluster(count)
+        for node, port in zip(cluster.nodes, free_ports(count)):
+            node.http = f'127.0.0.1:{port}'
+            node.more = ['--http', node.http]
+        return cluster
+
     def words(self, *words, nodes=None, at=None, namespace=None):
         """nodes: addresses to connect to; at: the node whose socket is taken instead."""
         prefix = [self.pawl_path]

@@ -5,7 +5,7 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from cluster import ROOT, free_ports, main, wait_until
+from cluster import ROOT, main, wait_until
 
 PROMTOOL = os.path.join(ROOT, 'build', 'tools', 'promtool')
 
@@ -19,16 +19,8 @@ def _get(node, path):
         return error.code, error.read().decode()
 
 
-def _watched(test, count):
-    cluster = test.cluster(count)
-    for node, port in zip(cluster.nodes, free_ports(count)):
-        node.http = f'127.0.0.1:{port}'
-        node.more = ['--http', node.http]
-    return cluster
-
-
 def case_health(test):
-    cluster = _watched(test, 3).start()
+    cluster = test.watched(3).start()
     first = cluster.nodes[0]
     test.check('a node without a cluster is live, and not ready',
                _get(first, '/livez') == (200, 'ok\n')
@@ -56,7 +48,7 @@ def _value(text, name):
 
 
 def case_metrics(test):
-    cluster = _watched(test, 3).form()
+    cluster = test.watched(3).form()
     test.pawl_ok('def', 'deploy', os.path.join(ROOT, 'examples', 'hello', 'hello.yaml'))
     worker = test.spawn('worker', test.words('run', '--type', 'greet', '--', 'echo',
                                              '{"greeting": "hi"}'))
