@@ -14,6 +14,7 @@
 
 #include "proto/codec_field.h"
 #include "proto/pack_at.h"
+#include "proto/value_head.h"
 
 /* A message being written. */
 struct encoder {
@@ -178,13 +179,16 @@ enum pawl_error id_decode(struct decoder *decoder, const struct field *field, st
 enum pawl_error list_decode(struct decoder *decoder, const struct field *field, struct list *out);
 enum pawl_error nested_decode(struct decoder *decoder, const struct schema *schema, void *out);
 
-/* max: one of a type's, so what one byte says is never above it. */
+/* max: one of a type's, so what one byte says is never above it. Times and indexes are
+ * seldom so small, and need no check. */
 static ALWAYS_INLINE enum pawl_error unsigned_decode(struct decoder *decoder,
                                                      const struct field *field, uint64_t max,
                                                      uint64_t *number_out)
 {
     if (decoder->cursor.at == decoder->cursor.end || *decoder->cursor.at >= 0x80)
-        return unsigned_decode_wide(decoder, field, max, number_out);
+        return max == UINT64_MAX && head_next_word(&decoder->cursor, number_out)
+                   ? PAWL_OK
+                   : unsigned_decode_wide(decoder, field, max, number_out);
     *number_out = *decoder->cursor.at++;
     return PAWL_OK;
 }

@@ -65,16 +65,23 @@ static inline enum pawl_error head_next(struct value_cursor *cursor, struct valu
     return head_next_wide(cursor, head_out);
 }
 
-/* The next head as a number that is not negative; PAWL_E_INVALID for any other. The forms 0xcc to
- * 0xcf have 1, 2, 4 and 8 bytes of argument. */
+/* The forms 0xcc to 0xcf, which have 1, 2, 4 and 8 bytes of argument. False: it is another one, or
+ * too near the end to be read in one piece. */
+static inline bool head_next_word(struct value_cursor *cursor, uint64_t *number_out)
+{
+    if (cursor->end - cursor->at <= 8 || (*cursor->at & 0xfc) != 0xcc)
+        return false;
+    const unsigned bytes = 1u << (*cursor->at & 3);
+    *number_out = be64_get(cursor->at + 1) >> (64 - 8 * bytes);
+    cursor->at += 1 + bytes;
+    return true;
+}
+
+/* The next head as a number that is not negative; PAWL_E_INVALID for any other. */
 static inline enum pawl_error head_next_unsigned(struct value_cursor *cursor, uint64_t *number_out)
 {
-    if (cursor->end - cursor->at > 8 && (*cursor->at & 0xfc) == 0xcc) {
-        const unsigned bytes = 1u << (*cursor->at & 3);
-        *number_out = be64_get(cursor->at + 1) >> (64 - 8 * bytes);
-        cursor->at += 1 + bytes;
+    if (head_next_word(cursor, number_out))
         return PAWL_OK;
-    }
     struct value_head head;
     struct value_cursor ahead = *cursor;
     TRY(head_next(&ahead, &head));

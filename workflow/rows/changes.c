@@ -2,6 +2,8 @@
 
 enum { ROWS_FEW = 16 }; /* so few are looked through one by one */
 
+_Static_assert(TABLE_COUNT <= 64, "each table has a bit in a word");
+
 static uint64_t mixed(uint64_t hash, uint64_t word)
 {
     hash = (hash ^ word) * 0x9e3779b97f4a7c15u;
@@ -36,8 +38,8 @@ static size_t slot_find(const struct changes *changes, enum row_table table, str
     return slot;
 }
 
-static struct change *change_find(const struct changes *changes, enum row_table table,
-                                  struct bytes key)
+static struct change *change_search(const struct changes *changes, enum row_table table,
+                                    struct bytes key)
 {
     if (changes->slot_count > 0) {
         uint32_t place = changes->slots[slot_find(changes, table, key)];
@@ -47,6 +49,13 @@ static struct change *change_find(const struct changes *changes, enum row_table 
         if (is_row(&changes->rows[i], table, key))
             return &changes->rows[i];
     return NULL;
+}
+
+/* Most rows that a decision touches are the first of their table. */
+static inline struct change *change_find(const struct changes *changes, enum row_table table,
+                                         struct bytes key)
+{
+    return changes->tables >> table & 1 ? change_search(changes, table, key) : NULL;
 }
 
 static void slot_put(const struct changes *changes, size_t place)
@@ -90,6 +99,7 @@ static enum pawl_error change_set(struct changes *changes, struct row_write writ
     }
     if (changes->count == changes->capacity)
         TRY(changes_grow(changes));
+    changes->tables |= (uint64_t)1 << write.table;
     changes->rows[changes->count++] = (struct change){.write = write, .is_new = is_new};
     if (changes->slot_count > 0)
         slot_put(changes, changes->count - 1);

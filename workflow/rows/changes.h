@@ -22,7 +22,8 @@ struct changes {
     size_t count, capacity;
     uint32_t *slots; /* of many rows: hash -> place in rows plus 1; 0: free */
     size_t slot_count;
-    size_t bytes; /* of the values written */
+    size_t bytes;    /* of the values written */
+    uint64_t tables; /* a bit for each that has a row among them */
 };
 
 /* A row as the decision sees it. PAWL_E_NOT_FOUND, PAWL_E_NOT_LOADED, PAWL_E_NO_MEMORY (no key). */
