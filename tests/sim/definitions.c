@@ -497,7 +497,7 @@ const size_t sim_step_type_count = sizeof sim_step_types / sizeof sim_step_types
 
 struct bytes sim_task_name(struct bytes task)
 {
-    const uint8_t *slash = memrchr(task.data, '/', task.size);
+    const uint8_t *slash = task.size > 0 ? memrchr(task.data, '/', task.size) : NULL;
     return slash == NULL ? task : bytes_of(slash + 1, task.size - (size_t)(slash + 1 - task.data));
 }
 

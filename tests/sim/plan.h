@@ -9,7 +9,7 @@
 enum {
     SIM_NODES_MAX = 9, /* that there ever are; */
     SIM_VOTERS_MAX = 5,
-    SIM_HOSTS_MAX = 16,
+    SIM_HOSTS_MAX = 17,
     BALLAST_BYTES_MAX = 60 << 10
 };
 

@@ -75,7 +75,7 @@ static void begin_hosts(struct sim *sim)
         add_host(sim, index + 5, warden_new(&sim->hosts[index + 5], &sim->hosts[index + 4]));
     }
     if (plan->has_mender)
-        add_host(sim, index + 6, mender_new(&sim->hosts[index + 6]));
+        add_host(sim, index + 7, mender_new(&sim->hosts[index + 7]));
 }
 
 static void begin(struct sim *sim, uint64_t seed, bool is_traced)
