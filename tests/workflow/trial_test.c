@@ -321,6 +321,22 @@ static void test_workflow_that_does_not_end_is_told(void **state)
     CHECK_ALL(examples);
 }
 
+static void test_declared_limits_hold_nothing_back(void **state)
+{
+    (void)state;
+    static const struct example examples[] = {
+        {"document: { dsl: '1.0.3', namespace: test, name: d, version: '1.0.0',\n"
+         "            metadata: { pawl: { priority: 1, limits: { q: { rate: 1/h } } } } }\n"
+         "do: [ { a: { call: q } }, { b: { call: q } } ]\n",
+         FILE
+         "scenarios:\n"
+         "  works: { steps: { a: {}, b: {} }, expect: { took: PT0S, path: [ a, b ] } }\n"
+         "  down: { steps: { a: { error: breaker-open } }, expect: { error: { status: 503 } } }\n",
+         {NULL}},
+    };
+    CHECK_ALL(examples);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -328,6 +344,7 @@ int main(void)
         cmocka_unit_test(test_answer_is_that_of_the_call),
         cmocka_unit_test(test_workflow_that_is_run_is_answered_like_a_step),
         cmocka_unit_test(test_event_comes_when_the_scenario_says_so),
+        cmocka_unit_test(test_declared_limits_hold_nothing_back),
         cmocka_unit_test(test_time_is_that_of_the_scenario),
         cmocka_unit_test(test_what_does_not_come_true_is_told_where_it_was_expected),
         cmocka_unit_test(test_workflow_that_does_not_end_is_told),

@@ -190,6 +190,7 @@ bool call_is_same(const struct definition *from, const struct task *call,
 {
     return call->kind == other->kind && bytes_equal(call->call_type, other->call_type) &&
            call->is_at_most_once == other->is_at_most_once &&
+           call->fails_fast == other->fails_fast &&
            bytes_equal(part_of(call, "with"), part_of(other, "with")) &&
            bytes_equal(part_of(call, "input"), part_of(other, "input")) &&
            bytes_equal(functions_of(from), functions_of(to));

@@ -116,6 +116,7 @@ struct limit {
     struct bytes document; /* value: as it was given */
     struct bytes by;       /* the definition that declares it; empty: a person has set it */
     uint64_t set_us;
+    uint64_t shut_us;      /* when it was last set so that a gate was shut */
     bool is_removed;       /* it limits nothing any more, and goes when nothing is left behind it */
     bool is_reviewed;      /* it has changed: keys that could not go on are looked at again */
     struct bytes reviewed; /* up to this row */

@@ -54,6 +54,7 @@ static const struct field limit_fields[] = {
           .schema = &schema_exception),
     FIELD(struct limit, paused, 11, FIELD_STRING, .is_list = true),
     FIELD(struct limit, declared, 12, FIELD_MESSAGE, .is_list = true, .schema = &schema_declared),
+    FIELD(struct limit, shut_us, 13, FIELD_U64),
 };
 const struct schema schema_limit = SCHEMA("limit", struct limit, limit_fields);
 

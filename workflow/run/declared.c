@@ -9,6 +9,7 @@ enum pawl_error wf_rules_take(struct decide *decide, struct bytes document, stru
     TRY(limit_read(document, decide->arena, limit, &decide->decision->diag));
     limit->whole.is_paused = before.whole.is_paused;
     limit->paused = before.paused;
+    limit->shut_us = before.shut_us;
     limit->declared = before.declared;
     return PAWL_OK;
 }

@@ -7,6 +7,8 @@
 #include "workflow/run/journal.h"
 #include "workflow/run/raise.h"
 
+enum { BREAKER_RETRY_US = 1000000 }; /* at least: no worker slows such a loop down */
+
 /* Journal that the timer of a task has fired. */
 static enum pawl_error fired(struct decide *decide, struct run *run, const struct task_frame *frame,
                              const char *what)
@@ -55,6 +57,7 @@ enum pawl_error wf_breaker_fire(struct decide *decide, struct run *run, struct t
                    "calls of '%.*s' fail, and its breaker is open: it was not tried%s",
                    (int)type.size, (const char *)type.data,
                    step_was_out(&token->row.awaited) ? " again" : "");
+    decide->fault.retry_after_us = BREAKER_RETRY_US;
     TRY(wf_fault_interrupt(decide, run, token, token->frame_count - 1, false));
     return wf_advance(decide, run);
 }

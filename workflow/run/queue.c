@@ -67,6 +67,9 @@ enum pawl_error wf_queues_change(struct decide *decide, struct queues *queues)
     limit->is_removed = !limit->whole.is_paused && limit->paused.count == 0 &&
                         limit->declared.count == 0 && bytes_equal(limit->document, value_empty_map);
     limit->set_us = decide->context->now_us;
+    if (limit->paused.count > 0 ||
+        gate_room(&limit->whole, &queues->whole.gate, limit->set_us).count == 0)
+        limit->shut_us = limit->set_us;
     limit->is_reviewed = true;
     limit->reviewed = bytes_of(NULL, 0);
     queues->whole.is_waiting = true; /* steps may wait since before it had limits */
@@ -224,9 +227,12 @@ static enum pawl_error queues_of(struct decide *decide, const struct run *run,
                          queues_out, is_limited_out);
 }
 
-static bool is_broken(const struct gate_room *room)
+/* Paused or not. */
+static bool is_broken(const struct decide *decide, const struct gate_rule *rule,
+                      const struct gate *gate)
 {
-    return room->hold == GATE_OPEN || room->hold == GATE_PROBING;
+    const struct gate_rule breaker = {.breaker = rule->breaker};
+    return gate_room(&breaker, gate, decide->context->now_us).count == 0;
 }
 
 /* Only what leaves and what opens its breaker shuts a gate by itself. */
@@ -252,10 +258,11 @@ enum pawl_error wf_queue_hold(struct decide *decide, const struct run *run,
     const struct gate_rule rule = limit_rule_of(&queues.limit, queued.key, &weight);
     const struct gate_room whole = room_of(decide, &queues);
     const struct gate_room own = gate_room(&rule, &lane.gate, decide->context->now_us);
-    if (is_broken(&whole) || is_broken(&own))
+    if (is_broken(decide, &queues.limit.whole, &queues.whole.gate) ||
+        is_broken(decide, &rule, &lane.gate))
         *hold_out = QUEUE_BROKEN;
     else if (whole.count == 0 || own.count == 0 || queued.was_held ||
-             queues.limit.set_us > step->ready_us ||
+             queues.limit.shut_us >= step->ready_us ||
              has_moved(&queues.whole.gate, step->ready_us) || has_moved(&lane.gate, step->ready_us))
         *hold_out = QUEUE_HELD;
     return PAWL_OK;
@@ -280,7 +287,7 @@ enum pawl_error wf_queue_failing_fast(struct decide *decide, struct bytes prefix
     return view->scan(view->self, TABLE_FAIL_FAST, prefix, end, max, rows_out, count_out);
 }
 
-static enum pawl_error shed_if_any(struct decide *decide, struct bytes prefix)
+enum pawl_error wf_queue_shed_if_any(struct decide *decide, struct bytes prefix)
 {
     struct row first;
     size_t count;
@@ -394,9 +401,9 @@ enum pawl_error wf_queue_end(struct decide *decide, const struct run *run, struc
     }
     TRY(wf_queues_put(decide, &queues));
     if (queues.whole.gate.opened_us == now_us)
-        TRY(shed_if_any(decide, key_ready_prefix(decide->arena, queues.type)));
+        TRY(wf_queue_shed_if_any(decide, key_ready_prefix(decide->arena, queues.type)));
     else if (lane.gate.opened_us == now_us)
-        TRY(shed_if_any(decide, key_ready_queue(decide->arena, queues.type, queued.key)));
+        TRY(wf_queue_shed_if_any(decide, key_ready_queue(decide->arena, queues.type, queued.key)));
     const struct gate_room room = room_of(decide, &queues);
     return was_shut && queues.whole.is_waiting ? readied(decide, &queues, &room) : PAWL_OK;
 }

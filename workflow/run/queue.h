@@ -70,6 +70,8 @@ MUST_USE enum pawl_error wf_queue_failing_fast(struct decide *decide, struct byt
                                                size_t max, struct row *rows_out, size_t *count_out);
 /* All of those fail, in decisions that follow this one at once. */
 MUST_USE enum pawl_error wf_queue_shed(struct decide *decide, struct bytes prefix);
+/* The same, unless there were none before this decision. */
+MUST_USE enum pawl_error wf_queue_shed_if_any(struct decide *decide, struct bytes prefix);
 
 enum { LIMIT_PAIRS = 7 };
 /* For answers: namespace, type, limits, declaredBy, setAt, isPaused and pausedKeys. type: by

@@ -1,8 +1,8 @@
 /* Shedding: steps with `failFast` leave their queue while its breaker is open, and fail.
  *
  * 1. They are listed while they wait (TABLE_FAIL_FAST), so those that wait on are never looked at.
- * 2. The decision that opens a breaker, or puts such a step behind an open one, sets a timer that
- * is due at once. It fails one step, and is set again for the next.
+ * 2. The decision that opens a breaker, lets a probe out, or puts such a step behind either, sets a
+ * timer that is due at once. It fails one step, and is set again for the next.
  * 3. To its run that comes from outside, like a time that is up: its history has it, and a fork
  * goes the same way whatever the breaker says by then.
  */

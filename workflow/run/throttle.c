@@ -24,7 +24,7 @@ static enum pawl_error limit_remove(struct decide *decide, struct limit *limit)
                          "the definition '%.*s' declares the limits of '%.*s', and they stay: "
                          "deploy a release without them, or set others",
                          TEXT_OF(limit->by), TEXT_OF(type));
-    *limit = (struct limit){.declared = limit->declared};
+    *limit = (struct limit){.declared = limit->declared, .shut_us = limit->shut_us};
     return wf_rules_take_declared(decide, limit);
 }
 

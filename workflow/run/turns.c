@@ -116,15 +116,17 @@ static bool is_open(const struct turn *turn, uint64_t now_us)
            gate_room(&turn->rule, &turn->lane.gate, now_us).count > 0;
 }
 
+/* Where nobody tells keys apart any more, what is left under some has waited longest. */
 static struct turn *turn_first(const struct turns *turns, uint64_t now_us)
 {
+    const bool has_keys = turns->queues->limit.key.size > 0;
     struct turn *first = NULL;
-    for (size_t i = 0; i < turns->lane_count; i++) {
+    for (size_t i = has_keys ? 0 : 1; i < turns->lane_count; i++) {
         struct turn *turn = &turns->lanes[i];
         if (is_open(turn, now_us) && (first == NULL || turn->lane.turn < first->lane.turn))
             first = turn;
     }
-    return first;
+    return first == NULL && is_open(turns->lanes, now_us) ? turns->lanes : first;
 }
 
 static void step_take(struct turns *turns, struct turn *turn, uint64_t now_us, struct pick *pick)
@@ -197,10 +199,15 @@ enum pawl_error wf_turns_end(struct decide *decide, struct turns *turns)
     for (size_t i = 0; i < turns->lane_count; i++) {
         struct turn *turn = &turns->lanes[i];
         turn->lane.is_waiting = turn->next < turn->front.count || turn->is_cut;
+        if (turn->lane.gate.probing > turn->loaded.gate.probing)
+            TRY(wf_queue_shed_if_any(decide,
+                                     key_ready_queue(decide->arena, queues->type, turn->key)));
         if (is_changed(turn))
             TRY(wf_lane_settle(decide, queues, turn->key, &turn->lane));
         is_waiting |= turn->lane.is_waiting || turn->lane.place != LANE_NOWHERE;
     }
+    if (queues->whole.gate.probing > turns->whole.gate.probing)
+        TRY(wf_queue_shed_if_any(decide, key_ready_prefix(decide->arena, queues->type)));
     decision->has_more = next_find(turns, decide->context->now_us, &decision->more_us);
     queues->whole.is_waiting = is_waiting;
     if (queues->limit.is_removed && !is_waiting && queues->whole.gate.running == 0)

@@ -239,7 +239,9 @@ static enum pawl_error adopt(struct play *play)
 {
     const struct decision *decision = &play->decision;
     for (size_t i = 0; i < decision->write_count; i++)
-        shelf_write(&play->rows, &decision->writes[i]);
+        if (decision->writes[i].table !=
+            TABLE_LIMIT) /* they are about many runs, and this is one */
+            shelf_write(&play->rows, &decision->writes[i]);
     for (size_t i = 0; i < decision->write_count; i++)
         if (decision->writes[i].table == TABLE_JOURNAL)
             TRY(journal_note(play, decision->writes[i].value));
