@@ -109,7 +109,7 @@ static bool entry_value(struct work *work, struct datum entry, struct datum *val
     return true;
 }
 
-static bool put_entry(struct work *work, struct datum *object, struct datum entry)
+static bool put_entry(struct work *work, struct datum *object, struct datum entry, uint32_t edit)
 {
     struct datum key;
     struct datum value;
@@ -119,7 +119,7 @@ static bool put_entry(struct work *work, struct datum *object, struct datum entr
         return false;
     if (key.kind != DATUM_STRING)
         return work_fail(work, "Cannot use %v as object key", &key);
-    return datum_object_put(work, object, key, value);
+    return datum_object_edit(work, object, key, value, edit);
 }
 
 bool object_from_entries(struct work *work, struct datum input, const struct datum *arguments,
@@ -130,10 +130,11 @@ bool object_from_entries(struct work *work, struct datum input, const struct dat
         return work_fail(work, "Cannot iterate over %v", &input);
     if (!datum_open(work, input, &input) || !datum_object_new(work, 0, output_out))
         return false;
+    const uint32_t edit = ++work->edit_count;
     for (uint32_t i = 0; i < input.size; i++) {
         const struct datum entry =
             input.kind == DATUM_ARRAY ? input.items->at[i] : input.entries->at[i].value;
-        if (!put_entry(work, output_out, entry))
+        if (!put_entry(work, output_out, entry, edit))
             return false;
     }
     return true;

@@ -255,6 +255,21 @@ static const struct datum *view_find(const struct work *work, struct datum conta
     return NULL;
 }
 
+/* Half of the places are for those that were dearest to open, so that many small ones do not push
+ * out the one that they stand in. The others go round. */
+static uint32_t view_place(struct work *work, uint64_t cost)
+{
+    enum { HALF = WORK_VIEWS_MAX / 2 };
+    uint32_t least = 0;
+    for (uint32_t i = 1; i < HALF; i++)
+        if (work->view_cost[i] < work->view_cost[least])
+            least = i;
+    if (cost <= work->view_cost[least])
+        return HALF + work->view_count++ % HALF;
+    work->view_cost[least] = (uint32_t)cost;
+    return least;
+}
+
 bool datum_open(struct work *work, struct datum container, struct datum *opened_out)
 {
     if (!container.is_encoded) {
@@ -267,10 +282,11 @@ bool datum_open(struct work *work, struct datum container, struct datum *opened_
         *opened_out = *found;
         return true;
     }
+    const uint64_t fuel = work->fuel;
     if (container.kind == DATUM_ARRAY ? !open_array(work, container, opened_out)
                                       : !open_object(work, container, opened_out))
         return false;
-    const uint32_t place = work->view_count++ % WORK_VIEWS_MAX;
+    const uint32_t place = view_place(work, fuel - work->fuel);
     work->view[place].encoded = encoded;
     work->view[place].opened = *opened_out;
     return true;
@@ -412,8 +428,14 @@ bool datum_object_edit(struct work *work, struct datum *object, struct datum key
     uint32_t place;
     if (!datum_open(work, *object, object) || !entry_find(work, *object, datum_bytes(key), &place))
         return false;
-    if (place == object->size)
-        return object_append(work, object, key, value);
+    if (place == object->size) {
+        const bool is_owned = datum_is_owned(*object, edit);
+        if (!object_append(work, object, key, value))
+            return false;
+        if (is_owned) /* also if it has moved */
+            object->entries->owner = edit;
+        return true;
+    }
     if (!datum_is_owned(*object, edit) && !object_own(work, object, object->size))
         return false;
     object->entries->owner = edit;
@@ -426,24 +448,26 @@ bool datum_object_put(struct work *work, struct datum *object, struct datum key,
     return datum_object_edit(work, object, key, value, 0);
 }
 
-bool datum_object_remove(struct work *work, struct datum *object, struct bytes key)
+bool datum_object_remove(struct work *work, struct datum *object, struct datum keys)
 {
     uint32_t place;
     struct datum rest;
-    if (!datum_open(work, *object, object) || !entry_find(work, *object, key, &place))
+    bool *is_removed = work_alloc_charged(work, object->size + 1);
+    if (is_removed == NULL || !datum_object_new(work, object->size, &rest))
         return false;
-    if (place == object->size)
-        return true;
-    if (!datum_object_new(work, object->size - 1, &rest))
-        return false;
+    for (uint32_t i = 0; i < keys.size; i++) {
+        if (!entry_find(work, *object, datum_bytes(keys.items->at[i]), &place))
+            return false;
+        is_removed[place] = true;
+    }
     for (uint32_t i = 0; i < object->size; i++) {
-        if (i != place)
+        if (!is_removed[i])
             rest.entries->at[rest.size++] = object->entries->at[i];
     }
     rest.entries->fill = rest.size;
     rest.depth = object->depth;
     *object = rest;
-    return rest.size <= INDEX_FROM || index_build(work, rest.entries);
+    return rest.entries->capacity <= INDEX_FROM || index_build(work, rest.entries);
 }
 
 bool datum_array_edit(struct work *work, struct datum *array, uint32_t index, struct datum element,
@@ -451,8 +475,14 @@ bool datum_array_edit(struct work *work, struct datum *array, uint32_t index, st
 {
     if (!datum_open(work, *array, array))
         return false;
-    if (index == array->size)
-        return datum_array_push(work, array, element);
+    if (index == array->size) {
+        const bool is_owned = datum_is_owned(*array, edit);
+        if (!datum_array_push(work, array, element))
+            return false;
+        if (is_owned) /* also if it has moved */
+            array->items->owner = edit;
+        return true;
+    }
     if (index > array->size || !datum_is_owned(*array, edit)) {
         if (!array_own(work, array, index < array->size ? array->size : index + 1))
             return false;

@@ -145,8 +145,8 @@ bool datum_array_edit(struct work *work, struct datum *array, uint32_t index, st
 bool datum_object_edit(struct work *work, struct datum *object, struct datum key,
                        struct datum value, uint32_t edit);
 bool datum_is_owned(struct datum datum, uint32_t edit);
-/* *object without key. */
-bool datum_object_remove(struct work *work, struct datum *object, struct bytes key);
+/* *object without the strings of an array; both are opened. */
+bool datum_object_remove(struct work *work, struct datum *object, struct datum keys);
 /* A new array of the elements begin ≤ i < end of an array. */
 bool datum_array_part(struct work *work, struct datum array, uint32_t begin, uint32_t end,
                       struct datum *part_out);

@@ -11,12 +11,20 @@ struct measure {
 
 enum { SCALAR_BYTES_MAX = 9, HEAD_BYTES_MAX = 5 };
 
+/* Heads are measured as the longest that there are. */
+#define MEASURED_BYTES_MAX (EXPRESSION_OUTPUT_MAX + (size_t)VALUE_NODES_MAX * SCALAR_BYTES_MAX)
+
+static bool too_large(struct work *work)
+{
+    return work_limit(work, "its output is too large");
+}
+
 static bool measure_add(struct measure *measure, size_t byte_count)
 {
     measure->byte_count += byte_count;
     measure->node_count++;
-    if (measure->byte_count > EXPRESSION_OUTPUT_MAX || measure->node_count > VALUE_NODES_MAX)
-        return work_limit(measure->work, "its output is too large");
+    if (measure->byte_count > MEASURED_BYTES_MAX || measure->node_count > VALUE_NODES_MAX)
+        return too_large(measure->work);
     return work_charge_elements(measure->work, 1);
 }
 
@@ -49,7 +57,8 @@ static bool measure_encoded(struct measure *measure, struct datum datum, struct 
         left[++level] = head.kind == VALUE_MAP ? 2 * head.count : head.count;
     }
     *value_out = bytes_of(datum.encoded, (size_t)(cursor.at - datum.encoded));
-    return measure_add(measure, value_out->size);
+    measure->byte_count += value_out->size;
+    return value_out->size <= EXPRESSION_OUTPUT_MAX || too_large(measure->work);
 }
 
 static bool measure_datum(struct measure *measure, struct datum datum);
@@ -154,6 +163,8 @@ bool datum_encode(struct work *work, struct datum datum, struct bytes *value_out
     struct buffer buffer = {
         .data = memory, .capacity = measure.byte_count, .limit = measure.byte_count};
     write_datum(&buffer, datum);
+    if (buffer.size > EXPRESSION_OUTPUT_MAX)
+        return too_large(work);
     *value_out = buffer_bytes(&buffer);
     return true;
 }

@@ -37,11 +37,12 @@ static bool join_arrays(struct work *work, struct datum a, struct datum b, struc
 
 static bool join_objects(struct work *work, struct datum a, struct datum b, struct datum *sum_out)
 {
+    const uint32_t edit = ++work->edit_count;
     struct datum sum = a;
     if (!datum_open(work, b, &b))
         return false;
     for (uint32_t i = 0; i < b.size; i++) {
-        if (!datum_object_put(work, &sum, b.entries->at[i].key, b.entries->at[i].value))
+        if (!datum_object_edit(work, &sum, b.entries->at[i].key, b.entries->at[i].value, edit))
             return false;
     }
     *sum_out = sum;
@@ -131,6 +132,7 @@ static bool repeat(struct work *work, struct datum string, struct datum times,
 /* Objects within objects are merged, everything else of b replaces what a has. */
 static bool merge(struct work *work, struct datum a, struct datum b, struct datum *merged_out)
 {
+    const uint32_t edit = ++work->edit_count;
     struct datum merged = a;
     if (!datum_open(work, b, &b))
         return false;
@@ -143,7 +145,7 @@ static bool merge(struct work *work, struct datum a, struct datum b, struct datu
             return false;
         if (both(old, value, DATUM_OBJECT) && !merge(work, old, value, &value))
             return false;
-        if (!datum_object_put(work, &merged, key, value))
+        if (!datum_object_edit(work, &merged, key, value, edit))
             return false;
     }
     *merged_out = merged;

@@ -345,10 +345,8 @@ static bool delete_entries(struct work *work, struct datum *object, const struct
         const struct datum key = keys->items->at[i];
         if (key.kind != DATUM_STRING)
             return work_fail(work, "Cannot delete field at object index of %t", &key);
-        if (!datum_object_remove(work, object, datum_bytes(key)))
-            return false;
     }
-    return true;
+    return datum_object_remove(work, object, *keys);
 }
 
 static bool mark_deleted(struct work *work, bool *is_deleted, uint32_t count, struct datum key)
@@ -431,8 +429,9 @@ static bool delete_inside(struct work *work, struct datum *target, struct datum 
     struct datum inner;
     if (!path_index(work, *target, key, &inner))
         return false;
-    return inner.kind == DATUM_NULL || (delete_sorted(work, &inner, paths, begin, end, depth + 1) &&
-                                        set_key(work, *target, key, inner, 0, target));
+    return inner.kind == DATUM_NULL ||
+           (delete_sorted(work, &inner, paths, begin, end, depth + 1) &&
+            set_key(work, *target, key, inner, work->edit_count, target));
 }
 
 static bool delete_sorted(struct work *work, struct datum *target, struct datum paths,
@@ -491,5 +490,6 @@ bool path_delete(struct work *work, struct datum target, struct datum paths,
         return true;
     }
     *changed_out = target;
+    work->edit_count++; /* the newest edit until it is done: what it copies, it copies once */
     return delete_sorted(work, changed_out, paths, 0, paths.size, 0);
 }

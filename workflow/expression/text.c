@@ -110,6 +110,8 @@ static void append_escape(struct text *text, uint8_t byte)
 static void append_string(struct text *text, struct bytes string)
 {
     size_t begin = 0;
+    if (text->is_brief && string.size > BRIEF_BYTES_MAX)
+        string.size = BRIEF_BYTES_MAX;
     text_append_byte(text, '"');
     for (size_t i = 0; i < string.size; i++) {
         const uint8_t byte = string.data[i];
@@ -141,10 +143,15 @@ void text_append_base64(struct text *text, struct bytes bytes)
     }
 }
 
+static bool wants_more(const struct text *text)
+{
+    return !text->is_failed && !(text->is_brief && text->size > BRIEF_BYTES_MAX);
+}
+
 static void append_array(struct text *text, struct datum array)
 {
     text_append_byte(text, '[');
-    for (uint32_t i = 0; i < array.size && !text->is_failed; i++) {
+    for (uint32_t i = 0; i < array.size && wants_more(text); i++) {
         if (i > 0)
             text_append_byte(text, ',');
         text_append_json(text, array.items->at[i]);
@@ -155,7 +162,7 @@ static void append_array(struct text *text, struct datum array)
 static void append_object(struct text *text, struct datum object)
 {
     text_append_byte(text, '{');
-    for (uint32_t i = 0; i < object.size && !text->is_failed; i++) {
+    for (uint32_t i = 0; i < object.size && wants_more(text); i++) {
         if (i > 0)
             text_append_byte(text, ',');
         append_string(text, datum_bytes(object.entries->at[i].key));
@@ -200,7 +207,7 @@ void text_append_json(struct text *text, struct datum datum)
 {
     if (text->is_failed)
         return;
-    const uint64_t units = datum.kind == DATUM_FLOAT ? WORK_UNITS_PER_REAL : 0;
+    const uint64_t units = datum.kind == DATUM_FLOAT ? WORK_UNITS_PER_REAL_WRITTEN : 0;
     if (!work_charge_elements(text->work, 1) || !work_charge(text->work, units) ||
         !datum_open(text->work, datum, &datum)) {
         text->is_failed = true;
@@ -235,7 +242,7 @@ static size_t whole_runes(const uint8_t *data, size_t size)
 
 void text_append_brief(struct text *text, struct datum datum)
 {
-    struct text whole = {.work = text->work};
+    struct text whole = {.work = text->work, .is_brief = true};
     text_append_json(&whole, datum);
     if (whole.is_failed) {
         text->is_failed = true;

@@ -14,6 +14,7 @@ struct text {
     size_t size;
     size_t capacity;
     bool is_failed;
+    bool is_brief; /* only its beginning will be read */
 };
 
 /* Append; bytes are charged. PAWL_E_LIMIT past TEXT_DATUM_BYTES_MAX. */

@@ -5,7 +5,7 @@
  * 3. `failure` PAWL_E_EXPRESSION is an error a program can catch: its value is in `error`.
  * PAWL_E_LIMIT ends the evaluation.
  * 4. A unit of fuel is at most about 50 ns: 4 elements looked at, 64 bytes copied, 2 turns of the
- * machine, a quarter of a real number written as text or read from it.
+ * machine, a quarter of a real number read from text. To write one takes up to three tries.
  */
 #ifndef PAWL_WORKFLOW_EXPRESSION_WORK_H
 #define PAWL_WORKFLOW_EXPRESSION_WORK_H
@@ -17,6 +17,7 @@ enum {
     WORK_ELEMENTS_PER_UNIT = 4,
     WORK_BYTES_PER_UNIT = 64,
     WORK_UNITS_PER_REAL = 4,
+    WORK_UNITS_PER_REAL_WRITTEN = 32,
     WORK_VIEWS_MAX = 8
 };
 
@@ -31,12 +32,12 @@ struct work {
     struct datum error;
     uint32_t edit_count; /* edits begun */
     uint32_t small;      /* elements not yet charged */
-    /* Views that were opened, so that looking into a large one again is cheap; the oldest makes
-     * room. */
+    /* Views that were opened, so that looking into a large one again is cheap. */
     struct {
         const uint8_t *encoded;
         struct datum opened;
     } view[WORK_VIEWS_MAX];
+    uint32_t view_cost[WORK_VIEWS_MAX / 2]; /* fuel, of the first of them */
     uint32_t view_count;
     struct regexes *regexes; /* patterns in use; NULL: none yet (builtin_regex.c) */
 };
