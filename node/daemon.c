@@ -25,7 +25,7 @@
 #include "node/verdicts.h"
 #include "proto/array.h"
 
-enum { TURN_INPUTS_MAX = 512 };
+enum { TURN_INPUTS_MAX = 512, TURN_BYTES_MAX = 512 << 10 };
 
 struct daemon {
     struct daemon_options options;
@@ -319,14 +319,24 @@ static void take_events(struct daemon *daemon, uint64_t now_us)
             client_event(daemon, &events[i], now_us);
 }
 
+/* How many a turn takes, from `begin` on. Every payload is looked through when it comes. */
+static size_t turn_count(const struct buffer_of_inputs *inputs, size_t begin)
+{
+    size_t count = 0, bytes = 0;
+    while (begin + count < inputs->count && count < TURN_INPUTS_MAX && bytes < TURN_BYTES_MAX) {
+        const struct replica_input *input = &inputs->input[begin + count++];
+        bytes += input->kind == REPLICA_CLIENT_FRAME ? input->body.size : 0;
+    }
+    return count;
+}
+
 /* A pile of inputs is taken in several turns, so that heartbeats and answers leave in between. */
 static void take_turns(struct daemon *daemon)
 {
     const struct buffer_of_inputs *inputs = &daemon->inputs;
     size_t begin = 0;
     do {
-        const size_t rest = inputs->count - begin;
-        const size_t count = rest < TURN_INPUTS_MAX ? rest : TURN_INPUTS_MAX;
+        const size_t count = turn_count(inputs, begin);
         if (begin > 0)
             wire_flush(daemon->links.wire);
         replica_turn(daemon->run.replica, count > 0 ? &inputs->input[begin] : NULL, count);
