@@ -29,6 +29,7 @@ struct runner {
     struct runner_options options;
     struct engine *engine;               /* of queries */
     struct lane log, store, load, query; /* a decision's load never stands behind a query */
+    struct lane compute;
     pthread_mutex_t done_mutex;
     struct job_list done;
     bool is_store_full; /* it was said */
@@ -263,6 +264,17 @@ static void *reader_main(void *user)
     return NULL;
 }
 
+static void *compute_main(void *user)
+{
+    struct lane *lane = user;
+    for (struct job_list jobs; (jobs = lane_take(lane, true)).first != NULL;)
+        for (struct job *job; (job = job_list_take(&jobs)) != NULL;) {
+            computations_run(&job->computations);
+            finish_one(lane->runner, job);
+        }
+    return NULL;
+}
+
 /* ---- beginning and end ---- */
 
 /* The name is what tools show of the thread. */
@@ -306,7 +318,8 @@ enum pawl_error runner_new(const struct runner_options *options, struct runner *
         !lane_start(runner, &runner->log, log_main, "log") ||
         !lane_start(runner, &runner->store, store_main, "store") ||
         !lane_start(runner, &runner->load, reader_main, "load") ||
-        !lane_start(runner, &runner->query, reader_main, "query")) {
+        !lane_start(runner, &runner->query, reader_main, "query") ||
+        !lane_start(runner, &runner->compute, compute_main, "compute")) {
         runner_free(runner);
         return PAWL_E_NO_MEMORY;
     }
@@ -320,6 +333,7 @@ void runner_stop(struct runner *runner)
     lane_stop(&runner->store);
     lane_stop(&runner->load);
     lane_stop(&runner->query);
+    lane_stop(&runner->compute);
 }
 
 void runner_free(struct runner *runner)
@@ -356,6 +370,9 @@ static void submit(void *self, struct job *job)
     case JOB_BACKLOG:
     case JOB_BATCHES:
         lane_put(&runner->query, job);
+        return;
+    case JOB_COMPUTE:
+        lane_put(&runner->compute, job);
         return;
     }
 }

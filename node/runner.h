@@ -1,5 +1,5 @@
-/* The threads beside the loop: one for the log, one for the store's single writer, one for its
- * readers.
+/* The threads beside the loop: one for the log, one for the store's single writer, two for its
+ * readers, one for heavy expressions.
  *
  * 1. The loop submits jobs and takes finished ones; both queues are bounded by what the loop has
  * under way.

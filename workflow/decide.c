@@ -1,4 +1,6 @@
 /* wf_decide: one switch over the commands. */
+#include <assert.h>
+
 #include "workflow/engine.h"
 #include "workflow/run/cache.h"
 #include "workflow/run/commands.h"
@@ -114,6 +116,9 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
                           const struct command *command, const struct command_context *context,
                           struct decision *decision_out)
 {
+    const struct computation *computed = context->computed;
+    const uint64_t seed =
+        computed != NULL ? computed->seed : context->seed[0] ^ context->seed[1] << 1;
     struct decision decision = {.answer = value_null, .draft = {.arena = context->arena}};
     struct decide decide = {
         .engine = engine,
@@ -123,13 +128,21 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
         .scratch = engine_scratch(engine),
         .decision = &decision,
         .changes = {.view = view, .arena = context->arena},
-        .random_state = context->seed[0] ^ context->seed[1] << 1,
+        .heavy = {.next = computed},
+        .begun_us = computed != NULL ? computed->begun_us : context->now_us,
+        .random_state = seed,
         .arena_begin = context->arena->used,
         .fuel_end = MOVE_FUEL,
     };
     enum pawl_error error = wf_permit_command(&decide);
     if (error == PAWL_OK)
         error = command_decide(&decide);
+    if (decide.heavy.wanted != NULL) {
+        decide.heavy.wanted->begun_us = decide.begun_us;
+        decide.heavy.wanted->seed = seed;
+        *decision_out = (struct decision){.wanted = decide.heavy.wanted};
+        return PAWL_OK;
+    }
     if (error == PAWL_OK)
         error = changes_writes(&decide.changes, &decision.writes, &decision.write_count);
     if (error == PAWL_E_NOT_LOADED || error == PAWL_E_NO_MEMORY)
@@ -138,6 +151,28 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
         decision_reject(&decide, error);
     *decision_out = decision;
     return PAWL_OK;
+}
+
+enum pawl_error wf_decide_whole(struct engine *engine, const struct view *view,
+                                const struct command *command,
+                                const struct command_context *context,
+                                struct decision *decision_out)
+{
+    struct computations computations = {.first = NULL};
+    struct command_context again = *context;
+    enum pawl_error error = wf_decide(engine, view, command, context, decision_out);
+    while (error == PAWL_OK && decision_out->wanted != NULL) {
+        assert(!decision_out->wanted->is_anew); /* the rows are the same */
+        error = computations_add(&computations, decision_out->wanted);
+        if (error != PAWL_OK)
+            break;
+        computations_run(&computations);
+        again.computed = computations.first;
+        arena_reset(context->arena);
+        error = wf_decide(engine, view, command, &again, decision_out);
+    }
+    computations_done(&computations);
+    return error;
 }
 
 void wf_follow(struct dispatch *dispatch, const struct decision *decision)

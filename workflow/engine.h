@@ -9,8 +9,8 @@
  * 3. A decide that meets a row the view does not hold returns PAWL_E_NOT_LOADED without a trace;
  * the view knows what was missing; it is decided afresh once that is loaded.
  * 4. A decision is valid at exactly context.term and context.index.
- * 5. Fuel bounds the work. A task whose expressions run out of theirs faults; a decide that runs
- *    out at a task boundary records a CONTINUE timer due now.
+ * 5. Fuel bounds the work. An expression that runs out of it is wanted from elsewhere
+ * (run/computation.h); a decide that runs out at a task boundary records a CONTINUE timer due now.
  */
 #ifndef PAWL_WORKFLOW_ENGINE_H
 #define PAWL_WORKFLOW_ENGINE_H
@@ -31,12 +31,20 @@ struct engine *engine_new(void); /* NULL: no memory */
  * second answer, and the first may not take effect after it. None: its order does not matter. */
 struct id128 command_subject(const struct command *command);
 
-/* Decide one command. PAWL_OK: decision_out is filled, rejections included. PAWL_E_NOT_LOADED:
- * see 3. PAWL_E_NO_MEMORY: nothing happened; the caller rejects the command. */
+/* Decide one command. PAWL_OK: decision_out is filled, rejections included, or only says what is
+ * `wanted`. PAWL_E_NOT_LOADED: see 3. PAWL_E_NO_MEMORY: nothing happened; the caller rejects the
+ * command. */
 MUST_USE enum pawl_error wf_decide(struct engine *engine, const struct view *view,
                                    const struct command *command,
                                    const struct command_context *context,
                                    struct decision *decision_out);
+
+/* The same for whoever may take seconds: what is wanted is computed here. The context's arena is
+ * reset on the way. */
+MUST_USE enum pawl_error wf_decide_whole(struct engine *engine, const struct view *view,
+                                         const struct command *command,
+                                         const struct command_context *context,
+                                         struct decision *decision_out);
 
 /* Dispatch as it is once a decision was adopted, if workers let go at once of what is withdrawn:
  * for whoever tries something out. */

@@ -95,13 +95,14 @@ static enum pawl_error prepare(struct calculation *calculation, struct pawl_diag
 static enum pawl_error evaluate(struct calculation *calculation, struct bytes input,
                                 struct pawl_diag *diag)
 {
-    uint64_t fuel = EXPRESSION_FUEL;
-    struct arena work = {.limit = EXPRESSION_ARENA_MAX};
+    uint64_t fuel = HEAVY_FUEL;
+    struct arena work = {.limit = HEAVY_ARENA_MAX};
     const struct expression_context context = {.input = input,
                                                .variables = calculation->variables,
                                                .now_us = now_us(),
                                                .fuel = &fuel,
-                                               .arena = &work};
+                                               .arena = &work,
+                                               .arena_bytes_max = HEAVY_ARENA_MAX};
     const enum pawl_error error = expression_evaluate_each(calculation->expression, &context,
                                                            output_print, calculation, NULL, diag);
     arena_done(&work);

@@ -13,6 +13,7 @@
 #include "node/replica/mutant.h"
 #include "node/replica/outcomes.h"
 #include "node/replica/partition.h"
+#include "node/replica/pressure.h"
 #include "node/replica/role.h"
 #include "node/replica/rounds.h"
 #include "node/replica/sessions.h"
@@ -25,12 +26,8 @@
 #include "proto/random.h"
 
 enum {
-    UNCOMMITTED_BYTES_MAX = 16 << 20,
-    WAITING_MAX = 16384,
-    WAITING_BYTES_MAX = 64 << 20,
     DISPATCHES_PER_TURN = 64,
     DISPATCH_AGAIN_US = 1000000, /* after one that was refused */
-    TIMERS_UNCOMMITTED_BYTES_MAX = 256 << 10,
     TURN_US = 20000,
     CHAIN_US = 2000,
     LINKS_PER_TURN = 8,
@@ -112,6 +109,7 @@ static void adopt(struct partition *partition, const struct decision *decision,
     bool is_added = batch_add(partition, payload_bytes);
     assert(is_added);
     window_decided(partition, index, payload_bytes);
+    timers_decided(partition, decision->writes, decision->write_count);
     adopt_dispatch(partition, decision);
     outcomes_add(partition, outcome);
     adopt_credentials(partition, decision, index);
@@ -152,14 +150,6 @@ static bool is_new_work(const struct command *command)
            (command->kind == CMD_PUBLISH && !command->publish.is_for_run);
 }
 
-/* More waits than this node takes on: refused before it is looked at. */
-static bool is_overloaded(const struct partition *partition)
-{
-    return partition->window.head_bytes > UNCOMMITTED_BYTES_MAX ||
-           partition->commands.waiting.count > WAITING_MAX ||
-           partition->commands.waiting.bytes > WAITING_BYTES_MAX;
-}
-
 /* What makes the cluster hold more is refused before what lets it hold less. Only when it is
  * decided: a request that has taken effect gets its answer, whatever room there is now. */
 static enum pawl_error admit(const struct partition *partition, const struct command *command)
@@ -173,20 +163,19 @@ static enum pawl_error admit(const struct partition *partition, const struct com
                : PAWL_OK;
 }
 
-/* From here on nothing is handed out and due timers wait. */
-static bool is_held_back(const struct partition *partition)
-{
-    return window_unflushed_bytes(partition) > partition->replica->options.window_bytes_stop ||
-           is_overloaded(partition);
-}
-
 static void random_seed(struct partition *partition, uint64_t seed_out[2])
 {
     for (int i = 0; i < 2; i++)
         seed_out[i] = random_next(&partition->replica->seed[i]);
 }
 
-enum decided { DECIDED, NEEDS_ROWS };
+enum decided { DECIDED, NEEDS_MORE };
+
+struct attempt {
+    const struct computation *computed; /* for the command so far */
+    const struct computation *wanted; /* next; NULL: if it needs more, the reader says which rows */
+    struct memory_reader reader;
+};
 
 static const struct credential_row gone;
 
@@ -204,21 +193,24 @@ static void name_asker(struct partition *partition, struct origin origin,
 
 static enum pawl_error ask_engine(struct partition *partition, const struct command *command,
                                   struct origin origin, struct decision *decision,
-                                  const struct view *view)
+                                  struct attempt *attempt)
 {
+    const struct view view = memory_view(&attempt->reader);
     struct arena *arena = &partition->replica->decision_arena;
-    struct command_context context = {.now_us = timekeeper_now_us(partition),
-                                      .partition = partition->number,
-                                      .term = partition->role.term,
-                                      .index = next_index(partition),
-                                      .level = partition->members.latest.is.level,
-                                      .dispatch = is_held_back(partition) ? partition->nobody_free
-                                                                          : partition->dispatch,
-                                      .arena = arena};
+    struct command_context context = {
+        .now_us = timekeeper_now_us(partition),
+        .partition = partition->number,
+        .term = partition->role.term,
+        .index = next_index(partition),
+        .level = partition->members.latest.is.level,
+        .dispatch = pressure_holds_steps(partition) ? partition->nobody_free : partition->dispatch,
+        .arena = arena,
+        .computed = attempt->computed,
+        .overtaken_us = partition->commands.waiting.timer_aside_us};
     arena_reset(arena);
     random_seed(partition, context.seed);
     name_asker(partition, origin, &context);
-    return wf_decide(partition->engine, view, command, &context, decision);
+    return wf_decide(partition->engine, &view, command, &context, decision);
 }
 
 /* The decision's entry, in the cache's room: its size; 0: it writes nothing, or was turned down. */
@@ -297,19 +289,19 @@ static bool conclude(struct partition *partition, const struct command *command,
     return true;
 }
 
-/* Decide once. NEEDS_ROWS: reader says what is missing; nothing happened. */
+/* Decide once. NEEDS_MORE: the attempt says what; nothing happened. */
 static enum decided decide(struct partition *partition, const struct command *command,
-                           struct origin origin, struct memory_reader *reader)
+                           struct origin origin, struct attempt *attempt)
 {
     struct decision decision;
-    *reader = (struct memory_reader){.memory = partition->memory,
-                                     .level = MEMORY_HEAD,
-                                     .arena = &partition->replica->turn_arena};
-    const struct view view = memory_view(reader);
-    enum pawl_error error = ask_engine(partition, command, origin, &decision, &view);
-    if (error == PAWL_E_NOT_LOADED) {
-        assert(reader->missing_count > 0);
-        return NEEDS_ROWS;
+    attempt->reader = (struct memory_reader){.memory = partition->memory,
+                                             .level = MEMORY_HEAD,
+                                             .arena = &partition->replica->turn_arena};
+    enum pawl_error error = ask_engine(partition, command, origin, &decision, attempt);
+    attempt->wanted = error == PAWL_OK ? decision.wanted : NULL;
+    if (error == PAWL_E_NOT_LOADED || attempt->wanted != NULL) {
+        assert(attempt->wanted != NULL || attempt->reader.missing_count > 0);
+        return NEEDS_MORE;
     }
     if (error == PAWL_OK && !conclude(partition, command, origin, &decision))
         error = PAWL_E_NO_MEMORY;
@@ -318,7 +310,7 @@ static enum decided decide(struct partition *partition, const struct command *co
     return DECIDED;
 }
 
-/* ---- waiting for rows ---- */
+/* ---- waiting for rows and computations ---- */
 
 static struct waiting *wait_add(struct partition *partition, const struct command *command,
                                 struct origin origin)
@@ -335,33 +327,29 @@ static void wait_remove(struct partition *partition, struct waiting *waiting)
 {
     if (waiting->command.kind == CMD_LEASE_LOST)
         session_loss_waits(partition, waiting->command.lease.session, false);
+    computing_leave(partition, waiting);
     waiting_remove(&partition->commands.waiting, waiting);
 }
 
-/* A load of what reader misses: one that is under way, when that is the same single row. 0: no
- * memory. */
-static uint64_t find_load(struct partition *partition, const struct memory_reader *reader)
+static enum pawl_error wait_for_rows(struct partition *partition, struct waiting *waiting,
+                                     const struct memory_reader *reader)
 {
-    const struct memory_missing *row = &reader->missing[0];
-    if (reader->missing_count > 1 || row->is_range)
-        return loads_submit(partition, reader);
-    uint64_t token = waiting_row_load(&partition->commands.waiting, row->table, row->begin);
-    if (token != 0)
-        return token;
-    token = loads_submit(partition, reader);
-    if (token != 0)
-        waiting_note_row(&partition->commands.waiting, token, row->table, row->begin);
-    return token;
+    const uint64_t token = loads_share(partition, reader);
+    return token != 0 && waiting_set_load(&partition->commands.waiting, waiting, token)
+               ? PAWL_OK
+               : PAWL_E_NO_MEMORY;
 }
 
-/* It waits for the rows that reader misses. */
-static void wait_for_rows(struct partition *partition, struct waiting *waiting,
-                          const struct memory_reader *reader)
+/* It waits for what the attempt has missed. */
+static void wait_for(struct partition *partition, struct waiting *waiting,
+                     const struct attempt *attempt)
 {
-    const uint64_t token = find_load(partition, reader);
-    if (token != 0 && waiting_set_load(&partition->commands.waiting, waiting, token))
+    const enum pawl_error error = attempt->wanted != NULL
+                                      ? computing_want(partition, waiting, attempt->wanted)
+                                      : wait_for_rows(partition, waiting, &attempt->reader);
+    if (error == PAWL_OK)
         return;
-    give_up(partition, &waiting->command, waiting->origin, PAWL_E_NO_MEMORY);
+    give_up(partition, &waiting->command, waiting->origin, error);
     wait_remove(partition, waiting);
 }
 
@@ -384,11 +372,15 @@ void commands_propose(struct partition *partition)
 
 void commands_take(struct partition *partition, const struct command *command, struct origin origin)
 {
-    if (is_overloaded(partition)) {
+    const struct waiting *ahead =
+        waiting_youngest(&partition->commands.waiting, command_subject(command));
+    if (pressure_is_overloaded(partition) ||
+        (ahead != NULL && ahead->is_aside && origin.connection != 0 &&
+         pressure_is_crowded(partition))) {
         respond(partition, origin, PAWL_E_BUSY, NULL);
         return;
     }
-    if (waiting_has_subject(&partition->commands.waiting, command_subject(command))) {
+    if (ahead != NULL) {
         (void)wait_add(partition, command, origin);
         return;
     }
@@ -398,11 +390,11 @@ void commands_take(struct partition *partition, const struct command *command, s
             waiting_postpone(&partition->commands.waiting, postponed);
         return;
     }
-    struct memory_reader reader;
-    if (decide(partition, command, origin, &reader) == NEEDS_ROWS) {
+    struct attempt attempt = {.computed = NULL};
+    if (decide(partition, command, origin, &attempt) == NEEDS_MORE) {
         struct waiting *waiting = wait_add(partition, command, origin);
         if (waiting != NULL)
-            wait_for_rows(partition, waiting, &reader);
+            wait_for(partition, waiting, &attempt);
     }
     if (partition->commands.batch_count >= BATCH_MAX)
         commands_propose(partition);
@@ -411,10 +403,10 @@ void commands_take(struct partition *partition, const struct command *command, s
 bool commands_take_now(struct partition *partition, const struct command *command)
 {
     const uint64_t decision_count = partition->commands.decision_count;
-    struct memory_reader reader;
-    if (!is_overloaded(partition) && role_decides(partition) &&
-        decide(partition, command, (struct origin){0}, &reader) == NEEDS_ROWS)
-        (void)loads_submit(partition, &reader);
+    struct attempt attempt = {.computed = NULL};
+    if (!pressure_is_overloaded(partition) && role_decides(partition) &&
+        decide(partition, command, (struct origin){0}, &attempt) == NEEDS_MORE)
+        (void)loads_submit(partition, &attempt.reader);
     commands_propose(partition);
     return partition->commands.decision_count > decision_count;
 }
@@ -424,18 +416,18 @@ bool commands_take_now(struct partition *partition, const struct command *comman
 static void decide_waiting(struct partition *partition)
 {
     struct waiting *waiting;
-    for (bool is_first = true; (is_first || !has_lasted(partition, TURN_US)) &&
-                               partition->window.head_bytes <= UNCOMMITTED_BYTES_MAX &&
-                               (waiting = waiting_take_awake(&partition->commands.waiting)) != NULL;
+    for (bool is_first = true;
+         (is_first || !has_lasted(partition, TURN_US)) && !pressure_holds_decisions(partition) &&
+         (waiting = waiting_take_awake(&partition->commands.waiting)) != NULL;
          is_first = false) {
-        struct memory_reader reader;
+        struct attempt attempt = {.computed = computing_results(partition, waiting)};
         const struct command *command = &waiting->command;
         if (waiting->origin.connection != 0 &&
             !session_is_newest(partition, command->session, waiting->origin.attachment)) {
             respond(partition, waiting->origin, PAWL_E_NOT_ATTACHED, NULL);
             wait_remove(partition, waiting);
-        } else if (decide(partition, command, waiting->origin, &reader) == NEEDS_ROWS) {
-            wait_for_rows(partition, waiting, &reader);
+        } else if (decide(partition, command, waiting->origin, &attempt) == NEEDS_MORE) {
+            wait_for(partition, waiting, &attempt);
         } else {
             wait_remove(partition, waiting);
         }
@@ -454,6 +446,7 @@ void commands_fail_all(struct partition *partition, enum pawl_error error)
     for (const struct waiting *w = partition->commands.waiting.all.first; w != NULL;
          w = w->link.next)
         respond(partition, w->origin, error, NULL);
+    computing_end(partition);
     waiting_clear(&partition->commands.waiting);
     timers_end(partition);
 }
@@ -461,14 +454,6 @@ void commands_fail_all(struct partition *partition, enum pawl_error error)
 /* ---- what is due ---- */
 
 static const struct origin nobody = {0};
-
-/* A run that goes on and on by itself must not fill the log's queue before everybody else: its
- * timer waits until what was decided is nearly all committed, and a commit is a turn. */
-static bool are_timers_held_back(const struct partition *partition)
-{
-    return is_held_back(partition) || partition->commands.waiting.timer_count > 0 ||
-           partition->window.head_bytes > TIMERS_UNCOMMITTED_BYTES_MAX;
-}
 
 /* Those that are due now, as far as their rows are here. False: there is none. */
 static bool fire_due(struct partition *partition)
@@ -484,13 +469,14 @@ static bool fire_due(struct partition *partition)
         if (reader.missing_count > 0)
             loads_own(partition, LOAD_TIMERS, &reader);
         /* One that waits for rows is still the first: a finished load goes on from there. */
-        if (!is_found || timer_key_due_us(key) > clock_us || are_timers_held_back(partition))
+        if (!is_found || timer_key_due_us(key) > clock_us || pressure_holds_timers(partition))
             return false;
         const struct bytes first = arena_copy(&partition->replica->turn_arena, key);
         if (i == 0 && (loaded = timers_count_loaded(partition, first, clock_us)) == 0)
             return false;
         const struct command command = {.kind = CMD_TIMER_FIRE, .timer_key = first};
-        commands_take(partition, &command, nobody);
+        if (!timers_overtake(partition, first))
+            commands_take(partition, &command, nobody);
     }
     return loaded > 0;
 }
@@ -508,12 +494,12 @@ static void fire_timers(struct partition *partition)
 static void dispatch_type(struct partition *partition, struct bytes type)
 {
     const struct command command = {.kind = CMD_DISPATCH, .type = type};
-    struct memory_reader reader;
-    if (decide(partition, &command, nobody, &reader) == DECIDED)
+    struct attempt attempt = {.computed = NULL};
+    if (decide(partition, &command, nobody, &attempt) == DECIDED)
         return;
     struct waiting *waiting = wait_add(partition, &command, nobody);
     if (waiting != NULL)
-        wait_for_rows(partition, waiting, &reader);
+        wait_for(partition, waiting, &attempt);
 }
 
 /* Steps that waited for a worker meet credit that has come free. */
@@ -521,7 +507,7 @@ static void dispatch_ready(struct partition *partition)
 {
     struct bytes type;
     dispatch_wake(partition->dispatch, timekeeper_now_us(partition));
-    for (int i = 0; i < DISPATCHES_PER_TURN && !is_held_back(partition) &&
+    for (int i = 0; i < DISPATCHES_PER_TURN && !pressure_holds_steps(partition) &&
                     (i == 0 || !has_lasted(partition, TURN_US)) &&
                     dispatch_offer_take(partition->dispatch, &type);
          i++) {
@@ -534,7 +520,7 @@ static void dispatch_ready(struct partition *partition)
 /* A jump of the cluster's clock goes on record before anything that it makes due. */
 static void record_jump(struct partition *partition)
 {
-    if (partition->timekeeper.jump_us == 0 || is_overloaded(partition))
+    if (partition->timekeeper.jump_us == 0 || pressure_is_overloaded(partition))
         return;
     const struct command command = {.kind = CMD_CLOCK_JUMP,
                                     .jump_us = timekeeper_take_jump(partition)};
@@ -576,10 +562,9 @@ static uint64_t work_deadline_us(const struct partition *partition)
     const uint64_t now_us = partition->replica->now_us;
     struct bytes key;
     uint64_t deadline_us = UINT64_MAX;
-    if (partition->commands.waiting.awake.first != NULL &&
-        partition->window.head_bytes <= UNCOMMITTED_BYTES_MAX)
+    if (partition->commands.waiting.awake.first != NULL && !pressure_holds_decisions(partition))
         return now_us;
-    if (partition->loads.own[LOAD_TIMERS] != 0 || are_timers_held_back(partition))
+    if (partition->loads.own[LOAD_TIMERS] != 0 || pressure_holds_timers(partition))
         return UINT64_MAX;
     if (partition->timers.passed_until_us > now_us)
         deadline_us = partition->timers.passed_until_us;

@@ -2,8 +2,8 @@
  *
  * 1. A command is decided against memory's head, at the index its entry will have. What it writes
  * is in the head at once.
- * 2. A command that needs rows waits for a load; later commands of its run wait behind it, in
- * order.
+ * 2. A command that needs rows waits for a load, one with a heavy expression for that
+ * (computing.h); later commands of its run wait behind it, in order.
  * 3. While leadership is handed over commands wait: here, if it stays after all.
  * 4. A command that is lost with the role is never proposed again; its caller is told
  * UNKNOWN_OUTCOME or NOT_LEADER and asks again.

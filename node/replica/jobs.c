@@ -36,6 +36,8 @@ void job_free(struct job *job)
         job_free(job->read.query);
     if (job->kind == JOB_QUERY)
         job_free(job->query.log_read);
+    if (job->kind == JOB_COMPUTE)
+        computations_done(&job->computations);
     arena_done(&job->arena);
     free(job);
 }

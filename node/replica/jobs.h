@@ -32,6 +32,7 @@ enum job_kind {
     JOB_ENDED,   /* runs that have ended, for which something is due */
     JOB_BATCHES, /* to which runs batches come next */
     JOB_BACKLOG, /* queues and gates, for metrics */
+    JOB_COMPUTE, /* what is too heavy for a decision; needs no disk */
 };
 
 enum stage_kind {
@@ -145,6 +146,7 @@ struct job {
             uint64_t now_us;            /* the cluster's time */
             struct bytes steps, limits; /* brought back: as STEPS and LIMIT_LIST answer; or empty */
         } backlog;
+        struct computations computations; /* brought back: the result of the last */
     };
 };
 

@@ -43,6 +43,20 @@ uint64_t loads_submit(struct partition *partition, const struct memory_reader *r
     return token;
 }
 
+uint64_t loads_share(struct partition *partition, const struct memory_reader *reader)
+{
+    const struct memory_missing *row = &reader->missing[0];
+    if (reader->missing_count > 1 || row->is_range)
+        return loads_submit(partition, reader);
+    uint64_t token = waiting_row_load(&partition->commands.waiting, row->table, row->begin);
+    if (token != 0)
+        return token;
+    token = loads_submit(partition, reader);
+    if (token != 0)
+        waiting_note_row(&partition->commands.waiting, token, row->table, row->begin);
+    return token;
+}
+
 void loads_own(struct partition *partition, enum own_load own, const struct memory_reader *reader)
 {
     if (partition->loads.own[own] == 0)

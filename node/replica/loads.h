@@ -19,6 +19,8 @@ struct loads {
 uint64_t loads_new_token(struct partition *partition);
 /* Everything that reader misses. The token of the load; 0: no memory. */
 uint64_t loads_submit(struct partition *partition, const struct memory_reader *reader);
+/* The same for a command: one that is under way, when that is of the same single row. */
+uint64_t loads_share(struct partition *partition, const struct memory_reader *reader);
 /* The same for the loop itself, unless such a load is under way. */
 void loads_own(struct partition *partition, enum own_load own, const struct memory_reader *reader);
 bool loads_are_own(const struct partition *partition);

@@ -12,6 +12,7 @@
 #include "node/replica/commands.h"
 #include "node/replica/compacting.h"
 #include "node/replica/comparing.h"
+#include "node/replica/computing.h"
 #include "node/replica/connections.h"
 #include "node/replica/consensus.h"
 #include "node/replica/credentials.h"
@@ -95,6 +96,7 @@ struct partition {
     struct loads loads;
     struct timers timers;
     struct commands commands;
+    struct computing computing;
     struct forgetting forgetting;
     struct backlog backlog;
     struct batches batches;

@@ -164,6 +164,9 @@ static void job_done(struct replica *replica, struct job *job)
     case JOB_BATCHES:
         batches_found(partition, job);
         return;
+    case JOB_COMPUTE:
+        computing_finished(partition, job);
+        return;
     }
 }
 
@@ -305,6 +308,7 @@ void replica_turn(struct replica *replica, const struct replica_input *inputs, s
     comparing_due(partition);
     backlog_due(partition);
     arena_reset(&replica->turn_arena);
+    tally_turn(partition);
 }
 
 uint64_t replica_deadline_us(const struct replica *replica)

@@ -156,6 +156,14 @@ void tally_job(struct partition *partition, const struct job *job)
         add(&partition->tally.flushes, us);
 }
 
+void tally_turn(struct partition *partition)
+{
+    const struct clock_port *clock = &partition->replica->options.clock;
+    const uint64_t us = clock->monotonic_us(clock->self) - partition->replica->now_us;
+    if (us > partition->tally.turn_longest_us)
+        partition->tally.turn_longest_us = us;
+}
+
 void tally_led(struct partition *partition)
 {
     partition->tally.leader_changes++;

@@ -40,6 +40,7 @@ struct tally {
     uint64_t refusals[TALLY_ERRORS]; /* by the error's number */
     uint64_t leader_changes;
     uint64_t breakers_opened;
+    uint64_t turn_longest_us;
     struct histogram answers; /* from a decision to its answer */
     struct histogram appends; /* from the hand-over to the log until it is on disk */
     struct histogram flushes;
@@ -55,6 +56,8 @@ void tally_refused(struct partition *partition, enum pawl_error error);
 /* How often somebody was refused for want of a credential or a right. */
 uint64_t tally_strangers(const struct tally *tally);
 void tally_job(struct partition *partition, const struct job *job);
+/* A turn of the loop ends. */
+void tally_turn(struct partition *partition);
 void tally_led(struct partition *partition);
 
 #endif

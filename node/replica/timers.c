@@ -8,19 +8,57 @@ enum {
     PASSED_US = 1000 * 1000, /* until what could not be decided is tried again */
 };
 
+/* The least key that is larger. */
+static void put_behind(struct buffer *buffer, struct bytes key)
+{
+    buffer_reset(buffer);
+    buffer_append(buffer, key.data, key.size);
+    buffer_append(buffer, "", 1);
+}
+
+/* This one does not wait aside. */
+static void come_back_to(struct timers *timers, struct bytes key)
+{
+    if (bytes_compare(key, buffer_bytes(&timers->aside_key)) >= 0)
+        return;
+    buffer_reset(&timers->aside_key);
+    buffer_append(&timers->aside_key, key.data, key.size);
+}
+
+bool timers_overtake(struct partition *partition, struct bytes first)
+{
+    const struct waiting_list *waiting = &partition->commands.waiting;
+    if (waiting->timer_aside_count == 0 || !waiting_has_timer(waiting, first))
+        return false;
+    put_behind(&partition->timers.aside_key, first);
+    return true;
+}
+
+void timers_decided(struct partition *partition, const struct row_write *writes, size_t count)
+{
+    struct timers *timers = &partition->timers;
+    if (timers->aside_key.size == 0)
+        return;
+    if (partition->commands.waiting.timer_aside_count == 0)
+        buffer_reset(&timers->aside_key);
+    for (size_t i = 0; i < count; i++)
+        if (writes[i].table == TABLE_TIMER && !writes[i].is_deleted)
+            come_back_to(timers, writes[i].key);
+}
+
 void timers_pass_over(struct partition *partition, struct bytes key)
 {
     struct timers *timers = &partition->timers;
     timers->stuck_count++;
     timers->passed_until_us = partition->replica->now_us + PASSED_US;
-    buffer_reset(&timers->passed_key);
-    buffer_append(&timers->passed_key, key.data, key.size);
-    buffer_append(&timers->passed_key, "", 1);
+    put_behind(&timers->passed_key, key);
+    come_back_to(timers, key);
 }
 
 void timers_end(struct partition *partition)
 {
     partition->timers.passed_until_us = 0;
+    buffer_reset(&partition->timers.aside_key);
 }
 
 bool timers_first(const struct partition *partition, struct memory_reader *reader,
@@ -28,7 +66,11 @@ bool timers_first(const struct partition *partition, struct memory_reader *reade
 {
     const bool is_passing = partition->timers.passed_until_us > partition->replica->now_us;
     const struct bytes none = {NULL, 0};
-    const struct bytes begin = is_passing ? buffer_bytes(&partition->timers.passed_key) : none;
+    const struct bytes passed = is_passing ? buffer_bytes(&partition->timers.passed_key) : none;
+    const struct bytes aside = partition->commands.waiting.timer_aside_count > 0
+                                   ? buffer_bytes(&partition->timers.aside_key)
+                                   : none;
+    const struct bytes begin = aside.size > 0 && bytes_compare(aside, passed) > 0 ? aside : passed;
     const struct view view = memory_view(reader);
     struct row row;
     size_t count;
@@ -66,5 +108,6 @@ int timers_count_loaded(struct partition *partition, struct bytes first, uint64_
 
 void timers_done(struct partition *partition)
 {
+    buffer_done(&partition->timers.aside_key);
     buffer_done(&partition->timers.passed_key);
 }

@@ -11,6 +11,7 @@ struct timers {
     struct buffer passed_key; /* timers before this key are passed over ... */
     uint64_t passed_until_us; /* ... until then: the last of them could not be decided */
     uint64_t stuck_count;     /* ever */
+    struct buffer aside_key;  /* timers before this key wait aside (waiting.h); empty: none does */
 };
 
 void timers_done(struct partition *partition);
@@ -23,6 +24,10 @@ int timers_count_loaded(struct partition *partition, struct bytes first, uint64_
 /* It could not be decided. It stays, and is passed over for a while, so that those behind it fire.
  */
 void timers_pass_over(struct partition *partition, struct bytes key);
+/* True: the first timer waits aside already. From now on the next one is the first. */
+bool timers_overtake(struct partition *partition, struct bytes first);
+/* A decision may have set timers before those that were overtaken. */
+void timers_decided(struct partition *partition, const struct row_write *writes, size_t count);
 /* A new leader tries all of them. */
 void timers_end(struct partition *partition);
 

@@ -105,6 +105,7 @@ static bool join_subject(struct waiting_list *list, struct waiting *waiting)
         return false;
     if (youngest != NULL)
         youngest->behind = waiting;
+    waiting->ahead = youngest;
     return true;
 }
 
@@ -127,12 +128,57 @@ struct waiting *waiting_add(struct waiting_list *list, const struct command *com
     list->timer_count += command->kind == CMD_TIMER_FIRE;
     list->forget_count += command->kind == CMD_FORGET;
     list->batch_count += command->kind == CMD_BATCH_STEP;
+    if (waiting->ahead != NULL && waiting->ahead->is_aside)
+        waiting_set_aside(list, waiting);
     return waiting;
 }
 
-bool waiting_has_subject(const struct waiting_list *list, struct id128 subject)
+const struct waiting *waiting_youngest(const struct waiting_list *list, struct id128 subject)
 {
-    return !id128_is_none(subject) && id_map_get(&list->subjects, subject) != NULL;
+    return id128_is_none(subject) ? NULL : id_map_get(&list->subjects, subject);
+}
+
+/* ---- aside ---- */
+
+static bool is_timer_aside(const struct waiting *waiting)
+{
+    return waiting->is_aside && waiting->command.kind == CMD_TIMER_FIRE;
+}
+
+static void aside_count(struct waiting_list *list, const struct waiting *waiting)
+{
+    if (!is_timer_aside(waiting))
+        return;
+    const uint64_t due_us = timer_key_due_us(waiting->command.timer_key);
+    if (list->timer_aside_count++ == 0 || due_us < list->timer_aside_us)
+        list->timer_aside_us = due_us;
+}
+
+/* Little, beside the computation that the one that has gone waited for. */
+static void aside_count_anew(struct waiting_list *list)
+{
+    list->timer_aside_count = 0;
+    list->timer_aside_us = 0;
+    for (const struct waiting *w = list->all.first; w != NULL; w = w->link.next)
+        aside_count(list, w);
+}
+
+void waiting_set_aside(struct waiting_list *list, struct waiting *waiting)
+{
+    for (; waiting != NULL && !waiting->is_aside; waiting = waiting->behind) {
+        waiting->is_aside = true;
+        aside_count(list, waiting);
+    }
+}
+
+bool waiting_has_timer(const struct waiting_list *list, struct bytes key)
+{
+    const struct command command = {.kind = CMD_TIMER_FIRE, .timer_key = key};
+    const struct waiting *w = waiting_youngest(list, command_subject(&command));
+    while (w != NULL &&
+           (w->command.kind != CMD_TIMER_FIRE || !bytes_equal(w->command.timer_key, key)))
+        w = w->ahead;
+    return w != NULL;
 }
 
 /* ---- loads ---- */
@@ -211,16 +257,20 @@ struct waiting *waiting_take_awake(struct waiting_list *list)
 void waiting_remove(struct waiting_list *list, struct waiting *waiting)
 {
     assert(waiting->load == 0);
-    if (waiting->behind != NULL)
+    if (waiting->behind != NULL) {
+        waiting->behind->ahead = NULL;
         LIST_APPEND(&list->awake, waiting->behind, awake);
-    else if (!id128_is_none(waiting->subject))
+    } else if (!id128_is_none(waiting->subject)) {
         id_map_remove(&list->subjects, waiting->subject);
+    }
     LIST_REMOVE(&list->all, waiting, link);
     list->count--;
     list->bytes -= weight(waiting);
     list->timer_count -= waiting->command.kind == CMD_TIMER_FIRE;
     list->forget_count -= waiting->command.kind == CMD_FORGET;
     list->batch_count -= waiting->command.kind == CMD_BATCH_STEP;
+    if (is_timer_aside(waiting))
+        aside_count_anew(list);
     waiting_free(waiting);
 }
 
@@ -241,7 +291,7 @@ static size_t count_of_load(const struct waiting_list *list, const struct waitin
 void waiting_check(const struct waiting_list *list)
 {
     size_t count = 0, timer_count = 0, forget_count = 0, batch_count = 0, bytes = 0;
-    size_t loading_count = 0, load_count = 0;
+    size_t loading_count = 0, load_count = 0, timer_aside_count = 0;
     for (const struct waiting *w = list->all.first; w != NULL; w = w->link.next) {
         const size_t together = count_of_load(list, w);
         count++;
@@ -249,17 +299,19 @@ void waiting_check(const struct waiting_list *list)
         timer_count += w->command.kind == CMD_TIMER_FIRE;
         forget_count += w->command.kind == CMD_FORGET;
         batch_count += w->command.kind == CMD_BATCH_STEP;
+        timer_aside_count += is_timer_aside(w);
         loading_count += w->load != 0;
         loading_count -= together;
         load_count += together > 0;
         assert(w->link.next == NULL ? list->all.last == w : w->link.next->link.previous == w);
         assert(w->behind == NULL || id128_equal(w->behind->subject, w->subject));
+        assert(w->behind == NULL || (w->behind->ahead == w && w->behind->is_aside == w->is_aside));
         assert(id128_is_none(w->subject) || id_map_get(&list->subjects, w->subject) != NULL);
     }
     for (const struct waiting *w = list->awake.first; w != NULL; w = w->awake.next)
         assert(w->load == 0 && (w->awake.next != NULL || list->awake.last == w));
     assert(count == list->count && bytes == list->bytes);
     assert(timer_count == list->timer_count && forget_count == list->forget_count);
-    assert(batch_count == list->batch_count);
+    assert(batch_count == list->batch_count && timer_aside_count == list->timer_aside_count);
     assert(loading_count == 0 && load_count == list->loads.count);
 }

@@ -5,6 +5,8 @@
  * which they woke.
  * 3. Finding, waking and removing one costs the same however many wait.
  * 4. Many that miss the same row wait for one load of it.
+ * 5. One that waits for a computation, which may take long, is aside until it is decided, and so
+ * are those behind it. Later timers do not wait for one that is aside.
  */
 #ifndef PAWL_NODE_REPLICA_WAITING_H
 #define PAWL_NODE_REPLICA_WAITING_H
@@ -16,14 +18,16 @@
 struct waiting {
     LIST_LINK(struct waiting) link;
     LIST_LINK(struct waiting) awake;
-    struct waiting *behind;    /* the next one of its subject */
-    struct waiting *load_next; /* waits for the same load */
-    struct waiting *load_last; /* of the first that does: the last */
-    struct arena arena;        /* of the command's copy */
+    LIST_LINK(struct waiting) line; /* computing.h */
+    struct waiting *ahead, *behind; /* its neighbours of the same subject */
+    struct waiting *load_next;      /* waits for the same load */
+    struct waiting *load_last;      /* of the first that does: the last */
+    struct arena arena;             /* of the command's copy */
     struct origin origin;
     struct command command;
     struct id128 subject;
     uint64_t load; /* token of the load it waits for; 0: none */
+    bool is_aside;
 };
 
 /* A load of one row, remembered while others may miss the same one. */
@@ -45,6 +49,8 @@ struct waiting_list {
     size_t row_load_count; /* ever */
     size_t count, bytes;
     size_t timer_count, forget_count, batch_count; /* of them */
+    size_t timer_aside_count;
+    uint64_t timer_aside_us; /* when the earliest of those was due; 0: there is none */
 };
 
 /* Both maps' places depend on the seed. */
@@ -56,7 +62,11 @@ struct waiting *waiting_add(struct waiting_list *list, const struct command *com
                             struct origin origin);
 /* It was decided: it is the oldest of its subject, and not awake. The next one wakes. */
 void waiting_remove(struct waiting_list *list, struct waiting *waiting);
-bool waiting_has_subject(const struct waiting_list *list, struct id128 subject);
+/* The last that waits of a subject; NULL: none does. */
+const struct waiting *waiting_youngest(const struct waiting_list *list, struct id128 subject);
+bool waiting_has_timer(const struct waiting_list *list, struct bytes key);
+/* It is the oldest of its subject. */
+void waiting_set_aside(struct waiting_list *list, struct waiting *waiting);
 /* It needs no rows, only a later turn; it is the oldest of its subject. */
 void waiting_postpone(struct waiting_list *list, struct waiting *waiting);
 /* It waits for this load, others may too. False: no memory. */

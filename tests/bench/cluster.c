@@ -99,6 +99,8 @@ static void submit(void *self, struct job *job_take)
     case JOB_BATCHES:
         job_list_put(&node->waiting[WORK_READ], job_take);
         return;
+    case JOB_COMPUTE: /* nothing that is measured here is heavy */
+        abort();
     }
 }
 

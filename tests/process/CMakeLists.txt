@@ -10,7 +10,7 @@ foreach(name access tapped theft bootstrap join move addresses dev network filli
   lost_store wipe backup rescue cli commands control retention requests workers programs order clock
   damage disk_full transfer hostile readme upgrade service package compaction why migrate fork top
   follow events archive connect
-  authoring signals conformance limits batch quotas)
+  authoring signals conformance limits batch quotas heavy)
   add_test(NAME process_${name}
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py
       --pawld $<TARGET_FILE:pawld> --pawl $<TARGET_FILE:pawl_command> --examples

@@ -20,6 +20,7 @@ import sys
 import tempfile
 import time
 import traceback
+import urllib.request
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 ORDER = os.path.join(ROOT, 'examples', 'order')
@@ -227,6 +228,11 @@ class Node(Program):
 
     def path(self, *parts):
         return os.path.join(self.data, *parts)
+
+    def metrics(self):
+        """Of one that is watched."""
+        with urllib.request.urlopen(f'http://{self.http}/metrics') as answer:
+            return answer.read().decode()
 
     def token(self):
         """With which one more node may join its cluster."""

@@ -1,6 +1,5 @@
 """A namespace uses no more than its quota, whoever leads; its team cannot raise it, and its
 neighbours do not notice."""
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 from cluster import main, wait_until
@@ -34,11 +33,6 @@ def _quota(test):
     return test.pawl_ok('-o', 'json', 'quota', 'show', namespace='shop').json['quotas'][0]
 
 
-def _metrics(node):
-    with urllib.request.urlopen(f'http://{node.http}/metrics') as answer:
-        return answer.read().decode()
-
-
 def case_open_workflows_while_the_leader_dies(test):
     cluster = test.watched(3).form()
     _deploy(test)
@@ -61,7 +55,7 @@ def case_open_workflows_while_the_leader_dies(test):
     test.check('so many are there', int(test.pawl_ok('wf', 'count', namespace='shop').out) == OPEN)
     test.pawl_ok('wf', 'start', 'work', namespace='other')
     test.check_soon('the metrics of who leads now say so', lambda: (
-        f'pawl_quota_used{{namespace="shop",quota="open"}} {OPEN}' in _metrics(cluster.leader())))
+        f'pawl_quota_used{{namespace="shop",quota="open"}} {OPEN}' in cluster.leader().metrics()))
     test.pawl_ok('retention', 'set', '10s', namespace='shop')
     test.spawn('worker', test.words('run', '--type', 'work', '--', 'true', namespace='shop'))
     test.check_soon('all end', lambda: _quota(test)['open'] == 0)

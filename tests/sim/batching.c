@@ -60,6 +60,24 @@ static bool is_meant(const struct batch_row *row, const struct run_row *run)
            is_wanted(row->asked.query, run->definition);
 }
 
+/* Its start was still being computed when the batch began, which may take it or not. */
+static bool was_under_way(const struct page *page, const struct batch_row *row,
+                          const struct run_row *run)
+{
+    struct journal_record record = {.previous_index = run->last_index,
+                                    .previous_ordinal = run->last_ordinal};
+    while (record.previous_index != 0) {
+        const struct bytes key =
+            key_journal(page->arena, record.previous_index, record.previous_ordinal);
+        if (!row_before(page, TABLE_JOURNAL, key, &schema_journal_record, &record))
+            return false;
+        if (record.time_us >= row->begun_us &&
+            record.time_us - record.computed_us == run->started_us)
+            return true;
+    }
+    return false;
+}
+
 /* Of the ids from first to last the batch has come to one at most. */
 static void passed_check(const struct page *page, const struct move *move, struct id128 first,
                          struct id128 last, const struct id128 *asked)
@@ -77,7 +95,8 @@ static void passed_check(const struct page *page, const struct move *move, struc
         for (size_t i = 0; i < count; i++) {
             struct run_row run;
             if (run_row_read(rows[i].value, page->arena, &run) == PAWL_OK &&
-                is_meant(&move->row, &run) && memcmp(rows[i].key.data, asked, 16) != 0)
+                is_meant(&move->row, &run) && memcmp(rows[i].key.data, asked, 16) != 0 &&
+                !was_under_way(page, &move->row, &run))
                 sim_fail(page->sim, "batch", "entry %llu leaves %.*s out", (ull)page->index,
                          (int)run.workflow_id.size, (const char *)run.workflow_id.data);
         }

@@ -7,6 +7,9 @@
 #define LATER(name)                                                                                \
     "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " name ", version: '2.0.0' }\n"
 
+/* Its input as it is; in one run of eight, after more work than the loop does itself. */
+#define HEAVY "(select($workflow.id[-1:] < \"2\") | [] | .[250000] = 1 | empty), ."
+
 const char *const sim_versions[SIM_VERSIONS] = {"1.0.0", "2.0.0"};
 
 static const char later_chain[] =
@@ -275,7 +278,7 @@ static const char later_rounds[] =
 
 /* Workflows that tell each other news, and wait for some: of all, of those that are like them, and
  * for a word of their own. */
-#define HEAR "do: [ { one: { call: a.one, with: { n: 1 } } } ]\n"
+#define HEAR "do: [ { one: { call: a.one, with: { n: '${ 1 | " HEAVY " }' } } } ]\n"
 #define PAIR                                                                                       \
     "schedule:\n"                                                                                  \
     "  on:\n"                                                                                      \
@@ -296,7 +299,8 @@ static const char later_rounds[] =
     "        - three:\n"                                                                           \
     "            timeout: { after: PT4S }\n"                                                       \
     "            listen: { to: { any: [ { with: { type: news } } ], until: length >= 3 } }\n"      \
-    "            foreach: { do: [ { note: { call: a.one, with: { n: '${ $index }' } } } ] }\n"     \
+    "            foreach: { do: [ { note: { call: a.one, with: { n: '${ $index | " HEAVY           \
+    " }' } } } ] }\n"                                                                              \
     "            output: { as: $input }\n"                                                         \
     "      catch: { as: late }\n"                                                                  \
     "  - like:\n"                                                                                  \
@@ -319,7 +323,8 @@ static const char later_rounds[] =
 
 const struct sim_definition sim_definitions[] = {
     {"chain",
-     HEAD("chain") "do:\n"
+     HEAD("chain") "input: { from: '" HEAVY "' }\n"
+                   "do:\n"
                    "  - one: { call: a.one, with: { n: '${ .n }' } }\n"
                    "  - two: { call: a.two }\n"
                    "  - three: { call: a.three, with: { before: '${ . }' } }\n",
@@ -340,7 +345,7 @@ const struct sim_definition sim_definitions[] = {
      HEAD("nap") "do:\n"
                  "  - before: { call: a.one, with: { n: '${ .n }' } }\n"
                  "  - doze: { wait: { milliseconds: 700 } }\n"
-                 "  - between: { call: a.two, with: { n: 2 } }\n"
+                 "  - between: { call: a.two, with: { n: '${ 2 | " HEAVY " }' } }\n"
                  "  - sleep: { wait: PT4S }\n"
                  "  - after: { call: a.three, with: { n: 3 } }\n",
      later_nap, false},
@@ -457,7 +462,7 @@ const struct sim_definition sim_definitions[] = {
                     "              - seal:\n"
                     "                  call: g.seal\n"
                     "                  with: { box: '${ $box }' }\n"
-                    "                  output: { as: '$input + [$box]' }\n"
+                    "                  output: { as: '$input + [$box] | " HEAVY "' }\n"
                     "      catch:\n"
                     "        retry: { delay: PT0.1S, limit: { attempt: { count: 2 } } }\n",
      later_rounds, false},

@@ -14,6 +14,7 @@ enum {
     FLUSH_US_MAX = 8000,
     RETRY_FULL_US = 200000,
     READ_US_MIN = 50,
+    COMPUTE_US_MAX = 250000,
     SCRUB_US = 100,
     BOOT_AFTER_ERROR_US = 500000,
     FREE_BYTES = 1 << 30,
@@ -124,6 +125,11 @@ static void submit(void *self, struct job *job_take)
         trip_add(node, job_take, false,
                  node->sim->events.now_us +
                      random_between(&node->random, READ_US_MIN, node->sim->plan.read_delay_us_max));
+        break;
+    case JOB_COMPUTE:
+        computations_run(&job_take->computations);
+        totals_count(&node->sim->totals, TOTAL_COMPUTATIONS);
+        trip_add(node, job_take, true, back_us(node) + random_below(&node->random, COMPUTE_US_MAX));
         break;
     }
 }

@@ -13,6 +13,7 @@
     X(SCRUBS, "pieces of stores scrubbed")                                                         \
     X(LOADS, "loads")                                                                              \
     X(QUERIES, "queries")                                                                          \
+    X(COMPUTATIONS, "computations")                                                                \
     X(FRAMES_LOST, "frames lost")                                                                  \
     X(PASSED_ON, "clients passed on to another node")                                              \
     X(CUTS_IN_APPEND, "power cuts in an append")                                                   \

@@ -22,7 +22,7 @@ static const struct greed {
     const char *middle, *closing; /* the closing as often as the repeated */
     const char *last;
 } greeds[] = {
-    {"many costly expressions", "[ { a: { set: { all: [ ", "'${ last(range(20000)) }', ", 20,
+    {"many costly expressions", "[ { a: { set: { all: [ ", "'${ last(range(20000)) }', ", 200,
      "1 ] } } } ]", "", ""},
     {"costly expressions whose memory adds up", "[ { a: { set: { all: [ ",
      "'${ last(range(11000) | 1.1e300 | tostring) }', ", 200, "1 ] } } } ]", "", ""},

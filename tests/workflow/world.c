@@ -172,7 +172,7 @@ static void decide_with_misses(struct world *world, const struct command *comman
     context->arena = &world->trial;
     for (world->missed = 8; error == PAWL_E_NOT_LOADED; world->missed -= world->missed > 0) {
         arena_reset(&world->trial);
-        error = wf_decide(world->engine, &view, command, context, &decision);
+        error = wf_decide_whole(world->engine, &view, command, context, &decision);
     }
     world->missed = 0;
     assert(error == PAWL_OK);
@@ -249,7 +249,7 @@ void world_put(struct world *world, enum row_table table, struct bytes key, stru
     row_write(world, &(struct row_write){.table = (uint8_t)table, .key = key, .value = value});
 }
 
-static void adopt(struct world *world, const struct decision *decision)
+void world_adopt(struct world *world, const struct decision *decision)
 {
     if (world->is_checked_inside)
         told_check(world, decision);
@@ -276,12 +276,13 @@ const struct decision *world_decide(struct world *world, const struct command *c
         decide_with_misses(world, command, &context, &with_misses);
     arena_reset(&world->arena);
     context.arena = &world->arena;
-    enum pawl_error error = wf_decide(world->engine, &view, command, &context, &world->decision);
+    enum pawl_error error =
+        wf_decide_whole(world->engine, &view, command, &context, &world->decision);
     assert(error == PAWL_OK);
     decision_encode(&world->decision, &without);
     if (world->misses_rows)
         assert(bytes_equal(buffer_bytes(&with_misses), buffer_bytes(&without)));
-    adopt(world, &world->decision);
+    world_adopt(world, &world->decision);
     decision_encode(&world->decision, &after); /* it outlives the rows that it read */
     assert(bytes_equal(buffer_bytes(&after), buffer_bytes(&without)));
     buffer_done(&with_misses);

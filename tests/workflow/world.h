@@ -50,6 +50,8 @@ const struct shelf_row *world_first(const struct world *world, enum row_table ta
 void world_put(struct world *world, enum row_table table, struct bytes key, struct bytes value);
 /* Decide and adopt; the decision lives in world->decision until the next one. */
 const struct decision *world_decide(struct world *world, const struct command *command);
+/* One that the test has had made itself. */
+void world_adopt(struct world *world, const struct decision *decision);
 /* What a reader finds for a fork, with the command; lasting. */
 void world_past(struct world *world, struct command *command);
 struct id128 world_id(uint64_t number);

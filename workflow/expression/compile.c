@@ -366,6 +366,22 @@ static bool resolve(struct compiler *compiler, struct node *node, const struct s
     return is_resolved;
 }
 
+static bool slot_names_keep(struct compiler *compiler, struct expression *expression)
+{
+    const size_t count = (size_t)__builtin_popcountll(compiler->slots_used);
+    struct bytes *name = arena_array(compiler->arena, count, sizeof *name);
+    if (name == NULL)
+        return false;
+    expression->slot_names = name;
+    for (uint64_t left = compiler->slots_used; left != 0; left &= left - 1, name++) {
+        *name =
+            arena_copy(compiler->arena, bytes_string(compiler->names->name[__builtin_ctzll(left)]));
+        if (name->data == NULL)
+            return false;
+    }
+    return true;
+}
+
 static enum pawl_error compile(struct compiler *compiler, struct bytes text,
                                const struct expression **expression_out)
 {
@@ -380,7 +396,9 @@ static enum pawl_error compile(struct compiler *compiler, struct bytes text,
     need_level(compiler, parser.level);
     if (!resolve(compiler, program, &root))
         return compiler->error;
-    *expression = (struct expression){program, compiler->slots_used, compiler->level};
+    *expression = (struct expression){program, compiler->slots_used, compiler->level, text, NULL};
+    if (compiler->slots_used != 0 && !slot_names_keep(compiler, expression))
+        return diag_fail(compiler->diag, PAWL_E_LIMIT, "no memory for the expression");
     *expression_out = expression;
     return PAWL_OK;
 }
@@ -403,6 +421,17 @@ enum pawl_error expression_compile(struct bytes text, const struct expression_na
 uint64_t expression_slots_used(const struct expression *expression)
 {
     return expression->slots_used;
+}
+
+struct bytes expression_text(const struct expression *expression)
+{
+    return expression->text;
+}
+
+struct bytes expression_slot_name(const struct expression *expression, uint32_t slot)
+{
+    const uint64_t below = expression->slots_used & (((uint64_t)1 << slot) - 1);
+    return expression->slot_names[__builtin_popcountll(below)];
 }
 
 uint32_t expression_level(const struct expression *expression)

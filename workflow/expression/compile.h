@@ -16,6 +16,8 @@ struct expression {
     const struct node *root;
     uint64_t slots_used;
     uint32_t level; /* nodes below it do not know all that it names */
+    struct bytes text;
+    const struct bytes *slot_names; /* of those that are used, the lowest first */
 };
 
 /* A function is called with the environment of the place where it was defined; this many hops means

@@ -40,11 +40,11 @@ static enum pawl_error report(struct work *work, struct bytes *error_out, struct
                      (const char *)message.data);
 }
 
-/* The arena may grow by EXPRESSION_ARENA_MAX, whatever it may hold altogether. */
-static size_t arena_limit(const struct arena *arena)
+/* The arena may grow by so much, whatever it may hold altogether. */
+static size_t arena_limit(const struct arena *arena, size_t bytes_max)
 {
     const size_t whole = arena->limit != 0 ? arena->limit : ARENA_BYTES_MAX;
-    const size_t own = arena->used + EXPRESSION_ARENA_MAX;
+    const size_t own = arena->used + (bytes_max != 0 ? bytes_max : EXPRESSION_ARENA_MAX);
     return own < whole ? own : whole;
 }
 
@@ -56,7 +56,7 @@ enum pawl_error expression_evaluate_each(const struct expression *expression,
     struct work work = {.arena = context->arena, .fuel = *context->fuel, .now_us = context->now_us};
     struct machine machine = {.work = &work, .context = context, .each = each, .user = user};
     const size_t limit = context->arena->limit;
-    context->arena->limit = arena_limit(context->arena);
+    context->arena->limit = arena_limit(context->arena, context->arena_bytes_max);
     enum pawl_error error = PAWL_OK;
     if (!machine_run(&machine, expression->root, datum_of_value(context->input)))
         error = report(&work, error_out, diag);

@@ -15,10 +15,12 @@
 
 struct expression;
 
+enum { EXPRESSION_SLOTS_MAX = 64 };
+
 /* The variables an expression may name, without their `$`. Slot i of an evaluation is name[i]. */
 struct expression_names {
     const char *const *name;
-    size_t count; /* at most 64 */
+    size_t count; /* at most EXPRESSION_SLOTS_MAX */
 };
 
 /* Compile text; the program lives in arena (text need not). PAWL_E_INVALID with line and column in
@@ -31,6 +33,10 @@ MUST_USE enum pawl_error expression_compile(struct bytes text, const struct expr
 /* Bit i: slot i is named somewhere, so its value must be given. */
 uint64_t expression_slots_used(const struct expression *expression);
 
+/* What it was compiled from: its text, and the name of a slot that it uses. */
+struct bytes expression_text(const struct expression *expression);
+struct bytes expression_slot_name(const struct expression *expression, uint32_t slot);
+
 /* Nodes below this level (proto/peer_messages.h) could not compile it. */
 uint32_t expression_level(const struct expression *expression);
 
@@ -39,7 +45,8 @@ struct expression_context {
     const struct bytes *variables; /* by slot; an unused slot may be empty */
     uint64_t now_us;               /* `now`, microseconds since 1970 UTC */
     uint64_t *fuel;                /* what may be spent; counted down */
-    struct arena *arena; /* results and work; results are views into it or into the inputs */
+    struct arena *arena;    /* results and work; results are views into it or into the inputs */
+    size_t arena_bytes_max; /* by which it may grow; 0: EXPRESSION_ARENA_MAX */
 };
 
 /* The first output; value_null's bytes when there is none. PAWL_E_EXPRESSION: the expression

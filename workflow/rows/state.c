@@ -385,6 +385,7 @@ static const struct field journal_record_fields[] = {
     FIELD(struct journal_record, events, 5, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_journal_event),
     FIELD(struct journal_record, is_past, 6, FIELD_BOOL),
+    FIELD(struct journal_record, computed_us, 10, FIELD_U64),
 };
 SCHEMA_LOOPS(journal_record)
 const struct schema schema_journal_record =

@@ -439,8 +439,9 @@ struct journal_record {
     uint64_t time_us;
     uint64_t previous_index; /* the run's record before this one; 0: none */
     uint32_t previous_ordinal;
-    struct list events; /* struct journal_event, as they happened */
-    bool is_past;       /* they happened in another run, whose past this one has */
+    struct list events;   /* struct journal_event, as they happened */
+    bool is_past;         /* they happened in another run, whose past this one has */
+    uint64_t computed_us; /* so much earlier was the time that expressions saw */
 };
 /* How it begins: enough to follow the chain. */
 struct journal_link {

@@ -95,7 +95,7 @@ static enum pawl_error input_make(struct decide *decide, struct run *run, const 
                                   const struct place *raw, struct task_frame *frame)
 {
     struct bytes input;
-    TRY(wf_schema_hold(decide, task->input_schema, raw->dot, "input"));
+    TRY(wf_schema_hold(decide, run, task->input_schema, raw->dot, "input"));
     if (task->input_from == NULL)
         return PAWL_OK;
     TRY(wf_render(decide, run, raw, task->input_from, &input));
@@ -160,7 +160,7 @@ static enum pawl_error context_export(struct decide *decide, struct run *run, st
         .token = token, .frame = wf_token_top(token), .dot = output, .output = output};
     struct bytes value;
     TRY(wf_render(decide, run, &place, task->export_as, &value));
-    TRY(wf_schema_hold(decide, task->export_schema, value, "exported context"));
+    TRY(wf_schema_hold(decide, run, task->export_schema, value, "exported context"));
     return wf_value_add(decide, run, value, wf_token_context(run, token, place.frame));
 }
 
@@ -198,7 +198,7 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
     TRY(error);
     TRY(wf_value_get(decide, run, number, &output));
     TRY(undo_note(decide, run, token, output));
-    TRY(wf_schema_hold(decide, task->output_schema, output, "output"));
+    TRY(wf_schema_hold(decide, run, task->output_schema, output, "output"));
     TRY(context_export(decide, run, token, task, output));
     if (task->index == 0)
         return wf_run_close(decide, run, RUN_COMPLETED, number);
@@ -211,7 +211,8 @@ static bool is_spent(const struct decide *decide, const struct run *run, size_t 
 {
     if (run->reliving != NULL) /* all of it is one decision, or none */
         return false;
-    return decide->fuel_spent >= DECIDE_FUEL || decide->changes.count >= DECISION_WRITES_MAX / 2 ||
+    return decide->fuel_spent >= DECIDE_FUEL || decide->heavy.count > 0 ||
+           decide->changes.count >= DECISION_WRITES_MAX / 2 ||
            decide->changes.bytes + run->event_bytes + unsaved_bytes >= DECISION_BYTES_MAX / 4 ||
            decide->arena->used - decide->arena_begin >= DECIDE_ARENA_MAX;
 }

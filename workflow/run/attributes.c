@@ -173,7 +173,7 @@ enum pawl_error wf_search_begin(struct decide *decide)
     uint8_t *now = arena_alloc(decide->arena, 8);
     if (now == NULL)
         return PAWL_E_NO_MEMORY;
-    be64_put(now, decide->context->now_us);
+    be64_put(now, decide->begun_us);
     return changes_put(&decide->changes, TABLE_META, META_SEARCH_SINCE, bytes_of(now, 8));
 }
 

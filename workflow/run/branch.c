@@ -78,10 +78,10 @@ static enum pawl_error frame_renew(struct decide *decide, struct run *run,
     const uint64_t limit_us = frame->timeout_timer != 0 ? frame->timeout_us - frame->started_us : 0;
     const bool has_attempt = frame->attempt_timer != 0;
     TRY(wf_frame_timers_clear(decide, run, frame));
-    frame->started_us = decide->context->now_us;
+    frame->started_us = decide->begun_us;
     frame->forgiven = frame->retries;
     if (limit_us != 0) {
-        frame->timeout_us = frame->started_us + limit_us;
+        frame->timeout_us = decide->context->now_us + limit_us;
         TRY(wf_timer_set(decide, run, TIMER_TIMEOUT, frame->timeout_us, &frame->timeout_timer));
     }
     return has_attempt ? wf_limit_attempt(decide, run, token, frame) : PAWL_OK;

@@ -9,6 +9,7 @@
 #include "workflow/rows/expired.h"
 #include "workflow/rows/quota.h"
 #include "workflow/rows/state.h"
+#include "workflow/run/computation.h"
 #include "workflow/run/dispatch.h"
 
 struct engine;
@@ -95,10 +96,13 @@ struct command_context {
     uint32_t level;       /* what every node understands: LEVEL_... of peer_messages.h */
     uint64_t seed[2];     /* fresh random bits: ids and jitter are drawn from them */
     const struct dispatch *dispatch;
-    const struct credential_row *by; /* who asks, as known now; without a name: it is not known.
+    const struct credential_row *by;    /* who asks, as known now; without a name: it is not known.
                                         NULL: the replica itself */
-    struct bytes by_key;             /* its open half; empty: somebody on a node itself */
-    struct arena *arena;             /* everything the decision points to */
+    struct bytes by_key;                /* its open half; empty: somebody on a node itself */
+    struct arena *arena;                /* everything the decision points to */
+    const struct computation *computed; /* the first of those for this command; NULL: none */
+    /* When the oldest timer was due that waits for a computation while later ones fire; or 0. */
+    uint64_t overtaken_us;
 };
 
 struct decision_handout {
@@ -107,6 +111,8 @@ struct decision_handout {
 };
 
 struct decision {
+    /* Not NULL: there is no decision yet. It borrows from rows, the command and the engine. */
+    const struct computation *wanted;
     enum pawl_error rejection; /* PAWL_OK: accepted, or a repeated answer */
     struct pawl_diag diag;     /* detail of a rejection */
     struct bytes answer;       /* value; for the caller */

@@ -24,6 +24,16 @@ struct fault {
     uint32_t step; /* whose failure it is; 0: none */
 };
 
+/* Of evaluations that are computed elsewhere: heavy.h. */
+struct heavy {
+    const struct computation *next; /* at hand, and not yet taken */
+    struct computation *wanted;
+    uint32_t ordinal; /* of the newest evaluation, heavy or not */
+    uint32_t count;   /* of those that were taken, like the next two */
+    uint64_t fuel_spent;
+    size_t bytes;
+};
+
 struct decide {
     struct engine *engine;
     const struct command *command;
@@ -34,6 +44,8 @@ struct decide {
     struct changes changes;
     uint64_t fuel_spent;
     uint64_t fuel_end; /* what the task at hand may spend up to */
+    struct heavy heavy;
+    uint64_t begun_us; /* the time, wherever an expression can see it: computation.h */
     uint64_t random_state;
     size_t arena_begin;    /* bytes used when the decision began */
     uint32_t record_count; /* of the journal */

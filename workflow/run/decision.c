@@ -27,7 +27,7 @@ uint64_t wf_random(struct decide *decide)
 struct id128 wf_id_make(struct decide *decide)
 {
     struct id128 id;
-    be64_put(id.byte, run_id_beginning(decide->context->now_us));
+    be64_put(id.byte, run_id_beginning(decide->begun_us));
     be64_put(id.byte + 8, wf_random(decide) >> 2 | (uint64_t)2 << 62);
     return id;
 }

@@ -11,7 +11,7 @@
 MUST_USE enum pawl_error wf_scratch_take(struct decide *decide, size_t begin,
                                          struct bytes *bytes_out);
 uint64_t wf_random(struct decide *decide);
-/* A fresh id: the time now, and random bits behind it. */
+/* A fresh id: the command's time, and random bits behind it. */
 struct id128 wf_id_make(struct decide *decide);
 /* A sentence in the arena. */
 struct bytes wf_text(struct decide *decide, const char *format, ...)

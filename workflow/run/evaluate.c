@@ -6,10 +6,9 @@
 #include "workflow/definition/time.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/fault.h"
+#include "workflow/run/heavy.h"
 #include "workflow/run/value.h"
 #include "workflow/schema/schema.h"
-
-enum { SLOTS_MAX = 64 };
 
 /* What $task tells of: in what an extension says, the extended task. */
 static const struct task_frame *frame_described(const struct run *run, const struct place *place)
@@ -163,7 +162,7 @@ static enum pawl_error variable_get(struct decide *decide, struct run *run,
     return tasks_variable(decide, run, place, slot, out);
 }
 
-/* What one expression may spend: many of them in one task share what the task may. */
+/* What one expression may spend here: many of them in one task share what the task may. */
 static uint64_t fuel_left(const struct decide *decide)
 {
     const uint64_t left =
@@ -182,29 +181,33 @@ static enum pawl_error memory_check(struct decide *decide)
 static enum pawl_error evaluate(struct decide *decide, struct run *run, const struct place *place,
                                 const struct expression *expression, struct bytes *value_out)
 {
-    struct bytes variables[SLOTS_MAX]; /* only those that it names */
+    struct bytes variables[EXPRESSION_SLOTS_MAX]; /* only those that it names */
     uint64_t used = expression_slots_used(expression);
     TRY(memory_check(decide));
-    for (uint32_t slot = 0; used >> slot != 0; slot++)
-        if ((used >> slot & 1) != 0)
+    for (uint32_t slot = 0; used != 0; slot++, used >>= 1)
+        if ((used & 1) != 0)
             TRY(variable_get(decide, run, place, slot, &variables[slot]));
     const uint64_t given = fuel_left(decide);
     uint64_t fuel = given;
     struct expression_context context = {
         .input = place->dot,
         .variables = variables,
-        .now_us = decide->context->now_us,
+        .now_us = decide->begun_us,
         .fuel = &fuel,
         .arena = decide->arena,
     };
     struct pawl_diag diag;
     struct bytes value;
-    enum pawl_error error = expression_evaluate(expression, &context, &value, NULL, &diag);
+    enum pawl_error error = wf_heavy_is_next(decide)
+                                ? PAWL_E_LIMIT
+                                : expression_evaluate(expression, &context, &value, NULL, &diag);
     decide->fuel_spent += given - fuel;
-    if (error == PAWL_E_LIMIT && fuel == 0 && given < EXPRESSION_FUEL)
-        return wf_fault(decide, PROBLEM_EXPRESSION,
-                        "the expressions of the task take more work than those of one task may do");
-    if (error == PAWL_E_EXPRESSION || error == PAWL_E_LIMIT)
+    if (error == PAWL_E_LIMIT) {
+        const struct evaluation heavy = {
+            .expression = expression, .input = place->dot, .variables = variables};
+        error = wf_heavy_get(decide, run, &heavy, &value, &diag);
+    }
+    if (error == PAWL_E_EXPRESSION)
         return wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text);
     TRY(error);
     *value_out = value;
@@ -362,22 +365,31 @@ enum pawl_error wf_render(struct decide *decide, struct run *run, const struct p
     return PAWL_OK;
 }
 
-enum pawl_error wf_schema_hold(struct decide *decide, struct bytes schema, struct bytes value,
-                               const char *what)
+static enum pawl_error schema_ask(struct decide *decide, const struct run *run, struct bytes schema,
+                                  struct bytes value, const char *what)
 {
     struct pawl_diag diag;
     const uint64_t given = fuel_left(decide);
     uint64_t fuel = given;
     const struct schema_means means = {.arena = decide->arena, .fuel = &fuel};
-    if (schema.size == 0)
-        return PAWL_OK;
     TRY(memory_check(decide));
-    const enum pawl_error error = schema_hold(schema, value, &means, &diag);
+    enum pawl_error error =
+        wf_heavy_is_next(decide) ? PAWL_E_LIMIT : schema_hold(schema, value, &means, &diag);
     decide->fuel_spent += given - fuel;
-    if (error == PAWL_OK)
-        return PAWL_OK;
+    if (error == PAWL_E_LIMIT) {
+        const struct evaluation heavy = {.schema = schema, .input = value};
+        error = wf_heavy_get(decide, run, &heavy, &value, &diag);
+    }
+    if (error != PAWL_E_EXPRESSION)
+        return error;
     return wf_fault(decide, PROBLEM_VALIDATION, "the %s does not fit its schema: %s", what,
                     diag.text);
+}
+
+enum pawl_error wf_schema_hold(struct decide *decide, const struct run *run, struct bytes schema,
+                               struct bytes value, const char *what)
+{
+    return schema.size == 0 ? PAWL_OK : schema_ask(decide, run, schema, value, what);
 }
 
 enum pawl_error wf_duration(struct decide *decide, struct run *run, const struct place *place,

@@ -27,8 +27,8 @@ MUST_USE enum pawl_error wf_render(struct decide *decide, struct run *run,
                                    const struct place *place, const struct template *template,
                                    struct bytes *value_out);
 /* What fits no schema is a fault. schema: of a task, or empty; what: "input". */
-MUST_USE enum pawl_error wf_schema_hold(struct decide *decide, struct bytes schema,
-                                        struct bytes value, const char *what);
+MUST_USE enum pawl_error wf_schema_hold(struct decide *decide, const struct run *run,
+                                        struct bytes schema, struct bytes value, const char *what);
 /* 0 when an expression gives a negative one. */
 MUST_USE enum pawl_error wf_duration(struct decide *decide, struct run *run,
                                      const struct place *place, const struct duration *duration,

@@ -80,7 +80,7 @@ static void firsts_pack(struct decide *decide, struct bytes given,
         const struct bytes said = value_map_string(given, bytes_string(firsts[i]));
         pack_text(decide->scratch, firsts[i]);
         if (i == TIME && said.size == 0)
-            time_pack(decide->context->now_us, decide->scratch);
+            time_pack(decide->begun_us, decide->scratch);
         else
             pack_string(decide->scratch, said.size > 0 ? said : usual[i]);
     }
@@ -147,7 +147,7 @@ enum pawl_error wf_event_ask(struct decide *decide, const struct expression *exp
 {
     uint64_t fuel = QUESTION_FUEL;
     const struct expression_context context = {
-        .input = event, .now_us = decide->context->now_us, .fuel = &fuel, .arena = decide->arena};
+        .input = event, .now_us = decide->begun_us, .fuel = &fuel, .arena = decide->arena};
     struct pawl_diag diag;
     const enum pawl_error error = expression_evaluate(expression, &context, value_out, NULL, &diag);
     *is_given_out = error == PAWL_OK;

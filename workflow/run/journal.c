@@ -65,7 +65,8 @@ enum pawl_error wf_journal_write(struct decide *decide, struct run *run)
                                     .previous_index = run->row.last_index,
                                     .previous_ordinal = run->row.last_ordinal,
                                     .events = {run->events, run->event_count},
-                                    .is_past = run->reliving != NULL};
+                                    .is_past = run->reliving != NULL,
+                                    .computed_us = decide->context->now_us - decide->begun_us};
     run->row.last_index = decide->context->index;
     run->row.last_ordinal = decide->record_count;
     events_shorten(run);

@@ -285,7 +285,9 @@ enum pawl_error wf_events_look(struct decide *decide, struct run *run)
         return wf_look_later(decide, run);
     if (run->row.arrivals.count > 0)
         TRY(wf_event_next(decide, run->row.namespace_name, &next));
-    for (int i = 0; i < LOOKS_MAX && !is_taken && decide->fuel_spent < DECIDE_FUEL; i++) {
+    for (int i = 0;
+         i < LOOKS_MAX && !is_taken && decide->fuel_spent < DECIDE_FUEL && decide->heavy.count == 0;
+         i++) {
         bool has_had = false;
         TRY(wf_coming_find(decide, run, &listeners, seen, next, &coming));
         if (coming.number.index == EVENT_NOWHERE.index) {

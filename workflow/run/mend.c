@@ -89,7 +89,7 @@ static enum pawl_error try_retry(struct decide *decide, const struct run *run, s
     struct task_frame *frame = wf_token_top(token);
     TRY(refuse_unknown(decide, run, frame));
     frame->forgiven = ++frame->retries;
-    frame->started_us = decide->context->now_us;
+    frame->started_us = decide->begun_us;
     frame->error = 0;
     token->row.state = TOKEN_RETRY;
     return PAWL_OK;

@@ -24,7 +24,7 @@
 /* Something that came from outside. */
 struct lived {
     const struct journal_event *event, *record_end; /* behind it stands what followed */
-    uint64_t time_us;
+    const struct journal_record *record;
     bool is_first; /* of its record */
 };
 
@@ -55,7 +55,7 @@ static void record_collect(struct replay *replay, const struct journal_record *r
         const bool is_handout = event->kind == EV_STEP_HANDED_OUT;
         if (!event_is_from_outside(event) || (is_led && !is_handout))
             continue;
-        replay->lived[replay->count++] = (struct lived){event, end, record->time_us, is_first};
+        replay->lived[replay->count++] = (struct lived){event, end, record, is_first};
         is_first = false;
         is_led = is_led || !is_handout;
     }
@@ -319,7 +319,7 @@ static enum pawl_error live(struct replay *replay, const struct lived *lived,
 }
 
 /* As if it had been stored and loaded. */
-static enum pawl_error record_begin(struct replay *replay, uint64_t time_us)
+static enum pawl_error record_begin(struct replay *replay, const struct journal_record *record)
 {
     struct run *run = replay->run;
     if (run->row.input != 0) /* it has begun */
@@ -328,7 +328,8 @@ static enum pawl_error record_begin(struct replay *replay, uint64_t time_us)
         return diag_fail(&replay->decide->decision->diag, PAWL_E_LIMIT,
                          "what the run did before that step takes too much memory to be gone "
                          "through again: choose an earlier one, or move the run");
-    replay->context.now_us = time_us;
+    replay->context.now_us = record->time_us;
+    replay->decide->begun_us = record->time_us - record->computed_us;
     replay->decide->arena_begin = replay->decide->arena->used;
     replay->decide->fault = (struct fault){.step = 0};
     run->is_reopened = false;
@@ -380,7 +381,7 @@ static enum pawl_error relive(struct replay *replay, const struct past *past,
     for (size_t i = 0; i < replay->count; i++) {
         const struct lived *lived = &replay->lived[i];
         if (lived->is_first)
-            TRY(record_begin(replay, lived->time_us));
+            TRY(record_begin(replay, lived->record));
         self_find(replay, i, past, old);
         TRY(live(replay, lived, start));
     }
@@ -392,6 +393,7 @@ enum pawl_error wf_replay(struct decide *decide, struct run *run, const struct p
 {
     const struct command *asked = decide->command;
     const struct command_context *now = decide->context;
+    const uint64_t begun_us = decide->begun_us;
     struct replay replay = {.decide = decide, .run = run, .context = *now};
     TRY(lived_collect(&replay, past));
     run->reliving = &replay.reliving;
@@ -400,6 +402,7 @@ enum pawl_error wf_replay(struct decide *decide, struct run *run, const struct p
     const enum pawl_error error = relive(&replay, past, old, start);
     decide->command = asked;
     decide->context = now;
+    decide->begun_us = begun_us;
     run->reliving = NULL;
     run->workflow_variable = run->stopped_by = bytes_of(NULL, 0);
     decide->decision->closed_count = 0; /* whatever it waited for or came to is over */

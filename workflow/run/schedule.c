@@ -353,7 +353,7 @@ static enum pawl_error act_carry_out(struct decide *decide, struct plan *plan)
         plan->row.is_paused = false;
         return PAWL_OK;
     case SCHEDULE_TRIGGER:
-        TRY(run_begin_at(decide, plan, decide->context->now_us, &refusal));
+        TRY(run_begin_at(decide, plan, decide->begun_us, &refusal));
         return refusal;
     case SCHEDULE_BACKFILL:
         return fill_begin(decide, plan);

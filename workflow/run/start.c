@@ -229,7 +229,7 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
         .definition = start_of(decide)->definition,
         .version = target->version,
         .request = decide->command->request,
-        .started_us = decide->context->now_us,
+        .started_us = decide->begun_us,
         .is_unnamed = target->is_unnamed,
         .parent = decide->command->parent,
         .is_scheduled = decide->command->is_scheduled,

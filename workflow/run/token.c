@@ -66,7 +66,7 @@ enum pawl_error wf_frame_push(struct decide *decide, const struct run *run, stru
     token->frames[token->frame_count++] = (struct task_frame){.task = task,
                                                               .raw_input = value,
                                                               .input = value,
-                                                              .started_us = decide->context->now_us,
+                                                              .started_us = decide->begun_us,
                                                               .undo_mark = run->row.undo_last};
     return PAWL_OK;
 }

@@ -518,7 +518,9 @@ enum pawl_error wf_event_expire(struct decide *decide, const struct timer_row *t
                               arena_copy(decide->arena, timer->row));
     /* While timers are late, so are those by which runs take one event after the other. */
     const uint64_t now_us = decide->context->now_us;
-    const bool is_late = be64_get(decide->command->timer_key.data) + SECOND_US < now_us;
+    const uint64_t overtaken_us = decide->context->overtaken_us;
+    const bool is_late = be64_get(decide->command->timer_key.data) + SECOND_US < now_us ||
+                         (overtaken_us != 0 && overtaken_us < arrival.id.until_us + EVENT_GRACE_US);
     if (arrival.id.telling == 0 && arrival.id.topics.size > 0 && !is_late)
         return event_drop(decide, &arrival);
     return wf_event_timer_put(decide, TIMER_EVENT_EXPIRY, now_us + EVENT_GRACE_US,

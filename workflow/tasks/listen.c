@@ -273,11 +273,11 @@ static enum pawl_error round_end(struct decide *decide, struct run *run, struct 
     place.dot = place.output = output;
     if (round->output_as != NULL)
         TRY(wf_render(decide, run, &place, round->output_as, &output));
-    TRY(wf_schema_hold(decide, round->output_schema, output, "output of a round"));
+    TRY(wf_schema_hold(decide, run, round->output_schema, output, "output of a round"));
     place.dot = place.output = output;
     if (round->export_as != NULL) {
         TRY(wf_render(decide, run, &place, round->export_as, &context));
-        TRY(wf_schema_hold(decide, round->export_schema, context, "exported context"));
+        TRY(wf_schema_hold(decide, run, round->export_schema, context, "exported context"));
         TRY(wf_value_add(decide, run, context, wf_token_context(run, token, frame)));
     }
     TRY(items_put(decide, run, frame, kept_count(spec, frame), output));

@@ -91,7 +91,8 @@ static enum pawl_error evaluate(struct rendering *rendering, const struct expres
     const struct expression_context context = {.input = rendering->dot,
                                                .variables = nothing,
                                                .fuel = &rendering->fuel,
-                                               .arena = rendering->arena};
+                                               .arena = rendering->arena,
+                                               .arena_bytes_max = HEAVY_ARENA_MAX};
     return expression_evaluate(expression, &context, value_out, NULL, rendering->diag);
 }
 
@@ -146,7 +147,7 @@ enum pawl_error answer_output(const struct answer *answer, struct bytes argument
 {
     struct buffer out = {.limit = 0};
     struct rendering rendering = {
-        .arena = arena, .dot = arguments, .fuel = EXPRESSION_FUEL, .out = &out, .diag = diag};
+        .arena = arena, .dot = arguments, .fuel = HEAVY_FUEL, .out = &out, .diag = diag};
     *output_out = value_null;
     if (answer->output == NULL)
         return PAWL_OK;

@@ -266,7 +266,7 @@ static enum pawl_error decide(struct play *play, struct command *command)
                                             .arena = &play->work};
     command->request = id_of(index);
     arena_reset(&play->work);
-    TRY(wf_decide(play->engine, &view, command, &context, &play->decision));
+    TRY(wf_decide_whole(play->engine, &view, command, &context, &play->decision));
     if (play->decision.rejection == PAWL_OK)
         return adopt(play);
     *play->diag = play->decision.diag;

@@ -134,6 +134,7 @@ static bool client_send(void *self, uint64_t connection, uint8_t type, struct by
         answer->is_here = true;
         answer->error = pawl_error_from_wire(response.error);
         answer->count++;
+        answer->at_us = single->now_us;
     }
     arena_done(&arena);
     return true;
@@ -193,6 +194,9 @@ static void run(struct single *single, struct job *job)
     case JOB_BATCHES:
         job_run_read(&rows, single->engine, job);
         return;
+    case JOB_COMPUTE:
+        computations_run(&job->computations);
+        return;
     }
 }
 
@@ -236,6 +240,7 @@ static bool holds(const struct single *single, const struct job *job)
     return (job->kind == JOB_LOAD && single->holds_loads) ||
            (job->kind == JOB_LOG_APPEND && single->holds_appends) ||
            (job->kind == JOB_FLUSH && single->holds_flushes) ||
+           (job->kind == JOB_COMPUTE && single->holds_computations) ||
            (job->kind == JOB_QUERY && single->holds_queries);
 }
 

@@ -18,7 +18,8 @@ struct single {
     bool holds_loads;                  /* loads stay undone */
     bool holds_appends;                /* what the log is to write too */
     bool holds_flushes, holds_queries; /* and these */
-    size_t clean_bytes_max;            /* of its options, from the next restart on; 0: as shipped */
+    bool holds_computations;
+    size_t clean_bytes_max; /* of its options, from the next restart on; 0: as shipped */
     uint64_t random;
     struct rows_size store_size; /* as flushes find it */
     uint32_t compaction_count;   /* begun */
@@ -31,6 +32,7 @@ struct single {
         bool is_here;
         enum pawl_error error;
         uint32_t count;
+        uint64_t at_us;
     } answers[SINGLE_ANSWERS_MAX]; /* by correlation */
     struct single_handouts {
         uint64_t connection, attachment; /* of the last */

@@ -1,0 +1,21 @@
+/* How much a leader has on its hands, and what has to wait or is refused because of that. */
+#ifndef PAWL_NODE_REPLICA_PRESSURE_H
+#define PAWL_NODE_REPLICA_PRESSURE_H
+
+#include <stdbool.h>
+
+struct partition;
+
+/* So much is not committed yet that nothing more is decided. */
+bool pressure_holds_decisions(const struct partition *partition);
+/* More waits than this node takes on: a command is refused before it is looked at. */
+bool pressure_is_overloaded(const struct partition *partition);
+/* Long before that, what would wait aside (waiting.h) is refused: the rest is for the others. */
+bool pressure_is_crowded(const struct partition *partition);
+/* From here on nothing is handed out and due timers wait. */
+bool pressure_holds_steps(const struct partition *partition);
+/* A run that goes on and on by itself must not fill the log's queue before everybody else: its
+ * timer waits until what was decided is nearly all committed, and a commit is a turn. */
+bool pressure_holds_timers(const struct partition *partition);
+
+#endif

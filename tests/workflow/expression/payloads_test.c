@@ -1,0 +1,154 @@
+/* The largest payloads go through every builtin, within what a heavy expression may spend. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "proto/limits.h"
+#include "workflow/expression/expression.h"
+
+/* Each has nearly as many parts as a value may have, or as many bytes. */
+static const char *const payloads[] = {
+    "[range(65535) | . * 7919 % 65537]",
+    "[range(65535) | . * 7919 % 65537 / 7]",
+    "[range(65535) | \"customer-\\(. * 7919 % 65537)\"]",
+    "[range(32767) | [. * 7919 % 65537]]",
+    "[range(32767) | {key: \"customer-\\(. * 7919 % 65537)\", value: .}] | from_entries",
+    "[range(7281) | {key: \"k\\(. * 7919 % 65537)\", value: [., 1], note: (\"x\" * 110)}]",
+    "\"Gr\\u00fc\\u00dfe, dear one\" * 61000",
+};
+
+/* Of builtins that take arguments and whose work grows with their input, and of operators. */
+static const char *const programs[] = {
+    "IN(.)",
+    "IN(.[]; -1)",
+    "INDEX(.)",
+    "add(.[])",
+    "all(true)",
+    "any(false)",
+    "bsearch(1)",
+    "capture(\"(?<a>d..r)\"; \"g\")",
+    "contains(\"none\")",
+    "contains([-1])",
+    "del(.[])",
+    "del(.[][]?)",
+    "del(.[] | select(tojson | length % 2 == 0))",
+    "delpaths([paths])",
+    "endswith(.)",
+    "flatten(1)",
+    "fromstream(tostream)",
+    "group_by(.)",
+    "gsub(\"dear\"; \"my\")",
+    "has(keys[])",
+    "index(\"one\")",
+    "indices(\"one\")",
+    "indices([1])",
+    "join(\"\")",
+    "last(..)",
+    "limit(70000; ..)",
+    "ltrimstr(.)",
+    "map({a: .})",
+    "map_values([.])",
+    "match(\"dear\"; \"g\")",
+    "max_by(.)",
+    "min_by(.)",
+    "nth(30000; ..)",
+    "path(..)",
+    "paths(true)",
+    "getpath(paths)",
+    "pick(.[])",
+    "pick(.[][]?)",
+    "recurse(.[]?; true)",
+    "rindex(\"one\")",
+    "scan(\"d\\\\w+\")",
+    "skip(1; ..)",
+    "sort_by(.)",
+    "split(\",\")",
+    "splits(\", *\")",
+    "sub(\"one$\"; \"\")",
+    "test(\"\\\\d\")",
+    "unique_by(.)",
+    "walk(.)",
+    "with_entries(.value |= [.])",
+    "tojson | fromjson",
+    "to_entries | . + . | from_entries",
+    "INDEX(.[], .[:999][]; .)",
+    "explode | implode",
+    ". + .",
+    ". * .",
+    ". == map_values(.)",
+    ".[] = 1",
+    ".[] |= empty",
+    "(.. | numbers) += 1",
+    ".[1:]",
+    "@csv",
+    "@tsv",
+    "@sh",
+    "@html",
+    "@uri",
+    "@base64",
+    "@base32",
+    ".[:700000] | @base64 | @base64d",
+};
+
+static enum pawl_error evaluate(const char *text, struct bytes input, struct arena *arena,
+                                struct bytes *value_out, struct pawl_diag *diag)
+{
+    const struct expression *expression;
+    uint64_t fuel = HEAVY_FUEL;
+    const struct expression_context context = {
+        .input = input, .fuel = &fuel, .arena = arena, .arena_bytes_max = HEAVY_ARENA_MAX};
+    assert_int_equal(expression_compile(bytes_string(text), NULL, arena, &expression, diag),
+                     PAWL_OK);
+    return expression_evaluate(expression, &context, value_out, NULL, diag);
+}
+
+/* It may fail, as of a wrong type, and may make what is too large for a value. */
+static bool is_stopped(const char *program, size_t size, struct bytes payload)
+{
+    struct arena arena = {.limit = HEAVY_ARENA_MAX};
+    struct pawl_diag diag;
+    struct bytes value;
+    char text[128];
+    snprintf(text, sizeof text, "(%.*s)? | empty", (int)size, program);
+    const bool is_stopped = evaluate(text, payload, &arena, &value, &diag) != PAWL_OK &&
+                            strstr(diag.text, "a string grows too long") == NULL;
+    if (is_stopped)
+        print_error("%s, of %zu bytes: %s\n", text, payload.size, diag.text);
+    arena_done(&arena);
+    return is_stopped;
+}
+
+static void test_largest_payloads_go_through_builtins(void **state)
+{
+    size_t stopped_count = 0;
+    (void)state;
+    for (size_t i = 0; i < sizeof payloads / sizeof payloads[0]; i++) {
+        struct arena arena = {.limit = HEAVY_ARENA_MAX};
+        struct pawl_diag diag;
+        struct bytes payload, same;
+        if (evaluate(payloads[i], value_null, &arena, &payload, &diag) != PAWL_OK)
+            fail_msg("%s: %s", payloads[i], diag.text);
+        assert_int_equal(evaluate("map_values(.)? // .", payload, &arena, &same, &diag), PAWL_OK);
+        assert_true(bytes_equal(same, payload));
+        for (const char *const *name = expression_builtins(); *name != NULL; name++) {
+            const char *arity = strstr(*name, "/0");
+            if (arity != NULL && strcmp(*name, "combinations/0") != 0)
+                stopped_count += is_stopped(*name, (size_t)(arity - *name), payload);
+        }
+        for (size_t k = 0; k < sizeof programs / sizeof programs[0]; k++)
+            stopped_count += is_stopped(programs[k], strlen(programs[k]), payload);
+        arena_done(&arena);
+    }
+    assert_int_equal(stopped_count, 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_largest_payloads_go_through_builtins)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

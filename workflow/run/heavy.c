@@ -1,0 +1,90 @@
+#include "workflow/run/heavy.h"
+
+static struct computation *computation_of(struct decide *decide, const struct run *run,
+                                          const struct evaluation *evaluation)
+{
+    const struct expression *expression = evaluation->expression;
+    const uint64_t used = expression != NULL ? expression_slots_used(expression) : 0;
+    struct computation *wanted = ARENA_NEW(decide->arena, struct computation);
+    struct bytes *operands =
+        arena_array(decide->arena, OPERAND_VARIABLES + 2 * EXPRESSION_SLOTS_MAX, sizeof *operands);
+    size_t count = OPERAND_VARIABLES;
+    if (wanted == NULL || operands == NULL)
+        return NULL;
+    operands[OPERAND_PROGRAM] =
+        expression != NULL ? expression_text(expression) : evaluation->schema;
+    operands[OPERAND_INPUT] = evaluation->input;
+    for (uint32_t slot = 0; slot < EXPRESSION_SLOTS_MAX; slot++) {
+        if ((used >> slot & 1) == 0)
+            continue;
+        operands[count++] = expression_slot_name(expression, slot);
+        operands[count++] = evaluation->variables[slot];
+    }
+    *wanted = (struct computation){.namespace_name = run->row.namespace_name,
+                                   .is_anew = decide->heavy.next != NULL,
+                                   .ordinal = decide->heavy.ordinal,
+                                   .is_schema = expression == NULL,
+                                   .now_us = decide->begun_us,
+                                   .operands = operands,
+                                   .operand_count = count};
+    return wanted;
+}
+
+static bool is_same(const struct computation *a, const struct computation *b)
+{
+    if (a->ordinal != b->ordinal || a->is_schema != b->is_schema || a->now_us != b->now_us ||
+        a->operand_count != b->operand_count)
+        return false;
+    for (size_t i = 0; i < a->operand_count; i++)
+        if (!bytes_equal(a->operands[i], b->operands[i]))
+            return false;
+    return true;
+}
+
+/* A past was many decisions: to fail here would make it another one. */
+static enum pawl_error refuse(struct decide *decide, const struct run *run, struct pawl_diag *diag)
+{
+    if (run->reliving != NULL)
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "what the run computed before that step is too much to be gone through "
+                         "again: choose an earlier one, or move the run");
+    return diag_fail(diag, PAWL_E_EXPRESSION,
+                     "the expressions of the task take more work than those of one task may do");
+}
+
+static enum pawl_error result_take(struct decide *decide, struct bytes *value_out,
+                                   struct pawl_diag *diag)
+{
+    struct heavy *heavy = &decide->heavy;
+    const struct computation *computed = heavy->next;
+    heavy->next = computed->next;
+    heavy->count++;
+    heavy->bytes += computed->result.size;
+    heavy->fuel_spent += computed->fuel_spent;
+    if (computed->error == PAWL_E_NO_MEMORY)
+        return computed->error;
+    if (computed->error != PAWL_OK)
+        return diag_fail(diag, PAWL_E_EXPRESSION, "%.*s", (int)computed->result.size,
+                         computed->result.size > 0 ? (const char *)computed->result.data : "");
+    *value_out = arena_copy(decide->arena, computed->result);
+    return value_out->size == computed->result.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error wf_heavy_get(struct decide *decide, const struct run *run,
+                             const struct evaluation *evaluation, struct bytes *value_out,
+                             struct pawl_diag *diag)
+{
+    struct heavy *heavy = &decide->heavy;
+    struct computation *wanted = computation_of(decide, run, evaluation);
+    if (wanted == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < wanted->operand_count; i++)
+        heavy->bytes += wanted->operands[i].size;
+    if (heavy->count >= HEAVIES_MAX || heavy->bytes > HEAVIES_BYTES_MAX ||
+        heavy->fuel_spent >= HEAVIES_FUEL)
+        return refuse(decide, run, diag);
+    if (heavy->next != NULL && is_same(heavy->next, wanted))
+        return result_take(decide, value_out, diag);
+    heavy->wanted = wanted;
+    return PAWL_E_NOT_LOADED;
+}
