@@ -19,7 +19,7 @@
  * reached that were deleted, runs that have come to another version, tasks side by side, schemas,
  * and runs that have the past of another one. 4: what runs do to each other, and what
  * connectors do. 5: priorities, limits that definitions declare, steps that leave their queue
- * when a breaker opens, quotas. */
+ * when a breaker opens, quotas, subscriptions, workflows that another namespace runs. */
 enum {
     LEVEL_INCIDENTS = 3,
     LEVEL_SEARCH = 3,
@@ -41,6 +41,7 @@ enum {
     LEVEL_DECLARED_LIMITS = 5,
     LEVEL_SHEDDING = 5,
     LEVEL_QUOTAS = 5,
+    LEVEL_SUBSCRIPTIONS = 5,
     RELEASE_LEVEL = 5,
 };
 

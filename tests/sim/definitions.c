@@ -313,6 +313,14 @@ static const char later_rounds[] =
     "                  with: { type: news }\n"                                                     \
     "                  correlate: { n: { from: .data.n, expect: '${ .n % 5 }' } }\n"               \
     "      catch: { as: late }\n"                                                                  \
+    "  - inbox:\n"                                                                                 \
+    "      call: asyncapi\n"                                                                       \
+    "      with:\n"                                                                                \
+    "        document: { endpoint: 'https://example.com' }\n"                                      \
+    "        channel: news\n"                                                                      \
+    "        subscription:\n"                                                                      \
+    "          consume: { amount: 2, for: PT1S }\n"                                                \
+    "          foreach: { do: [ { read: { call: a.two, with: { n: '${ $index }' } } } ] }\n"       \
     "  - own:\n"                                                                                   \
     "      try:\n"                                                                                 \
     "        - word: { timeout: { after: PT2S }, listen: { to: { one: { with: { type: word } } } " \
@@ -496,7 +504,7 @@ const char sim_rounds_result[] = "[[0,0],[0,1],0,1,[2,0],2]";
 const char *const sim_step_types[] = {
     "a.one",     "a.two",    "a.three",      "b.left",      "b.right",     "c.flaky", "c.mend",
     "d.reserve", "d.charge", "d.book",       "d.ship",      "e.pay",       "e.ask",   "f.slow",
-    "g.pack",    "g.seal",   "undo.release", "undo.refund", "undo.cancel", "h.rate",
+    "g.pack",    "g.seal",   "undo.release", "undo.refund", "undo.cancel", "h.rate",  "asyncapi",
 };
 const size_t sim_step_type_count = sizeof sim_step_types / sizeof sim_step_types[0];
 

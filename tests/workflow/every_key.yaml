@@ -159,6 +159,15 @@ do:
         protocol: nats
         message: { payload: { a: 1 }, headers: { b: 2 } }
         authentication: { use: open }
+  - subscribe:
+      call: asyncapi
+      with:
+        document: { endpoint: https://example.com/pets.json }
+        channel: born
+        subscription:
+          filter: ${ .payload.a }
+          consume: { amount: 2, for: PT1S }
+          foreach: { item: pet, do: [ { note: { set: { a: 1 } } } ] }
   - askAgent:
       call: a2a
       with:

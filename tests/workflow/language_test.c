@@ -29,7 +29,7 @@ enum { STEPS_MAX = 16, TURNS_MAX = 100, ATTEMPTS_FAILED = 2 };
 static const char *const types[] = {
     "air.offer",  "sea.offer", "bank.charge",  "bank.was-charged", "car.book",
     "car.cancel", "room.book", "room.cancel",  "shipping.book",    "stock.reserve",
-    "http",       "shell",     "report.write", "audit.log"};
+    "http",       "shell",     "report.write", "audit.log",        "asyncapi"};
 enum { TYPE_COUNT = sizeof types / sizeof types[0] };
 
 struct page {

@@ -27,15 +27,15 @@ static enum pawl_error lifetime_check(const struct compile *compile, struct byte
 
 /* clang-format off */
 #define SHAPE(NAME, ...)  static const struct shape NAME = {__VA_ARGS__}
-#define END               {NULL, NULL, false, NULL}
+#define END               {NULL, NULL, false}
 #define FIELDS(...)       .fields = (const struct shape_field[]){__VA_ARGS__, END}
 #define WORDS(...)        .words = (const char *const[]){__VA_ARGS__, NULL}
 #define APART(...)        (const char *const[]){__VA_ARGS__, NULL}
-#define NEEDED(KEY, WHAT) {KEY, &WHAT, true, NULL}
-#define MAYBE(KEY, WHAT)  {KEY, &WHAT, false, NULL}
-#define REFUSED(KEY, WHY) {KEY, NULL, false, WHY}
+#define NEEDED(KEY, WHAT) {KEY, &WHAT, true}
+#define MAYBE(KEY, WHAT)  {KEY, &WHAT, false}
 
 SHAPE(anything, .takes = SHAPE_ANYTHING);
+SHAPE(unread, .takes = SHAPE_UNREAD);
 SHAPE(text, .takes = SHAPE_TEXT);
 SHAPE(truth, .takes = SHAPE_BOOL);
 SHAPE(uri, .takes = SHAPE_URI);
@@ -126,10 +126,9 @@ SHAPE(asyncapi_message, .takes = SHAPE_MAP,
 SHAPE(asyncapi, .takes = SHAPE_MAP,
       FIELDS(NEEDED("document", resource), MAYBE("channel", text), MAYBE("operation", text),
              MAYBE("server", asyncapi_server), MAYBE("protocol", protocol),
-             NEEDED("message", asyncapi_message), MAYBE("authentication", authentication),
-             REFUSED("subscription", "pawl publishes messages with 'call: asyncapi', and does not "
-                                     "run tasks for those that come")),
-      .apart = {APART("channel", "operation")});
+             MAYBE("message", asyncapi_message), MAYBE("subscription", unread),
+             MAYBE("authentication", authentication)),
+      .apart = {APART("channel", "operation"), APART("message", "subscription")});
 
 SHAPE(a2a_method, .takes = SHAPE_WORD,
       WORDS("message/send", "message/stream", "tasks/get", "tasks/list", "tasks/cancel",
@@ -229,6 +228,14 @@ bool connector_is_served(struct bytes type)
 {
     const struct connector *found = connector_find(type);
     return found != NULL && found->is_served;
+}
+
+struct bytes connector_subscription(struct bytes task)
+{
+    if (!bytes_equal(value_map_string(task, BYTES_LITERAL("call")), BYTES_LITERAL("asyncapi")))
+        return bytes_of(NULL, 0);
+    return value_map_part(value_map_part(task, BYTES_LITERAL("with")),
+                          BYTES_LITERAL("subscription"));
 }
 
 enum pawl_error compile_connector(struct compile *compile, struct bytes type, struct bytes node,

@@ -14,6 +14,8 @@ bool connector_is_named(struct bytes type);
 bool connector_is_called(struct bytes type);
 /* There is a program for steps of the type: pawl connect. */
 bool connector_is_served(struct bytes type);
+/* Of a task that is `call: asyncapi` and has one; else empty. */
+struct bytes connector_subscription(struct bytes task);
 /* The arguments of a step of such a type: `with`, or all that stands under `run`. */
 MUST_USE enum pawl_error compile_connector(struct compile *compile, struct bytes type,
                                            struct bytes node, enum expression_place place,

@@ -1,5 +1,6 @@
 #include "workflow/definition/counterpart.h"
 
+#include "workflow/definition/connector.h"
 #include "workflow/definition/node.h"
 
 bool task_is_in_catch(const struct definition *definition, const struct task *task)
@@ -196,9 +197,15 @@ bool call_is_same(const struct definition *from, const struct task *call,
            bytes_equal(functions_of(from), functions_of(to));
 }
 
+static struct bytes consume_of(const struct task *task)
+{
+    return value_map_part(connector_subscription(task->source), BYTES_LITERAL("consume"));
+}
+
 bool listen_is_same(const struct task *task, const struct task *other)
 {
-    return bytes_equal(part_of(task, "listen"), part_of(other, "listen"));
+    return bytes_equal(part_of(task, "listen"), part_of(other, "listen")) &&
+           bytes_equal(consume_of(task), consume_of(other));
 }
 
 bool call_passes_input(const struct definition *definition, const struct task *call)

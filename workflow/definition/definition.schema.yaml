@@ -349,16 +349,7 @@ $defs:
           compete: { description: The first one to end wins., type: boolean }
       run: { $ref: '#/$defs/run' }
       listen: { $ref: '#/$defs/listen' }
-      foreach:
-        description: What is done with each event, one after the other.
-        type: object
-        additionalProperties: false
-        properties:
-          item: { description: What the event is called ($item)., $ref: '#/$defs/variable' }
-          at: { description: What its place is called ($index)., $ref: '#/$defs/variable' }
-          do: { $ref: '#/$defs/taskList' }
-          output: { $ref: '#/$defs/output' }
-          export: { $ref: '#/$defs/export' }
+      foreach: { $ref: '#/$defs/foreach' }
       emit: { $ref: '#/$defs/emit' }
     oneOf:
       - { required: [call] }
@@ -764,8 +755,10 @@ $defs:
       arguments: { type: object }
   asyncapi:
     type: object
-    required: [document, message]
-    oneOf: [{ required: [channel] }, { required: [operation] }]
+    required: [document]
+    allOf:
+      - oneOf: [{ required: [channel] }, { required: [operation] }]
+      - oneOf: [{ required: [message] }, { required: [subscription] }]
     additionalProperties: false
     properties:
       document: { $ref: '#/$defs/resource' }
@@ -802,6 +795,34 @@ $defs:
         additionalProperties: false
         properties: { payload: { type: object }, headers: { type: object } }
       authentication: { $ref: '#/$defs/authentication' }
+      subscription: { $ref: '#/$defs/subscription' }
+  subscription:
+    type: object
+    required: [consume]
+    additionalProperties: false
+    properties:
+      filter: { description: Which messages count., $ref: '#/$defs/computed' }
+      consume:
+        description: When it ends.
+        type: object
+        oneOf: [{ required: [amount] }, { required: [while] }, { required: [until] }]
+        additionalProperties: false
+        properties:
+          amount: { type: integer, minimum: 0 }
+          while: { $ref: '#/$defs/computed' }
+          until: { $ref: '#/$defs/computed' }
+          for: { $ref: '#/$defs/duration' }
+      foreach: { $ref: '#/$defs/foreach' }
+  foreach:
+    description: What is done with each event or message, one after the other.
+    type: object
+    additionalProperties: false
+    properties:
+      item: { description: What it is called ($item)., $ref: '#/$defs/variable' }
+      at: { description: What its place is called ($index)., $ref: '#/$defs/variable' }
+      do: { $ref: '#/$defs/taskList' }
+      output: { $ref: '#/$defs/output' }
+      export: { $ref: '#/$defs/export' }
   a2a:
     type: object
     required: [method]

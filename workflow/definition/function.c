@@ -40,12 +40,13 @@ static bool is_type_name(struct bytes text)
     return true;
 }
 
-/* It is nothing but a call. */
+/* It is nothing but a call, of one step. */
 static bool is_call(struct bytes entry)
 {
     struct bytes part;
     const uint32_t known = node_get(entry, "call", &part) + node_get(entry, "with", &part);
-    return node_get(entry, "call", &part) && node_pairs_of(entry).left == known;
+    return node_get(entry, "call", &part) && node_pairs_of(entry).left == known &&
+           connector_subscription(entry).size == 0;
 }
 
 static enum pawl_error function_entry(struct compile *compile, struct bytes entry,
@@ -237,6 +238,8 @@ enum pawl_error compile_function_call(struct compile *compile, struct bytes node
     *call_out = (struct function_call){.type = use.type, .name = use.name, .body = use.body};
     if (use.body.size > 0)
         return body_input(compile, &use, with, place, &call_out->with);
+    if (use.with_count == 0)
+        call_out->subscription = connector_subscription(node);
     return connector_is_called(use.type)
                ? connector_arguments(compile, &use, call, with, place, &call_out->with)
                : worker_arguments(compile, &use, with, place, &call_out->with);

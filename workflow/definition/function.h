@@ -12,6 +12,7 @@ struct function_call {
     struct bytes type;           /* of a step; empty: it is a task: */
     struct bytes name, body;     /* of use.functions */
     const struct template *with; /* the arguments, or the task's input; NULL: there are none */
+    struct bytes subscription;   /* not read yet; empty: it has none */
 };
 
 /* `call` and `with` of a map. */

@@ -182,8 +182,6 @@ static enum pawl_error pair_read(struct compile *compile, const struct node_pair
         return compile_shape(compile, pair->value, shape->inner != NULL ? shape->inner : &anything,
                              what, place, out);
     const struct shape_field *field = field_find(shape, pair->key);
-    if (field->refusal != NULL)
-        return compile_fail(compile, pair->key_node, PAWL_E_UNSUPPORTED, "%s", field->refusal);
     return compile_shape(compile, pair->value, field->shape, field->name, place, out);
 }
 
@@ -230,6 +228,8 @@ enum pawl_error compile_shape(struct compile *compile, struct bytes node, const 
     int64_t number;
     if ((shape->takes & SHAPE_ANYTHING) != 0)
         return compile_part(compile, node, place, out);
+    if ((shape->takes & SHAPE_UNREAD) != 0)
+        return compile_part(compile, value_empty_map, place, out);
     if (kind == VALUE_STRING)
         return text_read(compile, node, shape, what, place, out);
     if (kind == VALUE_ARRAY && (shape->takes & SHAPE_LIST) != 0)

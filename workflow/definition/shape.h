@@ -23,13 +23,13 @@ enum shape_takes {
     SHAPE_MAP = 1 << 10,
     SHAPE_SECRET = 1 << 11, /* { use: NAME } of use.secrets */
     SHAPE_POLICY = 1 << 12, /* { use: NAME } of use.authentications */
+    SHAPE_UNREAD = 1 << 13, /* its task reads it; the step gets {} */
 };
 
 struct shape_field {
     const char *name;
     const struct shape *shape;
     bool is_needed;
-    const char *refusal; /* not NULL: pawl does not take it; why */
 };
 
 struct shape {

@@ -200,7 +200,7 @@ struct list_place {
 enum pawl_error compile_pointer(struct compile *compile, struct bytes owner, const char *part,
                                 uint32_t position, struct bytes name, struct bytes *pointer_out)
 {
-    const size_t room = owner.size + name.size + 32;
+    const size_t room = owner.size + strlen(part) + name.size + 16;
     char *text = arena_alloc(compile->arena, room);
     if (text == NULL)
         return PAWL_E_NO_MEMORY;

@@ -165,6 +165,9 @@ static bool waits_for_worker(const struct task *task)
 /* Of its own, or of something around it. */
 static bool has_time_limit(const struct compile *compile, const struct task *task)
 {
+    struct bytes part;
+    if (node_get(task->source, "consume", &part) && node_get(part, "for", &part))
+        return true; /* the step of a subscription */
     for (const struct task *inner = task;; inner = task, task = compile->tasks[task->owner]) {
         const struct catch_spec *spec = task->catch_spec;
         const bool is_tried = inner != task && spec != NULL && spec->retry != NULL &&

@@ -19,8 +19,8 @@ enum frame_phase {
     PHASE_BODY = 0,
     PHASE_CATCH = 1, /* of a try: its catch.do runs */
     PHASE_RETRY = 2, /* of a try: waits to run again */
-    PHASE_EVENT = 3, /* of a listen: an event has been taken, and nothing done with it yet */
-    PHASE_ROUND = 4, /* of a listen: its foreach.do runs for the newest event */
+    PHASE_EVENT = 3, /* an event or a message has been taken, and nothing done with it yet */
+    PHASE_ROUND = 4, /* foreach.do runs for the newest of them */
     /* Of an extension that applies to the task which it stands around: */
     PHASE_BEFORE = 5,
     PHASE_EXTENDED = 6, /* that task runs */

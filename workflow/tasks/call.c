@@ -23,6 +23,10 @@ static enum pawl_error call_read(struct compile *compile, struct bytes node, str
     CHECK(compile, compile_function_call(compile, task->source, PLACE_TASK, &call));
     task->call_type = call.type;
     task->spec = call.with; /* NULL: the task's input */
+    if (call.subscription.size > 0) {
+        task->kind = &task_subscription;
+        return task->kind->read(compile, call.subscription, task);
+    }
     if (call.body.size == 0)
         return PAWL_OK;
     task->kind = &task_function;
@@ -63,6 +67,9 @@ static enum pawl_error compensation_read(struct compile *compile, struct bytes n
         CHECK(compile, compile_fail(compile, part, PAWL_E_UNSUPPORTED,
                                     "what undoes a step is one step, and '%.*s' is a task",
                                     TEXT_OF(call.name)));
+    if (call.subscription.size > 0)
+        CHECK(compile, compile_fail(compile, call.subscription, PAWL_E_UNSUPPORTED,
+                                    "what undoes a step is one step, and a subscription is many"));
     spec->type = call.type;
     spec->with = call.with;
     if (node_get(node, "retry", &part))

@@ -10,6 +10,8 @@ extern const struct task_kind *const task_kinds[];
 extern const struct task_kind task_compensate;
 /* What `run: workflow` is. */
 extern const struct task_kind task_subflow;
+/* What `call: asyncapi` is that waits for messages. */
+extern const struct task_kind task_subscription;
 /* What stands around a task that is extended. */
 extern const struct task_kind task_extension;
 

@@ -14,23 +14,20 @@
 #include "workflow/definition/compile.h"
 #include "workflow/definition/event_strategy.h"
 #include "workflow/run/advance.h"
-#include "workflow/run/decision.h"
 #include "workflow/run/evaluate.h"
 #include "workflow/run/event.h"
-#include "workflow/run/fault.h"
 #include "workflow/run/listen.h"
 #include "workflow/run/listening.h"
 #include "workflow/run/value.h"
+#include "workflow/tasks/foreach.h"
 
 struct listen_spec {
+    struct foreach_spec each;
     enum event_strategy to, until; /* until: of events that end the task, if there are any */
     uint32_t count;                /* filters of `to`; those of `until` are behind them */
     bool has_condition;            /* `until` is one: */
-    bool is_endless;               /* it is never true */
     const struct expression *condition;
     enum event_reading read;
-    uint32_t item_slot, round_slot;
-    const struct task *round; /* with the output and export of one; NULL: there are none */
 };
 
 /* ---- reading ---- */
@@ -50,35 +47,8 @@ static enum pawl_error until_read(struct compile *compile, struct bytes node, st
     }
     TRY(node_want_string(compile, node, "'until'", &text));
     spec->has_condition = true;
-    text = text_expression(text);
-    while (text.size > 0 && (text.data[0] == ' ' || text.data[text.size - 1] == ' '))
-        text = bytes_of(text.data + (text.data[0] == ' '), text.size - 1);
-    spec->is_endless = bytes_equal(text, BYTES_LITERAL("false"));
+    spec->each.is_endless = condition_is(text, "false");
     return compile_expression(compile, node, PLACE_TASK, "'until'", &spec->condition);
-}
-
-static enum pawl_error foreach_read(struct compile *compile, struct bytes node, struct task *task,
-                                    struct listen_spec *spec)
-{
-    static const struct key_rule rules[] = {{"item", NULL},   {"at", NULL},     {"do", NULL},
-                                            {"output", NULL}, {"export", NULL}, {NULL, NULL}};
-    const uint32_t variable_count = compile->variable_count;
-    struct bytes item = {NULL, 0}, at = {NULL, 0}, part;
-    struct task *round = ARENA_NEW(compile->arena, struct task);
-    if (round == NULL)
-        return PAWL_E_NO_MEMORY;
-    round->kind = task->kind;
-    CHECK(compile, node_want_keys(compile, node, "the 'foreach' of a 'listen'", rules));
-    (void)node_get(node, "item", &item);
-    (void)node_get(node, "at", &at);
-    TRY(compile_variable(compile, item, "foreach.item", "item", &spec->item_slot));
-    TRY(compile_variable(compile, at, "foreach.at", "index", &spec->round_slot));
-    if (node_get(node, "do", &part))
-        CHECK(compile, compile_list(compile, part, task->index, "/foreach/do", &task->first));
-    CHECK(compile, compile_data_flow(compile, node, round));
-    compile->variable_count = variable_count;
-    spec->round = round;
-    return PAWL_OK;
 }
 
 static enum pawl_error listen_read(struct compile *compile, struct bytes node, struct task *task)
@@ -100,7 +70,8 @@ static enum pawl_error listen_read(struct compile *compile, struct bytes node, s
     if (node_get(node, "read", &part))
         CHECK(compile, compile_event_reading(compile, part, "listen.read", &spec->read));
     if (node_get(task->source, "foreach", &part))
-        CHECK(compile, foreach_read(compile, part, task, spec));
+        CHECK(compile, foreach_read(compile, part, task, "/foreach/do", &spec->each));
+    task->first = spec->each.first;
     compile_need_level(compile, LEVEL_LISTEN);
     task->keeps_input = true;
     task->spec = spec;
@@ -137,18 +108,12 @@ static enum pawl_error end_take(struct decide *decide, struct run *run, struct t
                                 const struct listening *listening)
 {
     const struct listen_spec *spec = wf_run_task(run, wf_token_top(token))->spec;
-    uint32_t output = wf_token_top(token)->items;
-    const size_t begin = decide->scratch->size;
-    struct bytes nothing;
     if (spec->until == TO_ALL &&
         !are_all_met(listening, spec->count, (uint32_t)listening->filters.count))
         return PAWL_OK;
-    if (output == 0) {
-        pack_array(decide->scratch, 0);
-        TRY(wf_scratch_take(decide, begin, &nothing));
-        TRY(wf_value_add(decide, run, nothing, &output));
-    }
-    wf_token_resume(token, output);
+    if (wf_token_top(token)->items == 0)
+        TRY(foreach_begin(decide, run, token));
+    wf_token_resume(token, wf_token_top(token)->items);
     return PAWL_OK;
 }
 
@@ -189,41 +154,6 @@ static enum pawl_error listen_run(struct decide *decide, struct run *run, struct
     return wf_listen_begin(decide, run, token);
 }
 
-/* The first `kept` of the output so far, and the value behind them; the frame knows where that
- * begins. */
-static enum pawl_error items_put(struct decide *decide, struct run *run, struct task_frame *frame,
-                                 uint32_t kept, struct bytes value)
-{
-    struct buffer *out = decide->scratch;
-    const size_t begin = out->size;
-    struct bytes items, item;
-    struct value_cursor cursor;
-    struct value_head head = {.count = 0};
-    TRY(wf_value_get(decide, run, frame->items, &items));
-    cursor = value_cursor_of(items);
-    if (frame->items != 0)
-        TRY(value_next(&cursor, &head));
-    pack_array(out, kept + 1);
-    for (uint32_t i = 0; i < kept; i++) {
-        TRY(value_take(&cursor, &item));
-        pack_value(out, item);
-    }
-    frame->at = (uint32_t)(out->size - begin);
-    pack_value(out, value);
-    TRY(wf_scratch_take(decide, begin, &items));
-    if (items.size > VALUE_BYTES_MAX)
-        return wf_fault(decide, PROBLEM_EXPRESSION,
-                        "the events that the task hands on take more than %zu bytes",
-                        VALUE_BYTES_MAX);
-    return wf_value_add(decide, run, items, &frame->items);
-}
-
-/* How many events stand in the output before the one at hand. */
-static uint32_t kept_count(const struct listen_spec *spec, const struct task_frame *frame)
-{
-    return spec->is_endless ? 0 : frame->round; /* nobody ever sees it */
-}
-
 static enum pawl_error is_over(struct decide *decide, struct run *run, const struct token *token,
                                bool *is_over_out)
 {
@@ -260,30 +190,6 @@ static enum pawl_error go_on(struct decide *decide, struct run *run, struct toke
     return PAWL_OK;
 }
 
-/* What a round gives stands in the place of its event. */
-static enum pawl_error round_end(struct decide *decide, struct run *run, struct token *token,
-                                 uint32_t value)
-{
-    struct task_frame *frame = wf_token_top(token);
-    const struct listen_spec *spec = wf_run_task(run, frame)->spec;
-    const struct task *round = spec->round;
-    struct place place = {.token = token, .frame = frame};
-    struct bytes output, context;
-    TRY(wf_value_get(decide, run, value, &output));
-    place.dot = place.output = output;
-    if (round->output_as != NULL)
-        TRY(wf_render(decide, run, &place, round->output_as, &output));
-    TRY(wf_schema_hold(decide, run, round->output_schema, output, "output of a round"));
-    place.dot = place.output = output;
-    if (round->export_as != NULL) {
-        TRY(wf_render(decide, run, &place, round->export_as, &context));
-        TRY(wf_schema_hold(decide, run, round->export_schema, context, "exported context"));
-        TRY(wf_value_add(decide, run, context, wf_token_context(run, token, frame)));
-    }
-    TRY(items_put(decide, run, frame, kept_count(spec, frame), output));
-    return go_on(decide, run, token);
-}
-
 static enum pawl_error listen_resume(struct decide *decide, struct run *run, struct token *token,
                                      uint32_t value)
 {
@@ -291,38 +197,21 @@ static enum pawl_error listen_resume(struct decide *decide, struct run *run, str
     const struct task *task = wf_run_task(run, frame);
     const struct listen_spec *spec = task->spec;
     struct bytes event;
-    if (frame->phase == PHASE_ROUND)
-        return round_end(decide, run, token, value);
+    if (frame->phase == PHASE_ROUND) {
+        TRY(foreach_end(decide, run, token, &spec->each, value));
+        return go_on(decide, run, token);
+    }
     if (frame->phase != PHASE_EVENT) { /* it is over */
         wf_token_leave(token, value, task->flow);
         return PAWL_OK;
     }
     TRY(wf_value_get(decide, run, value, &event));
-    TRY(items_put(decide, run, frame, kept_count(spec, frame), event));
-    if (spec->round == NULL)
+    TRY(foreach_put(decide, run, token, &spec->each, event));
+    if (spec->each.round == NULL)
         return go_on(decide, run, token);
     frame->phase = PHASE_ROUND;
     wf_list_begin(token, task->first, value);
     return PAWL_OK;
-}
-
-static enum pawl_error listen_variable(struct decide *decide, struct run *run,
-                                       const struct task_frame *frame, uint32_t slot,
-                                       struct bytes *value_out, bool *is_given_out)
-{
-    const struct listen_spec *spec = wf_run_task(run, frame)->spec;
-    struct bytes items;
-    *is_given_out = spec->round != NULL && (slot == spec->item_slot || slot == spec->round_slot);
-    if (!*is_given_out)
-        return PAWL_OK;
-    if (slot == spec->item_slot) {
-        TRY(wf_value_get(decide, run, frame->items, &items));
-        struct value_cursor cursor = {items.data + frame->at, items.data + items.size};
-        return value_take(&cursor, value_out);
-    }
-    const size_t begin = decide->scratch->size;
-    pack_unsigned(decide->scratch, frame->round);
-    return wf_scratch_take(decide, begin, value_out);
 }
 
 static void listen_check(const struct task *task, const struct token_row *token,
@@ -332,7 +221,7 @@ static void listen_check(const struct task *task, const struct token_row *token,
     const bool is_waiting = token->state == TOKEN_LISTEN && token_row_top(token) == frame;
     assert(frame->listening.size > 0);
     assert(!is_waiting || frame->phase == PHASE_BODY);
-    assert(is_waiting || spec->round != NULL || frame->phase != PHASE_ROUND);
+    assert(is_waiting || spec->each.round != NULL || frame->phase != PHASE_ROUND);
 }
 
 const struct task_kind task_listen = {
@@ -342,6 +231,6 @@ const struct task_kind task_listen = {
     .run = listen_run,
     .resume = listen_resume,
     .take = listen_take,
-    .variable = listen_variable,
+    .variable = foreach_variable,
     .check = listen_check,
 };

@@ -1,0 +1,122 @@
+#include "workflow/tasks/foreach.h"
+
+#include "workflow/definition/compile.h"
+#include "workflow/run/decision.h"
+#include "workflow/run/evaluate.h"
+#include "workflow/run/fault.h"
+#include "workflow/run/value.h"
+
+enum pawl_error foreach_read(struct compile *compile, struct bytes node, const struct task *task,
+                             const char *pointer_part, struct foreach_spec *spec)
+{
+    static const struct key_rule rules[] = {{"item", NULL},   {"at", NULL},     {"do", NULL},
+                                            {"output", NULL}, {"export", NULL}, {NULL, NULL}};
+    const uint32_t variable_count = compile->variable_count;
+    struct bytes item = {NULL, 0}, at = {NULL, 0}, part;
+    struct task *round = ARENA_NEW(compile->arena, struct task);
+    if (round == NULL)
+        return PAWL_E_NO_MEMORY;
+    round->kind = task->kind;
+    CHECK(compile, node_want_keys(compile, node, "'foreach'", rules));
+    (void)node_get(node, "item", &item);
+    (void)node_get(node, "at", &at);
+    TRY(compile_variable(compile, item, "foreach.item", "item", &spec->item_slot));
+    TRY(compile_variable(compile, at, "foreach.at", "index", &spec->round_slot));
+    if (node_get(node, "do", &part))
+        CHECK(compile, compile_list(compile, part, task->index, pointer_part, &spec->first));
+    CHECK(compile, compile_data_flow(compile, node, round));
+    compile->variable_count = variable_count;
+    spec->round = round;
+    return PAWL_OK;
+}
+
+bool condition_is(struct bytes text, const char *word)
+{
+    text = text_expression(text);
+    while (text.size > 0 && (text.data[0] == ' ' || text.data[text.size - 1] == ' '))
+        text = bytes_of(text.data + (text.data[0] == ' '), text.size - 1);
+    return bytes_equal(text, bytes_string(word));
+}
+
+enum pawl_error foreach_begin(struct decide *decide, struct run *run, struct token *token)
+{
+    const size_t begin = decide->scratch->size;
+    struct bytes nothing;
+    pack_array(decide->scratch, 0);
+    TRY(wf_scratch_take(decide, begin, &nothing));
+    return wf_value_add(decide, run, nothing, &wf_token_top(token)->items);
+}
+
+/* Behind those of earlier rounds; the frame knows where it begins. */
+enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token *token,
+                            const struct foreach_spec *spec, struct bytes value)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const uint32_t kept = spec->is_endless ? 0 : frame->round;
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    struct bytes items, item;
+    struct value_cursor cursor;
+    struct pawl_diag diag;
+    struct value_head head = {.count = 0};
+    TRY(wf_value_get(decide, run, frame->items, &items));
+    cursor = value_cursor_of(items);
+    if (frame->items != 0)
+        TRY(value_next(&cursor, &head));
+    pack_array(out, kept + 1);
+    for (uint32_t i = 0; i < kept; i++) {
+        TRY(value_take(&cursor, &item));
+        pack_value(out, item);
+    }
+    frame->at = (uint32_t)(out->size - begin);
+    pack_value(out, value);
+    TRY(wf_scratch_take(decide, begin, &items));
+    const enum pawl_error error = value_check(items, NULL, &diag);
+    if (error == PAWL_E_LIMIT)
+        return wf_fault(decide, PROBLEM_EXPRESSION, "the task has gathered too much: %s",
+                        diag.text);
+    TRY(error);
+    return wf_value_add(decide, run, items, &frame->items);
+}
+
+enum pawl_error foreach_end(struct decide *decide, struct run *run, struct token *token,
+                            const struct foreach_spec *spec, uint32_t value)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const struct task *round = spec->round;
+    struct place place = {.token = token, .frame = frame};
+    struct bytes output, context;
+    TRY(wf_value_get(decide, run, value, &output));
+    place.dot = place.output = output;
+    if (round->output_as != NULL)
+        TRY(wf_render(decide, run, &place, round->output_as, &output));
+    TRY(wf_schema_hold(decide, run, round->output_schema, output, "output of a round"));
+    place.dot = place.output = output;
+    if (round->export_as != NULL) {
+        TRY(wf_render(decide, run, &place, round->export_as, &context));
+        TRY(wf_schema_hold(decide, run, round->export_schema, context, "exported context"));
+        TRY(wf_value_add(decide, run, context, wf_token_context(run, token, frame)));
+    }
+    return foreach_put(decide, run, token, spec, output);
+}
+
+enum pawl_error foreach_variable(struct decide *decide, struct run *run,
+                                 const struct task_frame *frame, uint32_t slot,
+                                 struct bytes *value_out, bool *is_given_out)
+{
+    const struct foreach_spec *spec = wf_run_task(run, frame)->spec;
+    struct bytes items;
+    *is_given_out =
+        spec->round != NULL &&
+        ((slot == spec->item_slot && frame->phase == PHASE_ROUND) || slot == spec->round_slot);
+    if (!*is_given_out)
+        return PAWL_OK;
+    if (slot == spec->item_slot) {
+        TRY(wf_value_get(decide, run, frame->items, &items));
+        struct value_cursor cursor = {items.data + frame->at, items.data + items.size};
+        return value_take(&cursor, value_out);
+    }
+    const size_t begin = decide->scratch->size;
+    pack_unsigned(decide->scratch, frame->round);
+    return wf_scratch_take(decide, begin, value_out);
+}

@@ -1,0 +1,282 @@
+/* call: asyncapi, with a subscription: a step for each message, until there are enough.
+ *
+ * 1. Its list begins with a task that no document has: the step by which a worker brings the next
+ * message, or null if none will come. The tasks of `foreach` stand behind that one.
+ * 2. Which messages count, and when it ends, is decided here: a worker knows no expressions.
+ * 3. A message that counts is a round, one that does not a jump back: each step is another visit.
+ * 4. `consume.for` is the time limit of that step alone, so it cuts no round short.
+ */
+#include "proto/peer_messages.h"
+#include "workflow/definition/compile.h"
+#include "workflow/run/advance.h"
+#include "workflow/run/evaluate.h"
+#include "workflow/run/step.h"
+#include "workflow/run/timer_rows.h"
+#include "workflow/run/value.h"
+#include "workflow/tasks/foreach.h"
+#include "workflow/tasks/kinds.h"
+
+struct subscription {
+    struct foreach_spec each;
+    const struct expression *filter;    /* NULL: all count */
+    const struct expression *condition; /* NULL: it ends by the amount */
+    bool is_until;                      /* the condition; else it is `while` */
+    int64_t amount;
+    struct duration lifetime;
+};
+
+/* ---- the step ---- */
+
+/* Of the subscription that has this frame. 0: it has no such end. */
+static enum pawl_error end_find(struct decide *decide, struct run *run, const struct token *token,
+                                const struct task_frame *frame, uint64_t *end_us_out)
+{
+    const struct subscription *spec = wf_run_task(run, frame)->spec;
+    struct place place;
+    uint64_t us;
+    TRY(wf_place_of_input(decide, run, token, frame, &place));
+    TRY(wf_duration(decide, run, &place, &spec->lifetime, &us));
+    *end_us_out = spec->lifetime.is_given ? frame->started_us + us : 0;
+    return PAWL_OK;
+}
+
+static enum pawl_error receive_run(struct decide *decide, struct run *run, struct token *token,
+                                   const struct task *task)
+{
+    struct task_frame *frame = wf_token_top(token), *around = frame - 1;
+    struct step_row step = {.type = task->call_type};
+    struct place place;
+    struct bytes arguments;
+    around->phase = PHASE_BODY;
+    TRY(end_find(decide, run, token, around, &frame->timeout_us));
+    if (frame->timeout_us != 0 && frame->timeout_us <= decide->context->now_us)
+        frame->timeout_us = decide->context->now_us + 1; /* the run has stood still before it */
+    if (frame->timeout_us != 0)
+        TRY(wf_timer_set(decide, run, TIMER_TIMEOUT, frame->timeout_us, &frame->timeout_timer));
+    TRY(wf_place_of_input(decide, run, token, around, &place));
+    TRY(wf_render(decide, run, &place, task->spec, &arguments));
+    return wf_step_schedule(decide, run, token, arguments, &step);
+}
+
+static const struct task_kind task_receive = {.key = "call", .run = receive_run};
+
+/* ---- reading ---- */
+
+static enum pawl_error condition_read(struct compile *compile, struct bytes node, const char *what,
+                                      const struct expression **expression_out)
+{
+    struct bytes text;
+    TRY(node_want_string(compile, node, what, &text));
+    if (!text_is_expression(text))
+        return compile_fail(compile, node, PAWL_E_INVALID, "%s must be an expression in ${ }",
+                            what);
+    return compile_expression(compile, node, PLACE_TASK, what, expression_out);
+}
+
+static enum pawl_error consume_read(struct compile *compile, struct bytes node,
+                                    struct subscription *spec)
+{
+    static const struct key_rule rules[] = {
+        {"amount", NULL}, {"while", NULL}, {"until", NULL}, {"for", NULL}, {NULL, NULL}};
+    struct bytes part, text;
+    TRY(node_want_keys(compile, node, "'consume'", rules));
+    if (node_get(node, "for", &part))
+        CHECK(compile, compile_duration(compile, part, "consume.for", &spec->lifetime));
+    const bool has_amount = node_get(node, "amount", &part);
+    spec->is_until = node_get(node, "until", &part);
+    if (has_amount + spec->is_until + node_get(node, "while", &part) != 1)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "'consume' must have exactly one of amount or while or until");
+    if (has_amount && (!value_integer(part, &spec->amount) || spec->amount < 0))
+        return compile_fail(compile, part, PAWL_E_INVALID,
+                            "consume.amount must be a whole number, 0 or more");
+    if (has_amount)
+        return PAWL_OK;
+    spec->each.is_endless = !spec->lifetime.is_given && value_string(part, &text) &&
+                            condition_is(text, spec->is_until ? "false" : "true");
+    return condition_read(compile, part, spec->is_until ? "consume.until" : "consume.while",
+                          &spec->condition);
+}
+
+/* The step's type and arguments, as call.c has read them, go to a task inside this one. */
+static enum pawl_error receive_make(struct compile *compile, struct bytes node, struct task *task,
+                                    struct task **receive_out)
+{
+    const struct bytes with = value_map_part(task->source, BYTES_LITERAL("with"));
+    struct task_place place = {.source = node, .owner = task->index};
+    (void)value_string(node_key(with, "subscription"), &place.name);
+    TRY(compile_pointer(compile, task->pointer, "/call", 0, place.name, &place.pointer));
+    TRY(compile_task_new(compile, &place, receive_out));
+    struct task *receive = *receive_out;
+    receive->kind = &task_receive;
+    receive->call_type = task->call_type;
+    receive->spec = task->spec;
+    receive->keeps_input = task->keeps_input = true;
+    task->call_type = bytes_of(NULL, 0);
+    task->first = receive->index;
+    return PAWL_OK;
+}
+
+static enum pawl_error subscription_read(struct compile *compile, struct bytes node,
+                                         struct task *task)
+{
+    static const struct key_rule rules[] = {
+        {"filter", NULL}, {"consume", NULL}, {"foreach", NULL}, {NULL, NULL}};
+    struct subscription *spec = ARENA_NEW(compile->arena, struct subscription);
+    struct task *receive;
+    struct bytes part;
+    if (spec == NULL)
+        return PAWL_E_NO_MEMORY;
+    compile_need_level(compile, LEVEL_SUBSCRIPTIONS);
+    TRY(receive_make(compile, node, task, &receive));
+    task->spec = spec;
+    CHECK(compile, node_want_keys(compile, node, "a subscription", rules));
+    if (node_get(node, "filter", &part))
+        CHECK(compile,
+              condition_read(compile, part, "the filter of a subscription", &spec->filter));
+    if (node_get(node, "foreach", &part))
+        CHECK(compile,
+              foreach_read(compile, part, task, "/with/subscription/foreach/do", &spec->each));
+    receive->next = spec->each.first;
+    TRY(node_want(compile, node, "a subscription", "consume", &part));
+    return consume_read(compile, part, spec);
+}
+
+/* ---- running ---- */
+
+static enum pawl_error wants_more(struct decide *decide, struct run *run, const struct token *token,
+                                  bool *wants_out)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    const struct subscription *spec = wf_run_task(run, frame)->spec;
+    struct place place = {.token = token, .frame = frame};
+    uint64_t end_us;
+    bool is_true;
+    TRY(end_find(decide, run, token, frame, &end_us));
+    *wants_out = (end_us == 0 || decide->begun_us < end_us) &&
+                 (spec->condition != NULL || frame->round < spec->amount);
+    if (!*wants_out || spec->condition == NULL || (spec->is_until && frame->round == 0))
+        return PAWL_OK;
+    TRY(wf_value_get(decide, run, frame->items, &place.dot));
+    TRY(wf_evaluate_truth(decide, run, &place, spec->condition, &is_true));
+    *wants_out = is_true != spec->is_until;
+    return PAWL_OK;
+}
+
+static void leave(const struct run *run, struct token *token)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    wf_token_leave(token, frame->items, wf_run_task(run, frame)->flow);
+}
+
+/* To the next message, or to the end. */
+static enum pawl_error go_on(struct decide *decide, struct run *run, struct token *token)
+{
+    struct task_frame *frame = wf_token_top(token);
+    bool is_wanted;
+    frame->phase = PHASE_BODY;
+    TRY(wants_more(decide, run, token, &is_wanted));
+    if (is_wanted)
+        wf_token_enter(token, wf_run_task(run, frame)->first, frame->input);
+    else
+        leave(run, token);
+    return PAWL_OK;
+}
+
+static enum pawl_error subscription_run(struct decide *decide, struct run *run, struct token *token,
+                                        const struct task *task)
+{
+    (void)task;
+    TRY(foreach_begin(decide, run, token));
+    return go_on(decide, run, token);
+}
+
+static enum pawl_error subscription_follow(struct decide *decide, struct run *run,
+                                           struct token *token, bool *is_followed_out)
+{
+    struct task_frame *frame = wf_token_top(token);
+    (void)decide;
+    *is_followed_out = token->move.task == wf_run_task(run, frame)->first;
+    if (*is_followed_out) {
+        frame->phase = PHASE_EVENT;
+        wf_token_resume(token, token->move.value);
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error message_take(struct decide *decide, struct run *run, struct token *token,
+                                    uint32_t value)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const struct subscription *spec = wf_run_task(run, frame)->spec;
+    struct place place = {.token = token, .frame = frame};
+    bool counts = true;
+    TRY(wf_value_get(decide, run, value, &place.dot));
+    if (value_kind_of(place.dot) == VALUE_NULL) {
+        leave(run, token);
+        return PAWL_OK;
+    }
+    if (spec->filter != NULL)
+        TRY(wf_evaluate_truth(decide, run, &place, spec->filter, &counts));
+    if (!counts) {
+        frame->loops++;
+        return go_on(decide, run, token);
+    }
+    TRY(foreach_put(decide, run, token, &spec->each, place.dot));
+    frame->phase = PHASE_ROUND;
+    wf_list_begin(token, spec->each.first, value);
+    return PAWL_OK;
+}
+
+static enum pawl_error round_end(struct decide *decide, struct run *run, struct token *token,
+                                 uint32_t value)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const struct subscription *spec = wf_run_task(run, frame)->spec;
+    if (frame->phase != PHASE_ROUND) { /* a person has moved the run there, without a message */
+        frame->loops++;
+        return go_on(decide, run, token);
+    }
+    if (spec->each.round != NULL)
+        TRY(foreach_end(decide, run, token, &spec->each, value));
+    frame->round++;
+    frame->loops = 0;
+    return go_on(decide, run, token);
+}
+
+static enum pawl_error subscription_resume(struct decide *decide, struct run *run,
+                                           struct token *token, uint32_t value)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const struct task_frame before = *frame;
+    const enum pawl_error error =
+        (frame->phase == PHASE_EVENT ? message_take : round_end)(decide, run, token, value);
+    if (error != PAWL_OK) /* who has it tried again, has all of this done */
+        *frame = before;
+    return error;
+}
+
+/* That no message has come in its time is how it ends. */
+static enum pawl_error subscription_catch(struct decide *decide, struct run *run,
+                                          struct token *token, bool *is_caught_out)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    const struct task *task = wf_run_task(run, frame);
+    const struct subscription *spec = task->spec;
+    const struct step_row *step = token->over;
+    *is_caught_out = spec->lifetime.is_given && step != NULL && step->task == task->first &&
+                     decide->fault.step != 0 && step->deadline_us <= decide->context->now_us;
+    if (*is_caught_out)
+        leave(run, token);
+    return PAWL_OK;
+}
+
+const struct task_kind task_subscription = {
+    .key = "call",
+    .read = subscription_read,
+    .run = subscription_run,
+    .follow = subscription_follow,
+    .resume = subscription_resume,
+    .catch = subscription_catch,
+    .variable = foreach_variable,
+};
