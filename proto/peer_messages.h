@@ -42,6 +42,7 @@ enum {
     LEVEL_SHEDDING = 5,
     LEVEL_QUOTAS = 5,
     LEVEL_SUBSCRIPTIONS = 5,
+    LEVEL_RUN_BY = 5,
     RELEASE_LEVEL = 5,
 };
 

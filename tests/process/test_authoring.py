@@ -32,7 +32,7 @@ def case_lint(test):
     expect(test, 'lint fails at a warning when asked to', 1, ['def', 'lint', '--strict', path], '',
             r':4:5: warning: .*timeout')
     path = flow(test, 'foreign',
-                "{ run: { workflow: { namespace: a, name: b, version: latest } } }")
+                "{ run: { workflow: { namespace: a, name: b, version: latest }, return: all } }")
     expect(test, 'lint of what pawl does not run', 1, ['def', 'lint', path], '',
             r':\d+:\d+: error: ')
     expect(test, 'lint of a file that is not there', 1, ['def', 'lint', test.path('nowhere.yaml')],

@@ -164,13 +164,13 @@ static void test_run_that_is_wrong_is_refused_with_its_place(void **state)
         {HEAD "do:\n- a: { run: {} }", PAWL_E_INVALID, 3, 13, "must have one of"},
         {HEAD "do:\n- a: { run: { shell: {}, script: {} } }", PAWL_E_INVALID, 3, 15, "only one"},
         {HEAD "do:\n- a: { run: { workflow: {} } }", PAWL_E_INVALID, 3, 25, "lacks 'namespace'"},
-        {HEAD "do:\n- a: { run: { workflow: { namespace: m, name: x, version: '1.0.0' } } }",
-         PAWL_E_UNSUPPORTED, 3, 38, "its own namespace only, 'n'"},
+        {HEAD "do:\n- a: { run: { workflow: { namespace: m/n, name: x, version: '1.0.0' } } }",
+         PAWL_E_INVALID, 3, 38, "the namespace 'm/n' must have"},
         {HEAD "do:\n- a: { run: { workflow: { namespace: n, name: x, version: '1' } } }",
          PAWL_E_INVALID, 3, 59, "semantic version"},
         {HEAD
          "do:\n- a: { run: { return: all, workflow: { namespace: n, name: x, version: latest } } }",
-         PAWL_E_UNSUPPORTED, 3, 15, "returns its output"},
+         PAWL_E_UNSUPPORTED, 3, 23, "returns its output"},
     };
     CHECK_WRONG(rows);
 }

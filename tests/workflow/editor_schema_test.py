@@ -21,7 +21,7 @@ from linter_test import Language, changes, documents_of
 BEYOND = [
     r"^(the|an) expression .*'", r"^'then' names '", r"^use\.\w+ has no '", r"is no function name",
     r"is a negative duration$", r"^the schema: ", r"^a definition without tasks$",
-    r"only one case without 'when'$", r"of its own namespace only",
+    r"only one case without 'when'$",
     r"^'key' is no expression", r"^burst is a number from 1 to", r"^these are limits of '",
     r"is a time up to a day", r"need a 'key'",
     r"is no cron expression", r"without a 'schedule'$",

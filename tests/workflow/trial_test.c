@@ -199,7 +199,7 @@ static void test_workflow_that_is_run_is_answered_like_a_step(void **state)
     (void)state;
     static const struct example examples[] = {
         {HEAD "do:\n"
-              "- first: { run: { workflow: { namespace: shop, name: pack, version: latest } } }\n"
+              "- first: { run: { workflow: { namespace: mill, name: pack, version: latest } } }\n"
               "- guarded:\n"
               "    try: [ { second: { run: { workflow: { namespace: shop, name: ship, version: "
               "'2.0.0',\n"
@@ -211,6 +211,11 @@ static void test_workflow_that_is_run_is_answered_like_a_step(void **state)
               "  a: { expect: { path: [ first, second ], output: { done: true } } }\n"
               "  b: { steps: { ship: { error: { type: runtime, detail: lost } } },\n"
               "       expect: { path: [ first, second, failed ], output: { why: lost } } }\n",
+         {NULL}},
+        {HEAD "do: [ { a: { run: { workflow: { namespace: shop, name: pack, version: latest }, "
+              "return: none }, output: { as: '[.]' } } } ]",
+         FILE
+         "steps: { pack: { output: 1 } }\nscenarios: { a: { expect: { output: [ null ] } } }\n",
          {NULL}},
     };
     CHECK_ALL(examples);

@@ -96,6 +96,10 @@ $defs:
             type: object
             additionalProperties: false
             properties:
+              runBy:
+                description: Other namespaces whose workflows may run this one.
+                type: array
+                items: { $ref: '#/$defs/name' }
               attributes:
                 description: What workflows are found by, each an expression over their input.
                 type: object
@@ -899,17 +903,17 @@ $defs:
       - { required: [shell] }
       - { required: [script] }
       - { required: [container] }
-      - { required: [workflow], properties: { return: false } }
+      - { required: [workflow], properties: { return: { const: none } } }
     properties:
       await: { description: 'Otherwise the workflow goes on at once.', type: boolean }
       return: { enum: [stdout, stderr, code, all, none] }
       workflow:
-        description: Another workflow of the same namespace.
+        description: Another workflow; one of another namespace has to agree, by runBy.
         type: object
         required: [namespace, name, version]
         additionalProperties: false
         properties:
-          namespace: { type: string }
+          namespace: { $ref: '#/$defs/name' }
           name: { type: string }
           version: { anyOf: [{ const: latest }, { $ref: '#/$defs/version' }] }
           input: { description: 'What it begins with, or the input of the task.', type: object }

@@ -27,11 +27,9 @@ static bool is_document_name(struct bytes text)
     return true;
 }
 
-static enum pawl_error name_read(struct compile *compile, struct bytes document, const char *key,
-                                 struct bytes *out)
+enum pawl_error compile_document_name(struct compile *compile, struct bytes node, const char *key,
+                                      struct bytes *out)
 {
-    struct bytes node;
-    TRY(node_want(compile, document, "'document'", key, &node));
     TRY(node_want_string(compile, node, key, out));
     if (!is_document_name(*out))
         return compile_fail(compile, node, PAWL_E_INVALID,
@@ -39,6 +37,39 @@ static enum pawl_error name_read(struct compile *compile, struct bytes document,
                             "'-' at its ends",
                             key, TEXT_OF(*out));
     return PAWL_OK;
+}
+
+static enum pawl_error name_read(struct compile *compile, struct bytes document, const char *key,
+                                 struct bytes *out)
+{
+    struct bytes node;
+    TRY(node_want(compile, document, "'document'", key, &node));
+    return compile_document_name(compile, node, key, out);
+}
+
+static enum pawl_error runners_check(struct compile *compile, struct bytes node)
+{
+    struct bytes element, name;
+    TRY(node_want_array(compile, node, "runBy"));
+    compile_need_level(compile, LEVEL_RUN_BY);
+    struct node_elements elements = node_elements_of(node);
+    while (node_element_next(&elements, &element))
+        CHECK(compile, compile_document_name(compile, element, "namespace", &name));
+    return PAWL_OK;
+}
+
+bool document_is_run_by(struct bytes value, struct bytes namespace_name)
+{
+    static const char *const way[] = {"document", "metadata", "pawl", "runBy"};
+    struct bytes element, name;
+    for (size_t i = 0; i < sizeof way / sizeof way[0]; i++)
+        if (!node_get(value, way[i], &value))
+            return false;
+    struct node_elements elements = node_elements_of(value);
+    while (node_element_next(&elements, &element))
+        if (value_string(element, &name) && bytes_equal(name, namespace_name))
+            return true;
+    return false;
 }
 
 static enum pawl_error version_read(struct compile *compile, struct bytes document)
@@ -103,6 +134,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         {"priority", NULL},
         {"onFault", NULL},
         {"schedule", NULL},
+        {"runBy", NULL},
         {"onCancel", "whoever ends a run chooses: wf cancel compensates, wf terminate does not"},
         {NULL, NULL}};
     struct bytes pawl, part;
@@ -110,6 +142,8 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
     if (!node_get(node, "pawl", &pawl))
         return PAWL_OK;
     CHECK(compile, node_want_keys(compile, pawl, "document.metadata.pawl", rules));
+    if (node_get(pawl, "runBy", &part))
+        CHECK(compile, runners_check(compile, part));
     if (node_get(pawl, "attributes", &part))
         CHECK(compile, attributes_read(compile, part));
     if (node_get(pawl, "priority", &part))

@@ -249,6 +249,11 @@ static void child_tell(struct teller *teller, const struct wait *wait)
         say_time(teller, since(teller, wait->since_us));
     }
     say(teller, "; `pawl wf why %s` says what that one waits for", id);
+    const uint8_t *slash =
+        wait->type.size > 0 ? memchr(wait->type.data, '/', wait->type.size) : NULL;
+    if (slash != NULL)
+        say(teller, ", in the namespace %.*s", (int)(slash - wait->type.data),
+            (const char *)wait->type.data);
 }
 
 static void time_tell(struct teller *teller, const struct wait *wait)

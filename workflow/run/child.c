@@ -8,9 +8,13 @@
  * round; and it is a row, so that whoever leads next finds it.
  * 3. A child whose parent waits no more is cancelled. What it has done counts as done by its step:
  * it stands among the compensations of the parent, and the child undoes it when its turn comes.
+ * 4. A workflow of another namespace is run only with its own consent: the version that is wanted
+ * and the newest one both name the namespace that asks. So who gave it can take it back.
  */
 #include "workflow/run/child.h"
 
+#include "workflow/definition/document.h"
+#include "workflow/definition/node.h"
 #include "workflow/definition/version.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision.h"
@@ -43,27 +47,75 @@ static struct errand errand_of(const struct run *run, enum errand_kind kind, str
 
 /* ---- what a parent does ---- */
 
-enum pawl_error wf_child_type(struct decide *decide, const struct run *run, struct bytes name,
-                              struct bytes version, struct bytes *type_out)
+/* PAWL_E_NOT_FOUND: that version does not name the namespace that asks, or is not there. */
+static enum pawl_error consent_find(struct decide *decide, struct bytes asker,
+                                    struct child_name child)
 {
-    struct bytes found = version, row;
-    const enum pawl_error error =
-        version.size > 0
-            ? changes_get(&decide->changes, TABLE_DEFINITION,
-                          key_definition(decide->arena, run->row.namespace_name, name, version),
-                          &row)
-            : changes_get(&decide->changes, TABLE_LATEST,
-                          key_name(decide->arena, run->row.namespace_name, name), &found);
-    if (error == PAWL_E_NOT_FOUND ||
-        (error == PAWL_OK && version.size == 0 && !version_is_release(found)))
-        return wf_fault(decide, PROBLEM_CONFIGURATION, "there is no workflow '%.*s'%s%.*s to run",
+    struct definition_row row;
+    TRY(changes_get_row(
+        &decide->changes, TABLE_DEFINITION,
+        key_definition(decide->arena, child.namespace_name, child.name, child.version),
+        &schema_definition_row, &row));
+    return document_is_run_by(row.value, asker) ? PAWL_OK : PAWL_E_NOT_FOUND;
+}
+
+static enum pawl_error version_find(struct decide *decide, struct bytes asker,
+                                    struct child_name child, struct bytes *version_out)
+{
+    const bool is_own = bytes_equal(child.namespace_name, asker);
+    struct child_name newest = child;
+    struct bytes row;
+    *version_out = child.version;
+    if (is_own && child.version.size > 0)
+        return changes_get(&decide->changes, TABLE_DEFINITION,
+                           key_definition(decide->arena, asker, child.name, child.version), &row);
+    TRY(changes_get(&decide->changes, TABLE_LATEST,
+                    key_name(decide->arena, child.namespace_name, child.name), &newest.version));
+    if (!is_own)
+        TRY(consent_find(decide, asker, newest));
+    if (child.version.size > 0)
+        return consent_find(decide, asker, child);
+    *version_out = newest.version;
+    return version_is_release(newest.version) ? PAWL_OK : PAWL_E_NOT_FOUND;
+}
+
+enum pawl_error wf_child_type(struct decide *decide, struct bytes asker, struct child_name child,
+                              struct bytes *type_out)
+{
+    const bool is_own = bytes_equal(child.namespace_name, asker);
+    const struct bytes name =
+        is_own ? child.name
+               : wf_text(decide, "%.*s/%.*s", TEXT_OF(child.namespace_name), TEXT_OF(child.name));
+    struct bytes found;
+    if (!is_own && name.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    const enum pawl_error error = version_find(decide, asker, child, &found);
+    if (error == PAWL_E_NOT_FOUND)
+        return wf_fault(decide, PROBLEM_CONFIGURATION, "there is no workflow '%.*s'%s%.*s %s",
                         (int)name.size, (const char *)name.data,
-                        version.size > 0 ? " of version " : "", (int)version.size,
-                        (const char *)version.data);
+                        child.version.size > 0 ? " of version " : "", (int)child.version.size,
+                        (const char *)child.version.data,
+                        is_own ? "to run" : "that names this namespace in metadata.pawl.runBy");
     TRY(error);
     *type_out = wf_text(decide, "%.*s:%.*s", (int)name.size, (const char *)name.data,
                         (int)found.size, (const char *)found.data);
     return type_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+struct child_name wf_child_name(const struct errand *errand)
+{
+    struct child_name child = {.namespace_name = errand->namespace_name};
+    const struct bytes type = errand->type;
+    for (size_t begin = 0, at = 0; at < type.size; at++) {
+        if (type.data[at] == '/') {
+            child.namespace_name = bytes_of(type.data, at);
+            begin = at + 1;
+        } else if (type.data[at] == ':') {
+            child.name = bytes_of(type.data + begin, at - begin);
+            child.version = bytes_of(type.data + at + 1, type.size - at - 1);
+        }
+    }
+    return child;
 }
 
 /* Workflows may begin each other for ever, and each leaves a history: a chain that is long already
@@ -101,8 +153,8 @@ enum pawl_error wf_child_send(struct decide *decide, struct run *run, uint32_t n
                                     .depth = run->row.parent.depth + 1,
                                     .links = run->row.parent.links,
                                     .priority = run->row.priority};
+    errand.type = step->type;
     if (!step->is_undo) {
-        errand.type = step->type;
         errand.value = step->arguments;
         if (step->arguments_value != 0)
             TRY(wf_value_get(decide, run, step->arguments_value, &errand.value));
@@ -118,8 +170,9 @@ enum pawl_error wf_child_withdraw(struct decide *decide, struct run *run,
         return PAWL_OK; /* it has ended */
     if (step->is_undo && !run->is_terminated)
         return PAWL_OK; /* it goes on undoing */
-    const struct errand errand =
+    struct errand errand =
         errand_of(run, run->is_terminated ? ERRAND_TERMINATE : ERRAND_CANCEL, step->session);
+    errand.type = step->type;
     run->told_count++;
     if (WF_MUTANT(CHILD_ORPHANED))
         return PAWL_OK;

@@ -4,11 +4,17 @@
 
 #include "workflow/run/run.h"
 
-/* What a step is called that a run of that definition does: "name:version"; version empty: the
- * newest release there is now. PAWL_E_EXPRESSION: there is no such definition. */
-MUST_USE enum pawl_error wf_child_type(struct decide *decide, const struct run *run,
-                                       struct bytes name, struct bytes version,
-                                       struct bytes *type_out);
+struct child_name {
+    struct bytes namespace_name, name;
+    struct bytes version; /* empty: the newest release there is now */
+};
+
+/* What a step of that namespace is called that a run of the definition does: "name:version", or
+ * "namespace/name:version". PAWL_E_EXPRESSION: there is no such definition that it may run. */
+MUST_USE enum pawl_error wf_child_type(struct decide *decide, struct bytes asker,
+                                       struct child_name child, struct bytes *type_out);
+/* What the type of an errand names; as much of it as is there. */
+struct child_name wf_child_name(const struct errand *errand);
 /* A run begins for which nobody waits; its workflow id. */
 MUST_USE enum pawl_error wf_child_start(struct decide *decide, struct run *run, struct bytes type,
                                         struct bytes input, struct id128 *child_out);

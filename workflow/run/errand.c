@@ -104,7 +104,7 @@ static enum pawl_error start_refused(struct decide *decide, const struct errand 
     struct errand report = *errand;
     const struct step_row *step;
     if (refusal == PAWL_E_QUOTA)
-        TRY(wf_quota_miss(decide, errand->namespace_name));
+        TRY(wf_quota_miss(decide, wf_child_name(errand).namespace_name));
     if (errand->parent.step == 0)
         return refusal_note(decide, errand);
     TRY(awaited_find(decide, &errand->parent, &step));
@@ -121,18 +121,29 @@ static enum pawl_error start_refused(struct decide *decide, const struct errand 
 static enum pawl_error start_take(struct decide *decide, const struct errand *errand)
 {
     enum pawl_error refusal;
-    const uint8_t *colon = memrchr(errand->type.data, ':', errand->type.size);
-    if (colon == NULL)
+    const struct child_name child = wf_child_name(errand);
+    struct parent parent = errand->parent;
+    if (child.name.size == 0)
         return PAWL_E_CORRUPT;
-    const size_t name_size = (size_t)(colon - errand->type.data);
-    const struct command start = {
-        .kind = CMD_START,
-        .request = errand->child,
-        .parent = errand->parent,
-        .start = {.namespace_name = errand->namespace_name,
-                  .definition = bytes_of(errand->type.data, name_size),
-                  .version = bytes_of(colon + 1, errand->type.size - name_size - 1),
-                  .input = errand->value}};
+    if (!bytes_equal(child.namespace_name, errand->namespace_name)) { /* it may not, by now */
+        struct bytes type;
+        const enum pawl_error error = wf_child_type(decide, errand->namespace_name, child, &type);
+        if (error == PAWL_E_EXPRESSION) {
+            const struct bytes why = decide->fault.problem.detail;
+            (void)diag_fail(&decide->decision->diag, error, "%.*s", (int)why.size,
+                            (const char *)why.data);
+            return start_refused(decide, errand, error);
+        }
+        TRY(error);
+        parent.priority = 0; /* who goes first there is not for others to say */
+    }
+    const struct command start = {.kind = CMD_START,
+                                  .request = errand->child,
+                                  .parent = parent,
+                                  .start = {.namespace_name = child.namespace_name,
+                                            .definition = child.name,
+                                            .version = child.version,
+                                            .input = errand->value}};
     TRY(wf_decide_if_allowed(decide, &start, wf_start, &refusal));
     return refusal != PAWL_OK ? start_refused(decide, errand, refusal) : PAWL_OK;
 }
@@ -144,7 +155,8 @@ static enum pawl_error child_load(struct decide *decide, const struct errand *er
     char text[37];
     struct id128 id;
     id128_format(errand->child, text);
-    TRY(find_workflow(&decide->changes, errand->namespace_name, bytes_of(text, 36), &id));
+    TRY(find_workflow(&decide->changes, wf_child_name(errand).namespace_name, bytes_of(text, 36),
+                      &id));
     return wf_run_load(decide, id, run);
 }
 

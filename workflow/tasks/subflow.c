@@ -3,31 +3,22 @@
 
 #include "proto/peer_messages.h"
 #include "workflow/definition/compile.h"
+#include "workflow/definition/document.h"
 #include "workflow/definition/version.h"
 #include "workflow/run/child.h"
 #include "workflow/run/evaluate.h"
 #include "workflow/run/fault.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/step.h"
+#include "workflow/run/value.h"
 #include "workflow/tasks/kinds.h"
 
 struct subflow {
-    struct bytes name, version;   /* version empty: the newest release at that time */
+    struct child_name child;
     const struct template *input; /* NULL: the task's own */
     bool is_awaited;
+    bool is_output_dropped;
 };
-
-/* Whoever may change a definition of one namespace has no say in another. */
-static enum pawl_error namespace_check(struct compile *compile, struct bytes node)
-{
-    const struct bytes own = compile->definition->namespace_name;
-    struct bytes name;
-    TRY(node_want_string(compile, node, "the namespace of a workflow", &name));
-    if (bytes_equal(name, own))
-        return PAWL_OK;
-    return compile_fail(compile, node, PAWL_E_UNSUPPORTED,
-                        "a workflow can run those of its own namespace only, '%.*s'", TEXT_OF(own));
-}
 
 static enum pawl_error version_read(struct compile *compile, struct bytes node,
                                     struct bytes *version_out)
@@ -50,24 +41,35 @@ static enum pawl_error workflow_read(struct compile *compile, struct bytes node,
     struct bytes part;
     TRY(node_want_keys(compile, node, what, rules));
     TRY(node_want(compile, node, what, "namespace", &part));
-    TRY(namespace_check(compile, part));
+    TRY(compile_document_name(compile, part, "namespace", &subflow->child.namespace_name));
+    if (!bytes_equal(subflow->child.namespace_name, compile->definition->namespace_name))
+        compile_need_level(compile, LEVEL_RUN_BY);
     TRY(node_want(compile, node, what, "name", &part));
-    TRY(node_want_string(compile, part, "the name of a workflow", &subflow->name));
+    TRY(node_want_string(compile, part, "the name of a workflow", &subflow->child.name));
     TRY(node_want(compile, node, what, "version", &part));
-    TRY(version_read(compile, part, &subflow->version));
+    TRY(version_read(compile, part, &subflow->child.version));
     if (!node_get(node, "input", &part))
         return PAWL_OK;
     TRY(node_want_map(compile, part, "the input of a workflow"));
     return compile_template(compile, part, PLACE_TASK, &subflow->input);
 }
 
+static enum pawl_error return_read(struct compile *compile, struct bytes node,
+                                   struct subflow *subflow)
+{
+    struct bytes word;
+    if (!value_string(node, &word) || !bytes_equal(word, BYTES_LITERAL("none")))
+        return compile_fail(compile, node, PAWL_E_UNSUPPORTED,
+                            "a workflow returns its output, or with 'return: none' nothing");
+    compile_need_level(compile, LEVEL_RUN_BY);
+    subflow->is_output_dropped = true;
+    return PAWL_OK;
+}
+
 static enum pawl_error subflow_read(struct compile *compile, struct bytes node, struct task *task)
 {
     static const struct key_rule rules[] = {
-        {"workflow", NULL},
-        {"await", NULL},
-        {"return", "'return' is for processes; a workflow returns its output"},
-        {NULL, NULL}};
+        {"workflow", NULL}, {"await", NULL}, {"return", NULL}, {NULL, NULL}};
     struct subflow *subflow = ARENA_NEW(compile->arena, struct subflow);
     struct bytes part;
     if (subflow == NULL)
@@ -79,6 +81,8 @@ static enum pawl_error subflow_read(struct compile *compile, struct bytes node, 
     TRY(workflow_read(compile, part, subflow));
     if (node_get(node, "await", &part))
         TRY(node_want_bool(compile, part, "'await'", &subflow->is_awaited));
+    if (node_get(node, "return", &part))
+        TRY(return_read(compile, part, subflow));
     task->keeps_input |= !subflow->is_awaited;
     task->spec = subflow;
     return PAWL_OK;
@@ -113,13 +117,26 @@ static enum pawl_error subflow_run(struct decide *decide, struct run *run, struc
     struct step_row step = {.is_child = true};
     struct place place;
     struct bytes input;
-    TRY(wf_child_type(decide, run, subflow->name, subflow->version, &step.type));
+    TRY(wf_child_type(decide, run->row.namespace_name, subflow->child, &step.type));
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
     input = place.dot;
     if (subflow->input != NULL)
         TRY(wf_render(decide, run, &place, subflow->input, &input));
     return subflow->is_awaited ? subflow_await(decide, run, token, &step, input)
                                : subflow_detach(decide, run, token, task, step.type, input);
+}
+
+static enum pawl_error subflow_resume(struct decide *decide, struct run *run, struct token *token,
+                                      uint32_t value)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    const struct subflow *subflow = task->spec;
+    const bool is_settled = token->move.is_settled;
+    if (subflow->is_output_dropped)
+        TRY(wf_value_add(decide, run, value_null, &value));
+    wf_token_leave(token, value, task->flow);
+    token->move.is_settled = is_settled;
+    return PAWL_OK;
 }
 
 static void subflow_check(const struct task *task, const struct token_row *token,
@@ -133,5 +150,6 @@ static void subflow_check(const struct task *task, const struct token_row *token
 const struct task_kind task_subflow = {
     .read = subflow_read,
     .run = subflow_run,
+    .resume = subflow_resume,
     .check = subflow_check,
 };

@@ -276,12 +276,12 @@ static enum pawl_error decide(struct play *play, struct command *command)
 /* ---- beginning ---- */
 
 /* A worker for steps of a type, if nobody serves it yet. */
-static enum pawl_error worker_begin(struct play *play, struct bytes type)
+static enum pawl_error worker_begin(struct play *play, struct bytes space, struct bytes type)
 {
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     if (type.size == 0)
         return PAWL_OK;
-    const struct bytes name = step_type_name(definition_namespace(play->definition), type, room);
+    const struct bytes name = step_type_name(space, type, room);
     for (size_t i = 0; i < play->served.count; i++)
         if (bytes_equal(play->served.name[i], name))
             return PAWL_OK;
@@ -294,9 +294,9 @@ static enum pawl_error workers_begin(struct play *play, const struct definition 
 {
     for (uint32_t i = 1; i < definition->task_count; i++) {
         const struct task *task = definition->tasks[i];
-        TRY(worker_begin(play, task->call_type));
+        TRY(worker_begin(play, definition->namespace_name, task->call_type));
         if (task->compensation != NULL)
-            TRY(worker_begin(play, task->compensation->type));
+            TRY(worker_begin(play, definition->namespace_name, task->compensation->type));
     }
     return PAWL_OK;
 }
@@ -307,35 +307,48 @@ static enum pawl_error definition_deploy(struct play *play, struct bytes source)
     return decide(play, &deploy);
 }
 
-static bool is_staged(const struct play *play, struct bytes name)
+static bool is_staged(const struct play *play, struct bytes space, struct bytes name)
 {
     for (size_t i = 0; i < play->scenarios->staged_count; i++)
-        if (bytes_equal(definition_name(play->scenarios->staged[i].definition), name))
+        if (bytes_equal(definition_name(play->scenarios->staged[i].definition), name) &&
+            bytes_equal(definition_namespace(play->scenarios->staged[i].definition), space))
             return true;
     return false;
 }
 
-/* A workflow that only calls a step, which the scenario answers. */
+/* A workflow that only calls a step, which the scenario answers. All that are played may run it. */
 static enum pawl_error stand_in_begin(struct play *play, const struct task *task)
 {
     const struct bytes name = workflow_run_by(task),
-                       run = value_map_part(task->source, BYTES_LITERAL("run"));
-    const struct bytes space = definition_namespace(play->definition);
-    struct bytes version =
-        value_map_string(value_map_part(run, BYTES_LITERAL("workflow")), BYTES_LITERAL("version"));
+                       run = value_map_part(task->source, BYTES_LITERAL("run")),
+                       wanted = value_map_part(run, BYTES_LITERAL("workflow"));
+    const struct bytes space = value_map_string(wanted, BYTES_LITERAL("namespace"));
+    struct bytes version = value_map_string(wanted, BYTES_LITERAL("version"));
+    struct buffer source = {.limit = 0};
     char text[600], type[NAME_BYTES_MAX + sizeof STAND_IN];
-    if (name.size == 0 || is_staged(play, name))
+    if (name.size == 0 || is_staged(play, space, name))
         return PAWL_OK;
     if (bytes_equal(version, BYTES_LITERAL("latest")))
         version = BYTES_LITERAL("1.0.0");
     snprintf(type, sizeof type, STAND_IN "%.*s", (int)name.size, (const char *)name.data);
+    TRY(worker_begin(play, space, bytes_string(type)));
     snprintf(text, sizeof text,
-             "document: { dsl: '1.0.3', namespace: '%.*s', name: '%.*s', version: '%.*s' }\n"
-             "do: [ { it: { call: '%s' } } ]",
-             (int)space.size, (const char *)space.data, (int)name.size, (const char *)name.data,
-             (int)version.size, (const char *)version.data, type);
-    TRY(worker_begin(play, bytes_string(type)));
-    return definition_deploy(play, arena_copy(play->arena, bytes_string(text)));
+             "do: [ { it: { call: '%s' } } ]\n"
+             "document: { dsl: '1.0.3', namespace: '%.*s', name: '%.*s', version: '%.*s', "
+             "metadata: { pawl: { runBy: [ '",
+             type, (int)space.size, (const char *)space.data, (int)name.size,
+             (const char *)name.data, (int)version.size, (const char *)version.data);
+    buffer_append(&source, text, strlen(text));
+    for (size_t i = 0; i < play->scenarios->staged_count; i++) {
+        const struct bytes runner = definition_namespace(play->scenarios->staged[i].definition);
+        const char *behind = i + 1 < play->scenarios->staged_count ? "', '" : "' ] } } }";
+        buffer_append(&source, runner.data, runner.size);
+        buffer_append(&source, behind, strlen(behind));
+    }
+    const enum pawl_error error =
+        source.is_failed ? PAWL_E_NO_MEMORY : definition_deploy(play, buffer_bytes(&source));
+    buffer_done(&source);
+    return error;
 }
 
 static enum pawl_error begin(struct play *play)
