@@ -140,6 +140,15 @@ static void test_large_value_is_held_against_its_schema_to_the_end(void **state)
     assert_non_null(memmem(why.data, why.size, "64999", 5));
 }
 
+static void test_large_value_becomes_text_beside_the_decision(void **state)
+{
+    (void)state;
+    assert_int_equal(start(HEAD "do: [ { one: { input: { from: '[range(3000) / 7]' }, call: a.one, "
+                                "with: { a: 'x${ . }', b: '${ \"x\" + tojson }' } } } ]"),
+                     2);
+    assert_true(bytes_equal(argument(0, "a"), argument(0, "b")));
+}
+
 #define TEST(name) cmocka_unit_test_teardown(name, end)
 
 int main(void)
@@ -149,6 +158,7 @@ int main(void)
         TEST(test_wait_is_not_shortened_by_what_was_computed),
         TEST(test_fork_sees_the_time_that_the_run_saw),
         TEST(test_large_value_is_held_against_its_schema_to_the_end),
+        TEST(test_large_value_becomes_text_beside_the_decision),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -229,10 +229,19 @@ enum pawl_error wf_evaluate_truth(struct decide *decide, struct run *run, const 
 static enum pawl_error render(struct decide *decide, struct run *run, const struct place *place,
                               const struct template *template, struct buffer *out);
 
-/* Strings go into a text as they are, other values as JSON. */
-static enum pawl_error text_add(struct buffer *text, struct bytes value)
+/* Strings go into a text as they are, other values as JSON. For a large one that is work like any
+ * other, and may be heavy. */
+static enum pawl_error text_add(struct decide *decide, struct run *run, struct buffer *text,
+                                struct bytes value)
 {
+    enum { BYTES_FEW = 1024 };
     struct bytes string;
+    if (value.size > BYTES_FEW && value_kind_of(value) != VALUE_STRING) {
+        const struct place place = {.dot = value};
+        const struct expression *to_json;
+        TRY(expression_compile(BYTES_LITERAL("tojson"), NULL, decide->arena, &to_json, NULL));
+        TRY(evaluate(decide, run, &place, to_json, &value));
+    }
     if (value_string(value, &string))
         buffer_append(text, string.data, string.size);
     else
@@ -262,7 +271,7 @@ static enum pawl_error render_text(struct decide *decide, struct run *run,
             continue;
         }
         TRY(evaluate(decide, run, place, part->expression, &value));
-        TRY(text_add(out, value));
+        TRY(text_add(decide, run, out, value));
         TRY(part_check(decide, out, begin));
     }
     TRY(wf_scratch_take(decide, begin, &text));
