@@ -113,7 +113,7 @@ ALLOWED_SYMBOLS = {
     r"|exp10|expm1|log2|log10|log1p|logb|gamma|lgamma|lgamma_r|tgamma"
     r"|significand|drem|nextafter|nexttoward|copysign|fmin|fmax|fma|hypot"
     r"|scalb|scalbn|scalbln|gamma_r|j0|j1|jn|y0|y1|yn|fdim|remainder"
-    r"|ilogb|signgam|isnan|isinf|finite|pow10)l?"
+    r"|erf|erfc|ilogb|signgam|isnan|isinf|finite|pow10)l?"
     r"|__(pow|exp|log|log2|log10|exp2|fmod|sqrt|lgamma|gamma|lgamma_r)_finite",
 }
 

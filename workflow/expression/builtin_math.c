@@ -105,6 +105,12 @@ REAL(exp, exp)
 REAL(exp2, exp2)
 REAL(exp10, ten_to)
 REAL(expm1, expm1)
+REAL(erf, erf)
+REAL(erfc, erfc)
+REAL(j0, j0)
+REAL(j1, j1)
+REAL(y0, y0)
+REAL(y1, y1)
 REAL(log, log)
 REAL(log2, log2)
 REAL(log10, log10)
@@ -138,6 +144,7 @@ REAL2(fdim, fdim)
 REAL2(hypot, hypot)
 REAL2(copysign, copysign)
 REAL2(drem, remainder)
+REAL2(nextafter, nextafter)
 
 bool math_abs(struct work *work, struct datum input, const struct datum *arguments,
               struct datum *output_out)
@@ -276,4 +283,32 @@ bool math_isnormal(struct work *work, struct datum input, const struct datum *ar
 {
     (void)work, (void)arguments;
     return predicate(input, is_normal, output_out);
+}
+
+/* A Bessel function takes a step for each order below its own. */
+static bool bessel(struct work *work, double (*function)(int, double),
+                   const struct datum *arguments, struct datum *output_out)
+{
+    for (int i = 0; i < 2; i++)
+        if (!datum_is_number(arguments[i]))
+            return work_fail(work, "%v number required", &arguments[i]);
+    const int order = (int)fmax(fmin(number_real(arguments[0]), INT32_MAX), -INT32_MAX);
+    if (!work_charge(work, (uint64_t)(order < 0 ? -order : order)))
+        return false;
+    *output_out = number_of_real(function(order, number_real(arguments[1])));
+    return true;
+}
+
+bool math_jn(struct work *work, struct datum input, const struct datum *arguments,
+             struct datum *output_out)
+{
+    (void)input;
+    return bessel(work, jn, arguments, output_out);
+}
+
+bool math_yn(struct work *work, struct datum input, const struct datum *arguments,
+             struct datum *output_out)
+{
+    (void)input;
+    return bessel(work, yn, arguments, output_out);
 }
