@@ -88,7 +88,8 @@ static struct bytes take_symbol(struct lexer *lexer)
     const uint32_t begin = lexer->at;
     const struct bytes rest = bytes_of(lexer->text.data + begin, lexer->text.size - begin);
     for (size_t i = 0; i < sizeof symbols / sizeof *symbols && lexer->at == begin; i++) {
-        if (bytes_have_prefix(rest, bytes_string(symbols[i])))
+        if (rest.size > 0 && rest.data[0] == symbols[i][0] &&
+            bytes_have_prefix(rest, bytes_string(symbols[i])))
             lexer->at += (uint32_t)strlen(symbols[i]);
     }
     /* ".a?//=1" assigns to an optional path. */

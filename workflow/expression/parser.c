@@ -108,7 +108,8 @@ void parser_advance(struct parser *parser)
 bool parser_is(const struct parser *parser, const char *symbol_or_keyword)
 {
     const struct token *token = &parser->token;
-    return (token->kind == TOKEN_SYMBOL || token->kind == TOKEN_NAME) &&
+    return (token->kind == TOKEN_SYMBOL || token->kind == TOKEN_NAME) && token->text.size > 0 &&
+           token->text.data[0] == symbol_or_keyword[0] &&
            bytes_equal(token->text, bytes_string(symbol_or_keyword));
 }
 
