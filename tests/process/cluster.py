@@ -336,13 +336,13 @@ class Cluster:
         leader = self.leader()
         return [node for node in self.running() if node is not leader]
 
-    def wait_level(self):
+    def wait_level(self, among=None):
         """Until every node runs, votes, and has on disk, in its log and in its store, whatever was
         committed anywhere when this began. What is only in a log goes with it, and then a node
         knows no more that it was committed, and is filled only by peers whose logs go back as far.
         """
         def running():
-            states = [node.status() for node in self.nodes]
+            states = [node.status() for node in among or self.nodes]
             if any('commitIndex' not in state for state in states):
                 raise Failed('a node does not run yet')
             return states

@@ -190,6 +190,7 @@ def case_several_segments(test):
     late.kill()
     record.add(20, '-i', f'@{large}')
     others = [node for node in cluster.nodes if node is not late]
+    cluster.wait_level(others)  # an entry is old only when the store has it
     for node in others:
         node.kill()
         newest = node.newest_segment()

@@ -90,7 +90,7 @@ def case_workers(test):
                and found[0]['free'] == 0 and found[0]['state'] == 'serving', found)
     test.check('and has a name', _workers(test, 'show', f'{found[0]["host"]}:{worker.pid}')
                == found, found)
-    table = test.pawl_ok('worker', 'ls').out.splitlines()
+    table = test.pawl_ok('worker', 'ls').out.split('\n\n')[0].splitlines()  # queues follow
     test.check('a table has a line for each, of all namespaces', table[0].startswith('PROGRAM')
                and len(table) == 2 and ' shop ' in table[1], table)
     astray = test.pawl('worker', 'drain', found[0]['worker'])
