@@ -118,6 +118,10 @@ static bool complete(struct partition *partition, struct client_session *session
         !handouts_recorded(partition, session, MEMORY_COMMITTED, &recorded) ||
         (held.count > 0 && !handouts_recorded(partition, session, MEMORY_HEAD, &decided)))
         return false;
+    /* It may have been taken for lost a moment ago. Only this answer would tell it, and gives it a
+     * lease: so that has to be committed first. */
+    if (held.count > 0 && decided.count == 0 && recorded.count > 0)
+        return false;
     withdrawn = withdrawn_settle(partition, session, &held, &recorded, &decided);
     attached(partition, session, attach, &withdrawn);
     for (size_t i = 0; i < recorded.count && session->is_attached; i++)
