@@ -103,16 +103,19 @@ static void begin(struct sim *sim, uint64_t seed, bool is_traced)
 
 /* ---- the end ---- */
 
-/* Every node is up, and holds and has applied everything. */
+/* Every node is up, and holds and has applied everything. A schedule writes entries for ever, also
+ * a paused one, perhaps just before each look: in the end what was there a second ago is enough. */
 static bool are_nodes_even(const struct sim *sim)
 {
+    const bool is_late = sim->events.now_us >= sim->plan.heal_until_us;
+    const uint64_t index = is_late ? sim->checked_index : chain_last_index(&sim->chain);
     for (uint32_t i = 0; i < sim->plan.node_count; i++) {
         const struct sim_node *node = &sim->nodes[i];
         if (node->is_lost)
             continue;
         if (!node->is_up || node->rot != ROT_NONE ||
-            raft_commit_index(replica_raft(node->replica)) != chain_last_index(&sim->chain) ||
-            sim->chain.shadows[i].flushed_index != chain_last_index(&sim->chain))
+            raft_commit_index(replica_raft(node->replica)) < index ||
+            sim->chain.shadows[i].flushed_index < index)
             return false;
     }
     return true;
@@ -201,6 +204,7 @@ static void check(struct sim *sim)
     chain_check(&sim->chain, sim);
     ledger_check_runs(sim, false);
     check_end(sim);
+    sim->checked_index = chain_last_index(&sim->chain);
     if (!sim->is_finished)
         events_put(&sim->events,
                    (struct event){.at_us = sim->events.now_us + SECONDS(1), .kind = EVENT_CHECK});

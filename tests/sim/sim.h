@@ -55,9 +55,10 @@ struct sim {
     struct membership membership;
     struct restoration restoration;
     struct workload workload;
-    struct totals totals; /* of this run */
-    uint64_t joined_node; /* a member has told a newcomer its id; 0: none */
-    bool is_changed;      /* the operator has done all that the plan wants */
+    struct totals totals;   /* of this run */
+    uint64_t joined_node;   /* a member has told a newcomer its id; 0: none */
+    bool is_changed;        /* the operator has done all that the plan wants */
+    uint64_t checked_index; /* the last entry a second ago */
     bool is_healing;
     bool is_finished; /* everything that was started has ended, and has been looked at */
     bool is_traced;
