@@ -213,6 +213,16 @@ static enum pawl_error begin_behind(struct wal *wal, struct wal_partition *log,
     return wal_sync(wal, diag);
 }
 
+/* It ends before the store's last entry; or it has lost the record that replaced older entries, and
+ * those stand there again. */
+static bool is_below_store(const struct wal *wal, const struct wal_partition *log,
+                           const struct rows_mark *mark)
+{
+    return log->last_index < mark->index ||
+           (log->is_vote_withheld && mark->index > log->base_index &&
+            wal_term_at(wal, log->partition, mark->index) < mark->term);
+}
+
 /* The log lost its end, down to below what the store has, or all of this partition. This is a new
  * incarnation, whose vote is withheld also after a restart. */
 static enum pawl_error begin_again(struct wal *wal, const struct wal_recovery *recovery,
@@ -225,7 +235,7 @@ static enum pawl_error begin_again(struct wal *wal, const struct wal_recovery *r
     const struct wal_record incarnation = {
         .kind = WAL_INCARNATION, .partition = log->partition, .term = log->incarnation, .vote = 1};
     TRY(wal_append(wal, &incarnation));
-    const bool is_below = log->last_index < mark->index && !NODE_MUTANT(LOG_BELOW_STORE);
+    const bool is_below = is_below_store(wal, log, mark) && !NODE_MUTANT(LOG_BELOW_STORE);
     return is_below ? begin_behind(wal, log, mark, diag) : wal_sync(wal, diag);
 }
 
@@ -329,7 +339,7 @@ static enum pawl_error look_for_loss(struct wal *wal, const struct wal_recovery 
                                      struct pawl_diag *diag)
 {
     const bool is_all_lost = has_lost_all(recovery, is_known);
-    restored->has_lost_entries = restored->log.last_index < restored->mark.index;
+    restored->has_lost_entries = is_below_store(wal, &restored->log, &restored->mark);
     restored->are_members_lost = is_all_lost && restored->mark.index == 0;
     if (restored->has_lost_entries || is_all_lost)
         TRY(begin_again(wal, recovery, &restored->log, &restored->mark, diag));
