@@ -508,6 +508,25 @@ static enum pawl_error event_drop(struct decide *decide, struct arrival_at *arri
                               arrival->id_key);
 }
 
+/* Among the next timers that are due is one by which a run takes an event. */
+static enum pawl_error look_find(struct decide *decide, bool *is_due_out)
+{
+    enum { TIMERS_MAX = 32 };
+    const struct view *view = decide->changes.view;
+    struct id128 run = {{0}};
+    const struct bytes end = key_timer(decide->arena, decide->context->now_us + 2, run, 0);
+    struct row rows[TIMERS_MAX];
+    size_t count;
+    uint64_t due_us;
+    uint32_t number;
+    *is_due_out = false;
+    TRY(view->scan(view->self, TABLE_TIMER, bytes_of(NULL, 0), end, TIMERS_MAX, rows, &count));
+    for (size_t i = 0; i < count; i++)
+        *is_due_out |=
+            key_timer_parse(rows[i].key, &due_us, &run, &number) && number == LISTEN_TIMER_NUMBER;
+    return PAWL_OK;
+}
+
 enum pawl_error wf_event_expire(struct decide *decide, const struct timer_row *timer)
 {
     struct arrival_at arrival = {.namespace_name = namespace_of(timer->row), .id_key = timer->row};
@@ -521,7 +540,10 @@ enum pawl_error wf_event_expire(struct decide *decide, const struct timer_row *t
     const uint64_t overtaken_us = decide->context->overtaken_us;
     const bool is_late = be64_get(decide->command->timer_key.data) + SECOND_US < now_us ||
                          (overtaken_us != 0 && overtaken_us < arrival.id.until_us + EVENT_GRACE_US);
-    if (arrival.id.telling == 0 && arrival.id.topics.size > 0 && !is_late)
+    bool is_wanted = false; /* by one that has many before it; in a busy cluster not for ever */
+    if (now_us < arrival.id.until_us + 30 * EVENT_GRACE_US)
+        TRY(look_find(decide, &is_wanted));
+    if (arrival.id.telling == 0 && arrival.id.topics.size > 0 && !is_late && !is_wanted)
         return event_drop(decide, &arrival);
     return wf_event_timer_put(decide, TIMER_EVENT_EXPIRY, now_us + EVENT_GRACE_US,
                               arrival.id.number, arrival.id_key);
