@@ -64,13 +64,16 @@ static enum pawl_error listen_at(struct decide *decide, const struct schedule_pl
     const struct bytes key = key_topic_run(decide->arena, place->namespace_name, at, id, 0);
     if (!is_there)
         return changes_delete(&decide->changes, TABLE_TOPIC, key);
-    if (at.question != QUESTION_OF_TYPE &&
-        wf_question_ask(decide, place->namespace_name, none, every_event, at.question) ==
-            PAWL_E_LIMIT)
+    const enum pawl_error error =
+        at.question != QUESTION_OF_TYPE
+            ? wf_question_ask(decide, place->namespace_name, none, every_event, at.question)
+            : PAWL_OK;
+    if (error == PAWL_E_LIMIT)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
                          "listeners ask %d different things of events of any type already: name "
                          "the type of those that begin the workflow",
                          QUESTIONS_MAX);
+    TRY(error);
     const struct bytes name = arena_copy(decide->arena, place->name); /* a definition's own */
     if (name.data == NULL)
         return PAWL_E_NO_MEMORY;
