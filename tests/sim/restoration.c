@@ -97,16 +97,15 @@ static void intent_renew(struct sim *sim, struct host *host, uint64_t number)
     intent->is_done = false;
 }
 
-/* Whoever was told that it is done finds that it is not, and asks once more; so he does for what
- * was to follow, however that was answered. */
+/* Whoever was told that it is done, or cannot be, finds that this is not so, and asks once more; so
+ * he does for what was to follow, however that was answered. */
 static void ask_again(struct sim *sim, uint64_t last)
 {
     const struct workload *workload = &sim->workload;
     for (size_t i = 0; i < sim->ledger.operation_count; i++) {
         const struct operation *operation = &sim->ledger.operations[i];
         struct host *host = &sim->hosts[operation->host];
-        if (operation->host >= sim->plan.starter_count || operation->error != PAWL_OK ||
-            operation->answered_index <= last)
+        if (operation->host >= sim->plan.starter_count || operation->answered_index <= last)
             continue;
         intent_renew(sim, host, operation->detail);
     }

@@ -52,6 +52,26 @@ static void timer(void *self, uint64_t number)
     buffer_done(&body);
 }
 
+static void trace(const struct host *host, const struct intent *intent,
+                  const struct client_output *answer)
+{
+    static const char *const kinds[] = {
+        [REQUEST_DEPLOY] = "deploy",     [REQUEST_START] = "start",
+        [REQUEST_PUBLISH] = "event for", [REQUEST_LIMIT] = "limit",
+        [REQUEST_QUOTA] = "quota",       [REQUEST_BATCH] = "batch",
+        [REQUEST_SCHEDULE] = "schedule", [REQUEST_RETENTION_SET] = "retention"};
+    static const char *const acts[] = {
+        [CONTROL_CANCEL] = "cancel", [CONTROL_TERMINATE] = "terminate", [CONTROL_PAUSE] = "pause",
+        [CONTROL_RESUME] = "resume", [CONTROL_RETRY] = "retry",         [CONTROL_DELETE] = "delete",
+        [CONTROL_SET] = "set",       [CONTROL_MIGRATE] = "migrate",     [CONTROL_FORK] = "fork"};
+    sim_trace(host->sim, "host %u: %s %s: %s as of %llu %.*s", (unsigned)host->index,
+              intent->kind == REQUEST_CONTROL ? acts[intent->act] : kinds[intent->kind],
+              intent->workflow_id,
+              answer->error == PAWL_OK ? "done" : pawl_error_name(answer->error),
+              (unsigned long long)answer->index, (int)answer->detail.size,
+              answer->detail.size > 0 ? (const char *)answer->detail.data : "");
+}
+
 static void answer(void *self, const struct client_output *answer)
 {
     struct starter *starter = self;
@@ -82,13 +102,7 @@ static void answer(void *self, const struct client_output *answer)
         totals_count(&sim->totals, TOTAL_EVENTS_PUBLISHED);
     if (intent->kind == REQUEST_LIMIT && answer->error == PAWL_OK)
         totals_count(&sim->totals, TOTAL_LIMITS_SET);
-    sim_trace(sim, "host %u: %s %s: %s", (unsigned)host->index,
-              intent->kind == REQUEST_DEPLOY    ? "deploy"
-              : intent->kind == REQUEST_START   ? "start"
-              : intent->kind == REQUEST_PUBLISH ? "event for"
-                                                : "control",
-              intent->workflow_id,
-              answer->error == PAWL_OK ? "done" : pawl_error_name(answer->error));
+    trace(host, intent, answer);
     if (intent->kind == REQUEST_DEPLOY && answer->error != PAWL_OK)
         sim_fail(sim, "deploy", "definition %u is refused: %s: %.*s", (unsigned)intent->definition,
                  pawl_error_name(answer->error), (int)answer->detail.size,
