@@ -26,6 +26,7 @@
 /* Definitions */
 #define DEFINITION_BYTES_MAX         ((size_t)256 << 10)
 #define DEFINITION_COMPILED_MAX      ((size_t)24 << 20) /* bytes of memory that one takes */
+#define DEFINITION_LIGHT_BYTES       ((size_t)4 << 10)  /* more is compiled beside the loop */
 #define DEFINITION_TASKS_MAX         1024
 #define BRANCHES_MAX                 64  /* that run side by side */
 #define FUNCTION_ARGUMENTS_MAX       256 /* of a function under use.functions, for each call */
@@ -77,7 +78,7 @@
 #define EVENTS_KEPT_BYTES_MAX ((uint64_t)1 << 30)     /* there, of all of them */
 #define EVENT_FILTERS_MAX     32                      /* of one task */
 #define QUESTIONS_MAX         128  /* distinct ones that listeners ask of events of one type */
-#define QUESTION_FUEL         2000 /* of one answer */
+#define QUESTION_FUEL         2000 /* of an answer once DECIDE_FUEL is spent; more is heavy */
 #define LISTENERS_MAX         256  /* topics at which one run listens */
 #define ARRIVALS_MAX          256  /* events that one run has and has not looked at */
 

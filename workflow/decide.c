@@ -5,6 +5,7 @@
 #include "workflow/run/cache.h"
 #include "workflow/run/commands.h"
 #include "workflow/run/decision.h"
+#include "workflow/run/heavy.h"
 #include "workflow/run/permit.h"
 #include "workflow/tasks/kinds.h"
 
@@ -128,7 +129,7 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
         .scratch = engine_scratch(engine),
         .decision = &decision,
         .changes = {.view = view, .arena = context->arena},
-        .heavy = {.next = computed},
+        .heavy = {.next = wf_heavy_first(computed)},
         .begun_us = computed != NULL ? computed->begun_us : context->now_us,
         .random_state = seed,
         .arena_begin = context->arena->used,
@@ -171,6 +172,7 @@ enum pawl_error wf_decide_whole(struct engine *engine, const struct view *view,
         arena_reset(context->arena);
         error = wf_decide(engine, view, command, &again, decision_out);
     }
+    engine_adopt(engine, &computations);
     computations_done(&computations);
     return error;
 }

@@ -96,6 +96,8 @@ void computing_leave(struct partition *partition, const struct waiting *waiting)
     if (first_of(computing) != waiting)
         return;
     assert(!computing->is_out);
+    if (computing->job != NULL)
+        engine_adopt(partition->engine, &computing->job->computations);
     job_free(computing->job);
     computing->job = NULL;
     computing->waiting_count--;

@@ -49,6 +49,7 @@ static void defaults(struct replica_options *options)
                                             .cache_bytes_max = (size_t)2 << 20,
                                             .append_bytes_max = 1 << 20,
                                             .query_window_bytes = (size_t)4 << 20,
+                                            .light_bytes_max = DEFINITION_LIGHT_BYTES,
                                             .backup_bytes = (size_t)1 << 20,
                                             .direct_bytes_max = 64 << 10,
                                             .compare_interval_ms = 60 * 1000,
@@ -75,6 +76,7 @@ static void defaults(struct replica_options *options)
     DEFAULT(remember_bytes);
     DEFAULT(append_bytes_max);
     DEFAULT(query_window_bytes);
+    DEFAULT(light_bytes_max);
     DEFAULT(backup_bytes);
     DEFAULT(direct_bytes_max);
     DEFAULT(compare_interval_ms);
@@ -165,8 +167,10 @@ static enum pawl_error partition_open(struct replica *replica,
     partition->raft = raft_of(replica, &withheld);
     partition->memory = memory_new(&memory);
     partition->engine = engine_new();
-    if (partition->engine != NULL)
+    if (partition->engine != NULL) {
         engine_know_zones(partition->engine, replica->options.zones);
+        engine_keep_light(partition->engine, replica->options.light_bytes_max);
+    }
     partition->dispatch = dispatch_new();
     partition->nobody_free = dispatch_new();
     if (partition->raft == NULL || partition->memory == NULL || partition->engine == NULL ||

@@ -76,6 +76,25 @@ def case_work_without_end_hinders_nobody(test):
     test.check('the node stops in good order', node.wait() == 0)
 
 
+def case_largest_definition_is_compiled_beside_the_loop(test):
+    cluster = test.watched(3).form()
+    fields = ', '.join(f"{name}: '${{ .a + {n} | abs }}'" for n, name in enumerate('abcde'))
+    tasks = ''.join(f'  - t{i}: {{ set: {{ {fields} }} }}\n' for i in range(990))
+    text = LIGHT.replace('light', 'large').split('do:')[0] + 'do:\n  - look: { call: look }\n'
+    first = cluster.leader()
+    test.pawl_ok('def', 'deploy', test.write('large.yaml', text + tasks))
+    test.pawl_ok('wf', 'start', 'large', '--id', 'w', '-i', '{"a": 1}')
+    test.check('for its deployment and its first run', _metric(first, 'computations_total') == 2)
+    longest_s = _metric(first, 'turn_longest_seconds')
+    first.kill()
+    test.check('the next leader shows the run', test.pawl('wf', 'show', 'w').code == 0)
+    test.spawn('worker', test.words('run', '--type', 'look', '--', 'echo', '{"a": 1}'))
+    test.check('and ends it', test.pawl_ok('wf', 'result', 'w').json['e'] == 5)
+    test.check('having compiled it once', _metric(cluster.leader(), 'computations_total') == 1)
+    longest_s = max(longest_s, _metric(cluster.leader(), 'turn_longest_seconds'))
+    test.note(f'the longest turn of both leaders: {longest_s * 1000:.0f} ms')
+
+
 def case_tools_agree_with_a_cluster(test):
     told = test.pawl('expr', f'{DOUBLED} | {SUMMED}', stdin=json.dumps(PRICES))
     test.check('pawl expr comes to that sum', told.code == 0 and told.json == TOTAL, told)
@@ -91,4 +110,4 @@ def case_tools_agree_with_a_cluster(test):
 
 
 main([case_large_data_passes_while_the_leader_dies, case_work_without_end_hinders_nobody,
-      case_tools_agree_with_a_cluster])
+      case_largest_definition_is_compiled_beside_the_loop, case_tools_agree_with_a_cluster])

@@ -15,6 +15,7 @@ enum {
     RETRY_FULL_US = 200000,
     READ_US_MIN = 50,
     COMPUTE_US_MAX = 250000,
+    DEPLOY_US_MAX = 20000, /* there are many, one after the other, before anything else begins */
     SCRUB_US = 100,
     BOOT_AFTER_ERROR_US = 500000,
     FREE_BYTES = 1 << 30,
@@ -129,7 +130,11 @@ static void submit(void *self, struct job *job_take)
     case JOB_COMPUTE:
         computations_run(&job_take->computations);
         totals_count(&node->sim->totals, TOTAL_COMPUTATIONS);
-        trip_add(node, job_take, true, back_us(node) + random_below(&node->random, COMPUTE_US_MAX));
+        trip_add(node, job_take, true,
+                 back_us(node) +
+                     random_below(&node->random, job_take->computations.last->kind == COMPUTE_SOURCE
+                                                     ? DEPLOY_US_MAX
+                                                     : COMPUTE_US_MAX));
         break;
     }
 }

@@ -393,6 +393,7 @@ static enum pawl_error new_replica(struct sim_node *node, const struct replica_r
         .cut_bytes = plan->cut_bytes,
         .lag_bytes_max = plan->lag_bytes_max,
         .query_window_bytes = plan->query_window_bytes,
+        .light_bytes_max = plan->light_bytes_max,
         .backup_bytes = plan->backup_bytes,
         .quarantined = bytes_string(node->quarantined),
         .compare_interval_ms = ROT_COMPARE_MS,

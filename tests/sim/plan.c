@@ -201,6 +201,8 @@ struct plan plan_draw(const struct random *root)
     draw_mender(root, &plan);
     struct random walls = random_fork(root, 9);
     plan.has_walls = random_chance(&walls, 330000);
+    struct random compiling = random_fork(root, 19);
+    plan.light_bytes_max = random_chance(&compiling, 400000) ? 1 : 0;
     draw_members(root, &plan);
     draw_whole_logs(root, &plan);
     if (plan.change != CHANGE_NONE)

@@ -211,8 +211,7 @@ static bool is_spent(const struct decide *decide, const struct run *run, size_t 
 {
     if (run->reliving != NULL) /* all of it is one decision, or none */
         return false;
-    return decide->fuel_spent >= DECIDE_FUEL || decide->heavy.count > 0 ||
-           decide->changes.count >= DECISION_WRITES_MAX / 2 ||
+    return wf_is_spent(decide) || decide->changes.count >= DECISION_WRITES_MAX / 2 ||
            decide->changes.bytes + run->event_bytes + unsaved_bytes >= DECISION_BYTES_MAX / 4 ||
            decide->arena->used - decide->arena_begin >= DECIDE_ARENA_MAX;
 }

@@ -1,7 +1,5 @@
 #include "workflow/run/cache.h"
 
-#include "workflow/run/command.h"
-
 #include <stdlib.h>
 
 #include "proto/array.h"
@@ -18,6 +16,7 @@ struct cached {
 struct engine {
     const struct task_kind *const *kinds;
     const struct zones *zones; /* NULL: none */
+    size_t light_bytes_max;    /* of a row that it compiles itself */
     struct buffer scratch;
     struct cached *cached;
     size_t cached_count, cached_capacity;
@@ -40,7 +39,7 @@ struct engine *engine_of_kinds(const struct task_kind *const kinds[])
 {
     struct engine *engine = calloc(1, sizeof *engine);
     if (engine != NULL)
-        engine->kinds = kinds;
+        *engine = (struct engine){.kinds = kinds, .light_bytes_max = SIZE_MAX};
     return engine;
 }
 
@@ -76,6 +75,11 @@ void engine_know_zones(struct engine *engine, const struct zones *zones)
     engine->zones = zones;
 }
 
+void engine_keep_light(struct engine *engine, size_t row_bytes_max)
+{
+    engine->light_bytes_max = row_bytes_max;
+}
+
 const struct zones *engine_zones(const struct engine *engine)
 {
     return engine->zones;
@@ -101,36 +105,60 @@ static struct cached *cached_find(const struct engine *engine, struct bytes row)
     return NULL;
 }
 
-/* A copy of the row, and the definition compiled from it. */
-static enum pawl_error cached_make(const struct engine *engine, struct bytes row,
-                                   struct bytes document, struct cached *cached_out,
-                                   struct pawl_diag *diag)
+/* NULL: no memory; the definition is gone. */
+static struct cached *cache_add(struct engine *engine, struct bytes row,
+                                struct definition *definition_take)
 {
-    struct cached cached = {.row_bytes = row.size};
-    TRY(definition_load(document, engine->kinds, &cached.definition, diag));
-    cached.row = malloc(row.size + 1);
-    if (cached.row == NULL) {
-        definition_free(cached.definition);
-        return PAWL_E_NO_MEMORY;
+    struct cached cached = {definition_take, malloc(row.size + 1), row.size, ++engine->uses};
+    if (cached.row == NULL ||
+        !ARRAY_RESERVE(&engine->cached, &engine->cached_capacity, engine->cached_count + 1)) {
+        cached_free(&cached);
+        return NULL;
     }
     memcpy(cached.row, row.data, row.size);
-    *cached_out = cached;
+    engine->cached_bytes += bytes_of_cached(&cached);
+    engine->cached[engine->cached_count] = cached;
+    return &engine->cached[engine->cached_count++];
+}
+
+void engine_adopt(struct engine *engine, struct computations *computations)
+{
+    for (struct computation *c = computations->first; c != NULL; c = c->next) {
+        if (c->kind != COMPUTE_ROW || c->definition == NULL)
+            continue;
+        (void)cache_add(engine, c->operands[OPERAND_PROGRAM], c->definition);
+        c->definition = NULL;
+    }
+}
+
+static enum pawl_error cache_compile(struct engine *engine, struct bytes row, struct arena *arena,
+                                     struct cached **cached_out, struct pawl_diag *diag)
+{
+    struct definition *definition;
+    if (row.size > engine->light_bytes_max)
+        return PAWL_E_NOT_LOADED;
+    TRY(definition_of_row(row, engine->kinds, arena, &definition, diag));
+    *cached_out = cache_add(engine, row, definition);
+    return *cached_out != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error engine_definition(struct engine *engine, struct bytes row, struct arena *arena,
+                                  const struct definition **definition_out, struct pawl_diag *diag)
+{
+    struct cached *cached = cached_find(engine, row);
+    if (cached == NULL)
+        TRY(cache_compile(engine, row, arena, &cached, diag));
+    cached->used = ++engine->uses;
+    *definition_out = cached->definition;
     return PAWL_OK;
 }
 
-static enum pawl_error cache_add(struct engine *engine, struct bytes row, struct arena *arena,
-                                 struct cached **cached_out, struct pawl_diag *diag)
+enum pawl_error wf_definition_row(const struct changes *rows, const struct run_row *run,
+                                  struct bytes *row_out)
 {
-    struct definition_row decoded;
-    TRY(codec_decode(&schema_definition_row, row, arena, &decoded, diag));
-    if (!ARRAY_RESERVE(&engine->cached, &engine->cached_capacity, engine->cached_count + 1))
-        return PAWL_E_NO_MEMORY;
-    struct cached *cached = &engine->cached[engine->cached_count];
-    TRY(cached_make(engine, row, decoded.value, cached, diag));
-    engine->cached_count++;
-    engine->cached_bytes += bytes_of_cached(cached);
-    *cached_out = cached;
-    return PAWL_OK;
+    return changes_get(
+        rows, TABLE_DEFINITION,
+        key_definition(rows->arena, run->namespace_name, run->definition, run->version), row_out);
 }
 
 enum pawl_error wf_definition_get(struct engine *engine, const struct changes *rows,
@@ -138,13 +166,6 @@ enum pawl_error wf_definition_get(struct engine *engine, const struct changes *r
                                   const struct definition **definition_out, struct pawl_diag *diag)
 {
     struct bytes row;
-    TRY(changes_get(rows, TABLE_DEFINITION,
-                    key_definition(rows->arena, run->namespace_name, run->definition, run->version),
-                    &row));
-    struct cached *cached = cached_find(engine, row);
-    if (cached == NULL)
-        TRY(cache_add(engine, row, rows->arena, &cached, diag));
-    cached->used = ++engine->uses;
-    *definition_out = cached->definition;
-    return PAWL_OK;
+    TRY(wf_definition_row(rows, run, &row));
+    return engine_definition(engine, row, rows->arena, definition_out, diag);
 }

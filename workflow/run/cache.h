@@ -21,7 +21,16 @@ const struct zones *engine_zones(const struct engine *engine);
 /* Empties the engine's buffer for packing, makes room in the cache, and returns the buffer. */
 struct buffer *engine_scratch(struct engine *engine);
 
-/* The compiled definition that a run follows; lives until the next decide at least. */
+/* The row of the definition that a run follows. */
+MUST_USE enum pawl_error wf_definition_row(const struct changes *rows, const struct run_row *run,
+                                           struct bytes *row_out);
+/* It compiled; lives until the next decide at least. PAWL_E_NOT_LOADED: it is not in the cache, and
+ * too large for this engine to compile (engine_keep_light). */
+MUST_USE enum pawl_error engine_definition(struct engine *engine, struct bytes row,
+                                           struct arena *arena,
+                                           const struct definition **definition_out,
+                                           struct pawl_diag *diag);
+/* Both in one. */
 MUST_USE enum pawl_error wf_definition_get(struct engine *engine, const struct changes *rows,
                                            const struct run_row *run,
                                            const struct definition **definition_out,

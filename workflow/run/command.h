@@ -19,6 +19,11 @@ void engine_free(struct engine *engine);
 /* Time zones that schedules can name, beside UTC; they live as long as the engine. One that was
  * never told of any takes all for UTC: nothing begins by itself where definitions are tried. */
 void engine_know_zones(struct engine *engine, const struct zones *zones);
+/* From now on it does not compile a definition whose row is larger: a decision wants that computed,
+ * and a query ends with PAWL_E_NOT_LOADED. */
+void engine_keep_light(struct engine *engine, size_t row_bytes_max);
+/* The definitions that were compiled for a command are the engine's from now on. */
+void engine_adopt(struct engine *engine, struct computations *computations);
 
 enum command_kind {
     CMD_START = 1,

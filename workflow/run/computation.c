@@ -1,7 +1,9 @@
 #include "workflow/run/computation.h"
 
 #include "proto/limits.h"
+#include "workflow/definition/definition.h"
 #include "workflow/expression/expression.h"
+#include "workflow/rows/state.h"
 #include "workflow/schema/schema.h"
 
 static enum pawl_error copy(struct arena *arena, struct bytes bytes, struct bytes *copy_out)
@@ -54,27 +56,64 @@ static enum pawl_error expression_run(const struct computation *computation,
     return expression_evaluate(expression, &context, value_out, NULL, diag);
 }
 
+static enum pawl_error source_run(struct computation *computation)
+{
+    const struct bytes source = computation->operands[OPERAND_PROGRAM];
+    const enum pawl_error error =
+        definition_read(source, computation->kinds, &computation->definition, &computation->diag);
+    if (error == PAWL_E_INVALID &&
+        definition_read_known(source, computation->kinds, &computation->definition) ==
+            PAWL_E_NO_MEMORY)
+        return PAWL_E_NO_MEMORY;
+    return error;
+}
+
+enum pawl_error definition_of_row(struct bytes row, const struct task_kind *const kinds[],
+                                  struct arena *work, struct definition **definition_out,
+                                  struct pawl_diag *diag)
+{
+    struct definition_row decoded;
+    TRY(codec_decode(&schema_definition_row, row, work, &decoded, diag));
+    return definition_load(decoded.value, kinds, definition_out, diag);
+}
+
+static enum pawl_error run(struct computation *computation, const struct schema_means *means,
+                           struct bytes *result_out)
+{
+    const struct bytes *operands = computation->operands;
+    switch (computation->kind) {
+    case COMPUTE_EXPRESSION:
+        return expression_run(computation, means, result_out, &computation->diag);
+    case COMPUTE_SCHEMA:
+        return schema_hold(operands[OPERAND_PROGRAM], operands[OPERAND_INPUT], means,
+                           &computation->diag);
+    case COMPUTE_SOURCE:
+        return source_run(computation);
+    case COMPUTE_ROW:
+        return definition_of_row(operands[OPERAND_PROGRAM], computation->kinds, means->arena,
+                                 &computation->definition, &computation->diag);
+    }
+    return PAWL_E_INTERNAL;
+}
+
 void computations_run(struct computations *computations)
 {
     struct computation *last = computations->last;
     struct arena work = {.limit = HEAVY_ARENA_MAX + DEFINITION_COMPILED_MAX};
     uint64_t fuel = HEAVY_FUEL;
     const struct schema_means means = {.arena = &work, .fuel = &fuel};
-    struct pawl_diag diag = {.line = 0};
     struct bytes result = {NULL, 0};
-    last->error = last->is_schema ? schema_hold(last->operands[OPERAND_PROGRAM],
-                                                last->operands[OPERAND_INPUT], &means, &diag)
-                                  : expression_run(last, &means, &result, &diag);
+    last->error = run(last, &means, &result);
     last->fuel_spent = HEAVY_FUEL - fuel;
-    if (last->error != PAWL_OK)
-        result = bytes_string(diag.text);
-    if (copy(&computations->arena, result, &last->result) != PAWL_OK)
-        last->error = PAWL_E_NO_MEMORY;
+    if (last->error == PAWL_OK)
+        last->error = copy(&computations->arena, result, &last->result);
     arena_done(&work);
 }
 
 void computations_done(struct computations *computations)
 {
+    for (const struct computation *c = computations->first; c != NULL; c = c->next)
+        definition_free(c->definition);
     arena_done(&computations->arena);
     computations->first = computations->last = NULL;
 }

@@ -1,8 +1,9 @@
-/* Computations: evaluations that are too heavy for a decision, made wherever that hinders nobody.
+/* Computations: work that is too heavy for a decision, done wherever that hinders nobody.
  *
  * 1. A decision that meets one stops without a trace and names it. Its caller keeps a copy, has it
  * computed, and decides the command afresh with all that was computed for it so far.
- * 2. A result is taken only in the same place of the decision, for the same program and values.
+ * 2. The value of an expression or a schema is taken only in the same place of the decision, for
+ * the same program and values; a compiled definition wherever it is needed.
  * 3. So that these come out the same, the command keeps the random bits of the attempt that named
  * the first one, and its time as far as expressions can see it. All else goes by the clock.
  * 4. Limits are counts: what is heavy, and what is too heavy, is the same on every machine.
@@ -13,6 +14,16 @@
 #include "proto/arena.h"
 #include "proto/error.h"
 
+struct definition;
+struct task_kind;
+
+enum computation_kind {                     /* by what its program is */
+                        COMPUTE_EXPRESSION, /* its text */
+                        COMPUTE_SCHEMA,
+                        COMPUTE_SOURCE, /* the text of a definition that is to be deployed */
+                        COMPUTE_ROW,    /* of a definition that is */
+};
+
 /* Behind these stand the variables, each as its name and its value. */
 enum { OPERAND_PROGRAM, OPERAND_INPUT, OPERAND_VARIABLES };
 
@@ -22,14 +33,18 @@ struct computation {
     uint64_t begun_us, seed; /* of its command */
     bool is_anew; /* what was computed before does not fit any more: the run has changed since */
 
+    enum computation_kind kind;
     uint32_t ordinal; /* among all evaluations of the decision */
-    bool is_schema;   /* its program; else that is the text of an expression */
     uint64_t now_us;
+    const struct task_kind *const *kinds; /* with which a definition is compiled */
     struct bytes *operands;
     size_t operand_count;
 
-    enum pawl_error error; /* as of expression_evaluate, or schema_hold */
-    struct bytes result;   /* the value; of an error, what people read */
+    enum pawl_error error; /* as of expression_evaluate, schema_hold, definition_read */
+    struct pawl_diag diag;
+    struct bytes result;
+    /* Its own. Beside an error: what the text was to a release that checked less, or NULL. */
+    struct definition *definition;
     uint64_t fuel_spent;
 };
 
@@ -42,8 +57,13 @@ struct computations {
 /* A copy that borrows nothing becomes the last one. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error computations_add(struct computations *computations,
                                           const struct computation *wanted);
-/* The last one gets its result. On any thread; takes up to HEAVY_FUEL. */
+/* The last one gets its result. On any thread; an evaluation takes up to HEAVY_FUEL. */
 void computations_run(struct computations *computations);
 void computations_done(struct computations *computations);
+
+/* COMPUTE_ROW, at once. Errors as of definition_load. */
+MUST_USE enum pawl_error definition_of_row(struct bytes row, const struct task_kind *const kinds[],
+                                           struct arena *work, struct definition **definition_out,
+                                           struct pawl_diag *diag);
 
 #endif

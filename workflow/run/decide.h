@@ -56,4 +56,10 @@ struct decide {
     struct fault fault;
 };
 
+/* What can be left to a later decision is. */
+static inline bool wf_is_spent(const struct decide *decide)
+{
+    return decide->fuel_spent >= DECIDE_FUEL || decide->heavy.count > 0;
+}
+
 #endif

@@ -1,10 +1,10 @@
 /* Deploying a definition. A version never changes once it is there; deploying the same document
  * again is no change. */
 #include "workflow/run/audit.h"
-#include "workflow/run/cache.h"
 #include "workflow/run/commands.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/declared.h"
+#include "workflow/run/heavy.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/permit.h"
 #include "workflow/run/request.h"
@@ -170,50 +170,39 @@ static enum pawl_error deploy_new(struct decide *decide, const struct definition
     return wf_request_expire(decide, decide->command->request);
 }
 
-/* What is deployed already may come again, whatever is checked since. Returns `refusal`, which the
- * text has met, if it is not. */
-static enum pawl_error deployed_read(struct decide *decide, enum pawl_error refusal,
-                                     struct definition **definition_out)
+/* What is deployed already may come again, whatever is checked since. Else the text is refused. */
+static enum pawl_error refusal_check(struct decide *decide, const struct computation *read)
 {
-    struct definition *known;
+    const struct definition *known = read->definition;
     struct definition_row row;
-    if (definition_read_known(decide->command->deploy.source, engine_kinds(decide->engine),
-                              &known) != PAWL_OK)
-        return refusal;
-    enum pawl_error error = wf_permit(decide, known->namespace_name);
+    enum pawl_error error =
+        known != NULL ? wf_permit(decide, known->namespace_name) : PAWL_E_NOT_FOUND;
     if (error == PAWL_OK)
         error = changes_get_row(
             &decide->changes, TABLE_DEFINITION,
             key_definition(decide->arena, known->namespace_name, known->name, known->version),
             &schema_definition_row, &row);
-    if (error == PAWL_OK && bytes_equal(row.value, known->value)) {
-        *definition_out = known;
-        decide->decision->diag = (struct pawl_diag){0};
-        return PAWL_OK;
-    }
-    definition_free(known);
-    return error == PAWL_OK || error == PAWL_E_NOT_FOUND ? refusal : error;
+    if (error != PAWL_E_NOT_FOUND && (error != PAWL_OK || bytes_equal(row.value, known->value)))
+        return error;
+    decide->decision->diag = read->diag;
+    return read->error;
 }
 
+/* Whose a text is, nobody knows before it is read: all of them wait as those of one namespace. */
 enum pawl_error wf_deploy(struct decide *decide)
 {
-    struct definition *definition;
+    const struct computation *read;
     bool is_answered;
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
         return PAWL_OK;
-    enum pawl_error error =
-        definition_read(decide->command->deploy.source, engine_kinds(decide->engine), &definition,
-                        &decide->decision->diag);
-    if (error == PAWL_E_INVALID)
-        error = deployed_read(decide, error, &definition);
-    TRY(error);
-    error = wf_permit(decide, definition->namespace_name);
-    if (error == PAWL_OK && definition->level > decide->context->level)
-        error = diag_fail(&decide->decision->diag, PAWL_E_VERSION,
-                          "not all nodes run the release that knows this: upgrade them first");
-    if (error == PAWL_OK)
-        error = deploy_new(decide, definition);
-    definition_free(definition);
-    return error;
+    TRY(wf_heavy_compiled(decide, COMPUTE_SOURCE, BYTES_LITERAL(""), decide->command->deploy.source,
+                          &read));
+    if (read->error != PAWL_OK)
+        TRY(refusal_check(decide, read));
+    TRY(wf_permit(decide, read->definition->namespace_name));
+    if (read->definition->level > decide->context->level)
+        return diag_fail(&decide->decision->diag, PAWL_E_VERSION,
+                         "not all nodes run the release that knows this: upgrade them first");
+    return deploy_new(decide, read->definition);
 }

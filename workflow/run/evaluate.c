@@ -178,6 +178,15 @@ static enum pawl_error memory_check(struct decide *decide)
     return wf_fault(decide, PROBLEM_EXPRESSION, "the expressions of a task take too much memory");
 }
 
+static enum pawl_error heavy_get(struct decide *decide, const struct run *run,
+                                 struct evaluation asked, struct bytes *value_out,
+                                 struct pawl_diag *diag)
+{
+    asked.namespace_name = run->row.namespace_name;
+    asked.is_relived = run->reliving != NULL;
+    return wf_heavy_get(decide, &asked, value_out, diag);
+}
+
 static enum pawl_error evaluate(struct decide *decide, struct run *run, const struct place *place,
                                 const struct expression *expression, struct bytes *value_out)
 {
@@ -187,26 +196,13 @@ static enum pawl_error evaluate(struct decide *decide, struct run *run, const st
     for (uint32_t slot = 0; used != 0; slot++, used >>= 1)
         if ((used & 1) != 0)
             TRY(variable_get(decide, run, place, slot, &variables[slot]));
-    const uint64_t given = fuel_left(decide);
-    uint64_t fuel = given;
-    struct expression_context context = {
-        .input = place->dot,
-        .variables = variables,
-        .now_us = decide->begun_us,
-        .fuel = &fuel,
-        .arena = decide->arena,
-    };
+    const struct evaluation asked = {
+        .expression = expression, .input = place->dot, .variables = variables};
     struct pawl_diag diag;
     struct bytes value;
-    enum pawl_error error = wf_heavy_is_next(decide)
-                                ? PAWL_E_LIMIT
-                                : expression_evaluate(expression, &context, &value, NULL, &diag);
-    decide->fuel_spent += given - fuel;
-    if (error == PAWL_E_LIMIT) {
-        const struct evaluation heavy = {
-            .expression = expression, .input = place->dot, .variables = variables};
-        error = wf_heavy_get(decide, run, &heavy, &value, &diag);
-    }
+    enum pawl_error error = wf_light_get(decide, &asked, fuel_left(decide), &value, &diag);
+    if (error == PAWL_E_LIMIT)
+        error = heavy_get(decide, run, asked, &value, &diag);
     if (error == PAWL_E_EXPRESSION)
         return wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text);
     TRY(error);
@@ -387,7 +383,7 @@ static enum pawl_error schema_ask(struct decide *decide, const struct run *run, 
     decide->fuel_spent += given - fuel;
     if (error == PAWL_E_LIMIT) {
         const struct evaluation heavy = {.schema = schema, .input = value};
-        error = wf_heavy_get(decide, run, &heavy, &value, &diag);
+        error = heavy_get(decide, run, heavy, &value, &diag);
     }
     if (error != PAWL_E_EXPRESSION)
         return error;

@@ -1,6 +1,18 @@
 #include "workflow/run/heavy.h"
 
-static struct computation *computation_of(struct decide *decide, const struct run *run,
+#include "workflow/run/cache.h"
+
+/* ---- expressions and schemas ---- */
+
+const struct computation *wf_heavy_first(const struct computation *computed)
+{
+    while (computed != NULL && computed->kind != COMPUTE_EXPRESSION &&
+           computed->kind != COMPUTE_SCHEMA)
+        computed = computed->next;
+    return computed;
+}
+
+static struct computation *computation_of(struct decide *decide,
                                           const struct evaluation *evaluation)
 {
     const struct expression *expression = evaluation->expression;
@@ -20,10 +32,10 @@ static struct computation *computation_of(struct decide *decide, const struct ru
         operands[count++] = expression_slot_name(expression, slot);
         operands[count++] = evaluation->variables[slot];
     }
-    *wanted = (struct computation){.namespace_name = run->row.namespace_name,
+    *wanted = (struct computation){.namespace_name = evaluation->namespace_name,
                                    .is_anew = decide->heavy.next != NULL,
                                    .ordinal = decide->heavy.ordinal,
-                                   .is_schema = expression == NULL,
+                                   .kind = expression != NULL ? COMPUTE_EXPRESSION : COMPUTE_SCHEMA,
                                    .now_us = decide->begun_us,
                                    .operands = operands,
                                    .operand_count = count};
@@ -32,7 +44,7 @@ static struct computation *computation_of(struct decide *decide, const struct ru
 
 static bool is_same(const struct computation *a, const struct computation *b)
 {
-    if (a->ordinal != b->ordinal || a->is_schema != b->is_schema || a->now_us != b->now_us ||
+    if (a->ordinal != b->ordinal || a->kind != b->kind || a->now_us != b->now_us ||
         a->operand_count != b->operand_count)
         return false;
     for (size_t i = 0; i < a->operand_count; i++)
@@ -42,9 +54,10 @@ static bool is_same(const struct computation *a, const struct computation *b)
 }
 
 /* A past was many decisions: to fail here would make it another one. */
-static enum pawl_error refuse(struct decide *decide, const struct run *run, struct pawl_diag *diag)
+static enum pawl_error refuse(struct decide *decide, const struct evaluation *evaluation,
+                              struct pawl_diag *diag)
 {
-    if (run->reliving != NULL)
+    if (evaluation->is_relived)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
                          "what the run computed before that step is too much to be gone through "
                          "again: choose an earlier one, or move the run");
@@ -57,34 +70,57 @@ static enum pawl_error result_take(struct decide *decide, struct bytes *value_ou
 {
     struct heavy *heavy = &decide->heavy;
     const struct computation *computed = heavy->next;
-    heavy->next = computed->next;
+    heavy->next = wf_heavy_first(computed->next);
     heavy->count++;
     heavy->bytes += computed->result.size;
     heavy->fuel_spent += computed->fuel_spent;
     if (computed->error == PAWL_E_NO_MEMORY)
         return computed->error;
     if (computed->error != PAWL_OK)
-        return diag_fail(diag, PAWL_E_EXPRESSION, "%.*s", (int)computed->result.size,
-                         computed->result.size > 0 ? (const char *)computed->result.data : "");
+        return diag_fail(diag, PAWL_E_EXPRESSION, "%s", computed->diag.text);
     *value_out = arena_copy(decide->arena, computed->result);
     return value_out->size == computed->result.size ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
-enum pawl_error wf_heavy_get(struct decide *decide, const struct run *run,
-                             const struct evaluation *evaluation, struct bytes *value_out,
-                             struct pawl_diag *diag)
+enum pawl_error wf_heavy_get(struct decide *decide, const struct evaluation *evaluation,
+                             struct bytes *value_out, struct pawl_diag *diag)
 {
     struct heavy *heavy = &decide->heavy;
-    struct computation *wanted = computation_of(decide, run, evaluation);
+    struct computation *wanted = computation_of(decide, evaluation);
     if (wanted == NULL)
         return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < wanted->operand_count; i++)
         heavy->bytes += wanted->operands[i].size;
     if (heavy->count >= HEAVIES_MAX || heavy->bytes > HEAVIES_BYTES_MAX ||
         heavy->fuel_spent >= HEAVIES_FUEL)
-        return refuse(decide, run, diag);
+        return refuse(decide, evaluation, diag);
     if (heavy->next != NULL && is_same(heavy->next, wanted))
         return result_take(decide, value_out, diag);
     heavy->wanted = wanted;
+    return PAWL_E_NOT_LOADED;
+}
+
+/* ---- definitions ---- */
+
+enum pawl_error wf_heavy_compiled(struct decide *decide, enum computation_kind kind,
+                                  struct bytes namespace_name, struct bytes program,
+                                  const struct computation **computed_out)
+{
+    for (const struct computation *c = decide->context->computed; c != NULL; c = c->next)
+        if (c->kind == kind && bytes_equal(c->operands[OPERAND_PROGRAM], program)) {
+            *computed_out = c;
+            return PAWL_OK;
+        }
+    struct computation *wanted = ARENA_NEW(decide->arena, struct computation);
+    struct bytes *operand = ARENA_NEW(decide->arena, struct bytes);
+    if (wanted == NULL || operand == NULL)
+        return PAWL_E_NO_MEMORY;
+    *operand = program;
+    *wanted = (struct computation){.namespace_name = namespace_name,
+                                   .kind = kind,
+                                   .kinds = engine_kinds(decide->engine),
+                                   .operands = operand,
+                                   .operand_count = 1};
+    decide->heavy.wanted = wanted;
     return PAWL_E_NOT_LOADED;
 }

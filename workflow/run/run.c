@@ -5,6 +5,7 @@
 #include "workflow/run/attributes.h"
 #include "workflow/run/cache.h"
 #include "workflow/run/decision.h"
+#include "workflow/run/heavy.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/quota.h"
 #include "workflow/run/value.h"
@@ -53,11 +54,27 @@ enum pawl_error wf_run_load(struct decide *decide, struct id128 id, struct run *
     return PAWL_OK;
 }
 
+static enum pawl_error definition_get(struct decide *decide, const struct run_row *run,
+                                      const struct definition **definition_out)
+{
+    const struct computation *compiled;
+    struct bytes row;
+    TRY(wf_definition_row(&decide->changes, run, &row));
+    const enum pawl_error error = engine_definition(decide->engine, row, decide->arena,
+                                                    definition_out, &decide->decision->diag);
+    if (error != PAWL_E_NOT_LOADED)
+        return error;
+    TRY(wf_heavy_compiled(decide, COMPUTE_ROW, run->namespace_name, row, &compiled));
+    if (compiled->error != PAWL_OK)
+        return diag_fail(&decide->decision->diag, compiled->error, "%s", compiled->diag.text);
+    *definition_out = compiled->definition;
+    return PAWL_OK;
+}
+
 enum pawl_error wf_version_get(struct decide *decide, const struct run_row *row,
                                const struct definition **definition_out)
 {
-    const enum pawl_error error = wf_definition_get(decide->engine, &decide->changes, row,
-                                                    definition_out, &decide->decision->diag);
+    const enum pawl_error error = definition_get(decide, row, definition_out);
     if (error != PAWL_E_NOT_FOUND)
         return error;
     return diag_fail(&decide->decision->diag, error, "the definition '%.*s' has no version '%.*s'",

@@ -63,8 +63,7 @@ static enum pawl_error plan_get(struct decide *decide, const struct schedule_pla
     const struct run_row run = {.namespace_name = place->namespace_name,
                                 .definition = place->name,
                                 .version = plan->row.version};
-    TRY(wf_definition_get(decide->engine, &decide->changes, &run, &definition,
-                          &decide->decision->diag));
+    TRY(wf_version_get(decide, &run, &definition));
     plan->schedule = definition->schedule;
     if (plan->schedule == NULL)
         return PAWL_E_CORRUPT;

@@ -35,6 +35,7 @@ static int begin(void **state)
     single_attach(single, 1, 1, 1);
     single_attach_holder(single, 2, 2, 1, "a.work", SINGLE_HANDOUTS_MAX, NULL, 0);
     single->holds_computations = true;
+    single->replica->partition.computing.count = 0;
     *state = single;
     return 0;
 }
@@ -129,16 +130,52 @@ static void test_run_that_is_terminated_meanwhile_stays_so(void **state)
     assert_int_equal(single->handouts.count, 1);
 }
 
-static void test_start_whose_definition_is_another_by_then_is_computed_anew(void **state)
+static void test_run_whose_data_are_others_by_then_is_computed_anew(void **state)
 {
+    static const uint8_t note[] = {0x81, 0xa4, 'n', 'o', 't', 'e', 0x01};
     struct single *single = *state;
-    start(single, 1, "default", "heavy");
-    single_deploy(single, 6,
-                  "document: { dsl: '1.0.3', namespace: default, name: heavy, version: '2.0.0' }\n"
-                  "do: [ " HEAVY ", " WORK " ]");
+    const struct msg_control control = {.act = CONTROL_SET,
+                                        .workflow_id = BYTES_LITERAL("1"),
+                                        .variables = bytes_of(note, sizeof note)};
+    start(single, 1, "default", "later");
+    single_sleep(single, 2 * SECOND_US);
+    ask(single, 2, REQUEST_CONTROL, &schema_control, &control);
+    assert_true(single->answers[2].is_here && single->answers[2].error == PAWL_OK);
     release(single);
     assert_int_equal(single->replica->partition.computing.count, 2);
     assert_int_equal(single->handouts.count, 1);
+}
+
+/* Larger than what the loop compiles. */
+static void large_write(struct buffer *out)
+{
+    const struct bytes tasks = BYTES_LITERAL("\ndo: [ " WORK " ]");
+    const struct bytes head = BYTES_LITERAL(
+        "document:\n  dsl: '1.0.3'\n  namespace: default\n  name: large\n  version: '1.0.0'\n"
+        "  summary: ");
+    buffer_append(out, head.data, head.size);
+    memset(buffer_extend(out, DEFINITION_LIGHT_BYTES), 'x', DEFINITION_LIGHT_BYTES);
+    buffer_append(out, tasks.data, tasks.size);
+}
+
+static void test_large_definition_is_compiled_beside_the_loop_and_once_for_all(void **state)
+{
+    struct single *single = *state;
+    struct buffer text = {.limit = 0};
+    large_write(&text);
+    ask(single, 0, REQUEST_DEPLOY, &schema_deploy, &(struct msg_deploy){buffer_bytes(&text)});
+    buffer_done(&text);
+    assert_false(single->answers[0].is_here);
+    release(single);
+    assert_true(single->answers[0].is_here && single->answers[0].error == PAWL_OK);
+    single->holds_computations = true;
+    for (uint8_t i = 1; i <= 3; i++)
+        start(single, i, "default", "large");
+    start(single, 4, "default", "light");
+    assert_true(single->answers[4].is_here && !single->answers[1].is_here);
+    release(single);
+    assert_int_equal(single->handouts.count, 3);
+    assert_int_equal(single->replica->partition.computing.count, 2);
 }
 
 static void test_namespace_that_brings_too_much_is_refused_alone(void **state)
@@ -181,7 +218,8 @@ int main(void)
         TEST(test_namespaces_take_turns),
         TEST(test_event_stays_for_who_waits_to_take_it),
         TEST(test_run_that_is_terminated_meanwhile_stays_so),
-        TEST(test_start_whose_definition_is_another_by_then_is_computed_anew),
+        TEST(test_run_whose_data_are_others_by_then_is_computed_anew),
+        TEST(test_large_definition_is_compiled_beside_the_loop_and_once_for_all),
         TEST(test_namespace_that_brings_too_much_is_refused_alone),
         TEST(test_result_that_comes_after_the_role_has_ended_is_nobodys),
     };
