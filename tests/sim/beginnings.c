@@ -95,7 +95,9 @@ static void event_heard(const struct page *page, const struct row_write *write)
         row.topics.size == 0 || row.telling > 0 || (heard = news_at(page, row.number)) == NULL)
         return;
     heard->is_heard = true;
-    for (size_t i = 0; i < beginnings->news_count && heard->paired_count == 0; i++) {
+    heard->is_gone = row.closed_us != 0; /* it stays for tasks alone */
+    for (size_t i = 0; i < beginnings->news_count && heard->paired_count == 0 && !heard->is_gone;
+         i++) {
         const struct news *other = &beginnings->news[i];
         if (other != heard && other->is_heard && !other->is_gone && other->paired_count == 0 &&
             other->n == heard->n && beginnings->paired_since != 0 &&

@@ -89,20 +89,46 @@ static bool was_waiting(const struct page *page, struct id128 run, const struct 
     return false;
 }
 
-/* The oldest event at a topic that the run has not had. */
-static struct event_number oldest_at(const struct page *page, struct id128 run, struct topic topic)
+static bool id_before(const struct page *page, struct bytes event, struct event_id_row *id_out)
 {
-    enum { EVENTS_MAX = 64 };
+    struct bytes value;
+    uint64_t sum[2];
+    wf_event_sum(event, sum);
+    return row_before(page, TABLE_EVENT_ID, key_event_id(page->arena, space, sum), &value) &&
+           codec_decode(&schema_event_id_row, value, page->arena, id_out, NULL) == PAWL_OK;
+}
+
+static bool event_before(const struct page *page, struct event_number number,
+                         struct bytes *event_out)
+{
+    struct event_row row;
+    struct bytes value;
+    if (!row_before(page, TABLE_EVENT, key_event(page->arena, space, number), &value) ||
+        codec_decode(&schema_event_row, value, page->arena, &row, NULL) != PAWL_OK)
+        return false;
+    *event_out = row.event;
+    return true;
+}
+
+static bool is_there_for(const struct event_id_row *id, const struct task_frame *frame)
+{
+    return id->closed_us == 0 || frame->started_us < id->closed_us;
+}
+
+/* The oldest event at a topic that is there for a task, and that its run has not had. */
+static struct event_number oldest_at(const struct page *page, struct id128 run,
+                                     const struct task_frame *frame, struct topic topic)
+{
+    enum { EVENTS_MAX = 128 };
     struct row rows[EVENTS_MAX];
     const size_t count = rows_before(page, TABLE_TOPIC, key_topic_events(page->arena, space, topic),
                                      rows, EVENTS_MAX);
     for (size_t i = 0; i < count; i++) {
         const struct event_number number = key_topic_number(rows[i].key);
-        struct event_row row;
-        struct bytes value;
-        if (row_before(page, TABLE_EVENT, key_event(page->arena, space, number), &value) &&
-            codec_decode(&schema_event_row, value, page->arena, &row, NULL) == PAWL_OK &&
-            !has_had(page, run, row.event))
+        struct event_id_row id;
+        struct bytes event;
+        if (event_before(page, number, &event) && !has_had(page, run, event) &&
+            id_before(page, event, &id) && is_there_for(&id, frame))
             return number;
     }
     return (struct event_number){UINT64_MAX, 0};
@@ -113,21 +139,22 @@ static void order_check(const struct page *page, struct id128 run, const struct 
 {
     const struct token_row *tokens = row->tokens.elements;
     struct event_id_row known;
-    struct bytes value;
-    uint64_t sum[2];
-    wf_event_sum(event, sum);
-    if (!row_before(page, TABLE_EVENT_ID, key_event_id(page->arena, space, sum), &value) ||
-        codec_decode(&schema_event_id_row, value, page->arena, &known, NULL) != PAWL_OK)
+    if (!id_before(page, event, &known))
         return; /* it was for this run alone */
     for (size_t i = 0; i < row->tokens.count; i++) {
+        const struct task_frame *frame = token_row_top(&tokens[i]);
         struct listening listening;
         if (tokens[i].state != TOKEN_LISTEN ||
-            codec_decode(&schema_listening, token_row_top(&tokens[i])->listening, page->arena,
-                         &listening, NULL) != PAWL_OK)
+            codec_decode(&schema_listening, frame->listening, page->arena, &listening, NULL) !=
+                PAWL_OK)
             continue;
+        if (!is_there_for(&known, frame))
+            sim_fail(page->sim, "P7", "entry %llu: %.*s takes an event whose time was over",
+                     (ull)page->index, (int)row->workflow_id.size,
+                     (const char *)row->workflow_id.data);
         const struct listening_filter *filters = listening.filters.elements;
         for (size_t k = 0; k < listening.filters.count; k++)
-            if (event_number_is_before(oldest_at(page, run, filters[k].topic), known.number))
+            if (event_number_is_before(oldest_at(page, run, frame, filters[k].topic), known.number))
                 sim_fail(page->sim, "P7", "entry %llu: %.*s takes an event before an earlier one",
                          (ull)page->index, (int)row->workflow_id.size,
                          (const char *)row->workflow_id.data);
@@ -193,25 +220,31 @@ static void record_read(const struct page *page, const struct row_write *write)
 
 /* ---- the end of an event ---- */
 
-/* A task of the run has waited at the topic since before then. */
-static bool has_waited(const struct page *page, struct id128 run, struct topic topic,
-                       uint64_t until_us)
+static bool listens_at(const struct page *page, const struct task_frame *frame, struct topic topic)
+{
+    struct listening listening;
+    if (frame->listening.size == 0 ||
+        codec_decode(&schema_listening, frame->listening, page->arena, &listening, NULL) != PAWL_OK)
+        return false;
+    const struct listening_filter *filters = listening.filters.elements;
+    for (size_t i = 0; i < listening.filters.count; i++)
+        if (filters[i].topic.question == topic.question && filters[i].topic.answer == topic.answer)
+            return true;
+    return false;
+}
+
+/* A task of the run has listened at the topic since before then, busy or not. */
+static bool has_listened(const struct page *page, struct id128 run, struct topic topic,
+                         uint64_t until_us)
 {
     struct run_row row;
     if (!header_before(page, run, &row))
         return false;
     const struct token_row *tokens = row.tokens.elements;
     for (size_t i = 0; i < row.tokens.count; i++) {
-        const struct task_frame *frame = token_row_top(&tokens[i]);
-        struct listening listening;
-        if (tokens[i].state != TOKEN_LISTEN || frame->started_us >= until_us ||
-            codec_decode(&schema_listening, frame->listening, page->arena, &listening, NULL) !=
-                PAWL_OK)
-            continue;
-        const struct listening_filter *filters = listening.filters.elements;
-        for (size_t k = 0; k < listening.filters.count; k++)
-            if (filters[k].topic.question == topic.question &&
-                filters[k].topic.answer == topic.answer)
+        const struct task_frame *frames = tokens[i].frames.elements;
+        for (size_t k = 0; k < tokens[i].frames.count; k++)
+            if (frames[k].started_us < until_us && listens_at(page, &frames[k], topic))
                 return true;
     }
     return false;
@@ -222,25 +255,19 @@ static void event_gone(const struct page *page, const struct row_write *write)
     enum { RUNS_MAX = 256 };
     const struct event_number number = key_topic_number(write->key);
     struct event_id_row known;
-    struct event_row row;
-    struct bytes value;
-    uint64_t sum[2];
-    if (!row_before(page, TABLE_EVENT, write->key, &value) ||
-        codec_decode(&schema_event_row, value, page->arena, &row, NULL) != PAWL_OK)
+    struct bytes event;
+    if (!event_before(page, number, &event) || !id_before(page, event, &known))
         return;
-    wf_event_sum(row.event, sum);
-    if (!row_before(page, TABLE_EVENT_ID, key_event_id(page->arena, space, sum), &value) ||
-        codec_decode(&schema_event_id_row, value, page->arena, &known, NULL) != PAWL_OK)
-        return;
+    if (known.closed_us != 0)
+        totals_count(&page->sim->totals, TOTAL_EVENTS_OWED);
     for (size_t at = 0; at < known.topics.size; at += TOPIC_BYTES) {
-        const struct topic topic = {be64_get(known.topics.data + at),
-                                    be64_get(known.topics.data + at + 8)};
+        const struct topic topic = topic_at(known.topics, at);
         struct row rows[RUNS_MAX];
         const size_t count = rows_before(page, TABLE_TOPIC,
                                          key_topic_runs(page->arena, space, topic), rows, RUNS_MAX);
         for (size_t i = 0; i < count; i++)
-            if (has_waited(page, key_topic_listener(rows[i].key), topic, known.until_us) &&
-                !has_had(page, key_topic_listener(rows[i].key), row.event))
+            if (has_listened(page, key_topic_listener(rows[i].key), topic, known.until_us) &&
+                !has_had(page, key_topic_listener(rows[i].key), event))
                 sim_fail(page->sim, "P7", "entry %llu: event %llu goes, and not all have had it",
                          (ull)page->index, (ull)number.index);
     }

@@ -291,6 +291,26 @@ static void add_events(struct workload *workload, const struct random *root,
     }
 }
 
+/* In some runs more comes at once, and for a short time, than a task that is busy sets aside. */
+static void add_bursts(struct workload *workload, const struct random *root,
+                       const struct plan *plan)
+{
+    struct random random = random_fork(root, 20);
+    if (!plan->has_mender || random_chance(&random, 700000))
+        return;
+    for (uint32_t burst = 0; burst < 2; burst++) {
+        struct intent event = {
+            .kind = REQUEST_PUBLISH,
+            .at_us = random_between(&random, plan->start_from_us, plan->start_until_us)};
+        snprintf(event.workflow_id, sizeof event.workflow_id, "burst-%u", (unsigned)burst);
+        for (event.step = 0; event.step < 24; event.step++) {
+            event.request = random_id(&random);
+            event.input = (int32_t)random_below(&random, 5);
+            *intent_add(workload) = event;
+        }
+    }
+}
+
 static bool is_run_by_others(uint32_t definition)
 {
     const char *name = sim_definitions[definition].name;
@@ -354,6 +374,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     add_limits(workload, root, plan);
     add_batches(workload, root, plan);
     add_quotas(workload, root, plan);
+    add_bursts(workload, root, plan);
 }
 
 void workload_done(struct workload *workload)

@@ -25,6 +25,7 @@ static const struct field event_id_row_fields[] = {
     FIELD(struct event_id_row, telling, 6, FIELD_U32),
     FIELD(struct event_id_row, is_over, 7, FIELD_BOOL),
     FIELD(struct event_id_row, timer_last, 8, FIELD_U32),
+    FIELD(struct event_id_row, closed_us, 9, FIELD_U64),
 };
 const struct schema schema_event_id_row =
     SCHEMA("event-id-row", struct event_id_row, event_id_row_fields);
@@ -62,6 +63,7 @@ static const struct field listening_fields[] = {
     FIELD(struct listening, filters, 6, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_listening_filter),
     FIELD(struct listening, links, 7, FIELD_MESSAGE, .is_list = true, .schema = &schema_event_link),
+    NUMBER(struct listening, aside, 8),
 };
 const struct schema schema_listening = SCHEMA("listening", struct listening, listening_fields);
 
@@ -195,6 +197,11 @@ struct bytes key_topic_runs(struct arena *arena, struct bytes namespace_name, st
 {
     const struct key key = key_at_topic(arena, namespace_name, topic, AT_TOPIC_RUN);
     return key_bytes(&key);
+}
+
+struct bytes key_namespace(struct bytes key)
+{
+    return bytes_of(key.data, strnlen((const char *)key.data, key.size));
 }
 
 struct event_number key_topic_number(struct bytes key)

@@ -32,6 +32,11 @@ enum {
     TOPIC_BYTES = 16,     /* in a list of them */
 };
 
+static inline struct topic topic_at(struct bytes topics, size_t at)
+{
+    return (struct topic){be64_get(topics.data + at), be64_get(topics.data + at + 8)};
+}
+
 /* An event that is kept, as it was published. */
 struct event_row {
     struct bytes event;
@@ -53,6 +58,7 @@ struct event_id_row {
     uint32_t telling;    /* topics with listeners, and schedules, that still have to be told */
     bool is_over;        /* it has gone */
     uint32_t timer_last; /* number of the last of the timers that do so */
+    uint64_t closed_us;  /* it stays only for tasks that began before; 0: its time is not over */
 };
 
 struct question_row {
@@ -64,12 +70,13 @@ struct question_row {
 
 /* Of a listen task that has begun, in its frame. */
 struct listening {
-    uint32_t number;          /* of the run: which of its listeners this is */
-    struct event_number seen; /* later events have not been looked at */
-    bool is_behind;           /* its questions have not been answered by all events yet */
-    bool has_passed;          /* an event at its topics was looked at and left there */
-    struct list filters;      /* struct listening_filter: those of the task, in their order */
-    struct list links;        /* struct event_link */
+    uint32_t number;           /* of the run: which of its listeners this is */
+    struct event_number seen;  /* later events have not been looked at */
+    struct event_number aside; /* while it was busy: what it wants up to here is with its run */
+    bool is_behind;            /* its questions have not been answered by all events yet */
+    bool has_passed;           /* an event at its topics was looked at and left there */
+    struct list filters;       /* struct listening_filter: those of the task, in their order */
+    struct list links;         /* struct event_link */
 };
 struct listening_filter {
     struct topic topic;
@@ -110,6 +117,8 @@ struct bytes key_topic_run(struct arena *arena, struct bytes namespace_name, str
 /* What all keys of that kind at the topic begin with; answer 0: at all topics of its question. */
 struct bytes key_topic_events(struct arena *arena, struct bytes namespace_name, struct topic topic);
 struct bytes key_topic_runs(struct arena *arena, struct bytes namespace_name, struct topic topic);
+/* What each of them begins with, but those of key_taken. */
+struct bytes key_namespace(struct bytes key);
 /* The end of a key of an event, and of a run; and what that of a run begins with. */
 struct event_number key_topic_number(struct bytes key);
 struct id128 key_topic_listener(struct bytes key);

@@ -5,6 +5,9 @@
 #include "workflow/run/timer_rows.h"
 #include "workflow/run/topics.h"
 
+/* Of the largest events they are half of what a run may hold. */
+enum { ASIDE_MAX = 16 };
+
 static struct event_number later_of(struct event_number a, struct event_number b)
 {
     return event_number_is_before(a, b) ? b : a;
@@ -31,6 +34,7 @@ enum pawl_error wf_listeners_find(struct decide *decide, const struct run *run,
             struct listener *listener = &listeners->all[listeners->count++];
             *listener = (struct listener){
                 .token = token, .frame = frame, .is_waiting = is_waiting(token, i)};
+            listener->sets_aside = !listener->is_waiting && run->row.arrivals.count < ASIDE_MAX;
             TRY(wf_listening_get(decide, frame, &listener->listening));
         }
     return PAWL_OK;
@@ -72,7 +76,11 @@ enum pawl_error wf_coming_find(struct decide *decide, const struct run *run,
                 event_number_is_before(arrivals[k].number, next) &&
                 event_number_is_before(arrivals[k].number, coming->number))
                 *coming = (struct coming){arrivals[k].number, k + 1};
-        TRY(topics_search(decide, run, &listener->listening, seen, coming));
+        if (listener->is_waiting)
+            TRY(topics_search(decide, run, &listener->listening, seen, coming));
+        else if (listener->sets_aside)
+            TRY(topics_search(decide, run, &listener->listening,
+                              later_of(seen, listener->listening.aside), coming));
     }
     return PAWL_OK;
 }

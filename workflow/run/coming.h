@@ -10,6 +10,7 @@ struct listener {
     struct task_frame *frame;
     struct listening listening;
     bool is_waiting; /* and not busy with an event */
+    bool sets_aside; /* it is busy, and its run has room for what it will want */
     bool has_taken;  /* the event at hand */
 };
 struct listeners {

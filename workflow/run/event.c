@@ -4,6 +4,7 @@
 #include "workflow/definition/node.h"
 #include "workflow/definition/time.h"
 #include "workflow/run/decision.h"
+#include "workflow/run/heavy.h"
 #include "workflow/run/sum.h"
 #include "workflow/run/timer_rows.h"
 
@@ -143,15 +144,17 @@ enum pawl_error wf_event_read(struct decide *decide, enum event_reading reading,
 }
 
 enum pawl_error wf_event_ask(struct decide *decide, const struct expression *expression,
-                             struct bytes event, struct bytes *value_out, bool *is_given_out)
+                             struct asked_event asked, struct bytes *value_out, bool *is_given_out)
 {
-    uint64_t fuel = QUESTION_FUEL;
-    const struct expression_context context = {
-        .input = event, .now_us = decide->begun_us, .fuel = &fuel, .arena = decide->arena};
+    const struct evaluation evaluation = {
+        .namespace_name = asked.namespace_name, .expression = expression, .input = asked.event};
+    const uint64_t fuel = decide->fuel_spent < DECIDE_FUEL ? EXPRESSION_FUEL : QUESTION_FUEL;
     struct pawl_diag diag;
-    const enum pawl_error error = expression_evaluate(expression, &context, value_out, NULL, &diag);
+    enum pawl_error error = wf_light_get(decide, &evaluation, fuel, value_out, &diag);
+    if (error == PAWL_E_LIMIT)
+        error = wf_heavy_get(decide, &evaluation, value_out, &diag);
     *is_given_out = error == PAWL_OK;
-    return error == PAWL_E_EXPRESSION || error == PAWL_E_LIMIT ? PAWL_OK : error;
+    return error == PAWL_E_EXPRESSION ? PAWL_OK : error;
 }
 
 struct event_number wf_event_number(struct decide *decide)
@@ -175,7 +178,8 @@ static enum pawl_error kept_count(struct decide *decide, struct bytes namespace_
     if (kept.count > EVENTS_KEPT_MAX || kept.bytes > EVENTS_KEPT_BYTES_MAX)
         return diag_fail(diag, PAWL_E_LIMIT,
                          "the namespace keeps %llu events of %llu MiB for whoever listens later, "
-                         "and no more fit: have them kept for a shorter time",
+                         "and no more fit: have them kept for a shorter time, and let no workflow "
+                         "lag that takes them one by one",
                          (unsigned long long)kept.count - 1,
                          (unsigned long long)(kept.bytes - event.size) >> 20);
     return changes_put_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept, false);
@@ -190,8 +194,8 @@ struct id128 wf_event_owner(struct event_number number, uint32_t part)
     return owner;
 }
 
-enum pawl_error wf_event_timer_put(struct decide *decide, enum timer_kind kind, uint64_t due_us,
-                                   struct event_number number, struct bytes id_key)
+static enum pawl_error timer_put(struct decide *decide, enum timer_kind kind, uint64_t due_us,
+                                 struct event_number number, struct bytes id_key)
 {
     const struct timer_row row = {.kind = (uint8_t)kind, .row = id_key};
     return wf_timer_row_put(decide, due_us, wf_event_owner(number, 0), REQUEST_TIMER_NUMBER, &row);
@@ -219,9 +223,9 @@ enum pawl_error wf_event_publish(struct decide *decide, struct bytes namespace_n
                         key_event(decide->arena, namespace_name, known.number), &schema_event_row,
                         &row, true));
     TRY(changes_put_row(&decide->changes, TABLE_EVENT_ID, key, &schema_event_id_row, &known, true));
-    TRY(wf_event_timer_put(decide, TIMER_EVENT, now_us, known.number, key));
-    return wf_event_timer_put(decide, TIMER_EVENT_EXPIRY, known.until_us + EVENT_GRACE_US,
-                              known.number, key);
+    TRY(timer_put(decide, TIMER_EVENT, now_us, known.number, key));
+    return timer_put(decide, TIMER_EVENT_EXPIRY, known.until_us + EVENT_GRACE_US, known.number,
+                     key);
 }
 
 enum pawl_error wf_event_get(struct decide *decide, struct bytes namespace_name,
@@ -232,4 +236,14 @@ enum pawl_error wf_event_get(struct decide *decide, struct bytes namespace_name,
                         key_event(decide->arena, namespace_name, number), &schema_event_row, &row));
     *event_out = row.event;
     return PAWL_OK;
+}
+
+enum pawl_error wf_event_id_get(struct decide *decide, struct bytes namespace_name,
+                                struct bytes event, struct event_id_row *id_out)
+{
+    uint64_t sum[2];
+    wf_event_sum(event, sum);
+    return changes_get_row(&decide->changes, TABLE_EVENT_ID,
+                           key_event_id(decide->arena, namespace_name, sum), &schema_event_id_row,
+                           id_out);
 }

@@ -7,7 +7,7 @@
 #include "workflow/rows/topic.h"
 #include "workflow/run/decide.h"
 
-/* Whoever listened before an event's time was over has so long to take it, one after another. */
+/* So long after its time an event is still there for all: runs may be a little late. */
 #define EVENT_GRACE_US ((uint64_t)2000000)
 
 /* What an event gets that does not say it itself. */
@@ -29,19 +29,22 @@ MUST_USE enum pawl_error wf_event_publish(struct decide *decide, struct bytes na
                                           struct pawl_diag *diag);
 /* Whose timers those of an event are, in the place of a run: they sort as the numbers do. */
 struct id128 wf_event_owner(struct event_number number, uint32_t part);
-MUST_USE enum pawl_error wf_event_timer_put(struct decide *decide, enum timer_kind kind,
-                                            uint64_t due_us, struct event_number number,
-                                            struct bytes id_key);
 /* What is handed on of an event: its data, as text if it is asked for raw, or all of it. */
 MUST_USE enum pawl_error wf_event_read(struct decide *decide, enum event_reading reading,
                                        struct bytes event, struct bytes *value_out);
+struct asked_event {
+    struct bytes namespace_name, event;
+};
 /* What an expression says that sees the event alone. is_given_out false: it cannot be asked that.
  */
 MUST_USE enum pawl_error wf_event_ask(struct decide *decide, const struct expression *expression,
-                                      struct bytes event, struct bytes *value_out,
+                                      struct asked_event asked, struct bytes *value_out,
                                       bool *is_given_out);
 /* An event that has not gone. */
 MUST_USE enum pawl_error wf_event_get(struct decide *decide, struct bytes namespace_name,
                                       struct event_number number, struct bytes *event_out);
+/* What is known of it besides. */
+MUST_USE enum pawl_error wf_event_id_get(struct decide *decide, struct bytes namespace_name,
+                                         struct bytes event, struct event_id_row *id_out);
 
 #endif

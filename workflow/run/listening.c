@@ -18,7 +18,13 @@ enum pawl_error wf_listening_keep(struct decide *decide, struct task_frame *fram
     return frame->listening.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
-static bool is_at(const struct listening *listening, struct topic topic)
+struct event_number wf_listening_reach(const struct listening *listening)
+{
+    return event_number_is_before(listening->seen, listening->aside) ? listening->aside
+                                                                     : listening->seen;
+}
+
+bool wf_listening_is_at(const struct listening *listening, struct topic topic)
 {
     const struct listening_filter *filters = listening->filters.elements;
     for (size_t i = 0; i < listening->filters.count; i++)
@@ -37,7 +43,7 @@ enum pawl_error wf_listening_rows(struct decide *decide, const struct run *run,
         for (size_t i = 0; i < sides[side]->filters.count; i++) {
             const struct bytes key = key_topic_run(decide->arena, run->row.namespace_name,
                                                    filters[i].topic, run->id, sides[side]->number);
-            if (filters[i].is_met || is_at(sides[1 - side], filters[i].topic))
+            if (filters[i].is_met || wf_listening_is_at(sides[1 - side], filters[i].topic))
                 continue;
             TRY(side == 0 ? changes_delete(&decide->changes, TABLE_TOPIC, key)
                           : changes_put(&decide->changes, TABLE_TOPIC, key, bytes_of(NULL, 0)));

@@ -9,6 +9,9 @@ MUST_USE enum pawl_error wf_listening_get(struct decide *decide, const struct ta
                                           struct listening *listening_out);
 MUST_USE enum pawl_error wf_listening_keep(struct decide *decide, struct task_frame *frame,
                                            const struct listening *listening);
+/* Up to this event it needs none to stay at its topics. */
+struct event_number wf_listening_reach(const struct listening *listening);
+bool wf_listening_is_at(const struct listening *listening, struct topic topic);
 /* The run listens where `listening` says, and no longer where only `before` does. */
 MUST_USE enum pawl_error wf_listening_rows(struct decide *decide, const struct run *run,
                                            const struct listening *before,

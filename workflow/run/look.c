@@ -3,8 +3,8 @@
  * 1. The run takes events in the order of their numbers, one in a decision, whether they came
  * before the task began or later. All tasks that wait at that moment and want it get it.
  * 2. It takes an event once, whatever becomes of the task: TABLE_TAKEN has all that it had.
- * 3. An event that comes while a task is busy with an earlier one, and one for the run alone, is
- * among its arrivals until a task takes it.
+ * 3. An event for the run alone is among its arrivals until a task takes it. So are the first few
+ * that come while a task is busy with an earlier one; the others stay at their topics for it.
  */
 #include "workflow/run/look.h"
 
@@ -68,9 +68,19 @@ static struct journal_event told_of(enum event_kind kind, struct bytes event, ui
                                   .value = event};
 }
 
+struct offer {
+    struct bytes event;
+    uint64_t closed_us; /* as in struct event_id_row */
+};
+
+static bool is_in_time(const struct listener *listener, struct offer offer)
+{
+    return offer.closed_us == 0 || listener->frame->started_us < offer.closed_us;
+}
+
 /* Every task that waits and wants the event gets it. */
 static enum pawl_error event_offer(struct decide *decide, struct run *run,
-                                   const struct listeners *listeners, struct bytes event,
+                                   const struct listeners *listeners, struct offer offer,
                                    bool *is_taken_out)
 {
     *is_taken_out = false;
@@ -78,9 +88,9 @@ static enum pawl_error event_offer(struct decide *decide, struct run *run,
         struct listener *listener = &listeners->all[i];
         listener->has_taken = false;
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
-        if (listener->is_waiting)
+        if (listener->is_waiting && is_in_time(listener, offer))
             TRY(wf_run_task(run, listener->frame)
-                    ->kind->take(decide, run, listener->token, &listener->listening, event,
+                    ->kind->take(decide, run, listener->token, &listener->listening, offer.event,
                                  &listener->has_taken));
         *is_taken_out |= listener->has_taken;
     }
@@ -105,17 +115,18 @@ static enum pawl_error taken_tell(struct decide *decide, struct run *run,
 
 /* A task that is busy with an earlier one will want it. */
 static enum pawl_error is_wanted_later(struct decide *decide, struct run *run,
-                                       const struct listeners *listeners, struct bytes event,
+                                       const struct listeners *listeners, struct offer offer,
                                        bool *is_wanted_out)
 {
     *is_wanted_out = false;
     for (size_t i = 0; i < listeners->count; i++) {
         const struct listener *listener = &listeners->all[i];
         struct listening listening = listener->listening;
-        for (uint32_t k = 0;
-             k < listening.filters.count && !listener->is_waiting && !*is_wanted_out; k++)
-            TRY(wf_filter_take(decide, run, listener->token, listener->frame, &listening, k, event,
-                               is_wanted_out));
+        if (!listener->sets_aside || !is_in_time(listener, offer))
+            continue;
+        for (uint32_t k = 0; k < listening.filters.count && !*is_wanted_out; k++)
+            TRY(wf_filter_take(decide, run, listener->token, listener->frame, &listening, k,
+                               offer.event, is_wanted_out));
     }
     return PAWL_OK;
 }
@@ -179,6 +190,7 @@ static enum pawl_error topic_take(struct decide *decide, struct run *run,
                                   bool *is_taken_out, bool *has_had_out)
 {
     static const struct journal_event nobody = {.kind = 0};
+    struct event_id_row id;
     struct bytes event, key;
     uint32_t value;
     bool is_wanted;
@@ -187,13 +199,15 @@ static enum pawl_error topic_take(struct decide *decide, struct run *run,
     TRY(had_find(decide, run, event, &key, has_had_out));
     if (*has_had_out)
         return PAWL_OK;
-    TRY(event_offer(decide, run, listeners, event, is_taken_out));
+    TRY(wf_event_id_get(decide, run->row.namespace_name, event, &id));
+    const struct offer offer = {event, id.closed_us};
+    TRY(event_offer(decide, run, listeners, offer, is_taken_out));
     if (*is_taken_out) {
         TRY(had_note(decide, run, key));
         TRY(wf_value_receive(decide, run, event, &value));
         return taken_tell(decide, run, listeners, event, value);
     }
-    TRY(is_wanted_later(decide, run, listeners, event, &is_wanted));
+    TRY(is_wanted_later(decide, run, listeners, offer, &is_wanted));
     *is_taken_out = is_wanted;
     return is_wanted ? arrive(decide, run, event, number, &nobody, has_had_out) : PAWL_OK;
 }
@@ -205,7 +219,7 @@ static enum pawl_error arrival_take(struct decide *decide, struct run *run,
     const uint32_t value = ((struct pending_event *)run->row.arrivals.elements)[place].value;
     struct bytes event;
     TRY(wf_value_get(decide, run, value, &event));
-    TRY(event_offer(decide, run, listeners, event, is_taken_out));
+    TRY(event_offer(decide, run, listeners, (struct offer){event, 0}, is_taken_out));
     if (!*is_taken_out)
         return PAWL_OK;
     arrival_remove(run, place);
@@ -233,19 +247,22 @@ static enum pawl_error had_put(struct decide *decide, const struct run *run,
     return PAWL_OK;
 }
 
-/* What all tasks that wait on have seen by now. */
+/* How far all tasks that listen on have come by now. */
 static enum pawl_error seen_note(struct decide *decide, struct run *run,
                                  const struct listeners *listeners, struct event_number seen,
                                  uint32_t had_count)
 {
     for (size_t i = 0; i < listeners->count; i++) {
         struct listener *listener = &listeners->all[i];
-        if (!listener->is_waiting || !event_number_is_before(listener->listening.seen, seen))
+        struct listening *listening = &listener->listening;
+        struct event_number *reached = listener->is_waiting ? &listening->seen : &listening->aside;
+        if (!(listener->is_waiting || listener->sets_aside) ||
+            !event_number_is_before(*reached, seen))
             continue;
-        listener->listening.seen = seen;
-        TRY(wf_listening_keep(decide, listener->frame, &listener->listening));
-        if (had_count >= HAD_MANY && !listener->listening.has_passed)
-            TRY(had_put(decide, run, &listener->listening, seen));
+        *reached = seen;
+        TRY(wf_listening_keep(decide, listener->frame, listening));
+        if (listener->is_waiting && had_count >= HAD_MANY && !listening->has_passed)
+            TRY(had_put(decide, run, listening, seen));
     }
     return PAWL_OK;
 }
@@ -285,9 +302,7 @@ enum pawl_error wf_events_look(struct decide *decide, struct run *run)
         return wf_look_later(decide, run);
     if (run->row.arrivals.count > 0)
         TRY(wf_event_next(decide, run->row.namespace_name, &next));
-    for (int i = 0;
-         i < LOOKS_MAX && !is_taken && decide->fuel_spent < DECIDE_FUEL && decide->heavy.count == 0;
-         i++) {
+    for (int i = 0; i < LOOKS_MAX && !is_taken && !wf_is_spent(decide); i++) {
         bool has_had = false;
         TRY(wf_coming_find(decide, run, &listeners, seen, next, &coming));
         if (coming.number.index == EVENT_NOWHERE.index) {
@@ -338,7 +353,7 @@ enum pawl_error wf_event_take_again(struct decide *decide, struct run *run, stru
     if (place < run->row.arrivals.count)
         return arrival_take(decide, run, &listeners, place, &is_taken);
     TRY(had_find(decide, run, event, &key, &has_had));
-    TRY(event_offer(decide, run, &listeners, event, &is_taken));
+    TRY(event_offer(decide, run, &listeners, (struct offer){event, 0}, &is_taken));
     if (!is_taken)
         return PAWL_E_CONFLICT;
     if (!has_had)

@@ -33,6 +33,7 @@ enum wf_mutant {
     WF_MUTANT_EVENT_MISSED,     /* a task hears only of what comes after it has begun */
     WF_MUTANT_EVENT_WAITS_ON,   /* one that has begun a run is there for the next one too */
     WF_MUTANT_EVENT_UNTOLD,     /* that a run ends before it has taken an event is not told */
+    WF_MUTANT_EVENT_UNOWED,     /* an event goes at its time, whoever has not come to it */
     WF_MUTANT_PRIORITY_PASSED,  /* new steps go past one that waits with a priority */
     WF_MUTANT_RATE_PASSED,      /* steps leave twice as fast as they may */
     WF_MUTANT_TURN_UNPAID,      /* a queue does not pay for what its steps take */

@@ -101,7 +101,7 @@ enum pawl_error wf_schedule_listen(struct decide *decide, const struct schedule_
 /* It is a value that events are compared by, and the one that is expected, if any is. sum: of what
  * it has in common with others, whatever the order in which its filter names that. */
 static enum pawl_error key_ask(struct decide *decide, const struct event_key *key,
-                               struct bytes event, uint64_t sum[2], bool *is_so_out)
+                               struct asked_event event, uint64_t sum[2], bool *is_so_out)
 {
     const size_t begin = decide->scratch->size;
     struct bytes value, expected;
@@ -129,9 +129,11 @@ static bool is_true(struct bytes value)
 }
 
 static enum pawl_error filter_ask(struct decide *decide, const struct event_filter *filter,
-                                  struct bytes event, uint64_t sum_out[2], bool *is_meant_out)
+                                  const struct heard *heard, uint64_t sum_out[2],
+                                  bool *is_meant_out)
 {
-    const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
+    const struct asked_event event = {heard->place->namespace_name, heard->event};
+    const struct bytes type = value_map_string(heard->event, BYTES_LITERAL("type"));
     struct bytes value;
     sum_out[0] = sum_out[1] = 0;
     *is_meant_out = filter->type.size == 0 || bytes_equal(filter->type, type);
@@ -194,7 +196,7 @@ static enum pawl_error place_take(struct decide *decide, const struct heard *hea
     for (*place_out = 0; *place_out < schedule->filter_count; ++*place_out) {
         struct event_number before;
         bool is_meant;
-        TRY(filter_ask(decide, &schedule->filters[*place_out], heard->event, sum_out, &is_meant));
+        TRY(filter_ask(decide, &schedule->filters[*place_out], heard, sum_out, &is_meant));
         if (!is_meant)
             continue;
         const struct topic topic = waiting_topic(heard, *place_out, sum_out);
@@ -242,7 +244,7 @@ static enum pawl_error one_gather(struct decide *decide, const struct heard *hea
     bool is_meant = false;
     uint64_t sum[2];
     for (uint32_t i = 0; i < schedule->filter_count && !is_meant; i++)
-        TRY(filter_ask(decide, &schedule->filters[i], heard->event, sum, &is_meant));
+        TRY(filter_ask(decide, &schedule->filters[i], heard, sum, &is_meant));
     if (is_meant)
         gathered_add(gathering, heard->number, gathering->waits);
     return PAWL_OK;
@@ -300,12 +302,8 @@ enum pawl_error wf_schedule_gathering_end(struct decide *decide, struct bytes na
     for (size_t i = 0; i < gathering->count; i++) {
         struct event_id_row known;
         struct bytes event;
-        uint64_t sum[2];
         TRY(wf_event_get(decide, namespace_name, gathering->events[i].number, &event));
-        wf_event_sum(event, sum);
-        TRY(changes_get_row(&decide->changes, TABLE_EVENT_ID,
-                            key_event_id(decide->arena, namespace_name, sum), &schema_event_id_row,
-                            &known));
+        TRY(wf_event_id_get(decide, namespace_name, event, &known));
         if (known.until_us < gathering->until_us)
             gathering->until_us = known.until_us;
     }

@@ -3,6 +3,7 @@
 #include "workflow/run/advance.h"
 #include "workflow/run/commands.h"
 #include "workflow/run/errand.h"
+#include "workflow/run/event_expiry.h"
 #include "workflow/run/fire.h"
 #include "workflow/run/look.h"
 #include "workflow/run/queue.h"

@@ -5,7 +5,7 @@
  * 2. Who listens is told by a timer of the run that is due at once. It says only that there may be
  * something: the run looks by itself (listen.c). Whoever a decision does not come to, the next one
  * does.
- * 3. An event does not go before all have been told that were listening when it came.
+ * 3. How long an event stays there: event_expiry.c.
  */
 #include "workflow/run/topics.h"
 
@@ -41,12 +41,6 @@ enum pawl_error wf_first_row(struct decide *decide, enum row_table table, struct
     if (count == 0 || !bytes_have_prefix(row_out->key, prefix))
         *row_out = (struct row){.key = none};
     return PAWL_OK;
-}
-
-/* The namespace with which a key begins. */
-static struct bytes namespace_of(struct bytes key)
-{
-    return bytes_of(key.data, strnlen((const char *)key.data, key.size));
 }
 
 /* ---- questions and answers ---- */
@@ -88,8 +82,9 @@ struct topic wf_topic_of(struct bytes type, struct bytes text, struct bytes answ
 }
 
 /* What an event answers. is_fit_out false: it is none of those that are meant. */
-static enum pawl_error answer_find(struct decide *decide, struct bytes text, struct bytes event,
-                                   struct bytes *answer_out, bool *is_fit_out)
+static enum pawl_error answer_find(struct decide *decide, struct bytes text,
+                                   struct asked_event event, struct bytes *answer_out,
+                                   bool *is_fit_out)
 {
     static const struct expression_names nothing = {NULL, 0};
     const struct expression *expression;
@@ -119,16 +114,49 @@ static enum pawl_error answer_find(struct decide *decide, struct bytes text, str
     return wf_scratch_take(decide, begin, answer_out);
 }
 
-static enum pawl_error question_count(struct decide *decide, struct bytes namespace_name,
-                                      struct bytes type)
+/* All that listeners ask of events of the type; empty: of any. */
+static enum pawl_error questions_scan(struct decide *decide, struct bytes namespace_name,
+                                      struct bytes type, struct row rows_out[QUESTIONS_MAX],
+                                      size_t *count_out)
 {
     const struct view *view = decide->changes.view;
     const struct bytes prefix = key_question(decide->arena, namespace_name, type, 0);
+    return view->scan(view->self, TABLE_QUESTION, prefix, key_end(decide->arena, prefix),
+                      QUESTIONS_MAX, rows_out, count_out);
+}
+
+static enum pawl_error question_read(struct decide *decide, const struct row *row,
+                                     struct question_row *question_out)
+{
+    const enum pawl_error error =
+        codec_decode(&schema_question_row, row->value, decide->arena, question_out, NULL);
+    return error == PAWL_OK || error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
+}
+
+static enum pawl_error question_count(struct decide *decide, struct bytes namespace_name,
+                                      struct bytes type)
+{
     struct row rows[QUESTIONS_MAX];
     size_t count;
-    TRY(view->scan(view->self, TABLE_QUESTION, prefix, key_end(decide->arena, prefix),
-                   QUESTIONS_MAX, rows, &count));
+    TRY(questions_scan(decide, namespace_name, type, rows, &count));
     return count < QUESTIONS_MAX ? PAWL_OK : PAWL_E_LIMIT;
+}
+
+enum pawl_error wf_question_is_asked(struct decide *decide, struct bytes namespace_name,
+                                     struct bytes type, uint64_t question, bool *is_asked_out)
+{
+    const struct bytes types[] = {type, {NULL, 0}};
+    *is_asked_out = question == QUESTION_OF_TYPE;
+    for (size_t i = 0; i < 2 && !*is_asked_out; i++) {
+        struct bytes value;
+        const enum pawl_error error =
+            changes_get(&decide->changes, TABLE_QUESTION,
+                        key_question(decide->arena, namespace_name, types[i], question), &value);
+        if (error != PAWL_E_NOT_FOUND)
+            TRY(error);
+        *is_asked_out = error == PAWL_OK;
+    }
+    return PAWL_OK;
 }
 
 enum pawl_error wf_question_ask(struct decide *decide, struct bytes namespace_name,
@@ -165,7 +193,7 @@ struct arrival_at {
 static enum pawl_error arrival_open(struct decide *decide, struct bytes id_key,
                                     struct arrival_at *arrival)
 {
-    *arrival = (struct arrival_at){.namespace_name = namespace_of(id_key), .id_key = id_key};
+    *arrival = (struct arrival_at){.namespace_name = key_namespace(id_key), .id_key = id_key};
     TRY(changes_get_row(&decide->changes, TABLE_EVENT_ID, id_key, &schema_event_id_row,
                         &arrival->id));
     return wf_event_get(decide, arrival->namespace_name, arrival->id.number, &arrival->event);
@@ -312,8 +340,20 @@ static enum pawl_error question_answer(struct decide *decide, struct arrival_at 
                                        struct bytes type, struct bytes text, bool *is_fit_out)
 {
     struct bytes answer;
-    TRY(answer_find(decide, text, arrival->event, &answer, is_fit_out));
+    TRY(answer_find(decide, text, (struct asked_event){arrival->namespace_name, arrival->event},
+                    &answer, is_fit_out));
     return *is_fit_out ? topic_add(decide, arrival, wf_topic_of(type, text, answer)) : PAWL_OK;
+}
+
+static enum pawl_error question_is_used(struct decide *decide, struct bytes namespace_name,
+                                        uint64_t question, bool *is_used_out)
+{
+    const struct bytes prefix =
+        key_topic_runs(decide->arena, namespace_name, (struct topic){question, 0});
+    struct row listener;
+    TRY(wf_first_row(decide, TABLE_TOPIC, prefix, prefix, &listener));
+    *is_used_out = listener.key.data != NULL;
+    return PAWL_OK;
 }
 
 /* Nobody has listened with it for a long time, and nobody does. */
@@ -321,11 +361,9 @@ static enum pawl_error question_drop(struct decide *decide, struct bytes namespa
                                      const struct row *row, struct topic topic,
                                      bool *is_dropped_out)
 {
-    const struct bytes prefix =
-        key_topic_runs(decide->arena, namespace_name, (struct topic){topic.question, 0});
-    struct row listener;
-    TRY(wf_first_row(decide, TABLE_TOPIC, prefix, prefix, &listener));
-    *is_dropped_out = listener.key.data == NULL;
+    bool is_used;
+    TRY(question_is_used(decide, namespace_name, topic.question, &is_used));
+    *is_dropped_out = !is_used;
     return *is_dropped_out ? changes_delete(&decide->changes, TABLE_QUESTION,
                                             arena_copy(decide->arena, row->key))
                            : PAWL_OK;
@@ -336,32 +374,22 @@ static enum pawl_error question_take(struct decide *decide, struct arrival_at *a
 {
     struct question_row question;
     bool is_fit, is_dropped = false;
-    if (codec_decode(&schema_question_row, row->value, decide->arena, &question, NULL) != PAWL_OK)
-        return PAWL_E_CORRUPT;
+    TRY(question_read(decide, row, &question));
     const struct topic topic = wf_topic_of(type, question.text, bytes_of(NULL, 0));
     if (decide->context->now_us > question.used_us + UNUSED_US)
         TRY(question_drop(decide, arrival->namespace_name, row, topic, &is_dropped));
     return is_dropped ? PAWL_OK : question_answer(decide, arrival, type, question.text, &is_fit);
 }
 
-/* All that listeners ask of events of the type; empty: of any. */
 static enum pawl_error questions_take(struct decide *decide, struct arrival_at *arrival,
                                       struct bytes type)
 {
-    const struct view *view = decide->changes.view;
-    const struct bytes prefix = key_question(decide->arena, arrival->namespace_name, type, 0);
     struct row rows[QUESTIONS_MAX];
     size_t count;
-    TRY(view->scan(view->self, TABLE_QUESTION, prefix, key_end(decide->arena, prefix),
-                   QUESTIONS_MAX, rows, &count));
+    TRY(questions_scan(decide, arrival->namespace_name, type, rows, &count));
     for (size_t i = 0; i < count; i++)
         TRY(question_take(decide, arrival, type, &rows[i]));
     return PAWL_OK;
-}
-
-static struct topic topic_at(struct bytes topics, size_t at)
-{
-    return (struct topic){be64_get(topics.data + at), be64_get(topics.data + at + 8)};
 }
 
 /* ---- events that were there before a question ---- */
@@ -411,7 +439,7 @@ enum pawl_error wf_question_follow(struct decide *decide, struct bytes namespace
     TRY(changes_get_row(&decide->changes, TABLE_QUESTION, key, &schema_question_row, &row));
     if (row.since.index == 0)
         return PAWL_OK;
-    for (int i = 0; i < FOLLOWED_MAX && row.since.index != 0; i++) {
+    for (int i = 0; i < FOLLOWED_MAX && row.since.index != 0 && !wf_is_spent(decide); i++) {
         struct event_number number;
         TRY(older_find(decide, namespace_name, type, row.next, &number));
         if (!event_number_is_before(number, row.since)) {
@@ -422,8 +450,37 @@ enum pawl_error wf_question_follow(struct decide *decide, struct bytes namespace
         row.next = (struct event_number){number.index, number.ordinal + 1};
         *is_behind_out = true; /* this decision cannot find it there yet */
     }
+    *is_behind_out |= row.since.index != 0;
     return changes_put_row(&decide->changes, TABLE_QUESTION, key, &schema_question_row, &row,
                            false);
+}
+
+static enum pawl_error awaited_find(struct decide *decide, struct bytes namespace_name,
+                                    struct bytes type, struct event_number number,
+                                    bool *is_awaited_out)
+{
+    struct row rows[QUESTIONS_MAX];
+    size_t count;
+    TRY(questions_scan(decide, namespace_name, type, rows, &count));
+    for (size_t i = 0; i < count && !*is_awaited_out; i++) {
+        struct question_row question;
+        TRY(question_read(decide, &rows[i], &question));
+        if (event_number_is_before(number, question.since) &&
+            !event_number_is_before(number, question.next))
+            TRY(question_is_used(decide, namespace_name,
+                                 wf_topic_of(type, question.text, bytes_of(NULL, 0)).question,
+                                 is_awaited_out));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_answer_is_awaited(struct decide *decide, struct bytes namespace_name,
+                                     struct bytes type, struct event_number number,
+                                     bool *is_awaited_out)
+{
+    *is_awaited_out = false;
+    TRY(awaited_find(decide, namespace_name, type, number, is_awaited_out));
+    return awaited_find(decide, namespace_name, bytes_of(NULL, 0), number, is_awaited_out);
 }
 
 /* ---- events that come ---- */
@@ -465,7 +522,7 @@ enum pawl_error wf_event_arrive(struct decide *decide, const struct timer_row *t
 {
     const struct bytes none = {NULL, 0};
     struct arrival_at arrival;
-    TRY(next_open(decide, namespace_of(timer->row), &arrival));
+    TRY(next_open(decide, key_namespace(timer->row), &arrival));
     const struct bytes type = value_map_string(arrival.event, BYTES_LITERAL("type"));
     TRY(topic_add(decide, &arrival, wf_topic_of(type, none, none)));
     TRY(questions_take(decide, &arrival, type));
@@ -473,78 +530,4 @@ enum pawl_error wf_event_arrive(struct decide *decide, const struct timer_row *t
     for (size_t at = 0; at < arrival.id.topics.size; at += TOPIC_BYTES)
         TRY(topic_tell(decide, &arrival, topic_at(arrival.id.topics, at)));
     return arrival_put(decide, &arrival);
-}
-
-/* ---- events that go ---- */
-
-static enum pawl_error kept_uncount(struct decide *decide, const struct arrival_at *arrival)
-{
-    const struct bytes key = key_events(decide->arena, arrival->namespace_name);
-    struct events_row kept;
-    TRY(changes_get_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept));
-    kept.count--;
-    kept.bytes -= arrival->id.bytes;
-    return kept.count > 0 ? changes_put_row(&decide->changes, TABLE_EVENT, key, &schema_events_row,
-                                            &kept, false)
-                          : changes_delete(&decide->changes, TABLE_EVENT, key);
-}
-
-/* Its id is remembered on, so that it does not come again. */
-static enum pawl_error event_drop(struct decide *decide, struct arrival_at *arrival)
-{
-    const struct bytes topics = arrival->id.topics;
-    for (size_t at = 0; at < topics.size; at += TOPIC_BYTES)
-        TRY(changes_delete(&decide->changes, TABLE_TOPIC,
-                           key_topic_event(decide->arena, arrival->namespace_name,
-                                           topic_at(topics, at), arrival->id.number)));
-    TRY(changes_delete(&decide->changes, TABLE_EVENT,
-                       key_event(decide->arena, arrival->namespace_name, arrival->id.number)));
-    TRY(kept_uncount(decide, arrival));
-    arrival->id.topics = bytes_of(NULL, 0);
-    arrival->id.is_over = true;
-    arrival->id.until_us = decide->context->now_us + EVENT_ID_KEPT_MS * 1000;
-    TRY(arrival_put(decide, arrival));
-    return wf_event_timer_put(decide, TIMER_EVENT_EXPIRY, arrival->id.until_us, arrival->id.number,
-                              arrival->id_key);
-}
-
-/* Among the next timers that are due is one by which a run takes an event. */
-static enum pawl_error look_find(struct decide *decide, bool *is_due_out)
-{
-    enum { TIMERS_MAX = 32 };
-    const struct view *view = decide->changes.view;
-    struct id128 run = {{0}};
-    const struct bytes end = key_timer(decide->arena, decide->context->now_us + 2, run, 0);
-    struct row rows[TIMERS_MAX];
-    size_t count;
-    uint64_t due_us;
-    uint32_t number;
-    *is_due_out = false;
-    TRY(view->scan(view->self, TABLE_TIMER, bytes_of(NULL, 0), end, TIMERS_MAX, rows, &count));
-    for (size_t i = 0; i < count; i++)
-        *is_due_out |=
-            key_timer_parse(rows[i].key, &due_us, &run, &number) && number == LISTEN_TIMER_NUMBER;
-    return PAWL_OK;
-}
-
-enum pawl_error wf_event_expire(struct decide *decide, const struct timer_row *timer)
-{
-    struct arrival_at arrival = {.namespace_name = namespace_of(timer->row), .id_key = timer->row};
-    TRY(changes_get_row(&decide->changes, TABLE_EVENT_ID, timer->row, &schema_event_id_row,
-                        &arrival.id));
-    if (arrival.id.is_over)
-        return changes_delete(&decide->changes, TABLE_EVENT_ID,
-                              arena_copy(decide->arena, timer->row));
-    /* While timers are late, so are those by which runs take one event after the other. */
-    const uint64_t now_us = decide->context->now_us;
-    const uint64_t overtaken_us = decide->context->overtaken_us;
-    const bool is_late = be64_get(decide->command->timer_key.data) + SECOND_US < now_us ||
-                         (overtaken_us != 0 && overtaken_us < arrival.id.until_us + EVENT_GRACE_US);
-    bool is_wanted = false; /* by one that has many before it; in a busy cluster not for ever */
-    if (now_us < arrival.id.until_us + 30 * EVENT_GRACE_US)
-        TRY(look_find(decide, &is_wanted));
-    if (arrival.id.telling == 0 && arrival.id.topics.size > 0 && !is_late && !is_wanted)
-        return event_drop(decide, &arrival);
-    return wf_event_timer_put(decide, TIMER_EVENT_EXPIRY, now_us + EVENT_GRACE_US,
-                              arrival.id.number, arrival.id_key);
 }

@@ -19,6 +19,14 @@ MUST_USE enum pawl_error wf_question_ask(struct decide *decide, struct bytes nam
 MUST_USE enum pawl_error wf_question_follow(struct decide *decide, struct bytes namespace_name,
                                             struct bytes type, uint64_t question,
                                             bool *is_behind_out);
+/* Whether it is a question that events of the type answer, or stands for none. */
+MUST_USE enum pawl_error wf_question_is_asked(struct decide *decide, struct bytes namespace_name,
+                                              struct bytes type, uint64_t question,
+                                              bool *is_asked_out);
+/* Whether somebody listens with a question that the event has yet to answer. */
+MUST_USE enum pawl_error wf_answer_is_awaited(struct decide *decide, struct bytes namespace_name,
+                                              struct bytes type, struct event_number number,
+                                              bool *is_awaited_out);
 
 /* ---- rows in their order ---- */
 
@@ -43,7 +51,6 @@ MUST_USE enum pawl_error wf_event_next(struct decide *decide, struct bytes names
 /* ---- timers of events ---- */
 
 MUST_USE enum pawl_error wf_event_arrive(struct decide *decide, const struct timer_row *timer);
-MUST_USE enum pawl_error wf_event_expire(struct decide *decide, const struct timer_row *timer);
 MUST_USE enum pawl_error wf_event_tell(struct decide *decide, const struct timer_row *timer);
 
 #endif
