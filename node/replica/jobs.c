@@ -414,6 +414,13 @@ static enum pawl_error run_backup(const struct rows_port *rows, struct job *job)
     return backup_page(rows, job->query.backup, &job->arena, &job->query.answer);
 }
 
+/* Nothing of the window is laid over what it reads. A store that was filled has its rows as of
+ * different entries until it is settled: a batch, and not yet the runs that were there before it. */
+static bool is_of_store_alone(const struct job *job)
+{
+    return job->kind == JOB_ENDED || job->kind == JOB_BATCHES || job->kind == JOB_BACKLOG;
+}
+
 void job_run_read(const struct rows_port *rows, struct engine *engine, struct job *job)
 {
     struct rows_snapshot *snapshot;
@@ -429,7 +436,10 @@ void job_run_read(const struct rows_port *rows, struct engine *engine, struct jo
     job->is_store_damaged = job->error == PAWL_E_CORRUPT;
     if (job->error != PAWL_OK)
         return;
-    if (job->kind == JOB_ENDED) {
+    const struct rows_mark mark = rows->snapshot_mark(rows->self, snapshot);
+    if (is_of_store_alone(job) && !rows_mark_is_settled(&mark)) {
+        job->error = PAWL_E_NOT_READY;
+    } else if (job->kind == JOB_ENDED) {
         job->error = find_ended(rows, snapshot, job);
     } else if (job->kind == JOB_BATCHES) {
         job->error = find_batches(rows, snapshot, job);
@@ -440,7 +450,7 @@ void job_run_read(const struct rows_port *rows, struct engine *engine, struct jo
         job->error = run_query(rows, snapshot, engine, &change, job);
         net_change_done(&change);
     } else {
-        job->load.label = rows->snapshot_mark(rows->self, snapshot).index;
+        job->load.label = mark.index;
         job->error = load_parts(rows, snapshot, job);
     }
     rows->snapshot_close(rows->self, snapshot);
