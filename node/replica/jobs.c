@@ -414,8 +414,8 @@ static enum pawl_error run_backup(const struct rows_port *rows, struct job *job)
     return backup_page(rows, job->query.backup, &job->arena, &job->query.answer);
 }
 
-/* Nothing of the window is laid over what it reads. A store that was filled has its rows as of
- * different entries until it is settled: a batch, and not yet the runs that were there before it. */
+/* Nothing of the window is laid over what it reads. Until a store that was filled is settled, it
+ * may have a batch, and not yet the runs that were there before it. */
 static bool is_of_store_alone(const struct job *job)
 {
     return job->kind == JOB_ENDED || job->kind == JOB_BATCHES || job->kind == JOB_BACKLOG;

@@ -18,8 +18,8 @@ endif()
 add_executable(sim
   actors.c batching.c beginnings.c chain.c definitions.c disk.c events.c faults.c follower.c
   gating.c guest.c handover.c hearing.c host.c host_clock.c incidents.c keeper.c lanes.c ledger.c
-  main.c membership.c mender.c mover.c mutants.c network.c node.c operator.c passes.c places.c
-  plan.c promises.c quotas.c random.c reader.c reads.c restoration.c rot.c sim.c staging.c
+  limits.c main.c membership.c mender.c mover.c mutants.c network.c node.c operator.c passes.c
+  places.c plan.c promises.c quotas.c random.c reader.c reads.c restoration.c rot.c sim.c staging.c
   starter.c totals.c trail.c versions.c worker.c workload.c handlers.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_backup pawl_client)
 

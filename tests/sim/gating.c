@@ -153,6 +153,12 @@ static void rate_check(const struct page *page, const struct out *out, struct by
     }
 }
 
+static bool is_open(const struct gate_rule *rule, const struct gate *gate, uint64_t now_us)
+{
+    return rule->breaker.probes > 0 && gate->breaker == BREAKER_OPEN && now_us < gate->until_us &&
+           now_us < gate->opened_us + rule->breaker.wait_us;
+}
+
 /* It leaves in this entry. */
 static void gate_check(const struct page *page, const struct out *out, const struct bytes *key,
                        const struct limit *limit)
@@ -167,7 +173,7 @@ static void gate_check(const struct page *page, const struct out *out, const str
     if (rule.is_paused || (rule.running > 0 && count.running > rule.running))
         FAIL(page, out, "leaves by a gate that is paused or full");
     if (rule.breaker.probes > 0 && lane.gate.breaker != BREAKER_CLOSED &&
-        (!is_probe || out->queued.out_us < lane.gate.until_us ||
+        (!is_probe || is_open(&rule, &lane.gate, out->queued.out_us) ||
          count.probing > rule.breaker.probes))
         FAIL(page, out, "leaves while its breaker is open, and no probe is due");
     if (rule.rate > 0)
@@ -243,6 +249,42 @@ static void priority_check(const struct page *page, const struct out *out)
         FAIL(page, out, "goes past one with an earlier priority");
 }
 
+/* ---- steps that wait for no breaker ---- */
+
+static bool is_being_shed(const struct page *page, struct bytes step)
+{
+    struct row rows[OUT_MAX];
+    const size_t count = rows_get(page, TABLE_TIMER, bytes_of(NULL, 0), OUT_MAX, rows);
+    for (size_t i = 0; i < count && be64_get(rows[i].key.data) <= page->entry->clock_us; i++) {
+        struct timer_row timer;
+        if (codec_decode(&schema_timer_row, rows[i].value, page->arena, &timer, NULL) == PAWL_OK &&
+            timer.kind == TIMER_SHED && bytes_have_prefix(step, timer.row))
+            return true;
+    }
+    return false;
+}
+
+/* Behind the open breaker of its type one waits only until a timer fires that is due. */
+static void shed_check(const struct page *page)
+{
+    struct row rows[OUT_MAX];
+    const size_t count = rows_get(page, TABLE_FAIL_FAST, bytes_of(NULL, 0), OUT_MAX, rows);
+    for (size_t i = 0; i < count; i++) {
+        const struct bytes name = name_of(rows[i].key);
+        const struct out out = {
+            .type = bytes_of(rows[i].key.data,
+                             rows[i].key.size - name.size + strlen((const char *)name.data))};
+        struct gate_lane lane;
+        struct limit limit;
+        if (!row_get(page, AFTER, TABLE_LIMIT, out.type, &limit) ||
+            !row_get(page, AFTER, TABLE_LANE, out.type, &lane) ||
+            !is_open(&limit.whole, &lane.gate, page->entry->clock_us))
+            continue;
+        if (!is_being_shed(page, rows[i].key))
+            FAIL(page, &out, "waits behind an open breaker, and was to fail fast");
+    }
+}
+
 /* ---- an entry ---- */
 
 static void departure_check(const struct page *page, const struct out *out)
@@ -266,16 +308,19 @@ void gating_entry(struct sim *sim, uint64_t index, const struct entry *entry)
 {
     struct arena arena = {0};
     struct page page = {.sim = sim, .index = index, .entry = entry, .arena = &arena};
-    size_t lane_count = 0, end_count = 0;
+    size_t lane_count = 0, end_count = 0, shed_count = 0;
     if (index <= sim->gating.index) /* the cluster was set back */
         sim->gating.count = 0;
     sim->gating.index = index;
     for (size_t i = 0; i < entry->write_count; i++) {
         lane_count += entry->writes[i].table == TABLE_LANE;
+        shed_count += entry->writes[i].table == TABLE_FAIL_FAST;
         end_count += entry->writes[i].table == TABLE_HANDOUT && entry->writes[i].is_deleted;
     }
     if (lane_count > 0)
         outs_find(&page);
+    if (shed_count + lane_count > 0)
+        shed_check(&page);
     for (size_t i = 0; i < page.out_count; i++) {
         const struct out *out = &page.outs[i];
         count_check(&page, out, NULL);

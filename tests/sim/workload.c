@@ -1,12 +1,11 @@
 #include "tests/sim/workload.h"
 
-#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "proto/json.h"
 #include "tests/sim/batching.h"
 #include "tests/sim/definitions.h"
+#include "tests/sim/limits.h"
 #include "tests/sim/must.h"
 #include "tests/sim/quotas.h"
 #include "workflow/rows/state.h"
@@ -225,39 +224,36 @@ static void add_schedule(struct workload *workload, const struct random *root,
 }
 
 /* In half of the runs steps are limited, now by this and now by that. What is paused is resumed. */
-static const char *const limited_types[] = {"a.one",    "a.two",  "a.three",
-                                            "d.charge", "g.pack", "h.rate"};
-static const char *const limits[] = {
-    "{\"running\": 1}",
-    "{\"key\": \".n % 3\", \"running\": 2, \"keys\": {\"1\": {\"weight\": 2}}}",
-    "{\"running\": 3, \"rate\": \"50/s\"}",
-    "{\"rate\": \"20/s\", \"burst\": 2}",
-    "{\"key\": \".n\", \"each\": {\"running\": 1}}",
-    "{\"key\": \".n\", \"running\": 4, \"each\": {\"rate\": \"10/s\"}, \"keys\": {\"1\": "
-    "{\"weight\": "
-    "3}}}",
-    "{\"breaker\": {\"failures\": 3, \"window\": \"5s\", \"wait\": \"1s\", \"probes\": 2}}",
-    "{\"running\": 5, \"breaker\": {\"failures\": \"30%\", \"least\": 4, \"wait\": \"500ms\"}}",
-    "{\"key\": \".n\", \"each\": {\"breaker\": {\"failures\": 2, \"wait\": \"700ms\"}}}",
-};
-
 static void add_limits(struct workload *workload, const struct random *root,
                        const struct plan *plan)
 {
-    enum { TYPES = sizeof limited_types / sizeof limited_types[0] };
     struct random random = random_fork(root, 17);
     if (random_chance(&random, 500000))
         return;
+    if (random_chance(&random, 500000))
+        *intent_add(workload) = (struct intent){.kind = REQUEST_LIMIT,
+                                                .request = random_id(&random),
+                                                .step = TYPE_FAILING_FAST,
+                                                .input = LIMITS_TOUCHY,
+                                                .limit_act = LIMIT_SET};
     for (uint64_t times = random_between(&random, 1, 12); times > 0; times--) {
-        struct intent set = {
-            .kind = REQUEST_LIMIT,
-            .request = random_id(&random),
-            .at_us = random_between(&random, plan->start_from_us, plan->start_until_us),
-            .step = (uint32_t)random_below(&random, TYPES),
-            .input = (int32_t)random_below(&random, sizeof limits / sizeof limits[0]),
-            .limit_act = random_chance(&random, 200000)   ? LIMIT_REMOVE
-                         : random_chance(&random, 250000) ? LIMIT_PAUSE
-                                                          : LIMIT_SET};
+        struct intent set = {.kind = REQUEST_LIMIT,
+                             .request = random_id(&random),
+                             .at_us =
+                                 random_between(&random, plan->start_from_us, plan->start_until_us),
+                             .step = (uint32_t)random_below(&random, LIMITED_TYPES),
+                             .input = (int32_t)random_below(&random, LIMITS_COUNT),
+                             .limit_act = random_chance(&random, 200000)   ? LIMIT_REMOVE
+                                          : random_chance(&random, 250000) ? LIMIT_PAUSE
+                                                                           : LIMIT_SET};
+        set.is_of_key = set.limit_act == LIMIT_PAUSE && random_chance(&random, 600000);
+        if (set.is_of_key) /* there must be keys to pause one */
+            *intent_add(workload) = (struct intent){.kind = REQUEST_LIMIT,
+                                                    .request = random_id(&random),
+                                                    .at_us = set.at_us / 2,
+                                                    .step = set.step,
+                                                    .input = LIMITS_WITH_KEYS,
+                                                    .limit_act = LIMIT_SET};
         *intent_add(workload) = set;
         if (set.limit_act != LIMIT_PAUSE)
             continue;
@@ -496,22 +492,6 @@ static void publish_encode(const struct intent *intent, struct buffer *out)
     buffer_done(&event);
 }
 
-static void limit_encode(const struct intent *intent, struct buffer *out)
-{
-    struct buffer document = {0};
-    struct pawl_diag diag;
-    const enum pawl_error error =
-        json_read(bytes_string(limits[intent->input]), NULL, &document, &diag);
-    assert(error == PAWL_OK);
-    const struct msg_limit limit = {
-        .namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
-        .type = bytes_string(limited_types[intent->step]),
-        .act = (uint8_t)intent->limit_act,
-        .document = intent->limit_act == LIMIT_SET ? buffer_bytes(&document) : bytes_of(NULL, 0)};
-    codec_encode(&schema_limit_act, &limit, out);
-    buffer_done(&document);
-}
-
 static void batch_encode(const struct intent *intent, struct buffer *out)
 {
     char query[64] = SIM_BATCH_QUERY;
@@ -547,7 +527,7 @@ void workload_encode(const struct intent *intent, struct buffer *out)
         return;
     }
     if (intent->kind == REQUEST_LIMIT) {
-        limit_encode(intent, out);
+        limits_encode(intent, out);
         return;
     }
     if (intent->kind == REQUEST_PUBLISH) {

@@ -26,6 +26,7 @@ struct intent {
     uint32_t keep_s;        /* of a retention */
     enum schedule_act schedule_act;
     enum limit_act limit_act; /* of the type `step`, in workload.c; input: which limits */
+    bool is_of_key;           /* a pause, or its end */
     uint32_t step;            /* of a fork: from which it goes on ... */
     bool is_renamed;          /* ... under another workflow id */
     bool is_signal;           /* of an event: for the workflow alone */

@@ -90,32 +90,25 @@ static void test_limit_refuses_what_it_does_not_know(void **state)
     }
 }
 
-static struct bytes key_of(const char *expression, const char *arguments)
+static struct bytes key_of(const char *json)
 {
     struct bytes key;
-    assert_int_equal(limit_key_find(bytes_string(expression), value_of(arguments), &arena, &key),
-                     PAWL_OK);
+    assert_int_equal(limit_key_of(value_of(json), &arena, &key), PAWL_OK);
     return key;
 }
 
 static void test_limit_finds_keys(void **state)
 {
     (void)state;
-    const char *const long_one = "{\"a\": \"0123456789012345678901234567890123456789012345678901234"
-                                 "5678901234567890123456789\"}";
-    assert_true(bytes_equal(key_of(".a", "{\"a\": \"x\"}"), BYTES_LITERAL("x")));
-    assert_true(bytes_equal(key_of(".a", "{\"a\": 7}"), BYTES_LITERAL("7")));
-    assert_true(bytes_equal(key_of(".a.b + .c", "{\"a\": {\"b\": \"x\"}, \"c\": \"y\"}"),
-                            BYTES_LITERAL("xy")));
-    assert_int_equal(key_of(".a", "{}").size, 0);
-    assert_int_equal(key_of(".a", "{\"a\": \"\"}").size, 0);
-    assert_int_equal(key_of(".a.b", "{\"a\": 7}").size, 0); /* it fails */
-    assert_int_equal(key_of("[range(1000000)]", "{}").size, 0);
-    assert_int_equal(key_of("", "{\"a\": 7}").size, 0);
-    const struct bytes shortened = key_of(".a", long_one);
+#define LONG "01234567890123456789012345678901234567890123456789012345678901234567890123456789"
+    assert_true(bytes_equal(key_of("\"x\""), BYTES_LITERAL("x")));
+    assert_true(bytes_equal(key_of("7"), BYTES_LITERAL("7")));
+    assert_int_equal(key_of("null").size, 0);
+    assert_int_equal(key_of("\"\"").size, 0);
+    const struct bytes shortened = key_of("\"" LONG "\"");
     assert_int_equal(shortened.size, LIMIT_KEY_BYTES_MAX);
-    assert_false(bytes_equal(shortened, key_of(".a + \"!\"", long_one)));
-    const struct bytes with_end = key_of(".a", "{\"a\": \"x\\u0000y\"}");
+    assert_false(bytes_equal(shortened, key_of("\"" LONG "!\"")));
+    const struct bytes with_end = key_of("\"x\\u0000y\"");
     assert_true(with_end.size > 2 && memchr(with_end.data, 0, with_end.size) == NULL);
 }
 

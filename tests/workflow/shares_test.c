@@ -17,13 +17,13 @@ struct play {
     struct world world;
     uint64_t request, random;
     uint32_t places;
-    uint64_t step_us[KINDS]; /* that one takes at most */
+    uint64_t step_us[KINDS + 1]; /* that one takes at most */
     struct out {
         size_t handout;
         uint64_t begin_us, end_us;
     } outs[PLACES_MAX];
     size_t out_count, seen;
-    uint64_t had_us[KINDS], had_count[KINDS];
+    uint64_t had_us[KINDS + 1], had_count[KINDS + 1];
 };
 
 static uint64_t draw(struct play *play, uint64_t least, uint64_t most)
@@ -54,6 +54,7 @@ static void begin(struct play *play, const char *metadata)
     play->world.misses_rows = play->world.is_checked_inside = false;
     play->places = (uint32_t)draw(play, 1, PLACES_MAX);
     decide(play, (struct command){.kind = CMD_DEPLOY, .deploy = {.source = bytes_string(source)}});
+    play->step_us[KINDS] = STEP_US_MAX / 2;
     for (uint8_t kind = 0; kind < KINDS; kind++) {
         play->step_us[kind] = draw(play, STEP_US_MAX / 10, STEP_US_MAX);
         for (uint32_t i = 0; i < 2 * PLACES_MAX; i++)
@@ -66,15 +67,21 @@ static void begin(struct play *play, const char *metadata)
         dispatch_session_put(play->world.dispatch, world_id(1), &type, 1, play->places), PAWL_OK);
 }
 
+/* KINDS: any other input. */
+static uint8_t kind_of(const struct msg_handout *step)
+{
+    return step->input.data[0] < KINDS ? step->input.data[0] : KINDS;
+}
+
 static void places_fill(struct play *play)
 {
     struct world *world = &play->world;
     while (play->out_count < play->places) {
-        if (play->seen == world->handout_count)
+        for (int i = 0; i < 10 && play->seen == world->handout_count; i++)
             decide(play,
                    (struct command){.kind = CMD_DISPATCH, .type = BYTES_LITERAL("test\0work")});
         assert_true(play->seen < world->handout_count); /* no place stays empty */
-        const uint8_t kind = world->handouts[play->seen].handout.input.data[0];
+        const uint8_t kind = kind_of(&world->handouts[play->seen].handout);
         play->outs[play->out_count++] = (struct out){
             play->seen++, world->now_us, world->now_us + draw(play, 1000, play->step_us[kind])};
     }
@@ -90,8 +97,8 @@ static void go_on(struct play *play)
             first = &play->outs[i];
     const struct msg_handout step = play->world.handouts[first->handout].handout;
     play->world.now_us = first->end_us;
-    play->had_us[step.input.data[0]] += first->end_us - first->begin_us;
-    play->had_count[step.input.data[0]]++;
+    play->had_us[kind_of(&step)] += first->end_us - first->begin_us;
+    play->had_count[kind_of(&step)]++;
     *first = play->outs[--play->out_count];
     decide(play, (struct command){.kind = CMD_STEP_REPORT,
                                   .session = world_id(1),
@@ -131,6 +138,32 @@ static void test_keys_have_the_workers_by_their_weights(void **state)
     }
 }
 
+/* Keys that have one step each come faster than they are served. */
+static void test_new_keys_do_not_keep_the_others_waiting(void **state)
+{
+    (void)state;
+    struct play play = {.random = 1};
+    uint64_t count = 0;
+    begin(&play, "limits: { work: { key: . } }");
+    decide(&play, (struct command){.kind = CMD_DEPLOY,
+                                   .deploy = {BYTES_LITERAL(
+                                       "document: { dsl: '1.0.3', namespace: test, name: once, "
+                                       "version: '1.0.0' }\ndo: [ { work: { call: work } } ]")}});
+    for (int step = 0; step < 600; step++) {
+        while (count < (uint64_t)step * 21 / 20 + 3 * PLACES_MAX) {
+            const uint8_t key[] = {0xcd, (uint8_t)(++count / 256 + 1), (uint8_t)count};
+            decide(&play, (struct command){.kind = CMD_START,
+                                           .start = {.namespace_name = BYTES_LITERAL("test"),
+                                                     .definition = BYTES_LITERAL("once"),
+                                                     .input = bytes_of(key, sizeof key)}});
+        }
+        go_on(&play);
+    }
+    for (size_t kind = 0; kind < KINDS; kind++)
+        assert_in_range(play.had_count[kind], 3, 100);
+    world_done(&play.world);
+}
+
 static void test_first_priority_goes_first_and_nothing_starves(void **state)
 {
     (void)state;
@@ -157,6 +190,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_keys_have_the_workers_by_their_weights),
+        cmocka_unit_test(test_new_keys_do_not_keep_the_others_waiting),
         cmocka_unit_test(test_first_priority_goes_first_and_nothing_starves),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

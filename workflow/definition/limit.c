@@ -11,7 +11,6 @@
 enum {
     COUNT_MAX = 1000000,
     ERRORS_MAX = 16,
-    KEY_FUEL = 5000,
     BURSTS_A_SECOND = 10, /* of a rate, if nothing else is said */
     HASH_DIGITS = 16,
 };
@@ -334,23 +333,11 @@ static enum pawl_error key_shorten(struct bytes text, struct arena *arena, struc
     return PAWL_OK;
 }
 
-enum pawl_error limit_key_find(struct bytes expression, struct bytes arguments, struct arena *arena,
-                               struct bytes *key_out)
+enum pawl_error limit_key_of(struct bytes value, struct arena *arena, struct bytes *key_out)
 {
-    const struct expression_names none = {NULL, 0};
-    const struct expression *compiled;
     struct buffer text = {0};
-    struct bytes value, key;
-    uint64_t fuel = KEY_FUEL;
-    const struct expression_context context = {.input = arguments, .fuel = &fuel, .arena = arena};
+    struct bytes key;
     *key_out = bytes_of(NULL, 0);
-    if (expression.size == 0)
-        return PAWL_OK;
-    enum pawl_error error = expression_compile(expression, &none, arena, &compiled, NULL);
-    if (error == PAWL_OK)
-        error = expression_evaluate(compiled, &context, &value, NULL, NULL);
-    if (error != PAWL_OK)
-        return error == PAWL_E_NO_MEMORY ? error : PAWL_OK;
     if (value_kind_of(value) == VALUE_NULL)
         return PAWL_OK;
     if (!value_string(value, &key)) {

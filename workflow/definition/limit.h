@@ -22,10 +22,10 @@ MUST_USE enum pawl_error limit_read(struct bytes document, struct arena *arena,
 struct bytes limits_declared(struct bytes definition);
 /* Check them, when its tasks have been read. */
 MUST_USE enum pawl_error compile_limits(struct compile *compile);
-/* Which key the arguments of a step have, in the arena; no bytes: none, or none that can be found.
- * It has LIMIT_KEY_BYTES_MAX at most, and no NUL. PAWL_E_NO_MEMORY. */
-MUST_USE enum pawl_error limit_key_find(struct bytes expression, struct bytes arguments,
-                                        struct arena *arena, struct bytes *key_out);
+/* The key that a value stands for, in the arena; no bytes: none. It has LIMIT_KEY_BYTES_MAX at
+ * most, and no NUL. PAWL_E_NO_MEMORY. */
+MUST_USE enum pawl_error limit_key_of(struct bytes value, struct arena *arena,
+                                      struct bytes *key_out);
 
 /* ---- what quotas are written with, too ---- */
 

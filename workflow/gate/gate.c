@@ -66,14 +66,19 @@ static uint64_t lately(const struct breaker_rule *rule, const struct gate *gate,
     return current + before * (rule->window_us - passed_us) / rule->window_us;
 }
 
+static void window_clear(struct gate *gate)
+{
+    gate->window_us = 0;
+    gate->calls = gate->failed = gate->calls_before = gate->failed_before = 0;
+}
+
 static void breaker_open(const struct breaker_rule *rule, struct gate *gate, uint64_t now_us)
 {
     gate->breaker = BREAKER_OPEN;
     gate->opened_us = now_us;
     gate->until_us = now_us + rule->wait_us;
     gate->proved = 0;
-    gate->window_us = 0;
-    gate->calls = gate->failed = gate->calls_before = gate->failed_before = 0;
+    window_clear(gate);
 }
 
 static void window_count(const struct breaker_rule *rule, struct gate *gate, bool has_failed,
@@ -175,12 +180,28 @@ bool gate_take(const struct gate_rule *rule, struct gate *gate, uint64_t now_us)
     return true;
 }
 
+uint64_t gate_slow_us(const struct gate_rule *rule, uint64_t out_us)
+{
+    return has_breaker(rule) && rule->breaker.slow_us > 0 ? out_us + rule->breaker.slow_us + 1 : 0;
+}
+
 void gate_end(const struct gate_rule *rule, struct gate *gate, const struct gate_call *call,
               uint64_t now_us)
 {
-    gate->running -= gate->running > 0;
+    gate->running -= !call->goes_on && gate->running > 0;
     gate->probing -= call->is_probe && gate->probing > 0;
     breaker_hear(rule, gate, call, now_us);
+}
+
+void gate_follow(const struct gate_rule *rule, struct gate *gate)
+{
+    const uint64_t until_us = gate->opened_us + rule->breaker.wait_us;
+    if (!has_breaker(rule)) {
+        gate->breaker = BREAKER_CLOSED;
+        window_clear(gate);
+    } else if (until_us < gate->until_us) {
+        gate->until_us = until_us;
+    }
 }
 
 uint64_t gate_blank_us(const struct gate_rule *rule, const struct gate *gate)

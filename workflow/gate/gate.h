@@ -78,12 +78,19 @@ enum gate_verdict {
 struct gate_call {
     uint64_t out_us; /* when it left */
     bool is_probe;
+    bool goes_on;       /* it is too slow: nothing more counts of it, but it is still out */
     uint8_t verdict;    /* enum gate_verdict */
     struct bytes error; /* BAD: its type */
 };
-/* One is out no more. */
+/* From when on one that has left then is too slow; 0: never. */
+uint64_t gate_slow_us(const struct gate_rule *rule, uint64_t out_us);
+/* One is out no more, or no longer waited for. */
 void gate_end(const struct gate_rule *rule, struct gate *gate, const struct gate_call *call,
               uint64_t now_us);
+
+/* The rule may be another by now: a breaker goes with its rule, and is open no longer than that
+ * says. */
+void gate_follow(const struct gate_rule *rule, struct gate *gate);
 
 /* From when on the gate is as good as a new one, if nothing leaves; UINT64_MAX: not by itself. */
 uint64_t gate_blank_us(const struct gate_rule *rule, const struct gate *gate);
@@ -146,7 +153,8 @@ struct gate_lane {
     uint64_t listed;  /* the turn or time by which it stands there */
     uint64_t turn;    /* microseconds of workers that it has had, by its weight; of a type: those of
                          the queue that was served last */
-    uint64_t took_us; /* its last step: what the next one is taken to cost until it ends */
+    uint64_t took_us; /* its last step: what the next one is taken to cost until it ends; of a type:
+                         its shorter steps of late */
     bool has_row;     /* not in the row */
 };
 
@@ -156,7 +164,11 @@ struct queued {
     uint64_t out_us; /* 0: it waits */
     uint64_t cost;   /* that was added to the turn; 0: none */
     bool is_probe, is_probe_of_key;
-    bool was_held; /* a gate was shut when it came */
+    bool was_held;  /* a gate was shut when it came */
+    uint32_t keyed; /* it waits: sum of the expression that has found its key; 0: there was none */
+    bool is_slow, is_slow_of_key; /* that gate has counted it as failed */
+    uint32_t slow_timer;          /* of its run, for the next gate that would; 0: none */
+    uint64_t slow_us;
 };
 
 extern const struct schema schema_limit, schema_lane, schema_queued;

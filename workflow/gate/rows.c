@@ -95,5 +95,10 @@ static const struct field queued_fields[] = {
     FIELD(struct queued, is_probe, 4, FIELD_BOOL),
     FIELD(struct queued, is_probe_of_key, 5, FIELD_BOOL),
     FIELD(struct queued, was_held, 6, FIELD_BOOL),
+    FIELD(struct queued, keyed, 7, FIELD_U32),
+    FIELD(struct queued, is_slow, 8, FIELD_BOOL),
+    FIELD(struct queued, is_slow_of_key, 9, FIELD_BOOL),
+    FIELD(struct queued, slow_timer, 10, FIELD_U32),
+    FIELD(struct queued, slow_us, 11, FIELD_U64),
 };
 const struct schema schema_queued = SCHEMA("queued", struct queued, queued_fields);

@@ -4,7 +4,6 @@
 #include "workflow/definition/node.h"
 #include "workflow/definition/time.h"
 #include "workflow/run/decision.h"
-#include "workflow/run/heavy.h"
 #include "workflow/run/sum.h"
 #include "workflow/run/timer_rows.h"
 
@@ -141,20 +140,6 @@ enum pawl_error wf_event_read(struct decide *decide, enum event_reading reading,
     const bool is_failed = text.is_failed;
     buffer_done(&text);
     return is_failed ? PAWL_E_NO_MEMORY : wf_scratch_take(decide, begin, value_out);
-}
-
-enum pawl_error wf_event_ask(struct decide *decide, const struct expression *expression,
-                             struct asked_event asked, struct bytes *value_out, bool *is_given_out)
-{
-    const struct evaluation evaluation = {
-        .namespace_name = asked.namespace_name, .expression = expression, .input = asked.event};
-    const uint64_t fuel = decide->fuel_spent < DECIDE_FUEL ? EXPRESSION_FUEL : QUESTION_FUEL;
-    struct pawl_diag diag;
-    enum pawl_error error = wf_light_get(decide, &evaluation, fuel, value_out, &diag);
-    if (error == PAWL_E_LIMIT)
-        error = wf_heavy_get(decide, &evaluation, value_out, &diag);
-    *is_given_out = error == PAWL_OK;
-    return error == PAWL_E_EXPRESSION ? PAWL_OK : error;
 }
 
 struct event_number wf_event_number(struct decide *decide)

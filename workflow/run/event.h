@@ -32,14 +32,6 @@ struct id128 wf_event_owner(struct event_number number, uint32_t part);
 /* What is handed on of an event: its data, as text if it is asked for raw, or all of it. */
 MUST_USE enum pawl_error wf_event_read(struct decide *decide, enum event_reading reading,
                                        struct bytes event, struct bytes *value_out);
-struct asked_event {
-    struct bytes namespace_name, event;
-};
-/* What an expression says that sees the event alone. is_given_out false: it cannot be asked that.
- */
-MUST_USE enum pawl_error wf_event_ask(struct decide *decide, const struct expression *expression,
-                                      struct asked_event asked, struct bytes *value_out,
-                                      bool *is_given_out);
 /* An event that has not gone. */
 MUST_USE enum pawl_error wf_event_get(struct decide *decide, struct bytes namespace_name,
                                       struct event_number number, struct bytes *event_out);

@@ -18,6 +18,7 @@
 #include "workflow/run/raise.h"
 #include "workflow/run/step.h"
 #include "workflow/run/undo.h"
+#include "workflow/run/verdict.h"
 
 /* The nearest try around the step whose retries are counted; NULL: none. */
 static struct task_frame *retrying_frame(const struct run *run, const struct token *token)
@@ -136,7 +137,7 @@ static enum pawl_error run_lost(struct decide *decide, struct run *run, uint32_t
     if (step.state != STEP_OUT || !fence_equal(&step.fence, fence))
         return PAWL_OK; /* it is out under another fence, which is not lost */
     TRY(wf_run_define(decide, run));
-    TRY(wf_queue_end(decide, run, &step));
+    TRY(wf_verdict_end(decide, run, &step));
     if (decide->command->lease.is_unbegun) {
         TRY(wf_step_returned(decide, run, token, &step, false));
         return wf_run_finish(decide, run);

@@ -2,11 +2,11 @@
 
 #include "workflow/definition/limit.h"
 #include "workflow/definition/time.h"
+#include "workflow/rows/topic.h"
+#include "workflow/run/ask.h"
 #include "workflow/run/decision.h"
+#include "workflow/run/sum.h"
 #include "workflow/run/timer_rows.h"
-
-enum { COST_MIN = 1000 }; /* microseconds: a step takes something */
-#define COST_MAX ((uint64_t)3600 * 1000000)
 
 /* ---- rows ---- */
 
@@ -67,6 +67,7 @@ enum pawl_error wf_queues_change(struct decide *decide, struct queues *queues)
     limit->is_removed = !limit->whole.is_paused && limit->paused.count == 0 &&
                         limit->declared.count == 0 && bytes_equal(limit->document, value_empty_map);
     limit->set_us = decide->context->now_us;
+    gate_follow(&limit->whole, &queues->whole.gate);
     if (limit->paused.count > 0 ||
         gate_room(&limit->whole, &queues->whole.gate, limit->set_us).count == 0)
         limit->shut_us = limit->set_us;
@@ -95,10 +96,13 @@ enum pawl_error wf_lane_get(struct decide *decide, const struct queues *queues, 
                             struct gate_lane *lane_out)
 {
     struct gate_lane lane = {.has_row = false};
+    uint32_t weight;
+    const struct gate_rule rule = limit_rule_of(&queues->limit, key, &weight);
     if (has_lane(queues, key))
         TRY(lane_find(decide, key_lane(decide->arena, queues->type, key), &lane));
     if (!lane.has_row)
         lane.turn = queues->whole.turn;
+    gate_follow(&rule, &lane.gate);
     *lane_out = lane;
     return PAWL_OK;
 }
@@ -160,23 +164,21 @@ enum pawl_error wf_lane_settle(struct decide *decide, const struct queues *queue
 
 /* ---- steps ---- */
 
-/* Steps wait behind the gates, and can leave from then on; if no time opens them, whoever does says
- * so. */
-static enum pawl_error readied(struct decide *decide, const struct queues *queues,
-                               const struct gate_room *room)
+enum pawl_error wf_queues_readied(struct decide *decide, const struct queues *queues,
+                                  const struct gate_room *room)
 {
     return room->count == 0 && room->until_us == 0
                ? PAWL_OK
                : wf_decision_readied(decide, queues->type, room->until_us);
 }
 
-static struct gate_room room_of(const struct decide *decide, const struct queues *queues)
+struct gate_room wf_queues_room(const struct decide *decide, const struct queues *queues)
 {
     return gate_room(&queues->limit.whole, &queues->whole.gate, decide->context->now_us);
 }
 
-static enum pawl_error queued_put(struct decide *decide, const struct queued *queued,
-                                  struct step_row *step)
+enum pawl_error wf_queued_put(struct decide *decide, const struct queued *queued,
+                              struct step_row *step)
 {
     step->queued = codec_encode_in(decide->arena, &schema_queued, queued);
     return step->queued.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
@@ -192,18 +194,39 @@ enum pawl_error wf_queued_read(struct decide *decide, const struct step_row *ste
                : PAWL_OK;
 }
 
+static uint32_t keyed_of(const struct queues *queues)
+{
+    return queues->limit.key.size > 0 ? (uint32_t)wf_sum(0, queues->limit.key) | 1 : 0;
+}
+
+bool wf_queued_is_astray(const struct queues *queues, const struct queued *queued)
+{
+    return queues->limit.key.size > 0 && queued->keyed != keyed_of(queues);
+}
+
+static enum pawl_error key_find(struct decide *decide, const struct queues *queues,
+                                struct bytes arguments, struct bytes *key_out)
+{
+    const struct asked asked = {key_namespace(queues->type), arguments};
+    struct bytes value;
+    bool is_given = false;
+    if (queues->limit.key.size > 0)
+        TRY(wf_ask_text(decide, queues->limit.key, asked, &value, &is_given));
+    return limit_key_of(is_given ? value : value_null, decide->arena, key_out);
+}
+
 enum pawl_error wf_queue_join(struct decide *decide, struct queues *queues, struct bytes arguments,
                               struct step_row *step)
 {
-    struct queued queued = {.cost = 0};
+    struct queued queued = {.keyed = keyed_of(queues)};
     struct gate_lane lane;
     uint32_t weight;
-    TRY(limit_key_find(queues->limit.key, arguments, decide->arena, &queued.key));
+    TRY(key_find(decide, queues, arguments, &queued.key));
     TRY(wf_lane_get(decide, queues, queued.key, &lane));
     const struct gate_rule rule = limit_rule_of(&queues->limit, queued.key, &weight);
     if (!lane.is_waiting) {
-        if (lane.turn < queues->whole.turn)
-            lane.turn = queues->whole.turn; /* what it has not wanted it does not have left */
+        if (lane.turn <= queues->whole.turn) /* what it has not wanted it does not have left */
+            lane.turn = queues->whole.turn + queues->whole.took_us / 2 / weight;
         lane.is_waiting = true;
         TRY(wf_lane_settle(decide, queues, queued.key, &lane));
     }
@@ -212,15 +235,15 @@ enum pawl_error wf_queue_join(struct decide *decide, struct queues *queues, stru
         TRY(wf_queues_put(decide, queues));
     }
     const struct gate_room own = gate_room(&rule, &lane.gate, decide->context->now_us);
-    const struct gate_room whole = room_of(decide, queues);
-    TRY(readied(decide, queues, own.count == 0 ? &own : &whole));
+    const struct gate_room whole = wf_queues_room(decide, queues);
+    TRY(wf_queues_readied(decide, queues, own.count == 0 ? &own : &whole));
     queued.was_held = own.count == 0 || whole.count == 0;
-    return queued_put(decide, &queued, step);
+    return wf_queued_put(decide, &queued, step);
 }
 
-static enum pawl_error queues_of(struct decide *decide, const struct run *run,
-                                 const struct step_row *step, struct queues *queues_out,
-                                 bool *is_limited_out)
+enum pawl_error wf_queues_of(struct decide *decide, const struct run *run,
+                             const struct step_row *step, struct queues *queues_out,
+                             bool *is_limited_out)
 {
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     return wf_queues_get(decide, step_type_name(run->row.namespace_name, step->type, room),
@@ -250,13 +273,13 @@ enum pawl_error wf_queue_hold(struct decide *decide, const struct run *run,
     uint32_t weight;
     bool is_limited;
     *hold_out = QUEUE_FREE;
-    TRY(queues_of(decide, run, step, &queues, &is_limited));
+    TRY(wf_queues_of(decide, run, step, &queues, &is_limited));
     if (!is_limited)
         return PAWL_OK;
     TRY(wf_queued_read(decide, step, &queued));
     TRY(wf_lane_get(decide, &queues, queued.key, &lane));
     const struct gate_rule rule = limit_rule_of(&queues.limit, queued.key, &weight);
-    const struct gate_room whole = room_of(decide, &queues);
+    const struct gate_room whole = wf_queues_room(decide, &queues);
     const struct gate_room own = gate_room(&rule, &lane.gate, decide->context->now_us);
     if (is_broken(decide, &queues.limit.whole, &queues.whole.gate) ||
         is_broken(decide, &rule, &lane.gate))
@@ -302,110 +325,6 @@ enum pawl_error wf_queue_fail_fast(struct decide *decide, const struct run *run,
     TRY(changes_put_new(&decide->changes, TABLE_FAIL_FAST, key, bytes_of(NULL, 0)));
     TRY(wf_queue_hold(decide, run, step, &hold));
     return hold == QUEUE_BROKEN ? wf_queue_shed(decide, key) : PAWL_OK;
-}
-
-/* ---- what is heard of a step that was out ---- */
-
-/* Whoever refuses what he is asked works. */
-static bool is_refusal(const struct problem *problem)
-{
-    return problem->status >= 400 && problem->status < 500 && problem->status != 408 &&
-           problem->status != 429;
-}
-
-static bool counts(const struct breaker_rule *rule, const struct problem *problem)
-{
-    const struct bytes *types = rule->errors.elements;
-    if (rule->errors.count == 0)
-        return !is_refusal(problem);
-    for (size_t i = 0; i < rule->errors.count; i++)
-        if (bytes_equal(types[i], problem->type))
-            return true;
-    return false;
-}
-
-/* What this decision says of it; *problem_out is filled of one that failed. */
-static enum gate_verdict verdict_of(const struct decide *decide, const struct step_row *step,
-                                    struct problem *problem_out)
-{
-    const struct command *command = decide->command;
-    *problem_out = problem_of(PROBLEM_TIMEOUT);
-    if (command->kind == CMD_STEP_REPORT && fence_equal(&command->report.fence, &step->fence)) {
-        if (command->report.outcome == REPORT_FAILED)
-            *problem_out = decide->fault.problem;
-        return command->report.outcome == REPORT_COMPLETED ? GATE_GOOD
-               : command->report.outcome == REPORT_FAILED  ? GATE_BAD
-                                                           : GATE_UNKNOWN;
-    }
-    if (command->kind == CMD_LEASE_LOST && fence_equal(&command->lease.fence, &step->fence))
-        return command->lease.is_unbegun ? GATE_UNKNOWN : GATE_BAD;
-    const bool is_late = step->deadline_us != 0 && step->deadline_us <= decide->context->now_us;
-    return command->kind == CMD_TIMER_FIRE && is_late ? GATE_BAD : GATE_UNKNOWN;
-}
-
-static void gate_hear(struct decide *decide, const struct gate_rule *rule, struct gate *gate,
-                      struct gate_call call, const struct problem *problem)
-{
-    const uint64_t opened_us = gate->opened_us;
-    if (call.verdict == GATE_BAD) {
-        call.error = problem->type;
-        call.verdict = counts(&rule->breaker, problem) ? GATE_BAD : GATE_GOOD;
-    }
-    gate_end(rule, gate, &call, decide->context->now_us);
-    decide->decision->opened_count += gate->opened_us != opened_us;
-}
-
-/* What was taken to be its cost is put right. */
-static void turn_correct(struct gate_lane *lane, const struct queued *queued, uint32_t weight,
-                         uint64_t now_us)
-{
-    uint64_t took_us = now_us > queued->out_us ? now_us - queued->out_us : 0;
-    took_us = took_us < COST_MIN ? COST_MIN : took_us < COST_MAX ? took_us : COST_MAX;
-    lane->took_us = took_us;
-    lane->turn += WF_MUTANT(TURN_UNPAID) ? 0 : took_us / weight;
-    lane->turn -= queued->cost < lane->turn ? queued->cost : lane->turn;
-}
-
-enum pawl_error wf_queue_end(struct decide *decide, const struct run *run, struct step_row *step)
-{
-    const uint64_t now_us = decide->context->now_us;
-    struct queues queues;
-    struct queued queued;
-    struct problem problem;
-    struct gate_lane lane;
-    uint32_t weight;
-    bool is_limited;
-    if (step->queued.size == 0)
-        return PAWL_OK;
-    TRY(wf_queued_read(decide, step, &queued));
-    step->queued = bytes_of(NULL, 0);
-    if (WF_MUTANT(GATE_UNTOLD) && decide->command->kind == CMD_LEASE_LOST)
-        return PAWL_OK;
-    TRY(queues_of(decide, run, step, &queues, &is_limited));
-    if (!is_limited)
-        return PAWL_OK;
-    struct gate_call call = {.out_us = queued.out_us,
-                             .is_probe = queued.is_probe,
-                             .verdict = (uint8_t)verdict_of(decide, step, &problem)};
-    const struct gate_rule rule = limit_rule_of(&queues.limit, queued.key, &weight);
-    TRY(wf_lane_get(decide, &queues, queued.key, &lane));
-    const bool was_shut = room_of(decide, &queues).count == 0 ||
-                          (lane.is_waiting && lane.place != LANE_TURN && queued.key.size > 0);
-    gate_hear(decide, &queues.limit.whole, &queues.whole.gate, call, &problem);
-    if (queued.cost > 0) {
-        call.is_probe = queued.is_probe_of_key;
-        if (queued.key.size > 0)
-            gate_hear(decide, &rule, &lane.gate, call, &problem);
-        turn_correct(&lane, &queued, weight, now_us);
-        TRY(wf_lane_settle(decide, &queues, queued.key, &lane));
-    }
-    TRY(wf_queues_put(decide, &queues));
-    if (queues.whole.gate.opened_us == now_us)
-        TRY(wf_queue_shed_if_any(decide, key_ready_prefix(decide->arena, queues.type)));
-    else if (lane.gate.opened_us == now_us)
-        TRY(wf_queue_shed_if_any(decide, key_ready_queue(decide->arena, queues.type, queued.key)));
-    const struct gate_room room = room_of(decide, &queues);
-    return was_shut && queues.whole.is_waiting ? readied(decide, &queues, &room) : PAWL_OK;
 }
 
 /* ---- for people ---- */

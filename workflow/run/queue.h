@@ -8,7 +8,8 @@
  * has no row.
  * 3. Turns are fair: a queue pays with the time of workers that its steps take, divided by its
  * weight, and the one that has paid least is served first. What a step costs is taken to be what
- * the one before did, and put right when it ends.
+ * the one before did, and put right when it ends (verdict.c). A queue that was empty begins half a
+ * step behind the one that was served last: so however many new keys come, the others' turn does.
  * 4. Steps without a key have a queue too. It is always looked at, and only the gate of the type
  * holds it.
  */
@@ -28,6 +29,10 @@ struct queues {
 /* is_limited_out false: the type has no limits, and the others are not filled. */
 MUST_USE enum pawl_error wf_queues_get(struct decide *decide, struct bytes type,
                                        struct queues *queues_out, bool *is_limited_out);
+/* Those of a step. */
+MUST_USE enum pawl_error wf_queues_of(struct decide *decide, const struct run *run,
+                                      const struct step_row *step, struct queues *queues_out,
+                                      bool *is_limited_out);
 MUST_USE enum pawl_error wf_queues_put(struct decide *decide, const struct queues *queues);
 /* For who changes its limits: where it has none, they are as if they had been removed. */
 MUST_USE enum pawl_error wf_queues_open(struct decide *decide, struct bytes type,
@@ -36,6 +41,12 @@ MUST_USE enum pawl_error wf_queues_open(struct decide *decide, struct bytes type
 MUST_USE enum pawl_error wf_queues_change(struct decide *decide, struct queues *queues);
 /* Nothing limits the type any more, and nothing waits behind its gates. */
 MUST_USE enum pawl_error wf_queues_forget(struct decide *decide, const struct queues *queues);
+/* At the gate of the type. */
+struct gate_room wf_queues_room(const struct decide *decide, const struct queues *queues);
+/* Steps wait behind a gate, and can leave from then on; if no time opens it, whoever does says
+ * so. */
+MUST_USE enum pawl_error wf_queues_readied(struct decide *decide, const struct queues *queues,
+                                           const struct gate_room *room);
 
 /* As good as new when there is no row. */
 MUST_USE enum pawl_error wf_lane_get(struct decide *decide, const struct queues *queues,
@@ -55,12 +66,13 @@ enum queue_hold {
 };
 MUST_USE enum pawl_error wf_queue_hold(struct decide *decide, const struct run *run,
                                        const struct step_row *step, enum queue_hold *hold_out);
-/* The step is out no more, by what this decision is about. step->queued is empty afterwards. */
-MUST_USE enum pawl_error wf_queue_end(struct decide *decide, const struct run *run,
-                                      struct step_row *step);
 /* step->queued, decoded; zeroed: it has none. */
 MUST_USE enum pawl_error wf_queued_read(struct decide *decide, const struct step_row *step,
                                         struct queued *queued_out);
+MUST_USE enum pawl_error wf_queued_put(struct decide *decide, const struct queued *queued,
+                                       struct step_row *step);
+/* It began to wait when keys were found otherwise, or not at all. */
+bool wf_queued_is_astray(const struct queues *queues, const struct queued *queued);
 
 /* A step that begins to wait under this key of TABLE_READY waits for no breaker (shed.h). */
 MUST_USE enum pawl_error wf_queue_fail_fast(struct decide *decide, const struct run *run,

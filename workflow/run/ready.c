@@ -4,32 +4,45 @@
 #include "workflow/run/priority.h"
 #include "workflow/run/step.h"
 #include "workflow/run/turns.h"
+#include "workflow/run/verdict.h"
 
-/* It leaves the queue in which it has waited. */
+/* How a step leaves a queue of a type that has limits. */
+struct leaving {
+    const struct queues *queues;
+    struct queued queued;
+};
+
 static enum pawl_error queue_leave(struct decide *decide, struct run *run, struct token *token,
-                                   const struct queued *queued, struct step_row *step)
+                                   struct leaving *leaving, struct step_row *step)
 {
     TRY(wf_limit_extend(decide, run, token, step->ready_us));
     step->deadline_us = wf_limit_first_us(token);
-    step->queued = codec_encode_in(decide->arena, &schema_queued, queued);
-    return step->queued.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    TRY(wf_verdict_expect(decide, run, leaving->queues, &leaving->queued));
+    return wf_queued_put(decide, &leaving->queued, step);
 }
 
-/* Hand out one ready step. queued: how it leaves its queue; NULL: its type has no limits.
- * is_out_out false: nobody takes it. */
-static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
-                                  const struct queued *queued, bool *is_out_out)
+/* ready: key of the step's row in TABLE_READY. */
+static enum pawl_error ready_open(struct decide *decide, struct bytes ready, struct run *run_out,
+                                  struct token **token_out)
 {
-    struct id128 session;
     struct ready_place place;
-    struct run run;
-    *is_out_out = false;
     if (!key_ready_parse(ready, &place))
         return PAWL_E_CORRUPT;
-    TRY(wf_run_load(decide, place.run, &run));
-    struct token *token = wf_step_token(&run, place.step);
-    if (token == NULL)
-        return PAWL_E_CORRUPT;
+    TRY(wf_run_load(decide, place.run, run_out));
+    *token_out = wf_step_token(run_out, place.step);
+    return *token_out != NULL ? PAWL_OK : PAWL_E_CORRUPT;
+}
+
+/* Hand out one ready step. leaving NULL: its type has no limits. is_out_out false: nobody takes it.
+ */
+static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
+                                  struct leaving *leaving, bool *is_out_out)
+{
+    struct id128 session;
+    struct token *token;
+    struct run run;
+    *is_out_out = false;
+    TRY(ready_open(decide, ready, &run, &token));
     struct step_row step = token->row.awaited;
     if (!dispatch_pick(decide->context->dispatch, decide->command->type, &decide->decision->draft,
                        &session))
@@ -37,8 +50,8 @@ static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
     *is_out_out = true;
     if (!WF_MUTANT(STEP_HANDED_OUT_TWICE))
         TRY(wf_ready_delete(decide, &step, arena_copy(decide->arena, ready)));
-    if (queued != NULL)
-        TRY(queue_leave(decide, &run, token, queued, &step));
+    if (leaving != NULL)
+        TRY(queue_leave(decide, &run, token, leaving, &step));
     else
         step.queued = bytes_of(NULL, 0); /* the limits that there were are gone */
     TRY(wf_step_hand_out(decide, &run, token, &step, session));
@@ -112,11 +125,63 @@ static enum pawl_error free_take(struct decide *decide, size_t room)
     return PAWL_OK;
 }
 
-/* As many of the others as the gates let leave. */
+/* ---- steps that have waited since before their type had these keys ---- */
+
+static enum pawl_error astray_open(struct decide *decide, const struct queues *queues,
+                                   struct bytes ready, struct run *run_out,
+                                   struct token **token_out)
+{
+    struct queued queued;
+    TRY(ready_open(decide, ready, run_out, token_out));
+    TRY(wf_queued_read(decide, &(*token_out)->row.awaited, &queued));
+    if (!wf_queued_is_astray(queues, &queued))
+        *token_out = NULL;
+    return PAWL_OK;
+}
+
+/* The first of those that were picked; NULL: all are where they belong. */
+static enum pawl_error astray_find(struct decide *decide, const struct queues *queues,
+                                   const struct pick *picks, size_t count,
+                                   const struct pick **astray_out)
+{
+    *astray_out = NULL;
+    for (size_t i = 0; i < count && queues->limit.key.size > 0 && *astray_out == NULL; i++) {
+        struct token *token;
+        struct run run;
+        TRY(astray_open(decide, queues, picks[i].step, &run, &token));
+        *astray_out = token != NULL ? &picks[i] : NULL;
+    }
+    return PAWL_OK;
+}
+
+/* It, and the next ones of its queue, come to that of their key. Nothing leaves meanwhile. */
+static enum pawl_error astray_move(struct decide *decide, struct queues *queues,
+                                   const struct pick *astray)
+{
+    struct front front;
+    TRY(wf_front_find(decide, key_ready_queue(decide->arena, queues->type, astray->queued.key),
+                      HANDOUTS_MAX, &front));
+    front.steps[0].key = astray->step; /* if that is another, it comes next */
+    TRY(ready_touch(decide, front.steps, &front.count));
+    for (size_t i = 0; i < front.count && !wf_is_spent(decide); i++) {
+        struct token *token;
+        struct run run;
+        TRY(astray_open(decide, queues, front.steps[i].key, &run, &token));
+        if (token == NULL)
+            continue;
+        TRY(wf_step_requeue(decide, &run, token, queues));
+        TRY(wf_run_finish(decide, &run));
+    }
+    return PAWL_OK;
+}
+
+/* ---- steps behind gates ---- */
+
+/* As many of them as the gates let leave. */
 static enum pawl_error limited_take(struct decide *decide, struct queues *queues, size_t room)
 {
     const uint64_t now_us = decide->context->now_us;
-    const struct gate_room gate = gate_room(&queues->limit.whole, &queues->whole.gate, now_us);
+    const struct gate_room gate = wf_queues_room(decide, queues);
     struct pick *picks = arena_array(decide->arena, room, sizeof *picks);
     struct row *rows = arena_array(decide->arena, room, sizeof *rows);
     struct turns turns;
@@ -138,11 +203,18 @@ static enum pawl_error limited_take(struct decide *decide, struct queues *queues
     for (size_t i = 0; i < count; i++)
         rows[i].key = picks[i].step;
     TRY(ready_touch(decide, rows, &count));
+    const struct pick *astray;
+    TRY(astray_find(decide, queues, picks, count, &astray));
+    if (astray != NULL) {
+        queues->whole = turns.whole;
+        return astray_move(decide, queues, astray);
+    }
     if (count < picked)
         count = wf_turns_pick(&turns, now_us, count, picks);
     for (size_t i = 0; i < count; i++) {
         bool is_out;
-        TRY(ready_take(decide, picks[i].step, &picks[i].queued, &is_out));
+        struct leaving leaving = {queues, picks[i].queued};
+        TRY(ready_take(decide, picks[i].step, &leaving, &is_out));
         if (!is_out) /* there was credit for all of them */
             return PAWL_E_INTERNAL;
     }

@@ -8,6 +8,7 @@
  */
 #include "workflow/run/schedule_events.h"
 
+#include "workflow/run/ask.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/event.h"
 #include "workflow/run/sum.h"
@@ -101,11 +102,11 @@ enum pawl_error wf_schedule_listen(struct decide *decide, const struct schedule_
 /* It is a value that events are compared by, and the one that is expected, if any is. sum: of what
  * it has in common with others, whatever the order in which its filter names that. */
 static enum pawl_error key_ask(struct decide *decide, const struct event_key *key,
-                               struct asked_event event, uint64_t sum[2], bool *is_so_out)
+                               struct asked event, uint64_t sum[2], bool *is_so_out)
 {
     const size_t begin = decide->scratch->size;
     struct bytes value, expected;
-    TRY(wf_event_ask(decide, key->from, event, &value, is_so_out));
+    TRY(wf_ask(decide, key->from, event, &value, is_so_out));
     *is_so_out = *is_so_out && wf_answer_add(decide->scratch, value);
     if (!*is_so_out)
         return PAWL_OK;
@@ -132,13 +133,13 @@ static enum pawl_error filter_ask(struct decide *decide, const struct event_filt
                                   const struct heard *heard, uint64_t sum_out[2],
                                   bool *is_meant_out)
 {
-    const struct asked_event event = {heard->place->namespace_name, heard->event};
+    const struct asked event = {heard->place->namespace_name, heard->event};
     const struct bytes type = value_map_string(heard->event, BYTES_LITERAL("type"));
     struct bytes value;
     sum_out[0] = sum_out[1] = 0;
     *is_meant_out = filter->type.size == 0 || bytes_equal(filter->type, type);
     if (*is_meant_out && filter->condition != NULL) {
-        TRY(wf_event_ask(decide, filter->condition, event, &value, is_meant_out));
+        TRY(wf_ask(decide, filter->condition, event, &value, is_meant_out));
         *is_meant_out = *is_meant_out && is_true(value);
     }
     for (size_t i = 0; i < filter->key_count && *is_meant_out; i++)

@@ -23,7 +23,7 @@ enum pawl_error wf_shed(struct decide *decide, const struct timer_row *timer)
     TRY(wf_queue_hold(decide, &run, &token->row.awaited, &hold));
     if (hold != QUEUE_BROKEN) /* it is time for a probe already, or the limits are others */
         return PAWL_OK;
-    if (count > 1)
+    if (count > 1 && !WF_MUTANT(SHED_ONCE))
         TRY(wf_queue_shed(decide, timer->row));
     TRY(wf_run_define(decide, &run));
     TRY(wf_breaker_fire(decide, &run, token));

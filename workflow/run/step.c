@@ -18,6 +18,7 @@
 #include "workflow/run/priority.h"
 #include "workflow/run/queue.h"
 #include "workflow/run/value.h"
+#include "workflow/run/verdict.h"
 #include "workflow/run/visit.h"
 
 struct token *wf_step_token(const struct run *run, uint32_t number)
@@ -184,25 +185,52 @@ static enum pawl_error ready_key(struct decide *decide, const struct run *run, u
     return PAWL_OK;
 }
 
+static enum pawl_error queue_join(struct decide *decide, struct run *run, struct queues *queues,
+                                  struct step_row *step)
+{
+    struct bytes arguments = step->arguments;
+    if (step->arguments_value != 0)
+        TRY(wf_value_get(decide, run, step->arguments_value, &arguments));
+    return wf_queue_join(decide, queues, arguments, step);
+}
+
+static enum pawl_error ready_add(struct decide *decide, const struct run *run,
+                                 const struct step_row *step, struct bytes key)
+{
+    TRY(changes_put_new(&decide->changes, TABLE_READY, key, bytes_of(NULL, 0)));
+    return step->fails_fast ? wf_queue_fail_fast(decide, run, step, key) : PAWL_OK;
+}
+
 /* It waits for a worker, and behind the limits of its type if it has any. */
 static enum pawl_error ready_put(struct decide *decide, struct run *run, struct token *token,
                                  struct bytes type, struct queues *queues, struct step_row *step)
 {
-    struct bytes arguments = step->arguments, key;
-    if (queues != NULL && step->arguments_value != 0)
-        TRY(wf_value_get(decide, run, step->arguments_value, &arguments));
+    struct bytes key;
     if (queues != NULL)
-        TRY(wf_queue_join(decide, queues, arguments, step));
+        TRY(queue_join(decide, run, queues, step));
     else if (step_priority(&run->row, step) != PRIORITY_USUAL && !WF_MUTANT(PRIORITY_PASSED))
         TRY(wf_decision_ordered(decide, type));
     else
         TRY(wf_decision_readied(decide, type, 0));
     TRY(ready_key(decide, run, token->row.step, step, &key));
-    TRY(changes_put_new(&decide->changes, TABLE_READY, key, bytes_of(NULL, 0)));
-    if (step->fails_fast)
-        TRY(wf_queue_fail_fast(decide, run, step, key));
+    TRY(ready_add(decide, run, step, key));
     step->state = STEP_READY;
     return wf_step_put(decide, run, token, step);
+}
+
+enum pawl_error wf_step_requeue(struct decide *decide, struct run *run, struct token *token,
+                                struct queues *queues)
+{
+    struct step_row step = token->row.awaited;
+    struct bytes before, key;
+    TRY(ready_key(decide, run, token->row.step, &step, &before));
+    TRY(queue_join(decide, run, queues, &step));
+    TRY(ready_key(decide, run, token->row.step, &step, &key));
+    if (!bytes_equal(key, before)) {
+        TRY(wf_ready_delete(decide, &step, before));
+        TRY(ready_add(decide, run, &step, key));
+    }
+    return wf_step_put(decide, run, token, &step);
 }
 
 enum pawl_error wf_ready_delete(struct decide *decide, const struct step_row *step,
@@ -289,7 +317,7 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, const s
         return wf_child_withdraw(decide, run, step);
     TRY(changes_delete(&decide->changes, TABLE_HANDOUT,
                        key_handout(decide->arena, step->session, &step->fence)));
-    TRY(wf_queue_end(decide, run, step));
+    TRY(wf_verdict_end(decide, run, step));
     if (!wf_decision_take_back(decide, step->session, &step->fence))
         return wf_decision_release(decide, step->session, &step->fence);
     step->fence = (struct msg_fence){.index = 0};

@@ -29,6 +29,10 @@ MUST_USE enum pawl_error wf_step_offer(struct decide *decide, struct run *run, s
 MUST_USE enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run,
                                           struct token *token, struct step_row *step,
                                           struct id128 session);
+/* The token's step is ready, and goes to the queue of the key that it has by the limits of now. */
+struct queues;
+MUST_USE enum pawl_error wf_step_requeue(struct decide *decide, struct run *run,
+                                         struct token *token, struct queues *queues);
 /* What says that the step waits goes. key: of its row in TABLE_READY, in the arena. */
 MUST_USE enum pawl_error wf_ready_delete(struct decide *decide, const struct step_row *step,
                                          struct bytes key);

@@ -11,6 +11,7 @@
 #include "workflow/run/schedule.h"
 #include "workflow/run/shed.h"
 #include "workflow/run/topics.h"
+#include "workflow/run/verdict.h"
 
 /* What the innermost task has waited for. While the run is paused it is only noted. */
 static enum pawl_error token_timer(struct decide *decide, struct run *run, struct token *token)
@@ -54,7 +55,9 @@ static enum pawl_error run_timer(struct decide *decide, struct run *run, uint32_
     for (struct token *token = run->tokens; token != NULL && !is_found; token = token->next) {
         if (token->row.timer == number)
             return token_timer(decide, run, token);
-        TRY(frame_timer(decide, run, token, number, &is_found));
+        TRY(wf_verdict_slow(decide, run, &token->row.awaited, number, &is_found));
+        if (!is_found)
+            TRY(frame_timer(decide, run, token, number, &is_found));
     }
     return PAWL_OK; /* nobody keeps it: obsolete */
 }

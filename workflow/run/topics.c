@@ -9,7 +9,7 @@
  */
 #include "workflow/run/topics.h"
 
-#include "workflow/expression/expression.h"
+#include "workflow/run/ask.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/event.h"
 #include "workflow/run/sum.h"
@@ -82,21 +82,11 @@ struct topic wf_topic_of(struct bytes type, struct bytes text, struct bytes answ
 }
 
 /* What an event answers. is_fit_out false: it is none of those that are meant. */
-static enum pawl_error answer_find(struct decide *decide, struct bytes text,
-                                   struct asked_event event, struct bytes *answer_out,
-                                   bool *is_fit_out)
+static enum pawl_error answer_find(struct decide *decide, struct bytes text, struct asked event,
+                                   struct bytes *answer_out, bool *is_fit_out)
 {
-    static const struct expression_names nothing = {NULL, 0};
-    const struct expression *expression;
-    struct pawl_diag diag;
     struct bytes given;
-    *is_fit_out = false;
-    const enum pawl_error error =
-        expression_compile(text, &nothing, decide->arena, &expression, &diag);
-    if (error == PAWL_E_EXPRESSION || error == PAWL_E_LIMIT || error == PAWL_E_INVALID)
-        return PAWL_OK; /* it cannot be asked that */
-    TRY(error);
-    TRY(wf_event_ask(decide, expression, event, &given, is_fit_out));
+    TRY(wf_ask_text(decide, text, event, &given, is_fit_out));
     if (!*is_fit_out)
         return PAWL_OK;
     struct value_cursor cursor = value_cursor_of(given);
@@ -340,8 +330,8 @@ static enum pawl_error question_answer(struct decide *decide, struct arrival_at 
                                        struct bytes type, struct bytes text, bool *is_fit_out)
 {
     struct bytes answer;
-    TRY(answer_find(decide, text, (struct asked_event){arrival->namespace_name, arrival->event},
-                    &answer, is_fit_out));
+    TRY(answer_find(decide, text, (struct asked){arrival->namespace_name, arrival->event}, &answer,
+                    is_fit_out));
     return *is_fit_out ? topic_add(decide, arrival, wf_topic_of(type, text, answer)) : PAWL_OK;
 }
 

@@ -95,7 +95,7 @@ enum pawl_error wf_turns_load(struct decide *decide, struct queues *queues, size
     turns.lanes = arena_array(decide->arena, turns.lane_count, sizeof *turns.lanes);
     if (turns.lanes == NULL)
         return PAWL_E_NO_MEMORY;
-    const size_t each = room / turns.lane_count + 1;
+    const size_t each = room / turns.lane_count + 2; /* one more tells whether it is the last */
     for (size_t i = 0; i < turns.lane_count; i++) {
         turns.lanes[i] = (struct turn){.next = 0};
         if (i > 0)
@@ -185,10 +185,11 @@ static bool next_find(const struct turns *turns, uint64_t now_us, uint64_t *next
 }
 
 /* Its row has to say something else. */
-static bool is_changed(const struct turn *turn)
+static bool is_changed(const struct turn *turn, uint64_t now_us)
 {
     return turn->next > 0 || turn->lane.is_waiting != turn->loaded.is_waiting ||
-           turn->loaded.place == LANE_LATER;
+           turn->loaded.place == LANE_LATER ||
+           (turn->loaded.place == LANE_TURN && !is_open(turn, now_us));
 }
 
 enum pawl_error wf_turns_end(struct decide *decide, struct turns *turns)
@@ -202,7 +203,7 @@ enum pawl_error wf_turns_end(struct decide *decide, struct turns *turns)
         if (turn->lane.gate.probing > turn->loaded.gate.probing)
             TRY(wf_queue_shed_if_any(decide,
                                      key_ready_queue(decide->arena, queues->type, turn->key)));
-        if (is_changed(turn))
+        if (is_changed(turn, decide->context->now_us))
             TRY(wf_lane_settle(decide, queues, turn->key, &turn->lane));
         is_waiting |= turn->lane.is_waiting || turn->lane.place != LANE_NOWHERE;
     }
