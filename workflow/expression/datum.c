@@ -159,16 +159,20 @@ static uint32_t key_hash(struct bytes key)
     return hash ^ hash >> 15;
 }
 
-static void index_add(struct datum_entries *entries, uint32_t place)
+/* How many places it has tried. */
+static uint32_t index_add(struct datum_entries *entries, uint32_t place)
 {
     const uint32_t mask = entries->index_size - 1;
     uint32_t slot = key_hash(datum_bytes(entries->at[place].key)) & mask;
-    while (entries->index[slot] != 0)
+    uint32_t probe_count = 1;
+    for (; entries->index[slot] != 0; probe_count++)
         slot = (slot + 1) & mask;
     entries->index[slot] = place + 1;
+    return probe_count;
 }
 
-/* An index pays once a look at every key is dear. */
+/* An index pays once a look at every key is dear. Its hash has no seed, so that fuel is the same
+ * everywhere, and keys can be chosen to collide: each is charged before the next is added. */
 static bool index_build(struct work *work, struct datum_entries *entries)
 {
     uint32_t size = 4 * INDEX_FROM;
@@ -178,9 +182,12 @@ static bool index_build(struct work *work, struct datum_entries *entries)
     if (entries->index == NULL)
         return false;
     entries->index_size = size;
-    for (uint32_t i = 0; i < entries->fill; i++)
-        index_add(entries, i);
-    return work_charge_elements(work, entries->fill);
+    for (uint32_t i = 0; i < entries->fill; i++) {
+        const uint32_t probe_count = index_add(entries, i);
+        if (!work_charge_elements(work, 1 + probe_count / 4 + entries->at[i].key.size / 16))
+            return false;
+    }
+    return true;
 }
 
 /* The place of key in an opened object; its size when it has none. */
@@ -417,8 +424,8 @@ static bool object_append(struct work *work, struct datum *object, struct datum 
     const uint32_t place = object->size++;
     object->entries->at[place] = (struct datum_entry){key, value};
     object->entries->fill = object->size;
-    if (object->entries->index != NULL)
-        index_add(object->entries, place);
+    if (object->entries->index != NULL) /* the search for the key has paid for it */
+        (void)index_add(object->entries, place);
     return deepen(work, object, value);
 }
 

@@ -198,6 +198,36 @@ static void test_evaluate_same_work_costs_the_same_fuel(void **state)
     bench_done(&second);
 }
 
+/* An object whose keys have their places in the first `spread` of 8192, by the hash of datum.c. */
+static enum pawl_error evaluate_on_keys(const char *text, uint32_t spread)
+{
+    struct bench bench = {.fuel = 0};
+    struct buffer json = {0};
+    for (uint32_t number = 0, count = 0; count < 4000; number++) {
+        char key[16], pair[32];
+        uint32_t hash = 2166136261u;
+        snprintf(key, sizeof key, "%x", number);
+        for (const char *at = key; *at != '\0'; at++)
+            hash = (hash ^ (uint8_t)*at) * 16777619u;
+        if ((hash ^ hash >> 15) % 8192 >= spread)
+            continue;
+        const int size = snprintf(pair, sizeof pair, "%c\"%s\":1", count++ == 0 ? '{' : ',', key);
+        buffer_append(&json, pair, (size_t)size);
+    }
+    buffer_append(&json, "}", sizeof "}");
+    const enum pawl_error error = evaluate(&bench, text, (const char *)json.data);
+    buffer_done(&json);
+    bench_done(&bench);
+    return error;
+}
+
+static void test_evaluate_keys_that_collide_end_in_a_limit(void **state)
+{
+    (void)state;
+    assert_int_equal(evaluate_on_keys(".a", 8192), PAWL_OK);
+    assert_int_equal(evaluate_on_keys(".a", 256), PAWL_E_LIMIT);
+}
+
 static void test_evaluate_restores_the_arena_limit(void **state)
 {
     struct bench bench = {.arena = {.limit = (size_t)32 << 20}};
@@ -228,6 +258,7 @@ static void test_evaluate_hostile_text_ends_in_a_limit(void **state)
         "[limit(1e9; repeat(1))]",
         "[recurse(. + 1; true)]",
         "until(false; .)",
+        "INDEX(range(20); \"x\" * 5000 + tostring) + {a: 0} | last(.a = range(200)).a",
         "[] | .[2147483647] = 1",
         "[] | .[1e18] = 1",
         "null | .[4294967295] = 1",
@@ -548,6 +579,7 @@ int main(void)
         cmocka_unit_test(test_evaluate_binding_hides_a_slot),
         cmocka_unit_test(test_each_stops_when_told),
         cmocka_unit_test(test_evaluate_same_work_costs_the_same_fuel),
+        cmocka_unit_test(test_evaluate_keys_that_collide_end_in_a_limit),
         cmocka_unit_test(test_evaluate_restores_the_arena_limit),
         cmocka_unit_test(test_evaluate_hostile_text_ends_in_a_limit),
         cmocka_unit_test(test_evaluate_deep_input_keeps_its_limits),
