@@ -48,11 +48,12 @@
 #define REGEX_DEPTH_MAX       256
 
 /* What passes EXPRESSION_FUEL or EXPRESSION_ARENA_MAX is heavy, and computed beside the loop */
-#define HEAVY_FUEL        5000000
-#define HEAVY_ARENA_MAX   ((size_t)64 << 20)
-#define HEAVIES_MAX       64                 /* of one decision */
-#define HEAVIES_FUEL      (8 * HEAVY_FUEL)   /* once they have spent this, no further one begins */
-#define HEAVIES_BYTES_MAX ((size_t)48 << 20) /* of what they read and give */
+#define HEAVY_FUEL         5000000
+#define HEAVY_ARENA_MAX    ((size_t)64 << 20)
+#define HEAVIES_MAX        512                /* of one decision */
+#define HEAVIES_FUEL       (8 * HEAVY_FUEL)   /* once they have spent this, no further one begins */
+#define HEAVIES_BYTES_MAX  ((size_t)48 << 20) /* of what they read and give */
+#define HEAVY_SHARED_BYTES ((size_t)64 << 10) /* a value so large counts once, whoever reads it */
 
 /* Engine */
 #define DECIDE_FUEL         100000  /* a decide that has spent this stops before the next task */

@@ -22,8 +22,10 @@ static const struct greed {
     const char *middle, *closing; /* the closing as often as the repeated */
     const char *last;
 } greeds[] = {
-    {"many costly expressions", "[ { a: { set: { all: [ ", "'${ last(range(20000)) }', ", 200,
+    {"many costly expressions", "[ { a: { set: { all: [ ", "'${ last(range(1000000)) }', ", 200,
      "1 ] } } } ]", "", ""},
+    {"more heavy expressions than there may be", "[ { a: { set: { all: [ ",
+     "'${ \"x\" * 1000 * 1000 | type }', ", HEAVIES_MAX + 50, "1 ] } } } ]", "", ""},
     {"costly expressions whose memory adds up", "[ { a: { set: { all: [ ",
      "'${ last(range(11000) | 1.1e300 | tostring) }', ", 200, "1 ] } } } ]", "", ""},
     {"many large parts", "[ { a: { set: { all: [ ", "'${ . }', ", 80, "1 ] } } } ]", "", ""},

@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "proto/limits.h"
 #include "proto/peer_messages.h"
 #include "world.h"
 
@@ -15,6 +16,7 @@
 enum { ATTEMPT_US = 1000000 };
 
 static struct world world;
+static size_t kept_bytes; /* by the computations of the newest command */
 
 /* As a node does it. How many computations it took. */
 static size_t decide(struct command command)
@@ -41,6 +43,7 @@ static size_t decide(struct command command)
         assert_int_equal(computations_add(&computations, world.decision.wanted), PAWL_OK);
         computations_run(&computations);
     }
+    kept_bytes = computations.arena.used;
     computations_done(&computations);
     if (world.decision.rejection != PAWL_OK)
         fail_msg("%s", world.decision.diag.text);
@@ -149,6 +152,22 @@ static void test_large_value_becomes_text_beside_the_decision(void **state)
     assert_true(bytes_equal(argument(0, "a"), argument(0, "b")));
 }
 
+static void test_many_looks_into_large_values_keep_each_once(void **state)
+{
+#define TEN(text) text text text text text text text text text text
+    (void)state;
+    (void)start(HEAD
+                "do: [ { make: { set: '${ {rows: [range(9000) | {n: ., text: (\"y\" * 90)}]} }',"
+                " export: { as: '. + {a: 1}' } } },\n"
+                " { one: { call: a.one, with: { all: [ &a '${ .rows[7].n }',"
+                " &b '${ $context.rows[8].n }', " TEN(TEN("*a, *b, ")) "] } } } ]");
+    assert_true(fire() > 150);
+    assert_true(kept_bytes < 3 * VALUE_BYTES_MAX);
+    const struct bytes all = argument(0, "all");
+    assert_true(bytes_equal(bytes_of(all.data + 3, all.size - 3),
+                            BYTES_LITERAL("\7\10" TEN(TEN("\7\10")))));
+}
+
 #define TEST(name) cmocka_unit_test_teardown(name, end)
 
 int main(void)
@@ -159,6 +178,7 @@ int main(void)
         TEST(test_fork_sees_the_time_that_the_run_saw),
         TEST(test_large_value_is_held_against_its_schema_to_the_end),
         TEST(test_large_value_becomes_text_beside_the_decision),
+        TEST(test_many_looks_into_large_values_keep_each_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

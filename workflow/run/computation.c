@@ -12,6 +12,17 @@ static enum pawl_error copy(struct arena *arena, struct bytes bytes, struct byte
     return copy_out->size == bytes.size ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
+static bool is_kept(const struct computations *computations, struct bytes operand)
+{
+    if (operand.size < HEAVY_SHARED_BYTES)
+        return false;
+    for (const struct computation *c = computations->first; c != NULL; c = c->next)
+        for (size_t i = 0; i < c->operand_count; i++)
+            if (operand_is_shared(c->operands[i], operand))
+                return true;
+    return false;
+}
+
 enum pawl_error computations_add(struct computations *computations,
                                  const struct computation *wanted)
 {
@@ -24,7 +35,10 @@ enum pawl_error computations_add(struct computations *computations,
     own->operands = operands;
     TRY(copy(arena, wanted->namespace_name, &own->namespace_name));
     for (size_t i = 0; i < wanted->operand_count; i++)
-        TRY(copy(arena, wanted->operands[i], &operands[i]));
+        if (is_kept(computations, wanted->operands[i]))
+            operands[i] = wanted->operands[i];
+        else
+            TRY(copy(arena, wanted->operands[i], &operands[i]));
     *(computations->last != NULL ? &computations->last->next : &computations->first) = own;
     computations->last = own;
     return PAWL_OK;

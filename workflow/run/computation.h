@@ -7,6 +7,7 @@
  * 3. So that these come out the same, the command keeps the random bits of the attempt that named
  * the first one, and its time as far as expressions can see it. All else goes by the clock.
  * 4. Limits are counts: what is heavy, and what is too heavy, is the same on every machine.
+ * 5. A large value that many of them read is copied once, and compared once in each attempt.
  */
 #ifndef PAWL_WORKFLOW_RUN_COMPUTATION_H
 #define PAWL_WORKFLOW_RUN_COMPUTATION_H
@@ -26,6 +27,12 @@ enum computation_kind {                     /* by what its program is */
 
 /* Behind these stand the variables, each as its name and its value. */
 enum { OPERAND_PROGRAM, OPERAND_INPUT, OPERAND_VARIABLES };
+
+/* Not only equal: they are the same bytes. */
+static inline bool operand_is_shared(struct bytes a, struct bytes b)
+{
+    return a.data == b.data && a.size == b.size;
+}
 
 struct computation {
     struct computation *next;
@@ -54,7 +61,7 @@ struct computations {
     struct arena arena;
 };
 
-/* A copy that borrows nothing becomes the last one. PAWL_E_NO_MEMORY. */
+/* A copy that borrows from the earlier ones alone becomes the last one. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error computations_add(struct computations *computations,
                                           const struct computation *wanted);
 /* The last one gets its result. On any thread; an evaluation takes up to HEAVY_FUEL. */

@@ -29,9 +29,10 @@ struct heavy {
     const struct computation *next; /* at hand, and not yet taken */
     struct computation *wanted;
     uint32_t ordinal; /* of the newest evaluation, heavy or not */
-    uint32_t count;   /* of those that were taken, like the next two */
-    uint64_t fuel_spent;
-    size_t bytes;
+    uint32_t count;   /* of those that were taken, like all that follows */
+    uint32_t fuel_spent;
+    uint32_t bytes;
+    const struct shared_operand *shared;
 };
 
 struct decide {

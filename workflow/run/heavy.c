@@ -4,6 +4,15 @@
 
 /* ---- expressions and schemas ---- */
 
+_Static_assert(HEAVIES_FUEL + HEAVY_FUEL <= UINT32_MAX, "struct heavy counts in 32 bits");
+
+/* A large value of the decision, and the copy that a computation has of it. The two were compared
+ * once; the computations that follow have that same copy. */
+struct shared_operand {
+    const struct shared_operand *next;
+    struct bytes seen, kept;
+};
+
 const struct computation *wf_heavy_first(const struct computation *computed)
 {
     while (computed != NULL && computed->kind != COMPUTE_EXPRESSION &&
@@ -42,13 +51,54 @@ static struct computation *computation_of(struct decide *decide,
     return wanted;
 }
 
+/* NULL: no computation that was taken has read this very value. */
+static const struct shared_operand *shared_find(const struct heavy *heavy, struct bytes value)
+{
+    const struct shared_operand *shared = value.size >= HEAVY_SHARED_BYTES ? heavy->shared : NULL;
+    while (shared != NULL && !operand_is_shared(shared->seen, value))
+        shared = shared->next;
+    return shared;
+}
+
+/* Those that are kept already become their copies. The bytes of the others. */
+static size_t operands_share(const struct heavy *heavy, struct computation *wanted)
+{
+    size_t bytes = 0;
+    for (size_t i = 0; i < wanted->operand_count; i++) {
+        const struct shared_operand *shared = shared_find(heavy, wanted->operands[i]);
+        if (shared != NULL)
+            wanted->operands[i] = shared->kept;
+        else
+            bytes += wanted->operands[i].size;
+    }
+    return bytes;
+}
+
+/* Of the computation at hand, which is the wanted one. */
+static enum pawl_error operands_note(struct decide *decide, const struct computation *wanted)
+{
+    struct heavy *heavy = &decide->heavy;
+    for (size_t i = 0; i < wanted->operand_count; i++) {
+        const struct bytes seen = wanted->operands[i], kept = heavy->next->operands[i];
+        if (seen.size < HEAVY_SHARED_BYTES || operand_is_shared(seen, kept))
+            continue;
+        struct shared_operand *shared = ARENA_NEW(decide->arena, struct shared_operand);
+        if (shared == NULL)
+            return PAWL_E_NO_MEMORY;
+        *shared = (struct shared_operand){heavy->shared, seen, kept};
+        heavy->shared = shared;
+    }
+    return PAWL_OK;
+}
+
 static bool is_same(const struct computation *a, const struct computation *b)
 {
     if (a->ordinal != b->ordinal || a->kind != b->kind || a->now_us != b->now_us ||
         a->operand_count != b->operand_count)
         return false;
     for (size_t i = 0; i < a->operand_count; i++)
-        if (!bytes_equal(a->operands[i], b->operands[i]))
+        if (!operand_is_shared(a->operands[i], b->operands[i]) &&
+            !bytes_equal(a->operands[i], b->operands[i]))
             return false;
     return true;
 }
@@ -72,8 +122,8 @@ static enum pawl_error result_take(struct decide *decide, struct bytes *value_ou
     const struct computation *computed = heavy->next;
     heavy->next = wf_heavy_first(computed->next);
     heavy->count++;
-    heavy->bytes += computed->result.size;
-    heavy->fuel_spent += computed->fuel_spent;
+    heavy->bytes += (uint32_t)computed->result.size;
+    heavy->fuel_spent += (uint32_t)computed->fuel_spent;
     if (computed->error == PAWL_E_NO_MEMORY)
         return computed->error;
     if (computed->error != PAWL_OK)
@@ -89,15 +139,17 @@ enum pawl_error wf_heavy_get(struct decide *decide, const struct evaluation *eva
     struct computation *wanted = computation_of(decide, evaluation);
     if (wanted == NULL)
         return PAWL_E_NO_MEMORY;
-    for (size_t i = 0; i < wanted->operand_count; i++)
-        heavy->bytes += wanted->operands[i].size;
-    if (heavy->count >= HEAVIES_MAX || heavy->bytes > HEAVIES_BYTES_MAX ||
+    const size_t bytes = heavy->bytes + operands_share(heavy, wanted);
+    if (heavy->count >= HEAVIES_MAX || bytes > HEAVIES_BYTES_MAX ||
         heavy->fuel_spent >= HEAVIES_FUEL)
         return refuse(decide, evaluation, diag);
-    if (heavy->next != NULL && is_same(heavy->next, wanted))
-        return result_take(decide, value_out, diag);
-    heavy->wanted = wanted;
-    return PAWL_E_NOT_LOADED;
+    if (heavy->next == NULL || !is_same(heavy->next, wanted)) {
+        heavy->wanted = wanted;
+        return PAWL_E_NOT_LOADED;
+    }
+    heavy->bytes = (uint32_t)bytes;
+    TRY(operands_note(decide, wanted));
+    return result_take(decide, value_out, diag);
 }
 
 /* ---- definitions ---- */

@@ -42,6 +42,26 @@ enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t nu
     return PAWL_E_CORRUPT;
 }
 
+enum pawl_error wf_value_element(struct decide *decide, struct run *run, uint32_t number,
+                                 uint32_t at, struct bytes *element_out)
+{
+    struct slot *slot = run->slots;
+    struct bytes array, element;
+    if (number == 0)
+        return wf_value_get(decide, run, number, element_out);
+    TRY(wf_value_get(decide, run, number, &array));
+    while (slot->number != number)
+        slot++;
+    if (slot->element_bytes == 0 || slot->element_at != at) {
+        struct value_cursor cursor = {array.data + at, array.data + array.size};
+        TRY(value_take(&cursor, &element));
+        slot->element_at = at;
+        slot->element_bytes = (uint32_t)element.size;
+    }
+    *element_out = bytes_of(array.data + at, slot->element_bytes);
+    return PAWL_OK;
+}
+
 enum pawl_error wf_value_add(struct decide *decide, struct run *run, struct bytes value,
                              uint32_t *number_out)
 {

@@ -6,15 +6,21 @@
 
 struct slot {
     uint32_t number;
+    uint32_t element_at; /* where the one begins that was asked for last */
     struct bytes value;
-    bool is_stored;  /* has a row already */
-    bool is_inlined; /* is in the header, and has none */
-    bool is_lasting; /* its row stays, whether anything but the journal names it or not */
+    uint32_t element_bytes; /* of that one; 0: none was */
+    bool is_stored;         /* has a row already */
+    bool is_inlined;        /* is in the header, and has none */
+    bool is_lasting;        /* its row stays, whether anything but the journal names it or not */
 };
 
 /* Bytes of a value; number 0 is null. */
 MUST_USE enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t number,
                                       struct bytes *value_out);
+/* The element of an array that begins at that byte. Its end is looked for once, however many
+ * expressions name it. */
+MUST_USE enum pawl_error wf_value_element(struct decide *decide, struct run *run, uint32_t number,
+                                          uint32_t at, struct bytes *element_out);
 MUST_USE enum pawl_error wf_value_add(struct decide *decide, struct run *run, struct bytes value,
                                       uint32_t *number_out);
 /* The same for the input and what steps return. One that is large is written once: it lasts, and

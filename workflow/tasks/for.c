@@ -110,24 +110,15 @@ static enum pawl_error for_run(struct decide *decide, struct run *run, struct to
     return round_begin(decide, run, token, frame->input);
 }
 
-/* Past the item at a place of the array. */
-static enum pawl_error item_take(struct bytes items, uint32_t *at, struct bytes *item_out)
-{
-    struct value_cursor cursor = {items.data + *at, items.data + items.size};
-    TRY(value_take(&cursor, item_out));
-    *at = (uint32_t)(cursor.at - items.data);
-    return PAWL_OK;
-}
-
 /* A round has ended. */
 static enum pawl_error for_resume(struct decide *decide, struct run *run, struct token *token,
                                   uint32_t value)
 {
     struct task_frame *frame = wf_token_top(token);
     const struct task_frame before = *frame;
-    struct bytes items, item;
-    TRY(wf_value_get(decide, run, frame->items, &items));
-    TRY(item_take(items, &frame->at, &item));
+    struct bytes item;
+    TRY(wf_value_element(decide, run, frame->items, frame->at, &item));
+    frame->at += (uint32_t)item.size;
     frame->round++;
     frame->loops = 0;
     const enum pawl_error error = round_begin(decide, run, token, value);
@@ -141,13 +132,9 @@ static enum pawl_error for_variable(struct decide *decide, struct run *run,
                                     struct bytes *value_out, bool *is_given_out)
 {
     const struct for_spec *spec = wf_run_task(run, frame)->spec;
-    struct bytes items;
-    uint32_t at = frame->at;
     *is_given_out = slot == spec->item_slot || slot == spec->round_slot;
-    if (slot == spec->item_slot) {
-        TRY(wf_value_get(decide, run, frame->items, &items));
-        return item_take(items, &at, value_out);
-    }
+    if (slot == spec->item_slot)
+        return wf_value_element(decide, run, frame->items, frame->at, value_out);
     if (slot != spec->round_slot)
         return PAWL_OK;
     const size_t begin = decide->scratch->size;

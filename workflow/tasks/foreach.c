@@ -105,17 +105,13 @@ enum pawl_error foreach_variable(struct decide *decide, struct run *run,
                                  struct bytes *value_out, bool *is_given_out)
 {
     const struct foreach_spec *spec = wf_run_task(run, frame)->spec;
-    struct bytes items;
     *is_given_out =
         spec->round != NULL &&
         ((slot == spec->item_slot && frame->phase == PHASE_ROUND) || slot == spec->round_slot);
     if (!*is_given_out)
         return PAWL_OK;
-    if (slot == spec->item_slot) {
-        TRY(wf_value_get(decide, run, frame->items, &items));
-        struct value_cursor cursor = {items.data + frame->at, items.data + items.size};
-        return value_take(&cursor, value_out);
-    }
+    if (slot == spec->item_slot)
+        return wf_value_element(decide, run, frame->items, frame->at, value_out);
     const size_t begin = decide->scratch->size;
     pack_unsigned(decide->scratch, frame->round);
     return wf_scratch_take(decide, begin, value_out);
