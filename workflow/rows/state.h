@@ -39,9 +39,10 @@ struct task_frame {
     uint32_t forgiven;     /* so many of them count no more: a person has said so */
     uint32_t retried_step; /* of a try: the step whose failure made it run again */
     uint32_t undo_mark;    /* undos with higher numbers were captured inside it */
-    uint64_t timeout_us;   /* due; with its timer's number */
     uint32_t timeout_timer;
-    uint64_t attempt_us; /* limit of the attempt of a try */
+    uint64_t timeout_us;  /* due; with its timer's number */
+    uint64_t lifetime_us; /* of a subscription: what an expression has said; 0: none was asked */
+    uint64_t attempt_us;  /* limit of the attempt of a try */
     uint32_t attempt_timer;
     /* of a task that runs its list in rounds: */
     uint32_t items; /* value: what the rounds are for; of a listen: what it hands on so far */

@@ -27,15 +27,18 @@ struct subscription {
 
 /* ---- the step ---- */
 
-/* Of the subscription that has this frame. 0: it has no such end. */
+/* Of the subscription that has this frame. 0: it has no such end. An expression is asked once: a
+ * second time it could tell of what is left, or of another $context. */
 static enum pawl_error end_find(struct decide *decide, struct run *run, const struct token *token,
-                                const struct task_frame *frame, uint64_t *end_us_out)
+                                struct task_frame *frame, uint64_t *end_us_out)
 {
     const struct subscription *spec = wf_run_task(run, frame)->spec;
     struct place place;
-    uint64_t us;
-    TRY(wf_place_of_input(decide, run, token, frame, &place));
-    TRY(wf_duration(decide, run, &place, &spec->lifetime, &us));
+    if (spec->lifetime.text != NULL && frame->lifetime_us == 0) {
+        TRY(wf_place_of_input(decide, run, token, frame, &place));
+        TRY(wf_duration(decide, run, &place, &spec->lifetime, &frame->lifetime_us));
+    }
+    const uint64_t us = spec->lifetime.text != NULL ? frame->lifetime_us : spec->lifetime.us;
     *end_us_out = spec->lifetime.is_given ? frame->started_us + us : 0;
     return PAWL_OK;
 }
@@ -147,7 +150,7 @@ static enum pawl_error subscription_read(struct compile *compile, struct bytes n
 static enum pawl_error wants_more(struct decide *decide, struct run *run, const struct token *token,
                                   bool *wants_out)
 {
-    const struct task_frame *frame = wf_token_top(token);
+    struct task_frame *frame = wf_token_top(token);
     const struct subscription *spec = wf_run_task(run, frame)->spec;
     struct place place = {.token = token, .frame = frame};
     uint64_t end_us;
