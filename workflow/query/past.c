@@ -6,6 +6,7 @@
 #include "proto/array.h"
 #include "proto/suggestion.h"
 #include "workflow/definition/node.h"
+#include "workflow/definition/problem.h"
 #include "workflow/rows/past.h"
 
 struct search {
@@ -97,6 +98,13 @@ static void earlier_look(struct search *search, const struct journal_event *even
 
 /* ---- records ---- */
 
+/* It may have come of what was deployed then, which nothing else tells. */
+static bool is_refusal(const struct journal_event *event)
+{
+    return event->kind == EV_TASK_FAULTED &&
+           problem_is(value_map_string(event->value, BYTES_LITERAL("type")), PROBLEM_CONFIGURATION);
+}
+
 /* Values of what only followed are not needed. */
 static enum pawl_error values_fill(struct search *search, struct journal_record *record)
 {
@@ -104,7 +112,7 @@ static enum pawl_error values_fill(struct search *search, struct journal_record 
     for (size_t i = 0; i < record->events.count; i++) {
         if (event_is_from_outside(&events[i]) || events[i].kind == EV_STEP_SKIPPED)
             TRY(query_event_value(search->query, search->run, &events[i]));
-        else
+        else if (!is_refusal(&events[i]))
             events[i].value = bytes_of(NULL, 0);
         events[i].value_number = 0;
         search->bytes += 64 + events[i].value.size + events[i].task.size;

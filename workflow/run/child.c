@@ -10,6 +10,8 @@
  * it stands among the compensations of the parent, and the child undoes it when its turn comes.
  * 4. A workflow of another namespace is run only with its own consent: the version that is wanted
  * and the newest one both name the namespace that asks. So who gave it can take it back.
+ * 5. In the past of a fork a child is what it was then, and so is a refusal. What begins anew there
+ * is an errand like any other, and needs the consent of today.
  */
 #include "workflow/run/child.h"
 
@@ -79,27 +81,93 @@ static enum pawl_error version_find(struct decide *decide, struct bytes asker,
     return version_is_release(newest.version) ? PAWL_OK : PAWL_E_NOT_FOUND;
 }
 
+/* With its namespace, if that is another one. */
+static struct bytes name_for(struct decide *decide, struct bytes asker, struct child_name child)
+{
+    if (bytes_equal(child.namespace_name, asker))
+        return child.name;
+    return wf_text(decide, "%.*s/%.*s", TEXT_OF(child.namespace_name), TEXT_OF(child.name));
+}
+
+static enum pawl_error refuse(struct decide *decide, struct bytes asker, struct child_name child)
+{
+    const bool is_own = bytes_equal(child.namespace_name, asker);
+    const struct bytes name = name_for(decide, asker, child);
+    if (name.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    return wf_fault(decide, PROBLEM_CONFIGURATION, "there is no workflow '%.*s'%s%.*s %s",
+                    (int)name.size, (const char *)name.data,
+                    child.version.size > 0 ? " of version " : "", (int)child.version.size,
+                    (const char *)child.version.data,
+                    is_own ? "to run" : "that names this namespace in metadata.pawl.runBy");
+}
+
+static enum pawl_error type_make(struct decide *decide, struct bytes asker, struct child_name child,
+                                 struct bytes *type_out)
+{
+    const struct bytes name = name_for(decide, asker, child);
+    if (name.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    *type_out = wf_text(decide, "%.*s:%.*s", (int)name.size, (const char *)name.data,
+                        (int)child.version.size, (const char *)child.version.data);
+    return type_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
 enum pawl_error wf_child_type(struct decide *decide, struct bytes asker, struct child_name child,
                               struct bytes *type_out)
 {
-    const bool is_own = bytes_equal(child.namespace_name, asker);
-    const struct bytes name =
-        is_own ? child.name
-               : wf_text(decide, "%.*s/%.*s", TEXT_OF(child.namespace_name), TEXT_OF(child.name));
-    struct bytes found;
-    if (!is_own && name.data == NULL)
-        return PAWL_E_NO_MEMORY;
-    const enum pawl_error error = version_find(decide, asker, child, &found);
+    struct child_name found = child;
+    const enum pawl_error error = version_find(decide, asker, child, &found.version);
     if (error == PAWL_E_NOT_FOUND)
-        return wf_fault(decide, PROBLEM_CONFIGURATION, "there is no workflow '%.*s'%s%.*s %s",
-                        (int)name.size, (const char *)name.data,
-                        child.version.size > 0 ? " of version " : "", (int)child.version.size,
-                        (const char *)child.version.data,
-                        is_own ? "to run" : "that names this namespace in metadata.pawl.runBy");
+        return refuse(decide, asker, child);
     TRY(error);
-    *type_out = wf_text(decide, "%.*s:%.*s", (int)name.size, (const char *)name.data,
-                        (int)found.size, (const char *)found.data);
-    return type_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return type_make(decide, asker, found, type_out);
+}
+
+/* Each time that the task is begun it leaves one of these; so it does when its child fails. */
+static bool is_mark(const struct journal_event *event, struct bytes task)
+{
+    return ((event->kind == EV_STEP_SCHEDULED && event->detail.size == 0) ||
+            (event->kind == EV_TASK_COMPLETED && event->type.size > 0) ||
+            event->kind == EV_TASK_FAULTED) &&
+           bytes_equal(event->task, task);
+}
+
+/* The first that the run has not come to again; NULL: the past ends before it. It may stand in a
+ * later record, if a decision had stopped on the way. */
+static const struct journal_event *mark_next(struct decide *decide, const struct run *run,
+                                             struct bytes task)
+{
+    enum { LOOKS_PER_UNIT = 8 };
+    const struct reliving *past = run->reliving;
+    size_t passed_count = 0;
+    for (size_t i = 0; i < run->event_count; i++)
+        passed_count += is_mark(&run->events[i], task);
+    decide->fuel_spent += run->event_count / LOOKS_PER_UNIT;
+    for (const struct journal_record *record = past->record; record < past->records_end; record++) {
+        const struct journal_event *events = record->events.elements;
+        decide->fuel_spent += 1 + record->events.count / LOOKS_PER_UNIT;
+        for (size_t i = 0; i < record->events.count; i++)
+            if (is_mark(&events[i], task) && passed_count-- == 0)
+                return &events[i];
+    }
+    return NULL;
+}
+
+enum pawl_error wf_child_choose(struct decide *decide, const struct run *run, struct bytes task,
+                                struct child_name child, struct bytes *type_out)
+{
+    const struct bytes asker = run->row.namespace_name;
+    const struct journal_event *mark = run->reliving != NULL ? mark_next(decide, run, task) : NULL;
+    if (mark == NULL)
+        return wf_child_type(decide, asker, child, type_out);
+    if (mark->kind != EV_TASK_FAULTED) {
+        *type_out = arena_copy(decide->arena, mark->type);
+        return type_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    }
+    if (mark->value.size > 0) /* past.h: it was refused */
+        return refuse(decide, asker, child);
+    return type_make(decide, asker, child, type_out); /* its input fails again, whichever it is */
 }
 
 struct child_name wf_child_name(const struct errand *errand)

@@ -13,6 +13,10 @@ struct child_name {
  * "namespace/name:version". PAWL_E_EXPRESSION: there is no such definition that it may run. */
 MUST_USE enum pawl_error wf_child_type(struct decide *decide, struct bytes asker,
                                        struct child_name child, struct bytes *type_out);
+/* The same for the task of a run that has this pointer; in the past of a fork, as it was then. */
+MUST_USE enum pawl_error wf_child_choose(struct decide *decide, const struct run *run,
+                                         struct bytes task, struct child_name child,
+                                         struct bytes *type_out);
 /* What the type of an errand names; as much of it as is there. */
 struct child_name wf_child_name(const struct errand *errand);
 /* A run begins for which nobody waits; its workflow id. */

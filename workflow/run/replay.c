@@ -367,11 +367,14 @@ static void self_find(struct replay *replay, size_t at, const struct past *past,
         task = replay->lived[replay->branch].event->task;
     }
     const bool is_last = is_led_last(replay, at);
+    const struct journal_record *records = past->records.elements;
     replay->reliving = (struct reliving){.run = branch.run,
                                          .workflow_id = branch.workflow_id,
                                          .started_us = run_id_started_us(branch.run),
                                          .last_task = is_last ? task : bytes_of(NULL, 0),
-                                         .retried = retried_by(&replay->lived[at])};
+                                         .retried = retried_by(&replay->lived[at]),
+                                         .record = replay->lived[at].record,
+                                         .records_end = records + past->records.count};
     replay->run->workflow_variable = bytes_of(NULL, 0);
 }
 

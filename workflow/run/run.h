@@ -23,6 +23,7 @@ struct reliving {
     uint64_t started_us;
     struct bytes last_task; /* pointer: it stops before this one; empty: it goes on */
     struct bytes retried;   /* pointer: this one is tried again; empty: none */
+    const struct journal_record *record, *records_end; /* the one at hand, and those to come */
 };
 
 struct run {

@@ -117,7 +117,7 @@ static enum pawl_error subflow_run(struct decide *decide, struct run *run, struc
     struct step_row step = {.is_child = true};
     struct place place;
     struct bytes input;
-    TRY(wf_child_type(decide, run->row.namespace_name, subflow->child, &step.type));
+    TRY(wf_child_choose(decide, run, task->pointer, subflow->child, &step.type));
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
     input = place.dot;
     if (subflow->input != NULL)
