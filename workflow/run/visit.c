@@ -101,6 +101,20 @@ enum pawl_error wf_visit(struct decide *decide, const struct run *run, const str
     return visit_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
+enum pawl_error wf_visit_around(struct decide *decide, const struct run *run,
+                                const struct token *token, struct bytes *visit_out)
+{
+    struct token around = *token;
+    struct bytes visit;
+    size_t size = 0;
+    around.frame_count--;
+    TRY(wf_visit(decide, run, &around, &visit));
+    while (size < visit.size && visit.data[size] != '+')
+        size++;
+    *visit_out = bytes_of(visit.data, size);
+    return PAWL_OK;
+}
+
 /* By the name of its task. */
 static struct task_name name_of(const struct step_row *step)
 {

@@ -5,14 +5,19 @@
  * 2. Which messages count, and when it ends, is decided here: a worker knows no expressions.
  * 3. A message that counts is a round, one that does not a jump back: each step is another visit.
  * 4. `consume.for` is the time limit of that step alone, so it cuts no round short.
+ * 5. Its id is made like the key of its step, but of its own visit, which no message changes.
  */
 #include "proto/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/run/advance.h"
+#include "workflow/run/decision.h"
 #include "workflow/run/evaluate.h"
+#include "workflow/run/fault.h"
+#include "workflow/run/name.h"
 #include "workflow/run/step.h"
 #include "workflow/run/timer_rows.h"
 #include "workflow/run/value.h"
+#include "workflow/run/visit.h"
 #include "workflow/tasks/foreach.h"
 #include "workflow/tasks/kinds.h"
 
@@ -43,13 +48,45 @@ static enum pawl_error end_find(struct decide *decide, struct run *run, const st
     return PAWL_OK;
 }
 
+static enum pawl_error id_make(struct decide *decide, struct run *run, const struct token *token,
+                               const struct task *task, struct bytes *id_out)
+{
+    struct step_row visited = {.task = task->index, .pointer = task->pointer};
+    TRY(wf_visit_around(decide, run, token, &visited.visit));
+    TRY(wf_name_get(decide, run, task, &visited.name));
+    return wf_idempotency_key(decide->arena, run->id, &visited, id_out);
+}
+
+/* The arguments, with the id under `subscription`. */
+static enum pawl_error id_put(struct decide *decide, struct bytes id, struct bytes *arguments)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    struct node_pairs pairs = node_pairs_of(*arguments);
+    struct node_pair pair;
+    struct pawl_diag diag;
+    pack_map(out, pairs.left);
+    while (node_pair_next(&pairs, &pair)) {
+        pack_string(out, pair.key);
+        if (!bytes_equal(pair.key, BYTES_LITERAL("subscription"))) {
+            pack_value(out, pair.value);
+            continue;
+        }
+        pack_map(out, 1);
+        pack_pair_string(out, "id", id);
+    }
+    TRY(wf_scratch_take(decide, begin, arguments));
+    const enum pawl_error error = value_check(*arguments, NULL, &diag);
+    return error == PAWL_E_LIMIT ? wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text) : error;
+}
+
 static enum pawl_error receive_run(struct decide *decide, struct run *run, struct token *token,
                                    const struct task *task)
 {
     struct task_frame *frame = wf_token_top(token), *around = frame - 1;
     struct step_row step = {.type = task->call_type};
     struct place place;
-    struct bytes arguments;
+    struct bytes arguments, id;
     around->phase = PHASE_BODY;
     TRY(end_find(decide, run, token, around, &frame->timeout_us));
     if (frame->timeout_us != 0 && frame->timeout_us <= decide->context->now_us)
@@ -58,6 +95,8 @@ static enum pawl_error receive_run(struct decide *decide, struct run *run, struc
         TRY(wf_timer_set(decide, run, TIMER_TIMEOUT, frame->timeout_us, &frame->timeout_timer));
     TRY(wf_place_of_input(decide, run, token, around, &place));
     TRY(wf_render(decide, run, &place, task->spec, &arguments));
+    TRY(id_make(decide, run, token, task, &id));
+    TRY(id_put(decide, id, &arguments));
     return wf_step_schedule(decide, run, token, arguments, &step);
 }
 
