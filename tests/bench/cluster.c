@@ -99,8 +99,10 @@ static void submit(void *self, struct job *job_take)
     case JOB_BATCHES:
         job_list_put(&node->waiting[WORK_READ], job_take);
         return;
-    case JOB_COMPUTE: /* nothing that is measured here is heavy */
-        abort();
+    case JOB_COMPUTE: /* the deployment; nothing that is measured here is heavy */
+        computations_run(&job_take->computations);
+        job_list_put(&node->done, job_take);
+        return;
     }
 }
 
