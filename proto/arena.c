@@ -93,8 +93,8 @@ char *arena_string(struct arena *arena, struct bytes bytes)
     return text;
 }
 
-/* Give the chunks back but one: the newest, which is the largest, of those that may be kept. */
-void arena_reset(struct arena *arena)
+/* All but one: the newest, which is the largest, of those that may be kept. */
+__attribute__((noinline)) static void chunks_give_back(struct arena *arena)
 {
     struct arena_chunk *kept = NULL;
     for (struct arena_chunk *chunk = arena->chunks, *older; chunk != NULL; chunk = older) {
@@ -104,14 +104,22 @@ void arena_reset(struct arena *arena)
         else
             free(chunk);
     }
+    if (kept != NULL)
+        kept->next = NULL;
     arena->chunks = kept;
+    arena->at = arena->end = NULL;
+}
+
+/* Mostly there is one chunk, and it stays. */
+void arena_reset(struct arena *arena)
+{
+    const struct arena_chunk *newest = arena->chunks;
+    if (newest != NULL && (newest->next != NULL || newest->size > ARENA_KEPT_BYTES_MAX))
+        chunks_give_back(arena);
     arena->used = 0;
     arena->is_past_limit = false;
-    arena->at = arena->end = NULL;
-    if (kept != NULL) {
-        kept->next = NULL;
+    if (arena->chunks != NULL)
         newest_begin(arena);
-    }
 }
 
 void arena_done(struct arena *arena)
