@@ -286,6 +286,16 @@ static int choice_find(const char *choices, const char *word)
     return -1;
 }
 
+enum pawl_error options_refuse(const struct arguments *arguments, uint64_t options,
+                               const char *what, struct pawl_diag *diag)
+{
+    for (size_t i = 0; i < OPTION_COUNT; i++)
+        if (arguments->values[i] != NULL && (options & TAKES(i)))
+            return diag_fail(diag, PAWL_E_INVALID, "%s takes no --%s: nothing was done", what,
+                             option_rows[i].name);
+    return PAWL_OK;
+}
+
 unsigned option_choice(const struct arguments *arguments, enum option option)
 {
     const char *value = arguments->values[option];

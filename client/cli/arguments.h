@@ -131,6 +131,10 @@ MUST_USE enum pawl_error arguments_parse(const struct command *table, int count,
                                          struct arguments *arguments, struct pawl_diag *diag);
 /* A number, or the milliseconds of a duration; 0 when it is absent. */
 uint32_t option_number(const struct arguments *arguments, enum option option);
+/* For a command of which only some forms take these options. what: the form, as "cluster token
+ * ls". PAWL_E_INVALID: one of them is given. */
+MUST_USE enum pawl_error options_refuse(const struct arguments *arguments, uint64_t options,
+                                        const char *what, struct pawl_diag *diag);
 /* The place of a value among the choices of its option; 0 when it is absent. */
 unsigned option_choice(const struct arguments *arguments, enum option option);
 

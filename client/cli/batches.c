@@ -108,7 +108,14 @@ enum exit_code batch_move(const struct arguments *arguments)
                                                        : PAWL_BATCH_STOP,
                                .batch = arguments->words[0],
                                .request_id = arguments->values[OPTION_REQUEST]};
+    const uint64_t of_query = TAKES(OPTION_DRY_RUN) | TAKES(OPTION_RATE) | TAKES(OPTION_REASON);
+    struct pawl_diag diag;
     struct session session;
+    if (options_refuse(arguments, of_query, "a batch that has begun", &diag) != PAWL_OK) {
+        (void)error_print(arguments, PAWL_E_INVALID, diag.text,
+                          "that option goes with --query; pawl batch show tells of a batch");
+        return EXIT_USAGE;
+    }
     enum exit_code code = session_open(&session, arguments);
     if (code != EXIT_OK)
         return code;

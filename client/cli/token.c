@@ -89,15 +89,31 @@ static enum exit_code list(struct session *session)
     return session_answered(session, error, credentials_print);
 }
 
+/* others: options that only another act takes. */
+static enum exit_code act_run(const struct arguments *arguments, uint64_t others,
+                              enum exit_code (*run)(struct session *session))
+{
+    char what[32];
+    struct pawl_diag diag;
+    snprintf(what, sizeof what, "cluster token %s", arguments->words[0]);
+    if (options_refuse(arguments, others, what, &diag) == PAWL_OK)
+        return with_session(arguments, run);
+    (void)error_print(arguments, PAWL_E_INVALID, diag.text,
+                      "--ttl and --name go with create, --request with delete");
+    return EXIT_USAGE;
+}
+
 enum exit_code cluster_token(const struct arguments *arguments)
 {
+    const uint64_t of_create = TAKES(OPTION_TTL) | TAKES(OPTION_NAME);
+    const uint64_t of_delete = TAKES(OPTION_REQUEST);
     const char *act = arguments->words[0];
     if (strcmp(act, "create") == 0)
-        return with_session(arguments, create);
+        return act_run(arguments, of_delete, create);
     if (strcmp(act, "ls") == 0 && arguments->word_count == 1)
-        return with_session(arguments, list);
+        return act_run(arguments, of_create | of_delete, list);
     if (strcmp(act, "delete") == 0 && arguments->word_count == 2)
-        return with_session(arguments, credential_delete);
+        return act_run(arguments, of_create, credential_delete);
     (void)error_print(arguments, PAWL_E_INVALID,
                       "a token is made, listed or deleted: pawl cluster token create [NODE...], "
                       "ls, or delete NAME",

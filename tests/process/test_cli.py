@@ -36,6 +36,10 @@ def case_without_a_cluster(test):
                         (['wf', 'ls', '--limit', 'many'], ''), (['wf', 'ls', '-o', 'xml'], 'json'),
                         (['run', '--type', 't'], ''), (['wf', 'ls', '--timeout', 'soon'], ''),
                         (['connect', 'carrier-pigeon'], 'there is no connector for'),
+                        (['batch', 'pause', str(uuid4()), '--dry-run'], 'takes no --dry-run'),
+                        (['batch', 'resume', str(uuid4()), '--rate', '5/s'], 'takes no --rate'),
+                        (['cluster', 'token', 'delete', 'a', '--name', 'b'], 'takes no --name'),
+                        (['cluster', 'token', 'create', '--request', 'a'], 'takes no --request'),
                         (['cluster', 'join'], 'TOKEN')):
         _expect(test, f'`{" ".join(words)}` is wrong usage', 2, words, '',
                 rf'error\[PAWL_INVALID\].*{hint}')
