@@ -174,15 +174,27 @@ static enum pawl_error count(struct session *session, const char *query, uint64_
     return PAWL_OK;
 }
 
-static enum exit_code preview(struct session *session, const char *query, bool is_dry)
+/* A handle that names no namespace counts in all of them, and a batch is of one. */
+static enum exit_code preview(const struct session *of_batch, const char *query, bool is_dry)
 {
+    struct arguments arguments = *of_batch->arguments;
+    struct session session;
     uint64_t run_count;
-    const enum pawl_error error = count(session, query, &run_count);
-    if (error != PAWL_OK)
-        return session_fail(session, error, NULL);
-    printf("%llu workflows are so now; nothing was done%s\n", (unsigned long long)run_count,
-           is_dry ? "" : ": add --yes to begin");
-    return is_dry ? EXIT_OK : EXIT_USAGE;
+    arguments.values[OPTION_NAMESPACE] = pawl_namespace(of_batch->pawl);
+    enum exit_code code = session_open(&session, &arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error = count(&session, query, &run_count);
+    if (error == PAWL_OK) {
+        printf("%llu workflows are so now in namespace \"%s\"; nothing was done%s\n",
+               (unsigned long long)run_count, pawl_namespace(session.pawl),
+               is_dry ? "" : ": add --yes to begin");
+        code = is_dry ? EXIT_OK : EXIT_USAGE;
+    } else {
+        code = session_fail(&session, error, NULL);
+    }
+    session_close(&session);
+    return code;
 }
 
 static void begun(struct bytes batch)

@@ -198,7 +198,10 @@ do: [ { doze: { wait: PT1H } } ]
     story(f'def deploy {path}')
     story('wf start sleep --id asleep')
     sleepers = "--query 'definition = sleep'"
-    story(f'batch cancel {sleepers} --dry-run', '^1 workflows are so now; nothing was done$')
+    story(f'batch cancel {sleepers} --dry-run',
+          '^1 workflows are so now in namespace "shop"; nothing was done$')
+    elsewhere = test.pawl_ok('batch', 'cancel', *shlex.split(sleepers), '--dry-run')
+    test.check('a batch counts where it would act', elsewhere.out.startswith('0 '), elsewhere)
     batch = story(f'batch pause {sleepers} --yes', 'pause').out.split()[0]
     story.until('wf show asleep', 'paused')
     story.until(f'batch show {batch}', 'is done.*\ndone 1, refused 0, left 0')
