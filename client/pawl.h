@@ -181,7 +181,7 @@ PAWL_MUST_USE enum pawl_error pawl_why_async(struct pawl *pawl, const struct paw
  *   events     in their order: event (what: "step-completed"), time; and what there is to say of
  *              task, type, by, step, attempt, detail, value, due, session and the fence of a
  *              hand-out: term, index, ordinal. What a person has asked for (pawl_control) is
- *              "asked-for", with the act as its type
+ *              "asked-for", with the act as its type; so is the reason of a batch's "signal"
  *   previous   give it as pawl_target.before, with the run, to get the page before; null: this page
  *              has the first event that was asked for
  *   next       give it as pawl_target.after, with the run, to get what came after this page; with

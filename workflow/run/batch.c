@@ -243,8 +243,8 @@ static enum pawl_error batch_move(struct decide *decide, struct bytes namespace_
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "the batch has ended, and cannot be changed any more");
     batch.progress.state = acts[act].state;
-    if (act == BATCH_RESUME) /* what it could have done meanwhile is not made up for */
-        batch.progress.due_us = decide->context->now_us;
+    if (act == BATCH_RESUME && batch.progress.due_us < decide->context->now_us)
+        batch.progress.due_us = decide->context->now_us; /* the pause is not made up for */
     id128_format(batch.id, id);
     TRY(wf_batch_put(decide, &batch));
     TRY(wf_audit(decide, acts[act].act, wf_text(decide, "%s", id)));

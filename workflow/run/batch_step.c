@@ -6,6 +6,7 @@
 #include "workflow/run/commands.h"
 #include "workflow/run/control.h"
 #include "workflow/run/decision.h"
+#include "workflow/run/journal.h"
 
 enum { REASONS_MAX = 10 };              /* that are told apart */
 #define BEHIND_US_MAX (uint64_t)1000000 /* what the rate allowed longer ago is not made up for */
@@ -31,15 +32,25 @@ static enum pawl_error is_meant(struct decide *decide, const struct batch *batch
     return PAWL_OK;
 }
 
+/* An event in a history has its id where a reason would be. That is told behind it: a fork relives
+ * only what stands first in a record. */
 static enum pawl_error run_signal(struct decide *decide)
 {
-    const struct msg_publish *publish = &decide->command->publish;
-    const struct journal_event sent = {.by = publish->by};
+    const struct msg_batch *asked = &decide->command->batch;
+    const struct msg_control *control = &asked->control;
+    const struct journal_event sent = {.kind = EV_CONTROLLED,
+                                       .type = bytes_string(batch_verb(asked)),
+                                       .by = control->by,
+                                       .detail = control->reason};
     struct run run;
     bool is_known;
-    TRY(wf_run_find(decide, publish->namespace_name, publish->workflow_id, publish->run, &run));
-    TRY(wf_signal(decide, &run, publish->event, &sent, &is_known));
-    return is_known ? PAWL_OK : wf_run_finish(decide, &run);
+    TRY(wf_run_find(decide, asked->namespace_name, control->workflow_id, control->run, &run));
+    TRY(wf_signal(decide, &run, asked->event, &sent, &is_known));
+    if (is_known)
+        return PAWL_OK;
+    if (control->reason.size > 0)
+        TRY(wf_journal(decide, &run, &sent));
+    return wf_run_finish(decide, &run);
 }
 
 /* refusal_out: why it could not be; PAWL_OK: it was. */
@@ -54,11 +65,8 @@ static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
         return PAWL_OK;
     }
     if (asked->event.size > 0) {
-        command = (struct command){.kind = CMD_PUBLISH,
-                                   .publish = {.namespace_name = asked->namespace_name,
-                                               .event = asked->event,
-                                               .by = asked->control.by,
-                                               .run = step->run}};
+        command = (struct command){.kind = CMD_BATCH, .batch = *asked};
+        command.batch.control.run = step->run;
         return wf_decide_if_allowed(decide, &command, run_signal, refusal_out);
     }
     command.control.run = step->run;
