@@ -371,8 +371,8 @@ enum pawl_error pawl_schedules(struct pawl *pawl, struct pawl_answer **answer_ou
 
 enum pawl_limit_act {
     PAWL_LIMIT_SET = 1, /* from now on nothing else limits them */
-    PAWL_LIMIT_REMOVE,
-    PAWL_LIMIT_PAUSE, /* none of them leaves until that is over; what is out goes on */
+    PAWL_LIMIT_REMOVE,  /* what was set; a pause stays */
+    PAWL_LIMIT_PAUSE,   /* none of them leaves until that is over; what is out goes on */
     PAWL_LIMIT_RESUME,
 };
 struct pawl_limit {
@@ -387,7 +387,7 @@ struct pawl_limit {
 /* Limit how steps of a type are handed to workers, in the handle's namespace. Answer: what holds
  * for them now: namespace, type, limits, declaredBy (a definition; null: a person has set them),
  * setAt, isPaused and pausedKeys. PAWL_E_NOT_FOUND: there is nothing to remove; PAWL_E_CONFLICT:
- * nothing but what a definition declares. */
+ * nothing but what a definition declares, or a pause. */
 enum pawl_error pawl_limit(struct pawl *pawl, const struct pawl_limit *limit,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Which types have limits, in the handle's namespace, or in all if it names none. Answer: limits,

@@ -58,8 +58,10 @@ static void state_print(struct bytes limit)
 {
     struct node_elements paused = elements_at(limit, "pausedKeys");
     struct buffer words = {0};
+    const struct bytes limits = value_map_part(limit, BYTES_LITERAL("limits"));
+    const bool has_key = value_map_string(limits, BYTES_LITERAL("key")).size > 0;
     struct bytes key, text;
-    settings_write(value_map_part(limit, BYTES_LITERAL("limits")), &words);
+    settings_write(limits, &words);
     text_print(stdout, value_map_string(limit, BYTES_LITERAL("type")));
     fputs(words.size > 0 ? " is limited: " : " has no limits", stdout);
     text_print(stdout, buffer_bytes(&words));
@@ -76,6 +78,10 @@ static void state_print(struct bytes limit)
             text_print(stdout, text);
             putchar('\n');
         }
+    if (elements_at(limit, "pausedKeys").left > 0)
+        printf("%s until 'pawl limit resume TYPE KEY'\n",
+               has_key ? "the steps of a paused key wait"
+                       : "new steps have no key; those that have a paused one wait");
 }
 
 static void limit_print(struct bytes answer)

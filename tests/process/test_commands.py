@@ -136,10 +136,10 @@ def _limits(story):
     story('limit set charge running=2 key=.customer each.running=1',
           'charge is limited: each.running=1 key=.customer running=2\n')
     story('limit pause charge acme', 'of this key: acme')
-    story('limit resume charge acme')
     story('limit ls', 'charge .*running=2')
     story('limit show charge', 'OUT +WAITING')
-    story('limit rm charge', 'charge has no limits')
+    story('limit rm charge', 'charge has no limits\npaused, of this key: acme\n.*limit resume')
+    story('limit resume charge acme', 'charge has no limits\n$')
     story('quota set open=1000 stored=1GiB', r'\d of 1000 .* of 1.0 GiB')
     story('quota ls', 'of 1000')
     story('quota show', 'OPEN +STORED')

@@ -25,7 +25,7 @@ enum pawl_error wf_rules_take_declared(struct decide *decide, struct limit *limi
     return PAWL_OK;
 }
 
-static bool is_of_person(const struct limit *limit)
+bool wf_rules_are_of_person(const struct limit *limit)
 {
     return limit->by.size == 0 &&
            (limit->declared.count > 0 || !bytes_equal(limit->document, value_empty_map));
@@ -41,7 +41,7 @@ static enum pawl_error type_declare(struct decide *decide, const struct definiti
     size_t count = 0;
     TRY(wf_queues_open(decide, step_type_name(definition->namespace_name, type, room), &queues));
     const struct limit_declared *before = queues.limit.declared.elements;
-    const bool is_overruled = is_of_person(&queues.limit);
+    const bool is_overruled = wf_rules_are_of_person(&queues.limit);
     for (size_t i = 0; i < queues.limit.declared.count && count < LIMIT_DECLARED_MAX; i++)
         if (!bytes_equal(before[i].definition, definition->name))
             after[count++] = before[i];
@@ -87,7 +87,7 @@ enum pawl_error wf_limits_dissent(struct decide *decide, const struct definition
     TRY(wf_queues_open(decide, step_type_name(definition->namespace_name, type, room), &queues));
     const struct limit_declared *declared = queues.limit.declared.elements;
     *dissent_out = (struct pawl_diag){.text = ""};
-    if (is_of_person(&queues.limit))
+    if (wf_rules_are_of_person(&queues.limit))
         return diag_fail(dissent_out, PAWL_OK,
                          "a person has set the limits of '%.*s': those hold until 'pawl limit rm'",
                          TEXT_OF(type));

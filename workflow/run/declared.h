@@ -3,7 +3,7 @@
  * 1. A type has one set of limits, whoever calls it. Its row lists what the newest release of each
  * definition declares, and the last of them holds.
  * 2. What a person has set holds before them all, over any deployment, until he removes it.
- * 3. No deployment ends a pause.
+ * 3. No other rules end a pause, whoever brings or removes them.
  */
 #ifndef PAWL_WORKFLOW_RUN_DECLARED_H
 #define PAWL_WORKFLOW_RUN_DECLARED_H
@@ -15,6 +15,8 @@ MUST_USE enum pawl_error wf_rules_take(struct decide *decide, struct bytes docum
                                        struct limit *limit);
 /* The same of what was declared last, or of nothing. */
 MUST_USE enum pawl_error wf_rules_take_declared(struct decide *decide, struct limit *limit);
+/* A person has set those that hold. */
+bool wf_rules_are_of_person(const struct limit *limit);
 /* The definition is the newest release now. before: the version that was the newest; or empty. */
 MUST_USE enum pawl_error
 wf_limits_declare(struct decide *decide, const struct definition *definition, struct bytes before);

@@ -11,21 +11,32 @@
 
 /* ---- what a person asks ---- */
 
-/* All that people have set or paused; what definitions declare holds again. */
+/* What a person has set; what definitions declare holds again, and pauses stay. */
 static enum pawl_error limit_remove(struct decide *decide, struct limit *limit)
 {
-    const struct bytes type = decide->command->limit.type;
+    const struct bytes type = decide->command->limit.type, *paused = limit->paused.elements;
     struct pawl_diag *diag = &decide->decision->diag;
+    const bool is_paused = limit->whole.is_paused || limit->paused.count > 0;
     if (limit->is_removed)
         return diag_fail(diag, PAWL_E_NOT_FOUND, "nothing limits the steps of '%.*s'",
                          TEXT_OF(type));
-    if (limit->by.size > 0 && !limit->whole.is_paused && limit->paused.count == 0)
+    if (wf_rules_are_of_person(limit))
+        return wf_rules_take_declared(decide, limit);
+    if (limit->by.size > 0)
         return diag_fail(diag, PAWL_E_CONFLICT,
                          "the definition '%.*s' declares the limits of '%.*s', and they stay: "
-                         "deploy a release without them, or set others",
-                         TEXT_OF(limit->by), TEXT_OF(type));
-    *limit = (struct limit){.declared = limit->declared, .shut_us = limit->shut_us};
-    return wf_rules_take_declared(decide, limit);
+                         "deploy a release without them, or set others%s",
+                         TEXT_OF(limit->by), TEXT_OF(type),
+                         is_paused ? "; 'pawl limit resume' ends a pause" : "");
+    if (limit->paused.count > 0 && !limit->whole.is_paused)
+        return diag_fail(diag, PAWL_E_CONFLICT,
+                         "'%.*s' has no limits, but its key '%.*s' is paused, and stays so: 'pawl "
+                         "limit resume' with the type and the key ends that",
+                         TEXT_OF(type), TEXT_OF(paused[0]));
+    return diag_fail(diag, PAWL_E_CONFLICT,
+                     "'%.*s' has no limits, but is paused, and stays so: 'pawl limit resume' ends "
+                     "that",
+                     TEXT_OF(type));
 }
 
 static enum pawl_error key_pause(struct decide *decide, struct limit *limit, bool is_paused)
