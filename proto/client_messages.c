@@ -304,7 +304,7 @@ static const struct field limit_act_fields[] = {
     FIELD(struct msg_limit, act, 3, FIELD_U8, .meaning = "1 set, 2 remove, 3 pause, 4 resume"),
     FIELD(struct msg_limit, document, 4, FIELD_VALUE, .max = VALUE_BYTES_MAX,
           .meaning = "set: all that limits them"),
-    FIELD(struct msg_limit, key, 5, FIELD_STRING, .max = NAME_BYTES_MAX,
+    FIELD(struct msg_limit, key, 5, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
           .meaning = "pause, resume: only steps of this key; empty: all"),
 };
 const struct schema schema_limit_act = SCHEMA("limit-act", struct msg_limit, limit_act_fields);

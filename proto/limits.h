@@ -16,7 +16,7 @@
 #define TEXT_BYTES_MAX         ((size_t)1 << 20) /* one JSON or YAML document */
 #define TEXT_ANCHORS_MAX       1024              /* of YAML, in one document */
 #define TEXT_ANCHORED_MAX      ((size_t)8 << 20) /* bytes of memory for what has one */
-#define CONTROL_TEXT_BYTES_MAX 1024              /* a reason, and the pointer of a task */
+#define CONTROL_TEXT_BYTES_MAX 1024              /* a reason, the pointer of a task, a key */
 #define QUERY_BYTES_MAX        4096              /* which runs are wanted */
 #define NAME_BYTES_MAX         128               /* workflow ids, step types, node names */
 #define FRAME_BYTES_MAX        ((size_t)8 << 20) /* one frame, its header included */

@@ -212,7 +212,8 @@ static enum pawl_error exceptions_read(struct compile *compile, struct bytes nod
     for (; node_pair_next(&pairs, &pair); limit->exceptions.count++) {
         struct limit_exception *exception = &exceptions[limit->exceptions.count];
         struct bytes part;
-        *exception = (struct limit_exception){.key = pair.key, .weight = 1, .rule = limit->each};
+        *exception = (struct limit_exception){.weight = 1, .rule = limit->each};
+        TRY(limit_key_fit(pair.key, compile->arena, &exception->key));
         TRY(node_want_keys(compile, pair.value, "what holds for a key", exception_keys));
         TRY(rule_read(compile, pair.value, &exception->rule));
         if (node_get(pair.value, "weight", &part))
@@ -333,6 +334,14 @@ static enum pawl_error key_shorten(struct bytes text, struct arena *arena, struc
     return PAWL_OK;
 }
 
+enum pawl_error limit_key_fit(struct bytes text, struct arena *arena, struct bytes *key_out)
+{
+    if (text.size > LIMIT_KEY_BYTES_MAX || memchr(text.data, 0, text.size) != NULL)
+        return key_shorten(text, arena, key_out);
+    *key_out = text;
+    return PAWL_OK;
+}
+
 enum pawl_error limit_key_of(struct bytes value, struct arena *arena, struct bytes *key_out)
 {
     struct buffer text = {0};
@@ -348,8 +357,5 @@ enum pawl_error limit_key_of(struct bytes value, struct arena *arena, struct byt
         if (is_failed)
             return PAWL_E_NO_MEMORY;
     }
-    if (key.size > LIMIT_KEY_BYTES_MAX || memchr(key.data, 0, key.size) != NULL)
-        return key_shorten(key, arena, key_out);
-    *key_out = key;
-    return PAWL_OK;
+    return limit_key_fit(key, arena, key_out);
 }

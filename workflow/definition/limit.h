@@ -22,8 +22,11 @@ MUST_USE enum pawl_error limit_read(struct bytes document, struct arena *arena,
 struct bytes limits_declared(struct bytes definition);
 /* Check them, when its tasks have been read. */
 MUST_USE enum pawl_error compile_limits(struct compile *compile);
-/* The key that a value stands for, in the arena; no bytes: none. It has LIMIT_KEY_BYTES_MAX at
- * most, and no NUL. PAWL_E_NO_MEMORY. */
+/* The key that a text stands for, whether a step has it or a person names it: LIMIT_KEY_BYTES_MAX
+ * at most, and no NUL. A key stands for itself. PAWL_E_NO_MEMORY. */
+MUST_USE enum pawl_error limit_key_fit(struct bytes text, struct arena *arena,
+                                       struct bytes *key_out);
+/* The same of any value; no bytes: it stands for none. */
 MUST_USE enum pawl_error limit_key_of(struct bytes value, struct arena *arena,
                                       struct bytes *key_out);
 

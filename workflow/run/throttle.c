@@ -1,7 +1,7 @@
 /* CMD_LIMIT: a person says what limits the steps of a type. What waits goes on by the new rules at
  * once; steps that were out before a type had any limit do not count. */
 #include "proto/utf8.h"
-#include "workflow/definition/node.h"
+#include "workflow/definition/limit.h"
 #include "workflow/run/audit.h"
 #include "workflow/run/commands.h"
 #include "workflow/run/decision.h"
@@ -41,16 +41,18 @@ static enum pawl_error limit_remove(struct decide *decide, struct limit *limit)
 
 static enum pawl_error key_pause(struct decide *decide, struct limit *limit, bool is_paused)
 {
-    const struct bytes key = decide->command->limit.key, *paused = limit->paused.elements;
+    const struct bytes named = decide->command->limit.key, *paused = limit->paused.elements;
     struct bytes *left = arena_array(decide->arena, limit->paused.count + 1, sizeof *left);
+    struct bytes key;
     size_t count = 0;
     if (limit->key.size == 0 && (is_paused || limit->paused.count == 0))
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "the limits of this type know no keys: nothing was done");
     if (left == NULL)
         return PAWL_E_NO_MEMORY;
-    for (size_t i = 0; i < limit->paused.count; i++)
-        if (!bytes_equal(paused[i], key))
+    TRY(limit_key_fit(named, decide->arena, &key));
+    for (size_t i = 0; i < limit->paused.count; i++) /* earlier releases kept it as it was named */
+        if (!bytes_equal(paused[i], key) && !bytes_equal(paused[i], named))
             left[count++] = paused[i];
     if (is_paused && count == LIMIT_PAUSED_MAX)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
