@@ -209,7 +209,14 @@ void limit_explain(void)
 
 enum exit_code limit_set(const struct arguments *arguments)
 {
-    return ask(arguments, PAWL_LIMIT_SET);
+    struct pawl_diag diag;
+    if (strchr(arguments->words[0], '=') == NULL)
+        return ask(arguments, PAWL_LIMIT_SET);
+    (void)diag_fail(&diag, PAWL_E_INVALID, "the type is missing before '%s': nothing was set",
+                    arguments->words[0]);
+    (void)error_print(arguments, PAWL_E_INVALID, diag.text,
+                      "the type of the steps comes first: pawl limit set charge running=20");
+    return EXIT_USAGE;
 }
 
 enum exit_code limit_rm(const struct arguments *arguments)

@@ -40,6 +40,7 @@ def case_without_a_cluster(test):
                         (['batch', 'resume', str(uuid4()), '--rate', '5/s'], 'takes no --rate'),
                         (['cluster', 'token', 'delete', 'a', '--name', 'b'], 'takes no --name'),
                         (['cluster', 'token', 'create', '--request', 'a'], 'takes no --request'),
+                        (['limit', 'set', 'running=1', 'rate=1/s'], 'the type is missing'),
                         (['cluster', 'join'], 'TOKEN')):
         _expect(test, f'`{" ".join(words)}` is wrong usage', 2, words, '',
                 rf'error\[PAWL_INVALID\].*{hint}')

@@ -57,6 +57,15 @@ static void test_limit_is_read(void **state)
     assert_int_equal(rule.rate, 1); /* what is not said of it is as of each */
 }
 
+static const char misspelt[] = "{\"breaker\": {\"failures\": 1, \"errors\": [\"comunication\"]}}";
+
+static void test_limit_that_was_taken_before_is_loaded(void **state)
+{
+    (void)state;
+    struct limit limit;
+    assert_int_equal(limit_load(value_of(misspelt), &arena, &limit, NULL), PAWL_OK);
+}
+
 static void test_limit_refuses_what_it_does_not_know(void **state)
 {
     (void)state;
@@ -74,6 +83,7 @@ static void test_limit_refuses_what_it_does_not_know(void **state)
         {"{\"breaker\": {}}", "failures"},
         {"{\"breaker\": {\"failures\": \"101%\"}}", "50%"},
         {"{\"breaker\": {\"failures\": 5, \"wait\": \"soon\"}}", "wait is a time"},
+        {misspelt, "did you mean 'communication'?"},
         {"{\"each\": {\"running\": 1}}", "need a 'key'"},
         {"{\"key\": \".a |\"}", "no expression"},
         {"{\"key\": \".a\", \"keys\": {\"b\": {\"weight\": 0}}}", "a weight is"},
@@ -116,6 +126,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_limit_is_read),
+        cmocka_unit_test(test_limit_that_was_taken_before_is_loaded),
         cmocka_unit_test(test_limit_refuses_what_it_does_not_know),
         cmocka_unit_test(test_limit_finds_keys),
     };

@@ -7,6 +7,7 @@
 #include "workflow/definition/compile.h"
 #include "workflow/definition/duration.h"
 #include "workflow/definition/problem.h"
+#include "workflow/definition/uri.h"
 
 enum {
     COUNT_MAX = 1000000,
@@ -130,6 +131,23 @@ static enum pawl_error failures_read(const struct compile *compile, struct bytes
                         "the failures that open a breaker are a number, or a share as 50%%");
 }
 
+/* One that is misspelt would never open the breaker. */
+static enum pawl_error error_read(const struct compile *compile, struct bytes node,
+                                  struct bytes *type_out)
+{
+    struct suggestion suggestion;
+    struct bytes text;
+    TRY(node_want_string(compile, node, "a type of error", &text));
+    *type_out = problem_type_canonical(text);
+    if (uri_has_scheme(*type_out) || !compile_is_new(compile))
+        return PAWL_OK;
+    problem_suggest(text, &suggestion);
+    return compile_fail(compile, node, PAWL_E_INVALID,
+                        "'%.*s' is no type of error: that is a URI, or a word of the language as "
+                        "timeout%s",
+                        TEXT_OF(text), suggestion.text);
+}
+
 static enum pawl_error errors_read(struct compile *compile, struct bytes node, struct list *errors)
 {
     struct node_elements elements = node_elements_of(node);
@@ -142,8 +160,7 @@ static enum pawl_error errors_read(struct compile *compile, struct bytes node, s
     if (types == NULL)
         return PAWL_E_NO_MEMORY;
     for (size_t i = 0; node_element_next(&elements, &element); i++) {
-        TRY(node_want_string(compile, element, "a type of error", &types[i]));
-        types[i] = problem_type_canonical(types[i]);
+        TRY(error_read(compile, element, &types[i]));
         errors->count = i + 1;
     }
     errors->elements = types;
@@ -263,6 +280,15 @@ static enum pawl_error whole_read(struct compile *compile, struct bytes document
 }
 
 enum pawl_error limit_read(struct bytes document, struct arena *arena, struct limit *limit_out,
+                           struct pawl_diag *diag)
+{
+    const struct yaml_places nowhere = {.count = 0}; /* it is new, though no text is at hand */
+    struct compile compile = {
+        .arena = arena, .document = document, .places = &nowhere, .diag = diag};
+    return whole_read(&compile, document, limit_out);
+}
+
+enum pawl_error limit_load(struct bytes document, struct arena *arena, struct limit *limit_out,
                            struct pawl_diag *diag)
 {
     struct compile compile = {.arena = arena, .document = document, .diag = diag};

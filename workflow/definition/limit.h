@@ -18,6 +18,9 @@ struct compile;
  * PAWL_E_INVALID says what is wrong. */
 MUST_USE enum pawl_error limit_read(struct bytes document, struct arena *arena,
                                     struct limit *limit_out, struct pawl_diag *diag);
+/* The same of what was taken before: checks that came later do not refuse it. */
+MUST_USE enum pawl_error limit_load(struct bytes document, struct arena *arena,
+                                    struct limit *limit_out, struct pawl_diag *diag);
 /* What the value of a definition declares: such documents by their step types. */
 struct bytes limits_declared(struct bytes definition);
 /* Check them, when its tasks have been read. */

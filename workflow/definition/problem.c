@@ -95,6 +95,13 @@ bool problem_standard(struct bytes type, int64_t *status_out, struct bytes *titl
     return false;
 }
 
+void problem_suggest(struct bytes word, struct suggestion *suggestion_out)
+{
+    suggestion_begin(suggestion_out);
+    for (size_t i = 0; i < STANDARD_COUNT; i++)
+        suggestion_offer(suggestion_out, word, bytes_string(standards[i].name));
+}
+
 bool problem_is(struct bytes type, enum problem_kind kind)
 {
     return bytes_equal(type, bytes_string(standards[kind].type));

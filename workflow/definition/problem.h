@@ -9,6 +9,7 @@
 #define PAWL_WORKFLOW_DEFINITION_PROBLEM_H
 
 #include "proto/arena.h"
+#include "proto/suggestion.h"
 #include "proto/value.h"
 
 enum problem_kind {
@@ -39,6 +40,8 @@ struct problem problem_of(enum problem_kind kind);
 struct bytes problem_type_canonical(struct bytes text);
 /* What is standard about a canonical type: its status and title; false: not a standard type. */
 bool problem_standard(struct bytes type, int64_t *status_out, struct bytes *title_out);
+/* Which of the standard types a word may mean. */
+void problem_suggest(struct bytes word, struct suggestion *suggestion_out);
 bool problem_is(struct bytes type, enum problem_kind kind);
 /* What a person wants to read first: its detail, else its title, else its type. */
 struct bytes problem_reason(const struct problem *problem);

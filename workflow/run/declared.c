@@ -3,25 +3,33 @@
 #include "workflow/definition/limit.h"
 #include "workflow/definition/node.h"
 
+static void rules_replace(struct limit *limit, struct limit rules)
+{
+    rules.whole.is_paused = limit->whole.is_paused;
+    rules.paused = limit->paused;
+    rules.shut_us = limit->shut_us;
+    rules.declared = limit->declared;
+    *limit = rules;
+}
+
 enum pawl_error wf_rules_take(struct decide *decide, struct bytes document, struct limit *limit)
 {
-    const struct limit before = *limit;
-    TRY(limit_read(document, decide->arena, limit, &decide->decision->diag));
-    limit->whole.is_paused = before.whole.is_paused;
-    limit->paused = before.paused;
-    limit->shut_us = before.shut_us;
-    limit->declared = before.declared;
+    struct limit rules;
+    TRY(limit_read(document, decide->arena, &rules, &decide->decision->diag));
+    rules_replace(limit, rules);
     return PAWL_OK;
 }
 
 enum pawl_error wf_rules_take_declared(struct decide *decide, struct limit *limit)
 {
     const struct limit_declared *declared = limit->declared.elements;
+    struct limit rules;
     if (limit->declared.count == 0)
         return wf_rules_take(decide, value_empty_map, limit);
     const struct limit_declared *last = &declared[limit->declared.count - 1];
-    TRY(wf_rules_take(decide, last->document, limit));
-    limit->by = last->definition;
+    TRY(limit_load(last->document, decide->arena, &rules, &decide->decision->diag));
+    rules.by = last->definition;
+    rules_replace(limit, rules);
     return PAWL_OK;
 }
 
