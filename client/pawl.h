@@ -392,9 +392,9 @@ enum pawl_error pawl_limit(struct pawl *pawl, const struct pawl_limit *limit,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Which types have limits, in the handle's namespace, or in all if it names none. Answer: limits,
  * each with what pawl_limit answers; running, how many are out; waiting, how many are not (areMore:
- * more than that); heldBy, why none can leave now (paused, running, rate, breaker; null: one can),
- * until (null: no time says), and says, the same in words; breaker (closed, open, half-open; null:
- * it has none); and areMore: there are more.
+ * more than that); heldBy, why none can leave now (paused, running, rate, breaker; keys: all that
+ * wait are held by their keys; null: one can), until (null: no time says), and says, the same in
+ * words; breaker (closed, open, half-open; null: it has none); and areMore: there are more.
  * type: of this one alone (PAWL_E_NOT_FOUND: nothing limits it), and keys, each with key, weight,
  * and the same from running on; areMoreKeys: there are more. after: from the key behind this one
  * on. NULL for either: all. */

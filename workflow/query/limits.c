@@ -126,8 +126,49 @@ static void text_or_null(struct buffer *out, const char *name, const char *text)
         pack_null(out);
 }
 
+/* Steps wait, and the gates of their keys hold all of them. */
+struct keys_hold {
+    uint32_t count;    /* of those keys; 0: it is not so */
+    uint64_t until_us; /* when the first of them opens by itself; 0: none does */
+};
+
+static enum pawl_error keys_hold_find(struct query *query, struct bytes type,
+                                      const struct limit *limit, uint64_t now_us,
+                                      struct keys_hold *hold_out)
+{
+    const struct view *view = query->rows.view;
+    const struct bytes all = key_ready_prefix(query->arena, type);
+    const struct bytes end = key_end(query->arena, all);
+    struct keys_hold hold = {.count = 0};
+    *hold_out = hold;
+    for (struct bytes begin = all; hold.count < KEYS_MAX; hold.count++) {
+        struct gate_lane lane;
+        struct row row;
+        size_t found;
+        uint32_t weight;
+        if (begin.data == NULL || end.data == NULL)
+            return PAWL_E_NO_MEMORY;
+        TRY(view->scan(view->self, TABLE_READY, begin, end, 1, &row, &found));
+        if (found == 0)
+            break;
+        const char *name = (const char *)row.key.data + all.size;
+        const struct bytes key = bytes_of(name, strnlen(name, row.key.size - all.size));
+        const struct gate_rule rule = limit_rule_of(limit, key, &weight);
+        begin = key_end(query->arena, key_ready_queue(query->arena, type, key));
+        TRY(lane_find(query, key_lane(query->arena, type, key), &lane));
+        const struct gate_room room = gate_room(&rule, &lane.gate, now_us);
+        if (room.count > 0)
+            return PAWL_OK;
+        if (room.until_us != 0 && (hold.until_us == 0 || room.until_us < hold.until_us))
+            hold.until_us = room.until_us;
+    }
+    *hold_out = hold;
+    return PAWL_OK;
+}
+
+/* keys: what holds steps before they come to this gate, which is open then. */
 static void gate_pack(struct query *query, const struct gate_rule *rule, const struct gate *gate,
-                      uint64_t now_us)
+                      struct keys_hold keys, uint64_t now_us)
 {
     static const char *const holds[] = {
         [GATE_FREE] = NULL,    [GATE_PAUSED] = "paused", [GATE_FULL] = "running",
@@ -136,16 +177,19 @@ static void gate_pack(struct query *query, const struct gate_rule *rule, const s
         [BREAKER_CLOSED] = "closed", [BREAKER_OPEN] = "open", [BREAKER_HALF_OPEN] = "half-open"};
     const bool has_breaker = rule->breaker.failures > 0 || rule->breaker.share > 0;
     const struct gate_room room = gate_room(rule, gate, now_us);
+    const uint64_t until_us = keys.count > 0 ? keys.until_us : room.until_us;
     struct buffer *out = query->scratch, says = {0};
     pack_pair_unsigned(out, "running", gate->running);
-    text_or_null(out, "heldBy", holds[room.hold]);
+    text_or_null(out, "heldBy", keys.count > 0 ? "keys" : holds[room.hold]);
     pack_text(out, "until");
-    if (room.until_us != 0)
-        time_pack(room.until_us, out);
+    if (until_us != 0)
+        time_pack(until_us, out);
     else
         pack_null(out);
     text_or_null(out, "breaker", has_breaker ? states[gate->breaker] : NULL);
     hold_say(&says, rule, gate, (enum gate_hold)room.hold);
+    if (keys.count > 0)
+        say(&says, "each step that waits is held by the gate of its key");
     pack_text(out, "says");
     if (says.size > 0)
         pack_string(out, buffer_bytes(&says));
@@ -177,7 +221,7 @@ static enum pawl_error key_pack(struct query *query, struct bytes type, const st
     pack_map(query->scratch, 2 + GATE_PAIRS + WAITING_PAIRS);
     pack_pair_string(query->scratch, "key", key);
     pack_pair_unsigned(query->scratch, "weight", weight);
-    gate_pack(query, &rule, &lane.gate, now_us);
+    gate_pack(query, &rule, &lane.gate, (struct keys_hold){.count = 0}, now_us);
     return waiting_pack(query, key_ready_queue(query->arena, type, key));
 }
 
@@ -218,11 +262,14 @@ static enum pawl_error limit_pack(struct query *query, struct bytes type, const 
 {
     const bool has_keys = list->definition.size > 0;
     struct gate_lane whole;
+    struct keys_hold keys = {.count = 0};
     TRY(lane_find(query, type, &whole));
+    if (gate_room(&limit->whole, &whole.gate, list->asked_us).count > 0)
+        TRY(keys_hold_find(query, type, limit, list->asked_us, &keys));
     pack_map(query->scratch,
              LIMIT_PAIRS + GATE_PAIRS + WAITING_PAIRS + (has_keys ? KEYS_PAIRS : 0));
     wf_limit_pack(query->scratch, type, limit);
-    gate_pack(query, &limit->whole, &whole.gate, list->asked_us);
+    gate_pack(query, &limit->whole, &whole.gate, keys, list->asked_us);
     TRY(waiting_pack(query, key_ready_prefix(query->arena, type)));
     return has_keys ? keys_pack(query, type, limit, list) : PAWL_OK;
 }
