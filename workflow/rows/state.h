@@ -146,7 +146,7 @@ struct token_row {
     uint32_t flow_task;
     bool is_settled;
     uint32_t step;
-    uint64_t due_us;   /* of its timer: wait, retry or going on */
+    uint64_t due_us;   /* of its timer: wait, retry or going on; TOKEN_JOINED: since when */
     uint32_t timer;    /* 0: it has fired while the run was paused, and counts when that goes on */
     uint32_t incident; /* that stops it; 0: none */
     struct undoing undoing;

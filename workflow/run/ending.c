@@ -110,6 +110,7 @@ enum pawl_error wf_others_end(struct decide *decide, struct run *run, const stru
         else
             result = error;
         *place = other->next;
+        run->has_lost_tokens = true;
     }
     return result;
 }

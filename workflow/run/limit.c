@@ -1,6 +1,7 @@
 #include "workflow/run/limit.h"
 
 #include "workflow/run/evaluate.h"
+#include "workflow/run/queue.h"
 #include "workflow/run/timer_rows.h"
 
 enum pawl_error wf_limit_task(struct decide *decide, struct run *run, const struct token *token,
@@ -31,30 +32,91 @@ enum pawl_error wf_limit_attempt(struct decide *decide, struct run *run, const s
     return wf_timer_set(decide, run, TIMER_ATTEMPT, frame->attempt_us, &frame->attempt_timer);
 }
 
+/* ---- time that stands still ---- */
+
+static bool is_queued(const struct step_row *step)
+{
+    return step->state == STEP_READY && step->queued.size > 0;
+}
+
+static bool is_inside(const struct token *other, const struct token *token, uint32_t depth)
+{
+    return wf_frames_shared(token, other) > depth;
+}
+
+enum pawl_error wf_limit_stands(struct decide *decide, const struct run *run,
+                                const struct token *token, uint32_t depth, bool *stands_out)
+{
+    *stands_out = depth > 0;
+    for (const struct token *other = run->tokens; other != NULL && *stands_out;
+         other = other->next) {
+        enum queue_hold hold = QUEUE_FREE;
+        if (!is_inside(other, token, depth) || other->row.state == TOKEN_JOINED)
+            continue;
+        if (is_queued(&other->row.awaited))
+            TRY(wf_queue_hold(decide, run, &other->row.awaited, &hold));
+        *stands_out = hold != QUEUE_FREE;
+    }
+    return PAWL_OK;
+}
+
+/* For how long all in the task have waited in queues or been done. No time is counted twice: who
+ * leaves a queue waits no more, or since later. */
+static uint64_t stood_us(const struct decide *decide, const struct run *run,
+                         const struct token *token, uint32_t depth, uint64_t since_us)
+{
+    const uint64_t now_us = decide->context->now_us;
+    if (run->has_lost_tokens) /* what those did meanwhile is not known any more */
+        return 0;
+    for (const struct token *other = run->tokens; other != NULL; other = other->next) {
+        const struct token_row *row = &other->row;
+        if (other == token || !is_inside(other, token, depth))
+            continue;
+        const uint64_t own_us = row->state == TOKEN_JOINED ? row->due_us
+                                : is_queued(&row->awaited) ? row->awaited.ready_us
+                                                           : now_us;
+        since_us = own_us > since_us ? own_us : since_us;
+    }
+    return now_us > since_us ? now_us - since_us : 0;
+}
+
 /* timer 0: it has fired in the meantime, and did nothing. */
 static enum pawl_error limit_move(struct decide *decide, struct run *run, enum timer_kind kind,
                                   uint64_t by_us, uint64_t *due_us, uint32_t *timer)
 {
     const uint64_t later_us = *due_us + by_us;
-    if (*due_us == 0)
+    if (*due_us == 0 || (by_us == 0 && *timer != 0))
         return PAWL_OK;
     TRY(wf_timer_clear(decide, run, due_us, timer));
     *due_us = later_us;
     return wf_timer_set(decide, run, kind, later_us, timer);
 }
 
+void wf_limit_share(const struct run *run, const struct token *token, uint32_t depth)
+{
+    const struct task_frame *frame = &token->frames[depth];
+    for (const struct token *other = run->tokens; other != NULL; other = other->next) {
+        if (other == token || !is_inside(other, token, depth))
+            continue;
+        struct task_frame *same = &other->frames[depth];
+        same->timeout_us = frame->timeout_us;
+        same->timeout_timer = frame->timeout_timer;
+        same->attempt_us = frame->attempt_us;
+        same->attempt_timer = frame->attempt_timer;
+    }
+}
+
 enum pawl_error wf_limit_extend(struct decide *decide, struct run *run, const struct token *token,
                                 uint64_t since_us)
 {
-    const uint64_t now_us = decide->context->now_us;
-    if (since_us == 0 || now_us <= since_us)
-        return PAWL_OK;
-    for (uint32_t i = wf_frames_shared_most(run, token); i < token->frame_count; i++) {
+    for (uint32_t i = 1; i < token->frame_count && since_us != 0; i++) {
         struct task_frame *frame = &token->frames[i];
-        TRY(limit_move(decide, run, TIMER_TIMEOUT, now_us - since_us, &frame->timeout_us,
+        const uint64_t by_us = stood_us(decide, run, token, i, since_us);
+        TRY(limit_move(decide, run, TIMER_TIMEOUT, by_us, &frame->timeout_us,
                        &frame->timeout_timer));
-        TRY(limit_move(decide, run, TIMER_ATTEMPT, now_us - since_us, &frame->attempt_us,
+        TRY(limit_move(decide, run, TIMER_ATTEMPT, by_us, &frame->attempt_us,
                        &frame->attempt_timer));
+        wf_limit_share(run, token, i);
     }
     return PAWL_OK;
 }

@@ -10,8 +10,15 @@ MUST_USE enum pawl_error wf_limit_task(struct decide *decide, struct run *run,
 /* The same of an attempt, if it is a try that limits them. */
 MUST_USE enum pawl_error wf_limit_attempt(struct decide *decide, struct run *run,
                                           const struct token *token, struct task_frame *frame);
-/* The token's step has waited behind a limit of its type since then: that does not count for the
- * tasks that nobody else is in. The workflow's own time goes on. */
+/* The time of the task of that frame stands still: all in it that have not ended wait for steps
+ * which gates hold. The workflow's own time goes on. */
+MUST_USE enum pawl_error wf_limit_stands(struct decide *decide, const struct run *run,
+                                         const struct token *token, uint32_t depth,
+                                         bool *stands_out);
+/* The limits of that frame have changed: so they have for all who are in its task. */
+void wf_limit_share(const struct run *run, const struct token *token, uint32_t depth);
+/* The token's step has waited behind a limit of its type since then, and leaves its queue: that does
+ * not count for the tasks around it, as far as all others in them have waited too, or had ended. */
 MUST_USE enum pawl_error wf_limit_extend(struct decide *decide, struct run *run,
                                          const struct token *token, uint64_t since_us);
 /* When the first of those around the token ends what it does; 0: never. */

@@ -47,6 +47,7 @@ struct run {
     bool is_reopened;                /* it had failed before this decision */
     const struct reliving *reliving; /* NULL: what happens to it happens now */
     bool is_terminated;              /* now: nothing is to be undone */
+    bool has_lost_tokens;            /* this decision has ended some beside another one */
     uint32_t told_count;             /* children that this decision ends with it */
 };
 

@@ -5,8 +5,8 @@
 #include "workflow/run/errand.h"
 #include "workflow/run/event_expiry.h"
 #include "workflow/run/fire.h"
+#include "workflow/run/limit.h"
 #include "workflow/run/look.h"
-#include "workflow/run/queue.h"
 #include "workflow/run/request.h"
 #include "workflow/run/schedule.h"
 #include "workflow/run/shed.h"
@@ -23,8 +23,8 @@ static enum pawl_error token_timer(struct decide *decide, struct run *run, struc
     return wf_advance(decide, run);
 }
 
-/* is_found_out false: it is none of the token's. What a task may take stands still while its step
- * waits behind a limit. */
+/* is_found_out false: it is none of the token's. What a task may take stands still while its steps
+ * wait behind limits. */
 static enum pawl_error frame_timer(struct decide *decide, struct run *run, struct token *token,
                                    uint32_t number, bool *is_found_out)
 {
@@ -34,14 +34,12 @@ static enum pawl_error frame_timer(struct decide *decide, struct run *run, struc
         if (!is_attempt && frame->timeout_timer != number)
             continue;
         *is_found_out = true;
-        const struct step_row *step = &token->row.awaited;
-        enum queue_hold hold = QUEUE_FREE;
-        if (i >= wf_frames_shared_most(run, token) && step->state == STEP_READY &&
-            step->queued.size > 0)
-            TRY(wf_queue_hold(decide, run, step, &hold));
-        if (hold == QUEUE_FREE)
+        bool stands;
+        TRY(wf_limit_stands(decide, run, token, i, &stands));
+        if (!stands)
             return wf_limit_fire(decide, run, token, i, is_attempt);
         *(is_attempt ? &frame->attempt_timer : &frame->timeout_timer) = 0; /* wf_limit_extend */
+        wf_limit_share(run, token, i);
         return PAWL_OK;
     }
     return PAWL_OK;

@@ -105,16 +105,6 @@ uint32_t wf_frames_shared(const struct token *a, const struct token *b)
     return count;
 }
 
-uint32_t wf_frames_shared_most(const struct run *run, const struct token *token)
-{
-    uint32_t most = 1;
-    for (const struct token *other = run->tokens; other != NULL; other = other->next) {
-        const uint32_t shared = other != token ? wf_frames_shared(token, other) : 0;
-        most = shared > most ? shared : most;
-    }
-    return most;
-}
-
 const struct task_frame *wf_frame_shared(const struct run *run, const struct token *token,
                                          uint32_t depth)
 {

@@ -76,7 +76,5 @@ const struct task_frame *wf_frame_shared(const struct run *run, const struct tok
                                          uint32_t depth);
 /* How many frames two tokens of a run share. */
 uint32_t wf_frames_shared(const struct token *a, const struct token *b);
-/* How many it shares with any other; the workflow's own counts as one that it does. */
-uint32_t wf_frames_shared_most(const struct run *run, const struct token *token);
 
 #endif

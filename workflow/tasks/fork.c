@@ -188,6 +188,7 @@ static enum pawl_error fork_resume(struct decide *decide, struct run *run, struc
         TRY(ends_find(decide, run, token, &ends, &are_all));
     if (!are_all) {
         wf_token_wait(token, TOKEN_JOINED);
+        token->row.due_us = decide->context->now_us;
         return PAWL_OK;
     }
     TRY(context_merge(decide, run, token, &ends));
