@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include <cmocka.h>
@@ -102,6 +103,59 @@ static void test_step_that_was_taken_back_is_not_sent_to_who_attached_anew(void 
     assert_int_equal(single->handouts.count, 0);
 }
 
+/* Its step lies in so many tasks with a timeout, each of which is moved when it leaves a queue. */
+static void deep_deploy(struct single *single, int depth)
+{
+    char text[4096];
+    int size = snprintf(text, sizeof text,
+                        "document: { dsl: '1.0.3', namespace: default, name: deep, "
+                        "version: '1.0.0' }\ndo: ");
+    for (int i = 0; i < depth; i++)
+        size += snprintf(text + size, sizeof text - (size_t)size,
+                         "[ { t%d: { timeout: { after: PT1H }, do: ", i);
+    size += snprintf(text + size, sizeof text - (size_t)size, "[ { work: { call: a.deep } } ]");
+    for (int i = 0; i < depth; i++)
+        size += snprintf(text + size, sizeof text - (size_t)size, " } } ]");
+    single_deploy(single, 3, text);
+}
+
+static void deep_start(struct single *single, uint8_t number)
+{
+    const struct msg_start message = {.definition = BYTES_LITERAL("deep"),
+                                      .workflow_id = bytes_of(&number, 1)};
+    single_request(single, 1, 1, 1, number, REQUEST_START, &schema_start, &message);
+    assert_int_equal(single->answers[1].error, PAWL_OK);
+}
+
+/* Handing out all that wait takes more writes than an entry has. A step that came then would go
+ * past the gate if the type counted as one without limits, and nothing but time tells that fewer
+ * wait. */
+static void test_dispatch_that_is_refused_is_tried_again_and_keeps_the_limits(void **state)
+{
+    enum { DEPTH = 19, WAITING = 105, ENDED = 20 };
+    static const uint8_t rule[] = "\x81\xa7running\x7f";
+    struct single *single = *state;
+    const struct msg_limit limit = {.type = BYTES_LITERAL("a.deep"),
+                                    .act = LIMIT_SET,
+                                    .document = bytes_of(rule, sizeof rule - 1)};
+    deep_deploy(single, DEPTH);
+    single_request(single, 1, 1, 1, 199, REQUEST_LIMIT, &schema_limit_act, &limit);
+    for (uint8_t i = 1; i <= WAITING; i++)
+        deep_start(single, i);
+    single_attach_holder(single, 3, 3, 1, "a.deep", HANDOUTS_MAX, NULL, 0);
+    assert_int_equal(single->handouts.count, 0);
+    deep_start(single, WAITING + 1);
+    assert_int_equal(single->handouts.count, 0);
+    for (uint8_t i = 1; i <= ENDED; i++) {
+        const struct msg_control control = {.act = CONTROL_TERMINATE,
+                                            .workflow_id = bytes_of(&i, 1)};
+        single_request(single, 1, 1, 1, 150 + i, REQUEST_CONTROL, &schema_control, &control);
+        assert_int_equal(single->answers[1].error, PAWL_OK);
+    }
+    single_sleep(single, 1000000);
+    assert_true(single->handouts.count >= WAITING + 1 - ENDED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -111,6 +165,8 @@ int main(void)
                                         end),
         cmocka_unit_test_setup_teardown(
             test_step_that_was_taken_back_is_not_sent_to_who_attached_anew, begin, end),
+        cmocka_unit_test_setup_teardown(
+            test_dispatch_that_is_refused_is_tried_again_and_keeps_the_limits, begin, end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
