@@ -14,10 +14,13 @@ static enum pawl_error token_open(const struct token_row *row, struct token *tok
 {
     if (row->frames.count > FRAMES_MAX)
         return PAWL_E_CORRUPT;
-    *token = (struct token){.row = *row,
-                            .frames = row->frames.elements,
-                            .frame_capacity = row->frames.count,
-                            .frame_count = (uint32_t)row->frames.count};
+    token->row = *row; /* member by member: a literal would zero all of the row first */
+    token->frames = row->frames.elements;
+    token->frame_capacity = row->frames.count;
+    token->frame_count = (uint32_t)row->frames.count;
+    token->move = (struct move){.kind = MOVE_NONE};
+    token->over = NULL;
+    token->may_have_run = false;
     return PAWL_OK;
 }
 
