@@ -38,6 +38,7 @@ static const struct field frame_fields[] = {
     FIELD(struct task_frame, context, 20, FIELD_U32),
     FIELD(struct task_frame, listening, 21, FIELD_BINARY),
     FIELD(struct task_frame, lifetime_us, 22, FIELD_U64),
+    FIELD(struct task_frame, held_ms, 23, FIELD_U32),
 };
 SCHEMA_LOOPS(frame)
 static const struct schema schema_frame = SCHEMA_LOOPED("frame", struct task_frame, frame);

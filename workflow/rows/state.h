@@ -32,7 +32,8 @@ struct task_frame {
     uint32_t task;
     uint8_t phase;
     uint32_t raw_input, input; /* value numbers; 0: not kept */
-    uint32_t error; /* value: what a try has caught last; 0: nothing, or nobody will ask */
+    uint32_t error;   /* value: what a try has caught last; 0: nothing, or nobody will ask */
+    uint32_t held_ms; /* since it began, the tasks inside it have waited so long behind limits */
     uint64_t started_us;
     uint32_t loops;        /* backward jumps in its list since it, or its last retry, began */
     uint32_t retries;      /* of a try; of the workflow: how often it went on after a failure */

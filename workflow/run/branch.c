@@ -79,6 +79,7 @@ static enum pawl_error frame_renew(struct decide *decide, struct run *run,
     const bool has_attempt = frame->attempt_timer != 0;
     TRY(wf_frame_timers_clear(decide, run, frame));
     frame->started_us = decide->begun_us;
+    frame->held_ms = 0;
     frame->forgiven = frame->retries;
     if (limit_us != 0) {
         frame->timeout_us = decide->context->now_us + limit_us;

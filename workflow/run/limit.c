@@ -99,6 +99,7 @@ void wf_limit_share(const struct run *run, const struct token *token, uint32_t d
         if (other == token || !is_inside(other, token, depth))
             continue;
         struct task_frame *same = &other->frames[depth];
+        same->held_ms = frame->held_ms;
         same->timeout_us = frame->timeout_us;
         same->timeout_timer = frame->timeout_timer;
         same->attempt_us = frame->attempt_us;
@@ -106,9 +107,12 @@ void wf_limit_share(const struct run *run, const struct token *token, uint32_t d
     }
 }
 
-enum pawl_error wf_limit_extend(struct decide *decide, struct run *run, const struct token *token,
+enum pawl_error wf_limit_extend(struct decide *decide, struct run *run, struct token *token,
                                 uint64_t since_us)
 {
+    const uint64_t now_us = decide->context->now_us;
+    if (token->row.undoing.is_on && since_us != 0 && since_us < now_us)
+        token->row.undoing.began_us += now_us - since_us;
     for (uint32_t i = 1; i < token->frame_count && since_us != 0; i++) {
         struct task_frame *frame = &token->frames[i];
         const uint64_t by_us = stood_us(decide, run, token, i, since_us);
@@ -116,9 +120,18 @@ enum pawl_error wf_limit_extend(struct decide *decide, struct run *run, const st
                        &frame->timeout_timer));
         TRY(limit_move(decide, run, TIMER_ATTEMPT, by_us, &frame->attempt_us,
                        &frame->attempt_timer));
+        const uint64_t held_ms = frame->held_ms + by_us / 1000;
+        if (i + 1 < token->frame_count)
+            frame->held_ms = held_ms < UINT32_MAX ? (uint32_t)held_ms : UINT32_MAX;
         wf_limit_share(run, token, i);
     }
     return PAWL_OK;
+}
+
+/* 0: never. */
+static uint64_t earlier_us(uint64_t a_us, uint64_t b_us)
+{
+    return b_us != 0 && (a_us == 0 || b_us < a_us) ? b_us : a_us;
 }
 
 uint64_t wf_limit_first_us(const struct token *token)
@@ -126,10 +139,8 @@ uint64_t wf_limit_first_us(const struct token *token)
     uint64_t first_us = 0;
     for (uint32_t i = 0; i < token->frame_count; i++) {
         const struct task_frame *frame = &token->frames[i];
-        const uint64_t due[] = {frame->timeout_us, frame->attempt_us};
-        for (int k = 0; k < 2; k++)
-            if (due[k] != 0 && (first_us == 0 || due[k] < first_us))
-                first_us = due[k];
+        if ((frame->timeout_us | frame->attempt_us) != 0)
+            first_us = earlier_us(earlier_us(first_us, frame->timeout_us), frame->attempt_us);
     }
     return first_us;
 }

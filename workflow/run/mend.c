@@ -90,6 +90,7 @@ static enum pawl_error try_retry(struct decide *decide, const struct run *run, s
     TRY(refuse_unknown(decide, run, frame));
     frame->forgiven = ++frame->retries;
     frame->started_us = decide->begun_us;
+    frame->held_ms = 0;
     frame->error = 0;
     token->row.state = TOKEN_RETRY;
     return PAWL_OK;

@@ -64,6 +64,7 @@ static enum pawl_error frame_begin(struct decide *decide, struct run *run,
     const uint64_t now_us = decide->context->now_us;
     const uint64_t limit_us = frame->timeout_us != 0 ? frame->timeout_us - frame->started_us : 0;
     frame->started_us = decide->begun_us;
+    frame->held_ms = 0;
     if (frame != token->frames)
         frame->forgiven = frame->retries;
     else

@@ -297,7 +297,7 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
     return wf_step_hand_out(decide, run, token, step, session);
 }
 
-enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, const struct token *token,
+enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct token *token,
                                  struct step_row *step)
 {
     if (run->reliving != NULL) /* nobody was asked for it */

@@ -38,7 +38,7 @@ MUST_USE enum pawl_error wf_ready_delete(struct decide *decide, const struct ste
                                          struct bytes key);
 /* The token's step no longer waits and is no longer out. It is not put. */
 MUST_USE enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run,
-                                          const struct token *token, struct step_row *step);
+                                          struct token *token, struct step_row *step);
 /* A step that has ended is tried anew: if it had failed, that this report was accepted has a row of
  * its own from now on. */
 MUST_USE enum pawl_error wf_attempt_keep(struct decide *decide, const struct run *run,
