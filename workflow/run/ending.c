@@ -6,6 +6,7 @@
 #include "workflow/run/decision.h"
 #include "workflow/run/fault.h"
 #include "workflow/run/journal.h"
+#include "workflow/run/limit.h"
 #include "workflow/run/request.h"
 #include "workflow/run/retention.h"
 #include "workflow/run/schedule_rows.h"
@@ -43,6 +44,8 @@ static enum pawl_error step_abandon(struct decide *decide, struct run *run, stru
 
 enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run, struct token *token)
 {
+    if (token->row.state == TOKEN_JOINED) /* the others may have waited since */
+        TRY(wf_limit_extend(decide, run, token, token->row.due_us));
     TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
     TRY(wf_incident_resolve(decide, run, token));
     token->row.task = token->row.value = token->row.flow_task = 0;

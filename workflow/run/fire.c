@@ -5,6 +5,7 @@
 #include "workflow/run/failure.h"
 #include "workflow/run/fault.h"
 #include "workflow/run/journal.h"
+#include "workflow/run/limit.h"
 #include "workflow/run/raise.h"
 
 enum { BREAKER_RETRY_US = 1000000 }; /* at least: no worker slows such a loop down */
@@ -39,6 +40,7 @@ enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct tok
     TRY(wf_failure_note(decide, run, token));
     *(is_attempt ? &frame->attempt_us : &frame->timeout_us) = 0;
     *(is_attempt ? &frame->attempt_timer : &frame->timeout_timer) = 0;
+    wf_limit_share(run, token, depth);
     const struct task *task = wf_run_task(run, &token->frames[depth]);
     TRY(fired(decide, run, &token->frames[depth], is_attempt ? "attempt-timeout" : "timeout"));
     (void)wf_fault(decide, PROBLEM_TIMEOUT,

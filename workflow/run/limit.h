@@ -17,9 +17,9 @@ MUST_USE enum pawl_error wf_limit_stands(struct decide *decide, const struct run
                                          bool *stands_out);
 /* The limits of that frame have changed: so they have for all who are in its task. */
 void wf_limit_share(const struct run *run, const struct token *token, uint32_t depth);
-/* The token's step has waited behind a limit of its type since then, and leaves its queue: that
- * does not count for the tasks around it, nor for retries, as far as all others in them have waited
- * too, or had ended. */
+/* Since then the token has waited behind a limit of its step's type, or for other branches, and now
+ * it does no more. As far as all in a task have waited so, that counts neither for its limits nor
+ * for its retries. */
 MUST_USE enum pawl_error wf_limit_extend(struct decide *decide, struct run *run,
                                          struct token *token, uint64_t since_us);
 /* When the first of those around the token ends what it does; 0: never. */
