@@ -58,9 +58,25 @@ static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
     return wf_run_finish(decide, &run);
 }
 
+/* What handing out some steps takes, at most. */
+struct weight {
+    size_t bytes, writes;
+};
+
+/* One that leaves a queue moves both timers of each task around it. */
+static size_t writes_of(const struct run_row *row, const struct step_row *step)
+{
+    enum { OF_STEP = 12, OF_FRAME = 4 };
+    const struct token_row *tokens = row->tokens.elements;
+    size_t depth = 0;
+    for (size_t i = 0; step->queued.size > 0 && i < row->tokens.count; i++)
+        depth = tokens[i].frames.count > depth ? tokens[i].frames.count : depth;
+    return OF_STEP + OF_FRAME * depth;
+}
+
 /* The header of a step's run, and the value that its arguments are, if they are one. */
 static enum pawl_error step_touch(struct decide *decide, struct id128 run, uint32_t number,
-                                  size_t *bytes)
+                                  struct weight *weight)
 {
     struct run_row row;
     struct bytes header, value = {NULL, 0};
@@ -72,7 +88,8 @@ static enum pawl_error step_touch(struct decide *decide, struct id128 run, uint3
     if (step->arguments_value != 0)
         TRY(changes_get(&decide->changes, TABLE_VALUE,
                         key_run_number(decide->arena, run, step->arguments_value), &value));
-    *bytes += header.size + value.size;
+    weight->bytes += header.size + value.size;
+    weight->writes += writes_of(&row, step);
     return PAWL_OK;
 }
 
@@ -81,15 +98,15 @@ static enum pawl_error step_touch(struct decide *decide, struct id128 run, uint3
 static enum pawl_error ready_touch(struct decide *decide, const struct row *rows, size_t *count)
 {
     enum pawl_error first = PAWL_OK;
-    size_t bytes = 0;
+    struct weight weight = {0, 0};
     for (size_t i = 0; i < *count; i++) {
         struct ready_place place;
         if (!key_ready_parse(rows[i].key, &place))
             return PAWL_E_CORRUPT;
-        enum pawl_error error = step_touch(decide, place.run, place.step, &bytes);
+        enum pawl_error error = step_touch(decide, place.run, place.step, &weight);
         if (first == PAWL_OK)
             first = error;
-        if (bytes >= DECISION_BYTES_MAX / 4)
+        if (weight.bytes >= DECISION_BYTES_MAX / 4 || weight.writes >= DECISION_WRITES_MAX * 3 / 4)
             *count = i + 1;
     }
     return first;

@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "node/replica/partition.h"
 #include "tests/node/replica/single.h"
 
 static const char patient[] =
@@ -127,33 +128,60 @@ static void deep_start(struct single *single, uint8_t number)
     assert_int_equal(single->answers[1].error, PAWL_OK);
 }
 
-/* Handing out all that wait takes more writes than an entry has. A step that came then would go
- * past the gate if the type counted as one without limits, and nothing but time tells that fewer
- * wait. */
-static void test_dispatch_that_is_refused_is_tried_again_and_keeps_the_limits(void **state)
+static void deep_limit(struct single *single)
 {
-    enum { DEPTH = 19, WAITING = 105, ENDED = 20 };
     static const uint8_t rule[] = "\x81\xa7running\x7f";
-    struct single *single = *state;
     const struct msg_limit limit = {.type = BYTES_LITERAL("a.deep"),
                                     .act = LIMIT_SET,
                                     .document = bytes_of(rule, sizeof rule - 1)};
-    deep_deploy(single, DEPTH);
     single_request(single, 1, 1, 1, 199, REQUEST_LIMIT, &schema_limit_act, &limit);
+}
+
+static void test_steps_that_take_more_writes_than_an_entry_has_leave_in_several(void **state)
+{
+    enum { DEPTH = 19, WAITING = 105 };
+    struct single *single = *state;
+    deep_deploy(single, DEPTH);
+    deep_limit(single);
     for (uint8_t i = 1; i <= WAITING; i++)
         deep_start(single, i);
     single_attach_holder(single, 3, 3, 1, "a.deep", HANDOUTS_MAX, NULL, 0);
-    assert_int_equal(single->handouts.count, 0);
-    deep_start(single, WAITING + 1);
-    assert_int_equal(single->handouts.count, 0);
-    for (uint8_t i = 1; i <= ENDED; i++) {
-        const struct msg_control control = {.act = CONTROL_TERMINATE,
-                                            .workflow_id = bytes_of(&i, 1)};
-        single_request(single, 1, 1, 1, 150 + i, REQUEST_CONTROL, &schema_control, &control);
-        assert_int_equal(single->answers[1].error, PAWL_OK);
-    }
+    assert_int_equal(single->handouts.count, WAITING);
+}
+
+/* In the store alone, as damage would be. */
+static void stray_put(struct single *single)
+{
+    struct arena arena = {.limit = 0};
+    const struct rows_port rows = rows_map_port(single->rows);
+    const struct ready_place place = {.priority = PRIORITY_USUAL, .step = 1};
+    const struct row_write write = {
+        .table = TABLE_READY,
+        .key = key_ready(&arena, BYTES_LITERAL("default\0a.deep"), bytes_of(NULL, 0), &place)};
+    struct rows_snapshot *snapshot;
+    assert_int_equal(rows.snapshot_open(rows.self, 0, &snapshot), PAWL_OK);
+    const struct rows_mark mark = rows.snapshot_mark(rows.self, snapshot);
+    rows.snapshot_close(rows.self, snapshot);
+    assert_int_equal(rows.flush(rows.self, 0, &mark, &write, 1, NULL), PAWL_OK);
+    arena_done(&arena);
+}
+
+/* A new step would go past the gate if the type counted as one without limits. */
+static void test_dispatch_that_is_refused_is_tried_again_and_keeps_the_limits(void **state)
+{
+    struct single *single = *state;
     single_sleep(single, 1000000);
-    assert_true(single->handouts.count >= WAITING + 1 - ENDED);
+    stray_put(single);
+    single_restart(single);
+    single_attach(single, 1, 1, 1);
+    deep_deploy(single, 0);
+    deep_limit(single);
+    single_attach_holder(single, 3, 3, 1, "a.deep", HANDOUTS_MAX, NULL, 0);
+    deep_start(single, 1);
+    assert_int_equal(single->handouts.count, 0);
+    const struct partition *partition = &single->replica->partition;
+    assert_in_range(dispatch_wake_us(partition->dispatch) - timekeeper_now_us(partition), 1,
+                    1000000);
 }
 
 int main(void)
@@ -165,6 +193,8 @@ int main(void)
                                         end),
         cmocka_unit_test_setup_teardown(
             test_step_that_was_taken_back_is_not_sent_to_who_attached_anew, begin, end),
+        cmocka_unit_test_setup_teardown(
+            test_steps_that_take_more_writes_than_an_entry_has_leave_in_several, begin, end),
         cmocka_unit_test_setup_teardown(
             test_dispatch_that_is_refused_is_tried_again_and_keeps_the_limits, begin, end),
     };
