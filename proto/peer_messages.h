@@ -43,6 +43,7 @@ enum {
     LEVEL_QUOTAS = 5,
     LEVEL_SUBSCRIPTIONS = 5,
     LEVEL_RUN_BY = 5,
+    LEVEL_HELD_FORKS = 5,
     RELEASE_LEVEL = 5,
 };
 

@@ -96,17 +96,20 @@ void computing_leave(struct partition *partition, const struct waiting *waiting)
     if (first_of(computing) != waiting)
         return;
     assert(!computing->is_out);
-    if (computing->job != NULL)
+    const bool has_had_turn = computing->job != NULL;
+    if (has_had_turn)
         engine_adopt(partition->engine, &computing->job->computations);
     job_free(computing->job);
     computing->job = NULL;
     computing->waiting_count--;
     LIST_REMOVE(&line->commands, line->commands.first, line);
-    LIST_REMOVE(&computing->lines, line, link);
-    if (line->commands.first != NULL)
-        LIST_APPEND(&computing->lines, line, link);
-    else
+    if (line->commands.first == NULL) {
+        LIST_REMOVE(&computing->lines, line, link);
         free(line);
+    } else if (has_had_turn) {
+        LIST_REMOVE(&computing->lines, line, link);
+        LIST_APPEND(&computing->lines, line, link);
+    }
     if (first_of(computing) != NULL)
         waiting_postpone(&partition->commands.waiting, first_of(computing));
 }

@@ -4,7 +4,8 @@
  * 2. Only the command whose turn it is has copies and results, all in one job. The others have
  * nothing but their place, and are decided afresh when it comes to them.
  * 3. One whose run has changed under it loses its results and its turn: nobody keeps that for ever.
- * 4. Definitions that were compiled for a command go to the engine when its turn ends.
+ * 4. Definitions that were compiled for a command go to the engine when its turn ends. Those that
+ * need nothing any more by then take no turn of their line.
  * 5. A job that is out when the role ends comes back to nobody.
  */
 #ifndef PAWL_NODE_REPLICA_COMPUTING_H

@@ -154,13 +154,13 @@ static void aside_count(struct waiting_list *list, const struct waiting *waiting
         list->timer_aside_us = due_us;
 }
 
-/* Little, beside the computation that the one that has gone waited for. */
-static void aside_count_anew(struct waiting_list *list)
+/* Timers come in the order in which they are due, so the first is as good as the earliest. */
+static void aside_uncount(struct waiting_list *list)
 {
-    list->timer_aside_count = 0;
-    list->timer_aside_us = 0;
-    for (const struct waiting *w = list->all.first; w != NULL; w = w->link.next)
-        aside_count(list, w);
+    const struct waiting *w = --list->timer_aside_count > 0 ? list->all.first : NULL;
+    while (w != NULL && !is_timer_aside(w))
+        w = w->link.next;
+    list->timer_aside_us = w != NULL ? timer_key_due_us(w->command.timer_key) : 0;
 }
 
 void waiting_set_aside(struct waiting_list *list, struct waiting *waiting)
@@ -270,7 +270,7 @@ void waiting_remove(struct waiting_list *list, struct waiting *waiting)
     list->forget_count -= waiting->command.kind == CMD_FORGET;
     list->batch_count -= waiting->command.kind == CMD_BATCH_STEP;
     if (is_timer_aside(waiting))
-        aside_count_anew(list);
+        aside_uncount(list);
     waiting_free(waiting);
 }
 

@@ -166,6 +166,7 @@ static enum pawl_error event_keep(struct decide *decide, struct expiry *expiry)
         TRY(event_close(decide, expiry));
     if (expiry->owed == OWED_PERHAPS)
         return timer_put(decide, expiry, 0);
+    expiry->after = bytes_of(NULL, 0); /* a task may listen at another of its topics by then */
     return timer_put(decide, expiry, wait_us < OWED_US_MAX ? wait_us : OWED_US_MAX);
 }
 

@@ -1,5 +1,6 @@
 #include "workflow/run/limit.h"
 
+#include "proto/peer_messages.h"
 #include "workflow/run/evaluate.h"
 #include "workflow/run/queue.h"
 #include "workflow/run/timer_rows.h"
@@ -51,7 +52,13 @@ enum pawl_error wf_limit_stands(struct decide *decide, const struct run *run,
     for (const struct token *other = run->tokens; other != NULL && *stands_out;
          other = other->next) {
         enum queue_hold hold = QUEUE_FREE;
-        if (!is_inside(other, token, depth) || other->row.state == TOKEN_JOINED)
+        if (!is_inside(other, token, depth))
+            continue;
+        if (other != token && decide->context->level < LEVEL_HELD_FORKS) {
+            *stands_out = false; /* a leader of an earlier release would not have it go on */
+            break;
+        }
+        if (other->row.state == TOKEN_JOINED)
             continue;
         if (is_queued(&other->row.awaited))
             TRY(wf_queue_hold(decide, run, &other->row.awaited, &hold));

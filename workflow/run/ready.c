@@ -64,12 +64,12 @@ struct weight {
 };
 
 /* One that leaves a queue moves both timers of each task around it. */
-static size_t writes_of(const struct run_row *row, const struct step_row *step)
+static size_t writes_of(const struct run_row *row)
 {
     enum { OF_STEP = 12, OF_FRAME = 4 };
     const struct token_row *tokens = row->tokens.elements;
     size_t depth = 0;
-    for (size_t i = 0; step->queued.size > 0 && i < row->tokens.count; i++)
+    for (size_t i = 0; i < row->tokens.count; i++)
         depth = tokens[i].frames.count > depth ? tokens[i].frames.count : depth;
     return OF_STEP + OF_FRAME * depth;
 }
@@ -89,7 +89,7 @@ static enum pawl_error step_touch(struct decide *decide, struct id128 run, uint3
         TRY(changes_get(&decide->changes, TABLE_VALUE,
                         key_run_number(decide->arena, run, step->arguments_value), &value));
     weight->bytes += header.size + value.size;
-    weight->writes += writes_of(&row, step);
+    weight->writes += writes_of(&row);
     return PAWL_OK;
 }
 

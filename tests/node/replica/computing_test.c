@@ -173,9 +173,12 @@ static void test_large_definition_is_compiled_beside_the_loop_and_once_for_all(v
         start(single, i, "default", "large");
     start(single, 4, "default", "light");
     assert_true(single->answers[4].is_here && !single->answers[1].is_here);
+    start(single, 5, "other", "heavy");
+    start(single, 6, "other", "heavy");
     release(single);
     assert_int_equal(single->handouts.count, 3);
-    assert_int_equal(single->replica->partition.computing.count, 2);
+    assert_int_equal(single->replica->partition.computing.count, 4);
+    assert_true(single->answers[3].at_us < single->answers[6].at_us);
 }
 
 static void test_namespace_that_brings_too_much_is_refused_alone(void **state)

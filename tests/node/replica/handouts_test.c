@@ -142,9 +142,9 @@ static void test_steps_that_take_more_writes_than_an_entry_has_leave_in_several(
     enum { DEPTH = 19, WAITING = 105 };
     struct single *single = *state;
     deep_deploy(single, DEPTH);
-    deep_limit(single);
     for (uint8_t i = 1; i <= WAITING; i++)
         deep_start(single, i);
+    deep_limit(single);
     single_attach_holder(single, 3, 3, 1, "a.deep", HANDOUTS_MAX, NULL, 0);
     assert_int_equal(single->handouts.count, WAITING);
 }
