@@ -19,7 +19,8 @@
  * reached that were deleted, runs that have come to another version, tasks side by side, schemas,
  * and runs that have the past of another one. 4: what runs do to each other, and what
  * connectors do. 5: priorities, limits that definitions declare, steps that leave their queue
- * when a breaker opens, quotas, subscriptions, workflows that another namespace runs. */
+ * when a breaker opens, quotas, subscriptions, workflows that another namespace runs, forks whose
+ * time stands still behind gates. */
 enum {
     LEVEL_INCIDENTS = 3,
     LEVEL_SEARCH = 3,

@@ -119,6 +119,8 @@ def case_limits(test):
     test.check('a pause counts more', "it is paused, until 'pawl limit resume'"
                in _why(test, 'second')[0]['says'], _why(test, 'second'))
     test.pawl_ok('limit', 'rm', 'payment.charge', namespace='shop')
+    _soon(test, 'second', 'limit', 'it is paused')
+    test.pawl_ok('limit', 'resume', 'payment.charge', namespace='shop')
     _soon(test, 'second', 'worker-has-it', "^'payment.charge' is being done")
 
 
