@@ -624,7 +624,8 @@ static void test_definition_of_an_earlier_release_runs_on(void **state)
     (void)state;
     static const char text[] =
         "document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0', title: 5,\n"
-        "  metadata: { pawl: { limits: { t: { breaker: { failures: 1, errors: [ x ] } } } } } }\n"
+        "  metadata: { pawl: { limits: { t: { breaker: { failures: 1, errors: [ timeut ] } } } } } "
+        "}\n"
         "do:\n- a: { if: true, set: {} }\n- t: { call: t }\n"
         "- b: { try: [ { c: { set: {} } } ], catch: { errors: { with: {} } } }\n"
         "- d: { for: { in: [ 1 ] }, do: [ { e: { wait: { seconds: 1.5 } } } ] }\n"

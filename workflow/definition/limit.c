@@ -7,7 +7,6 @@
 #include "workflow/definition/compile.h"
 #include "workflow/definition/duration.h"
 #include "workflow/definition/problem.h"
-#include "workflow/definition/uri.h"
 
 enum {
     COUNT_MAX = 1000000,
@@ -131,7 +130,7 @@ static enum pawl_error failures_read(const struct compile *compile, struct bytes
                         "the failures that open a breaker are a number, or a share as 50%%");
 }
 
-/* One that is misspelt would never open the breaker. */
+/* One that is misspelt would never open the breaker. Workers may have any of their own. */
 static enum pawl_error error_read(const struct compile *compile, struct bytes node,
                                   struct bytes *type_out)
 {
@@ -139,12 +138,10 @@ static enum pawl_error error_read(const struct compile *compile, struct bytes no
     struct bytes text;
     TRY(node_want_string(compile, node, "a type of error", &text));
     *type_out = problem_type_canonical(text);
-    if (uri_has_scheme(*type_out) || !compile_is_new(compile))
+    problem_suggest(*type_out, &suggestion);
+    if (suggestion.text[0] == '\0' || !compile_is_new(compile))
         return PAWL_OK;
-    problem_suggest(text, &suggestion);
-    return compile_fail(compile, node, PAWL_E_INVALID,
-                        "'%.*s' is no type of error: that is a URI, or a word of the language as "
-                        "timeout%s",
+    return compile_fail(compile, node, PAWL_E_INVALID, "'%.*s' is no type of error%s",
                         TEXT_OF(text), suggestion.text);
 }
 
