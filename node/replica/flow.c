@@ -56,6 +56,7 @@ void outflow_drop(struct outflow *flow)
     buffer_drop(&flow->bytes);
     flow->gone = 0;
     flow->number = flow->taken = flow->sent = flow->timed = flow->missed = 0;
+    flow->is_peer_behind = false;
 }
 
 bool outflow_add(struct outflow *flow, uint64_t number, const struct bytes *parts,
@@ -98,6 +99,10 @@ bool outflow_next(struct outflow *flow, uint64_t now_us, struct msg_piece *piece
     if (!outflow_is_busy(flow))
         return false;
     if (flow->sent > flow->taken && now_us - flow->moved_us >= FLOW_RETRY_US) {
+        if (flow->is_peer_behind) {
+            outflow_drop(flow);
+            return false;
+        }
         go_back(flow);
         flow->window_bytes = flow->least_bytes;
     }
@@ -151,6 +156,7 @@ void outflow_taken(struct outflow *flow, const struct msg_piece_taken *taken, ui
         outflow_drop(flow);
         return;
     }
+    flow->is_peer_behind = taken->place < flow->taken;
     if (taken->place == flow->taken && flow->missed != flow->taken + 1) {
         flow->missed = flow->taken + 1; /* those behind it will say so too */
         go_back(flow);

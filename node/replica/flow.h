@@ -8,6 +8,8 @@
  * long pieces take.
  * 3. What was not taken is sent again, so a flow loses nothing while both processes live. A
  * receiver that never saw its beginning says so, and the flow is given up: to Raft, lost messages.
+ * So it is when nothing moves and the receiver has less than it had: that one has started anew, and
+ * a late copy of the beginning has reached it.
  *
  * Places and sizes are bytes, times microseconds of the monotonic clock.
  */
@@ -31,6 +33,7 @@ struct outflow {         /* zeroed: nothing under way */
     bool is_full;             /* more would have left, had the window been larger */
     uint64_t timed, timed_us; /* the place whose arrival is awaited, and when it left; 0: none */
     uint64_t missed;          /* the place, plus 1, of a piece that the peer has found missing */
+    bool is_peer_behind;      /* by its last answer it has less than is taken */
     uint64_t quickest_us;
     uint64_t moved_us; /* when a piece was sent or taken last */
 };

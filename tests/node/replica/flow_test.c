@@ -206,6 +206,28 @@ static void test_flow_to_a_process_that_is_new_is_given_up(void **state)
     link_free(link);
 }
 
+static void test_flow_whose_beginning_comes_late_to_a_new_process_is_given_up(void **state)
+{
+    (void)state;
+    struct link *link = link_new(1250000, 300);
+    add_message(link);
+    for (int pieces = 0; pieces < 20; pieces++) {
+        send_pieces(link);
+        arrive(link);
+    }
+    const struct msg_piece late = {.flow = link->out.number, .data = BYTES_LITERAL("\xff")};
+    inflow_done(&link->in);
+    link->in = (struct inflow){0};
+    (void)inflow_take(&link->in, &late);
+    for (int seconds = 0; seconds < 3; seconds++, link->now_us += SECOND) {
+        send_pieces(link);
+        while (link->under_way_count > 0)
+            arrive(link);
+    }
+    assert_false(outflow_is_busy(&link->out));
+    link_free(link);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -214,6 +236,7 @@ int main(void)
         cmocka_unit_test(test_flow_of_a_link_that_becomes_longer_stays_quick),
         cmocka_unit_test(test_flow_that_loses_pieces_sends_them_again),
         cmocka_unit_test(test_flow_to_a_process_that_is_new_is_given_up),
+        cmocka_unit_test(test_flow_whose_beginning_comes_late_to_a_new_process_is_given_up),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
