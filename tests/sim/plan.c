@@ -151,7 +151,7 @@ static void draw_whole_logs(const struct random *root, struct plan *plan)
 
 struct plan plan_draw(const struct random *root)
 {
-    static const uint64_t segments[] = {32 << 10, 64 << 10, 256 << 10}; /* an entry fits */
+    static const uint64_t segments[] = {64 << 10, 96 << 10, 256 << 10}; /* an entry fits */
     static const uint64_t cleans[] = {4 << 10, 16 << 10, 64 << 10, 8 << 20};
     static const uint64_t caches[] = {1 << 10, 32 << 10, 4 << 20};
     static const uint64_t windows[] = {16 << 10, 64 << 20, 64 << 20};
