@@ -166,7 +166,7 @@ struct bytes status_answer(const struct replica *replica, struct arena *arena)
     const bool is_waiting = status.leader == 0 && !is_stopped;
     const bool is_quarantined = status.quarantined.size > 0;
     const bool is_disputed = status.disputed.size > 0;
-    pack_map(&out, 44u + (is_stopped || is_waiting) + is_quarantined + is_disputed +
+    pack_map(&out, 45u + (is_stopped || is_waiting) + is_quarantined + is_disputed +
                        (status.trouble != NULL));
     put_cluster(&out, replica);
     pack_pair_unsigned(&out, "node", replica->options.node);
@@ -192,6 +192,7 @@ struct bytes status_answer(const struct replica *replica, struct arena *arena)
     pack_pair_unsigned(&out, "commitIndex", status.commit_index);
     pack_pair_unsigned(&out, "syncedIndex", status.stable_index);
     pack_pair_unsigned(&out, "flushedIndex", status.flushed_index);
+    pack_pair_unsigned(&out, "cutIndex", partition->flush.cut_index);
     pack_pair_unsigned(&out, "comparedIndex", partition->comparing.agreed_index);
     pack_pair_unsigned(&out, "scrubs", partition->scrubbing.round_count);
     pack_pair_unsigned(&out, "clockUs", status.clock_us);

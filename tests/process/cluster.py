@@ -359,6 +359,15 @@ class Cluster:
             return True
         wait_until('all nodes to be level', look)
 
+    def wait_cut(self, write, beyond=0, among=None):
+        """Until no log goes back to the entry behind `beyond`. That much was written is not enough:
+        a node cuts after a flush, and only as far as it knows every store to reach by then. write()
+        makes one more entry, and so one more flush."""
+        def look():
+            write()
+            return all(node.status()['cutIndex'] > beyond for node in among or self.nodes)
+        wait_until('all logs to be cut', look, every_s=0.2)
+
 
 class Test:
     """One case: a directory, the processes in it, and its checks."""

@@ -21,14 +21,20 @@ class Record:
         self.input = test.write('input.json', json.dumps({'note': 'x' * INPUT_BYTES}))
         test.pawl_ok('def', 'deploy', HOLD)
 
-    def add(self, count):
+    def add(self, count, is_large=True):
+        options = ('-i', f'@{self.input}') if is_large else ()
         for _ in range(count):
             workflow = f'kept-{len(self.ids)}'
             wait_until(f'the start of {workflow}',
                        lambda: self.test.pawl('--timeout', '5s', 'wf', 'start', 'hold', '--id',
-                                              workflow, '-i', f'@{self.input}',
-                                              namespace='shop').code in (0, 4))
+                                              workflow, *options, namespace='shop').code in (0, 4))
             self.ids.append(workflow)
+        return self
+
+    def cut_logs(self, cluster, count, **named):
+        """named: as wait_cut() has it."""
+        self.add(count)
+        cluster.wait_cut(lambda: self.add(1, is_large=False), **named)
         return self
 
     def check(self, what):
@@ -72,7 +78,7 @@ def case_late(test):
     for node in founders[1:]:
         _join(test, node, founders[0])
     wait_until('three voters', lambda: len(_votes(test, founders[0])) == 3)
-    record = Record(test).add(30)
+    record = Record(test).cut_logs(cluster, 30, among=founders)
     _join(test, fourth, founders[0])
     wait_until('the fourth to be filled', lambda: _has_been_filled(fourth))
     cluster.wait_level()
@@ -131,7 +137,7 @@ def case_restored(test):
 def case_killed(test):
     """Who is filled and who fills are killed at any moment of it."""
     cluster = test.cluster(3).form()
-    record = Record(test).add(60)
+    record = Record(test).cut_logs(cluster, 60)
     lost = cluster.followers()[0]
     _wipe(lost, keep=('identity.json',))
     lost.start()
@@ -159,7 +165,8 @@ def case_moved(test):
     record = Record(test).add(1)
     moved = cluster.followers()[0]
     moved.stop()
-    record.add(LAG_MAX // INPUT_BYTES + 30)
+    record.cut_logs(cluster, LAG_MAX // INPUT_BYTES + 30, among=cluster.running(),
+                    beyond=cluster.leader().status()['lastIndex'])
     peer, client = free_ports(2)
     moved.peer, moved.client = f'127.0.0.1:{peer}', f'127.0.0.1:{client}'
     moved.start()

@@ -31,8 +31,9 @@ class Record:
 
     def cut_logs(self, cluster):
         self.add(24, '-i', f'@{self.large}')
+        cluster.wait_cut(lambda: self.add(1))
+        self.add(1)  # the cut is on disk before this is
         cluster.wait_level()
-        self.add(1)
 
     def ask(self, count):
         _ask(self.test, self.test.random.sample(self.ids, count))
