@@ -66,6 +66,11 @@ struct bytes key_name(struct arena *arena, struct bytes namespace_name, struct b
     return key_bytes(&key);
 }
 
+struct bytes key_namespace(struct bytes key)
+{
+    return bytes_of(key.data, strnlen((const char *)key.data, key.size));
+}
+
 struct bytes key_run(struct arena *arena, struct id128 run)
 {
     struct key key = key_begin(arena, 16);

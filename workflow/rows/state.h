@@ -480,6 +480,8 @@ extern const struct schema schema_run_row, schema_ending, schema_step_row, schem
 struct bytes key_definition(struct arena *arena, struct bytes namespace_name, struct bytes name,
                             struct bytes version); /* version empty: the prefix of all of them */
 struct bytes key_name(struct arena *arena, struct bytes namespace_name, struct bytes name);
+/* Of any key that begins with a namespace; it points into the key. */
+struct bytes key_namespace(struct bytes key);
 struct bytes key_run(struct arena *arena, struct id128 run);
 struct bytes key_run_number(struct arena *arena, struct id128 run, uint32_t number);
 /* Where a step stands in its queue. */

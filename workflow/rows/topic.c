@@ -199,11 +199,6 @@ struct bytes key_topic_runs(struct arena *arena, struct bytes namespace_name, st
     return key_bytes(&key);
 }
 
-struct bytes key_namespace(struct bytes key)
-{
-    return bytes_of(key.data, strnlen((const char *)key.data, key.size));
-}
-
 struct event_number key_topic_number(struct bytes key)
 {
     const uint8_t *at = key.data + key.size - NUMBER_BYTES;

@@ -117,8 +117,6 @@ struct bytes key_topic_run(struct arena *arena, struct bytes namespace_name, str
 /* What all keys of that kind at the topic begin with; answer 0: at all topics of its question. */
 struct bytes key_topic_events(struct arena *arena, struct bytes namespace_name, struct topic topic);
 struct bytes key_topic_runs(struct arena *arena, struct bytes namespace_name, struct topic topic);
-/* What each of them begins with, but those of key_taken. */
-struct bytes key_namespace(struct bytes key);
 /* The end of a key of an event, and of a run; and what that of a run begins with. */
 struct event_number key_topic_number(struct bytes key);
 struct id128 key_topic_listener(struct bytes key);

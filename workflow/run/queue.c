@@ -2,7 +2,6 @@
 
 #include "workflow/definition/limit.h"
 #include "workflow/definition/time.h"
-#include "workflow/rows/topic.h"
 #include "workflow/run/ask.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/sum.h"
