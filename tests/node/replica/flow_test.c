@@ -183,9 +183,9 @@ static void test_flow_that_loses_pieces_sends_them_again(void **state)
     link_free(link);
 }
 
-static void test_flow_to_a_process_that_is_new_is_given_up(void **state)
+/* The one before it had taken a part of a message. */
+static struct link *link_to_new_process(void)
 {
-    (void)state;
     struct link *link = link_new(1250000, 300);
     add_message(link);
     for (int pieces = 0; pieces < 20; pieces++) {
@@ -194,6 +194,13 @@ static void test_flow_to_a_process_that_is_new_is_given_up(void **state)
     }
     inflow_done(&link->in);
     link->in = (struct inflow){0};
+    return link;
+}
+
+static void test_flow_to_a_process_that_is_new_is_given_up(void **state)
+{
+    (void)state;
+    struct link *link = link_to_new_process();
     (void)run(link);
     assert_int_equal(link->arrived_count, 0);
     add_message(link); /* and the next one begins anew */
@@ -209,15 +216,8 @@ static void test_flow_to_a_process_that_is_new_is_given_up(void **state)
 static void test_flow_whose_beginning_comes_late_to_a_new_process_is_given_up(void **state)
 {
     (void)state;
-    struct link *link = link_new(1250000, 300);
-    add_message(link);
-    for (int pieces = 0; pieces < 20; pieces++) {
-        send_pieces(link);
-        arrive(link);
-    }
+    struct link *link = link_to_new_process();
     const struct msg_piece late = {.flow = link->out.number, .data = BYTES_LITERAL("\xff")};
-    inflow_done(&link->in);
-    link->in = (struct inflow){0};
     (void)inflow_take(&link->in, &late);
     for (int seconds = 0; seconds < 3; seconds++, link->now_us += SECOND) {
         send_pieces(link);
