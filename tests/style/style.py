@@ -43,7 +43,6 @@ LONG_FILES = {
     "tests/proto/value_test.c": SUITE,
     "tests/raft/step_test.c": SUITE,
     "tests/workflow/definition_test.c": SUITE,
-    "tests/workflow/engine_random_test.c": "one model of what was promised, and its plays",
     "tests/raft/world.c": "one world: its network, its hosts and their faults",
     "tests/sim/chain.c": "the checks of consensus, which share what the cluster has committed",
     "tests/sim/node.c": "one machine, with all that may befall it",

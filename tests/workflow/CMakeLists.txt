@@ -65,9 +65,9 @@ if(PAWL_SANITIZE)
 else()
   set(random_seeds 300)
 endif()
-pawl_test(workflow_random_test SOURCES engine_random_test.c author.c deeds.c taken.c world.c ROOMS
-  workflow
-          ARGS --seeds ${random_seeds} TIMEOUT 120)
+pawl_test(workflow_random_test SOURCES engine_random_test.c play.c play_person.c play_work.c
+          author.c deeds.c taken.c world.c
+          ROOMS workflow ARGS --seeds ${random_seeds} TIMEOUT 120)
 
 # Each mutant must be found.
 if(PAWL_MUTANTS)
