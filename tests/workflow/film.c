@@ -385,6 +385,14 @@ static bool do_zones(struct film *film, const struct line *line)
     return true;
 }
 
+static bool do_level(struct film *film, const struct line *line)
+{
+    if (line->count != 2)
+        return false;
+    film->world.level = (uint32_t)strtoul(line->words[1], NULL, 10);
+    return true;
+}
+
 static bool do_wait(struct film *film, const struct line *line)
 {
     if (line->count != 2)
@@ -631,7 +639,7 @@ static const struct {
     {"limits", do_query},      {"batch", do_batch},         {"batches", do_batches},
     {"sweep", do_sweep},       {"hold", do_hold},           {"unhold", do_hold},
     {"drop", do_hold},         {"quota", do_quota},         {"used", do_used},
-    {"delete", do_control},
+    {"delete", do_control},    {"level", do_level},
 };
 
 static bool line_command_run(struct film *film, const struct line *line)

@@ -18,6 +18,7 @@
  *   quota [JSON]                    what the namespace may use; without: it has no quota
  *   used                            what it uses, once all is counted
  *   zones [none]                    another node leads, and knows time zones or none
+ *   level N                         what all nodes of the cluster can do
  *   wait MS                         time passes
  *   fire [early]                    the first timer, when it is due, or too early
  *   settle                          timers that are due now fire until there are none

@@ -19,6 +19,7 @@ void world_init(struct world *world)
                             .dispatch = dispatch_new(),
                             .now_us = (uint64_t)1700000000 * 1000000,
                             .random = 1,
+                            .level = RELEASE_LEVEL,
                             .misses_rows = true,
                             .is_checked_inside = true};
     assert(world->engine != NULL && world->dispatch != NULL);
@@ -268,7 +269,7 @@ const struct decision *world_decide(struct world *world, const struct command *c
     struct command_context context = {.now_us = world->now_us,
                                       .term = 1,
                                       .index = ++world->index,
-                                      .level = RELEASE_LEVEL,
+                                      .level = world->level,
                                       .seed = {world->index * 77, world->index * 1001},
                                       .dispatch = world->dispatch};
     struct buffer with_misses = {.limit = 0}, without = {.limit = 0}, after = {.limit = 0};
