@@ -161,6 +161,24 @@ static void test_slow_task_is_found_among_many_that_are_not(void **state)
     assert_null(world_first(&world, TABLE_EVENT));
 }
 
+/* They answer a new question in several decisions; their timers come before the second. */
+static void test_event_stays_that_has_yet_to_answer_who_came_in_time(void **state)
+{
+    (void)state;
+    world.misses_rows = false;
+    deploy(ONE("last", "{ with: { type: news, data: '${ .n == 299 }' } }"));
+    for (uint64_t n = 0; n < 300; n++)
+        publish(n, 0);
+    (void)pass(0);
+    world.now_us = timer_key_due_us(world_first(&world, TABLE_TIMER)->key) + 1;
+    start("last", "l");
+    world.now_us++;
+    (void)pass(0);
+    assert_int_equal(status_of("l"), RUN_COMPLETED);
+    (void)pass(MINUTE_US);
+    assert_null(world_first(&world, TABLE_EVENT));
+}
+
 static void test_largest_event_is_picked_by_a_heavy_filter(void **state)
 {
     (void)state;
@@ -194,6 +212,7 @@ int main(void)
         TEST(test_slow_task_misses_nothing_and_costs_nothing_meanwhile),
         TEST(test_event_that_stays_for_one_has_gone_for_who_comes_later),
         TEST(test_slow_task_is_found_among_many_that_are_not),
+        TEST(test_event_stays_that_has_yet_to_answer_who_came_in_time),
         TEST(test_largest_event_is_picked_by_a_heavy_filter),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
