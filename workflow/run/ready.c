@@ -74,22 +74,31 @@ static size_t writes_of(const struct run_row *row)
     return OF_STEP + OF_FRAME * depth;
 }
 
-/* The header of a step's run, and the value that its arguments are, if they are one. */
-static enum pawl_error step_touch(struct decide *decide, struct id128 run, uint32_t number,
-                                  struct weight *weight)
+static bool is_enough(const struct weight *weight)
 {
+    return weight->bytes >= DECISION_BYTES_MAX / 4 || weight->writes >= DECISION_WRITES_MAX * 3 / 4;
+}
+
+/* The header of a step's run, and the value that its arguments are, if they are one. */
+static enum pawl_error step_touch(struct decide *decide, struct bytes ready, struct weight *weight,
+                                  const struct step_row **step_out)
+{
+    struct ready_place place;
     struct run_row row;
     struct bytes header, value = {NULL, 0};
-    TRY(changes_get(&decide->changes, TABLE_INSTANCE, key_run(decide->arena, run), &header));
+    if (!key_ready_parse(ready, &place))
+        return PAWL_E_CORRUPT;
+    TRY(changes_get(&decide->changes, TABLE_INSTANCE, key_run(decide->arena, place.run), &header));
     TRY(run_row_read(header, decide->arena, &row));
-    const struct step_row *step = awaited_step(&row, number);
+    const struct step_row *step = awaited_step(&row, place.step);
     if (step == NULL)
         return PAWL_E_CORRUPT;
     if (step->arguments_value != 0)
         TRY(changes_get(&decide->changes, TABLE_VALUE,
-                        key_run_number(decide->arena, run, step->arguments_value), &value));
+                        key_run_number(decide->arena, place.run, step->arguments_value), &value));
     weight->bytes += header.size + value.size;
     weight->writes += writes_of(&row);
+    *step_out = step;
     return PAWL_OK;
 }
 
@@ -100,13 +109,11 @@ static enum pawl_error ready_touch(struct decide *decide, const struct row *rows
     enum pawl_error first = PAWL_OK;
     struct weight weight = {0, 0};
     for (size_t i = 0; i < *count; i++) {
-        struct ready_place place;
-        if (!key_ready_parse(rows[i].key, &place))
-            return PAWL_E_CORRUPT;
-        enum pawl_error error = step_touch(decide, place.run, place.step, &weight);
+        const struct step_row *step;
+        enum pawl_error error = step_touch(decide, rows[i].key, &weight, &step);
         if (first == PAWL_OK)
             first = error;
-        if (weight.bytes >= DECISION_BYTES_MAX / 4 || weight.writes >= DECISION_WRITES_MAX * 3 / 4)
+        if (is_enough(&weight))
             *count = i + 1;
     }
     return first;
@@ -144,31 +151,37 @@ static enum pawl_error free_take(struct decide *decide, size_t room)
 
 /* ---- steps that have waited since before their type had these keys ---- */
 
-static enum pawl_error astray_open(struct decide *decide, const struct queues *queues,
-                                   struct bytes ready, struct run *run_out,
-                                   struct token **token_out)
+static enum pawl_error step_is_astray(struct decide *decide, const struct queues *queues,
+                                      const struct step_row *step, bool *is_astray_out)
 {
     struct queued queued;
-    TRY(ready_open(decide, ready, run_out, token_out));
-    TRY(wf_queued_read(decide, &(*token_out)->row.awaited, &queued));
-    if (!wf_queued_is_astray(queues, &queued))
-        *token_out = NULL;
+    TRY(wf_queued_read(decide, step, &queued));
+    *is_astray_out = wf_queued_is_astray(queues, &queued);
     return PAWL_OK;
 }
 
-/* The first of those that were picked; NULL: all are where they belong. */
-static enum pawl_error astray_find(struct decide *decide, const struct queues *queues,
-                                   const struct pick *picks, size_t count,
+/* As ready_touch. astray_out: the first that is; NULL: all are where they belong. */
+static enum pawl_error picks_touch(struct decide *decide, const struct queues *queues,
+                                   const struct pick *picks, size_t *count,
                                    const struct pick **astray_out)
 {
+    enum pawl_error first = PAWL_OK;
+    struct weight weight = {0, 0};
     *astray_out = NULL;
-    for (size_t i = 0; i < count && queues->limit.key.size > 0 && *astray_out == NULL; i++) {
-        struct token *token;
-        struct run run;
-        TRY(astray_open(decide, queues, picks[i].step, &run, &token));
-        *astray_out = token != NULL ? &picks[i] : NULL;
+    for (size_t i = 0; i < *count; i++) {
+        const struct step_row *step;
+        bool is_astray = false;
+        enum pawl_error error = step_touch(decide, picks[i].step, &weight, &step);
+        if (error == PAWL_OK && queues->limit.key.size > 0 && *astray_out == NULL)
+            error = step_is_astray(decide, queues, step, &is_astray);
+        if (is_astray)
+            *astray_out = &picks[i];
+        if (first == PAWL_OK)
+            first = error;
+        if (is_enough(&weight))
+            *count = i + 1;
     }
-    return PAWL_OK;
+    return first;
 }
 
 /* It, and the next ones of its queue, come to that of their key. Nothing leaves meanwhile. */
@@ -183,8 +196,10 @@ static enum pawl_error astray_move(struct decide *decide, struct queues *queues,
     for (size_t i = 0; i < front.count && !wf_is_spent(decide); i++) {
         struct token *token;
         struct run run;
-        TRY(astray_open(decide, queues, front.steps[i].key, &run, &token));
-        if (token == NULL)
+        bool is_astray;
+        TRY(ready_open(decide, front.steps[i].key, &run, &token));
+        TRY(step_is_astray(decide, queues, &token->row.awaited, &is_astray));
+        if (!is_astray)
             continue;
         TRY(wf_step_requeue(decide, &run, token, queues));
         TRY(wf_run_finish(decide, &run));
@@ -200,10 +215,9 @@ static enum pawl_error limited_take(struct decide *decide, struct queues *queues
     const uint64_t now_us = decide->context->now_us;
     const struct gate_room gate = wf_queues_room(decide, queues);
     struct pick *picks = arena_array(decide->arena, room, sizeof *picks);
-    struct row *rows = arena_array(decide->arena, room, sizeof *rows);
     struct turns turns;
     bool are_reviewed = false;
-    if (picks == NULL || rows == NULL)
+    if (picks == NULL)
         return PAWL_E_NO_MEMORY;
     if (queues->limit.is_reviewed)
         TRY(wf_turns_review(decide, queues, &are_reviewed));
@@ -217,11 +231,8 @@ static enum pawl_error limited_take(struct decide *decide, struct queues *queues
     TRY(wf_turns_load(decide, queues, room < gate.count ? room : gate.count, &turns));
     const size_t picked = wf_turns_pick(&turns, now_us, room, picks);
     size_t count = picked;
-    for (size_t i = 0; i < count; i++)
-        rows[i].key = picks[i].step;
-    TRY(ready_touch(decide, rows, &count));
     const struct pick *astray;
-    TRY(astray_find(decide, queues, picks, count, &astray));
+    TRY(picks_touch(decide, queues, picks, &count, &astray));
     if (astray != NULL) {
         queues->whole = turns.whole;
         return astray_move(decide, queues, astray);
