@@ -7,6 +7,7 @@
 
 #include "film_show.h"
 #include "proto/json.h"
+#include "workflow/query/why.h"
 
 enum { WORDS_MAX = 24 };
 
@@ -449,6 +450,9 @@ static void query(struct film *film, enum request_kind kind, struct bytes body)
     struct id128 run;
     enum pawl_error error =
         wf_query(film->world.engine, &view, kind, body, &film->lasting, &answer, &run, &diag);
+    if (error == PAWL_OK && kind == REQUEST_WHY) /* as a leader tells it that has seen no worker */
+        error = wf_why_tell(answer, &(struct workers_seen){.since_us = 0}, film->world.now_us,
+                            &film->lasting, &answer);
     if (error != PAWL_OK)
         fprintf(film->out, "  %s: %s\n", pawl_error_name(error), diag.text);
     if (answer.size == 0)
@@ -493,6 +497,7 @@ static bool do_query(struct film *film, const struct line *line)
     query(film,
           word[0] == 's'   ? REQUEST_SHOW
           : word[0] == 'h' ? REQUEST_HISTORY
+          : word[0] == 'w' ? REQUEST_WHY
                            : REQUEST_RESULT,
           buffer_bytes(&body));
     buffer_done(&body);
@@ -639,7 +644,7 @@ static const struct {
     {"limits", do_query},      {"batch", do_batch},         {"batches", do_batches},
     {"sweep", do_sweep},       {"hold", do_hold},           {"unhold", do_hold},
     {"drop", do_hold},         {"quota", do_quota},         {"used", do_used},
-    {"delete", do_control},    {"level", do_level},
+    {"delete", do_control},    {"level", do_level},         {"why", do_query},
 };
 
 static bool line_command_run(struct film *film, const struct line *line)

@@ -22,7 +22,7 @@
  *   wait MS                         time passes
  *   fire [early]                    the first timer, when it is due, or too early
  *   settle                          timers that are due now fire until there are none
- *   show|history|result ID · list · definitions · rows
+ *   show|history|result|why ID · list · definitions · rows
  *
  * A command with the word `quiet` does not show its decision.
  */

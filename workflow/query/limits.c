@@ -69,13 +69,18 @@ static void hold_say(struct buffer *out, const struct gate_rule *rule, const str
 
 /* ---- rows ---- */
 
-static enum pawl_error lane_find(struct query *query, struct bytes key, struct gate_lane *lane_out)
+/* With its gate as a decision would take it: the row may be older than the rule. */
+static enum pawl_error lane_find(struct query *query, struct bytes key,
+                                 const struct gate_rule *rule, struct gate_lane *lane_out)
 {
     const enum pawl_error error =
         changes_get_row(&query->rows, TABLE_LANE, key, &schema_lane, lane_out);
     if (error == PAWL_E_NOT_FOUND)
         *lane_out = (struct gate_lane){.has_row = false};
-    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    else
+        TRY(error);
+    gate_follow(rule, &lane_out->gate);
+    return PAWL_OK;
 }
 
 enum pawl_error query_hold(struct query *query, struct bytes type, const struct step_row *step,
@@ -93,9 +98,9 @@ enum pawl_error query_hold(struct query *query, struct bytes type, const struct 
         return PAWL_OK;
     TRY(error);
     TRY(codec_decode(&schema_queued, step->queued, query->arena, &queued, query->diag));
-    TRY(lane_find(query, type, &whole));
-    TRY(lane_find(query, key_lane(query->arena, type, queued.key), &lane));
     const struct gate_rule rule = limit_rule_of(&limit, queued.key, &weight);
+    TRY(lane_find(query, type, &limit.whole, &whole));
+    TRY(lane_find(query, key_lane(query->arena, type, queued.key), &rule, &lane));
     /* At the beginning of time: whoever tells it knows what time it is. So a rate may have let them
      * go since, and what waits for no time says more. */
     const struct gate_room room = gate_room(&limit.whole, &whole.gate, 0);
@@ -155,7 +160,7 @@ static enum pawl_error keys_hold_find(struct query *query, struct bytes type,
         const struct bytes key = bytes_of(name, strnlen(name, row.key.size - all.size));
         const struct gate_rule rule = limit_rule_of(limit, key, &weight);
         begin = key_end(query->arena, key_ready_queue(query->arena, type, key));
-        TRY(lane_find(query, key_lane(query->arena, type, key), &lane));
+        TRY(lane_find(query, key_lane(query->arena, type, key), &rule, &lane));
         const struct gate_room room = gate_room(&rule, &lane.gate, now_us);
         if (room.count > 0)
             return PAWL_OK;
@@ -218,6 +223,7 @@ static enum pawl_error key_pack(struct query *query, struct bytes type, const st
     uint32_t weight;
     TRY(codec_decode(&schema_lane, row->value, query->arena, &lane, query->diag));
     const struct gate_rule rule = limit_rule_of(limit, key, &weight);
+    gate_follow(&rule, &lane.gate);
     pack_map(query->scratch, 2 + GATE_PAIRS + WAITING_PAIRS);
     pack_pair_string(query->scratch, "key", key);
     pack_pair_unsigned(query->scratch, "weight", weight);
@@ -263,7 +269,7 @@ static enum pawl_error limit_pack(struct query *query, struct bytes type, const 
     const bool has_keys = list->definition.size > 0;
     struct gate_lane whole;
     struct keys_hold keys = {.count = 0};
-    TRY(lane_find(query, type, &whole));
+    TRY(lane_find(query, type, &limit->whole, &whole));
     if (gate_room(&limit->whole, &whole.gate, list->asked_us).count > 0)
         TRY(keys_hold_find(query, type, limit, list->asked_us, &keys));
     pack_map(query->scratch,
