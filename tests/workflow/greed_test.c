@@ -205,6 +205,44 @@ static void test_rounds_for_very_many_items_are_decided_piece_by_piece(void **st
     world_done(&world);
 }
 
+/* ---- $task ---- */
+
+static void test_many_expressions_name_a_task_whose_input_is_large(void **state)
+{
+    static const struct greed modest = {
+        .first = "[ { a: { set: { all: [ ",
+        .repeated = "'${ $task.input | length }', ",
+        .count = 40,
+        .middle = "0 ] }, output: { as: '${ (.all | add) + ($task.output.all | length) }' } } } ]",
+        .closing = "",
+        .last = ""};
+    struct world world;
+    struct buffer source = {.limit = 0}, input = {.limit = 0};
+    (void)state;
+    definition_write(&modest, &source);
+    input_write(&input);
+    world_init(&world);
+    start(&world, buffer_bytes(&source), buffer_bytes(&input));
+    go_on(&world);
+    assert_completed_with(&world, 40 + 41);
+    buffer_done(&source);
+    buffer_done(&input);
+    world_done(&world);
+}
+
+static void test_task_is_told_of_anew_in_each_round(void **state)
+{
+    static const char definition[] =
+        HEAD "[ { all: { for: { in: '[1, 2, 3]' }, do: [ { one: { set: '${ $task.input + 1 }' } } "
+             "] } } ]";
+    struct world world;
+    (void)state;
+    world_init(&world);
+    start(&world, bytes_string(definition), value_null);
+    assert_completed_with(&world, 3);
+    world_done(&world);
+}
+
 /* ---- what is shown of a run ---- */
 
 static void report_completed(struct world *world, struct bytes output)
@@ -276,6 +314,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_task_that_asks_for_too_much_faults),
         cmocka_unit_test(test_rounds_for_very_many_items_are_decided_piece_by_piece),
+        cmocka_unit_test(test_many_expressions_name_a_task_whose_input_is_large),
+        cmocka_unit_test(test_task_is_told_of_anew_in_each_round),
         cmocka_unit_test(test_run_with_much_to_compensate_is_shown_in_one_frame),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

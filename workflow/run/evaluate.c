@@ -43,35 +43,66 @@ static uint32_t task_parts_pack(struct bytes source, struct buffer *out)
     return count;
 }
 
-static enum pawl_error task_variable(struct decide *decide, struct run *run,
-                                     const struct place *place, struct bytes *out)
+/* $task, and all that it is made of. It holds a copy of the input, so the expressions of a task
+ * share it. */
+struct task_variable {
+    const struct task *task; /* that of the frame: it may be an extension's */
+    uint64_t started_us;
+    struct bytes input, output;
+    struct bytes value;
+};
+
+static bool is_made_alike(const struct task_variable *a, const struct task_variable *b)
 {
-    const struct task_frame *frame = frame_described(run, place);
-    const struct task *task = task_extended(wf_run_task(run, frame));
+    return a->task == b->task && a->started_us == b->started_us &&
+           operand_is_shared(a->input, b->input) && operand_is_shared(a->output, b->output);
+}
+
+static enum pawl_error task_variable_make(struct decide *decide, struct task_variable *variable)
+{
+    const struct task *task = task_extended(variable->task);
     struct buffer *buffer = decide->scratch;
     size_t begin = buffer->size;
-    struct bytes input, parts = {NULL, 0};
+    struct bytes parts = {NULL, 0};
     uint32_t part_count = 0;
-    if (frame->task != task->index) { /* an extension's */
+    if (variable->task->index != task->index) { /* an extension's */
         part_count = task_parts_pack(task->source, buffer);
         TRY(wf_scratch_take(decide, begin, &parts));
     }
-    TRY(wf_value_get(decide, run, frame->raw_input, &input));
-    pack_map(buffer, part_count + (place->output.size > 0 ? 6 : 5));
+    pack_map(buffer, part_count + (variable->output.size > 0 ? 6 : 5));
     pack_value(buffer, parts);
     pack_pair_string(buffer, "name", task->name);
     pack_pair_string(buffer, "reference", task->pointer);
     pack_text(buffer, "definition");
     pack_value(buffer, task->source);
     pack_text(buffer, "input");
-    pack_value(buffer, input);
+    pack_value(buffer, variable->input);
     pack_text(buffer, "startedAt");
-    time_descriptor_pack(frame->started_us, buffer);
-    if (place->output.size > 0) {
+    time_descriptor_pack(variable->started_us, buffer);
+    if (variable->output.size > 0) {
         pack_text(buffer, "output");
-        pack_value(buffer, place->output);
+        pack_value(buffer, variable->output);
     }
-    return wf_scratch_take(decide, begin, out);
+    return wf_scratch_take(decide, begin, &variable->value);
+}
+
+static enum pawl_error task_variable(struct decide *decide, struct run *run,
+                                     const struct place *place, struct bytes *out)
+{
+    const struct task_frame *frame = frame_described(run, place);
+    struct task_variable wanted = {
+        .task = wf_run_task(run, frame), .started_us = frame->started_us, .output = place->output};
+    TRY(wf_value_get(decide, run, frame->raw_input, &wanted.input));
+    if (run->task_variable == NULL || !is_made_alike(run->task_variable, &wanted)) {
+        struct task_variable *kept = ARENA_NEW(decide->arena, struct task_variable);
+        if (kept == NULL)
+            return PAWL_E_NO_MEMORY;
+        TRY(task_variable_make(decide, &wanted));
+        *kept = wanted;
+        run->task_variable = kept;
+    }
+    *out = run->task_variable->value;
+    return PAWL_OK;
 }
 
 static enum pawl_error workflow_variable(struct decide *decide, struct run *run, struct bytes *out)

@@ -39,16 +39,17 @@ struct run {
     size_t undo_count, undo_capacity;
     struct journal_event *events; /* what happened to it in this decision */
     size_t event_count, event_capacity, event_bytes;
-    struct bytes workflow_variable; /* $workflow, once something has named it */
-    struct bytes stopped_by;        /* what the newest incident of this decision says */
+    struct bytes workflow_variable;            /* $workflow, once something has named it */
+    const struct task_variable *task_variable; /* $task, as it was named last; NULL: it was not */
+    struct bytes stopped_by;                   /* what the newest incident of this decision says */
     struct setting variables_set, input_set;
     struct bytes mapping; /* its tasks under another version, as a value; empty: nobody asks */
-    bool is_new;
-    bool is_reopened;                /* it had failed before this decision */
     const struct reliving *reliving; /* NULL: what happens to it happens now */
-    bool is_terminated;              /* now: nothing is to be undone */
-    bool has_lost_tokens;            /* this decision has ended some beside another one */
-    uint32_t told_count;             /* children that this decision ends with it */
+    bool is_new;
+    bool is_reopened;     /* it had failed before this decision */
+    bool is_terminated;   /* now: nothing is to be undone */
+    bool has_lost_tokens; /* this decision has ended some beside another one */
+    uint32_t told_count;  /* children that this decision ends with it */
 };
 
 static inline const struct task *wf_run_task(const struct run *run, const struct task_frame *frame)
