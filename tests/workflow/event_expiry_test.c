@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -55,6 +56,13 @@ static void start(const char *name, const char *id)
                             .start = {.namespace_name = space,
                                       .definition = bytes_string(name),
                                       .workflow_id = bytes_string(id)}});
+}
+
+static void control(const char *id, uint8_t act)
+{
+    decide((struct command){
+        .kind = CMD_CONTROL,
+        .control = {.namespace_name = space, .workflow_id = bytes_string(id), .act = act}});
 }
 
 /* For a second; its data are {lines: [0, 1, …], n}. */
@@ -133,10 +141,7 @@ static void test_event_that_stays_for_one_has_gone_for_who_comes_later(void **st
     (void)pass(MINUTE_US);
     assert_int_equal(status_of("a"), RUN_RUNNING);
     assert_int_equal(status_of("l"), RUN_RUNNING);
-    decide((struct command){.kind = CMD_CONTROL,
-                            .control = {.namespace_name = space,
-                                        .workflow_id = BYTES_LITERAL("w"),
-                                        .act = CONTROL_TERMINATE}});
+    control("w", CONTROL_TERMINATE);
     (void)pass(10 * MINUTE_US);
     assert_null(world_first(&world, TABLE_EVENT));
 }
@@ -159,6 +164,51 @@ static void test_slow_task_is_found_among_many_that_are_not(void **state)
     (void)pass(201 * MINUTE_US);
     assert_int_equal(status_of("w"), RUN_COMPLETED);
     assert_null(world_first(&world, TABLE_EVENT));
+}
+
+/* What a publisher would be told if the namespace were full now. */
+static void assert_refusal_says(const char *words)
+{
+    const struct bytes key = key_events(&world.lasting, space);
+    const struct command command = {
+        .kind = CMD_PUBLISH,
+        .request = world_id(world.index + 100),
+        .publish = {.namespace_name = space, .event = BYTES_LITERAL("\x81\xa4type\xa1t")}};
+    struct events_row kept;
+    struct bytes row;
+    assert_true(world_get(&world, TABLE_EVENT, key, &row));
+    row = arena_copy(&world.lasting, row);
+    assert_int_equal(codec_decode(&schema_events_row, row, &world.lasting, &kept, NULL), PAWL_OK);
+    kept.count = EVENTS_KEPT_MAX;
+    world_put(&world, TABLE_EVENT, key, codec_encode_in(&world.lasting, &schema_events_row, &kept));
+    assert_int_equal(world_decide(&world, &command)->rejection, PAWL_E_LIMIT);
+    if (strstr(world.decision.diag.text, words) == NULL)
+        fail_msg("'%s' lacks '%s'", world.decision.diag.text, words);
+    world_put(&world, TABLE_EVENT, key, row);
+}
+
+static void test_full_namespace_names_for_whom_its_oldest_events_stay(void **state)
+{
+    static const char *const ids[] = {"first", "second"};
+    (void)state;
+    deploy(SLOW(100));
+    for (size_t i = 0; i < 2; i++) {
+        start("slow", ids[i]);
+        control(ids[i], CONTROL_PAUSE);
+        for (uint64_t n = 0; n < 30; n++)
+            publish(n, 0);
+        assert_refusal_says(i == 0 ? "no workflow" : "'first'");
+        (void)pass(MINUTE_US);
+        assert_refusal_says("'first'");
+    }
+    control("first", CONTROL_TERMINATE);
+    assert_refusal_says("no workflow");
+    (void)pass(10 * MINUTE_US);
+    assert_refusal_says("'second'");
+    control("second", CONTROL_RESUME);
+    (void)pass(310 * MINUTE_US);
+    publish(0, 0);
+    assert_refusal_says("no workflow");
 }
 
 /* They answer a new question in several decisions; their timers come before the second. */
@@ -212,6 +262,7 @@ int main(void)
         TEST(test_slow_task_misses_nothing_and_costs_nothing_meanwhile),
         TEST(test_event_that_stays_for_one_has_gone_for_who_comes_later),
         TEST(test_slow_task_is_found_among_many_that_are_not),
+        TEST(test_full_namespace_names_for_whom_its_oldest_events_stay),
         TEST(test_event_stays_that_has_yet_to_answer_who_came_in_time),
         TEST(test_largest_event_is_picked_by_a_heavy_filter),
     };

@@ -135,7 +135,7 @@ static void test_event_is_refused_that_is_too_much(void **state)
 static void kept_put(struct world *world, uint64_t count, uint64_t bytes)
 {
     struct arena arena = {.limit = 0};
-    const struct events_row row = {count, bytes, {0, 1}};
+    const struct events_row row = {.count = count, .bytes = bytes, .next = {0, 1}};
     world_put(world, TABLE_EVENT, key_events(&arena, space),
               codec_encode_in(&arena, &schema_events_row, &row));
     arena_done(&arena);

@@ -14,6 +14,8 @@ static const struct field events_row_fields[] = {
     FIELD(struct events_row, count, 1, FIELD_U64),
     FIELD(struct events_row, bytes, 2, FIELD_U64),
     NUMBER(struct events_row, next, 3),
+    NUMBER(struct events_row, owed, 5),
+    FIELD(struct events_row, owed_to, 7, FIELD_ID),
 };
 const struct schema schema_events_row = SCHEMA("events-row", struct events_row, events_row_fields);
 

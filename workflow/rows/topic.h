@@ -47,6 +47,8 @@ struct events_row {
     uint64_t count, bytes;
     struct event_number next; /* they come to their topics in their order: this one, or the first
                                  behind it */
+    struct event_number owed; /* the oldest that was found to stay for a run beyond its time ... */
+    struct id128 owed_to;     /* ... and that run; none: no such event. Only people are told. */
 };
 
 /* That an event has come: an id is remembered for longer than its event. */

@@ -3,6 +3,7 @@
 #include "proto/json.h"
 #include "workflow/definition/node.h"
 #include "workflow/definition/time.h"
+#include "workflow/rows/find.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/sum.h"
 #include "workflow/run/timer_rows.h"
@@ -149,6 +150,29 @@ struct event_number wf_event_number(struct decide *decide)
 
 /* ---- what is kept of it ---- */
 
+/* A run that has ended or is deleted holds nothing for long any more. */
+static enum pawl_error kept_refuse(struct decide *decide, const struct events_row *kept,
+                                   struct pawl_diag *diag)
+{
+    struct run_row run;
+    struct bytes advice = BYTES_LITERAL("let no workflow lag that takes them one by one");
+    const enum pawl_error error = id128_is_none(kept->owed_to)
+                                      ? PAWL_E_NOT_FOUND
+                                      : find_run(&decide->changes, kept->owed_to, &run);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    if (error == PAWL_OK && run_status_is_open(run.status))
+        advice = wf_text(decide, "look at the workflow '%.*s': some stay beyond their time for it",
+                         TEXT_OF(run.workflow_id));
+    if (advice.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    return diag_fail(diag, PAWL_E_LIMIT,
+                     "the namespace keeps %llu events of %llu MiB for whoever listens later, and "
+                     "no more fit: have them kept for a shorter time, and %.*s",
+                     (unsigned long long)kept->count, (unsigned long long)kept->bytes >> 20,
+                     (int)advice.size, (const char *)advice.data);
+}
+
 static enum pawl_error kept_count(struct decide *decide, struct bytes namespace_name,
                                   struct bytes event, struct pawl_diag *diag)
 {
@@ -158,15 +182,10 @@ static enum pawl_error kept_count(struct decide *decide, struct bytes namespace_
         changes_get_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept);
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
+    if (kept.count >= EVENTS_KEPT_MAX || kept.bytes + event.size > EVENTS_KEPT_BYTES_MAX)
+        return kept_refuse(decide, &kept, diag);
     kept.count++;
     kept.bytes += event.size;
-    if (kept.count > EVENTS_KEPT_MAX || kept.bytes > EVENTS_KEPT_BYTES_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT,
-                         "the namespace keeps %llu events of %llu MiB for whoever listens later, "
-                         "and no more fit: have them kept for a shorter time, and let no workflow "
-                         "lag that takes them one by one",
-                         (unsigned long long)kept.count - 1,
-                         (unsigned long long)(kept.bytes - event.size) >> 20);
     return changes_put_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept, false);
 }
 

@@ -5,6 +5,7 @@
  * 2. It does not go while it is owed to a task: one that listens at a topic of it, began to in
  * time, and has not come to it. However slow that one is, it misses nothing.
  * 3. It is closed then: for tasks that begin later, and for schedules, it has gone.
+ * 4. The namespace remembers to whom the oldest such event is owed, for when it keeps too many.
  */
 #include "workflow/run/event_expiry.h"
 
@@ -26,6 +27,7 @@ struct expiry {
     struct bytes after; /* the listeners up to this one are owed nothing; empty: none was asked */
     size_t asked_count;
     enum { OWED_NOT, OWED_PERHAPS, OWED } owed;
+    struct id128 owed_to; /* none: no run is known */
 };
 
 /* ---- to whom it is owed ---- */
@@ -81,7 +83,9 @@ static enum pawl_error topic_ask(struct decide *decide, struct expiry *expiry, s
     for (size_t i = 0; i < count && !is_owed; i++) {
         if (rows[i].value.size == 0) /* else a schedule, which has had it */
             TRY(run_ask(decide, expiry, topic, key_topic_listener(rows[i].key), &is_owed));
-        if (!is_owed)
+        if (is_owed)
+            expiry->owed_to = key_topic_listener(rows[i].key);
+        else
             expiry->after = rows[i].key;
     }
     expiry->asked_count += count;
@@ -158,6 +162,26 @@ static enum pawl_error event_close(struct decide *decide, struct expiry *expiry)
     return id_put(decide, expiry);
 }
 
+static bool is_named(const struct events_row *kept, const struct expiry *expiry)
+{
+    return kept->owed.index == expiry->id.number.index &&
+           kept->owed.ordinal == expiry->id.number.ordinal;
+}
+
+static enum pawl_error owed_note(struct decide *decide, const struct expiry *expiry)
+{
+    const struct bytes key = key_events(decide->arena, expiry->namespace_name);
+    struct events_row kept;
+    TRY(changes_get_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept));
+    const bool is_older =
+        id128_is_none(kept.owed_to) || event_number_is_before(expiry->id.number, kept.owed);
+    if (is_named(&kept, expiry) ? id128_equal(kept.owed_to, expiry->owed_to) : !is_older)
+        return PAWL_OK;
+    kept.owed = expiry->id.number;
+    kept.owed_to = expiry->owed_to;
+    return changes_put_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept, false);
+}
+
 /* The longer it has been owed, the less often is it asked about. */
 static enum pawl_error event_keep(struct decide *decide, struct expiry *expiry)
 {
@@ -166,6 +190,8 @@ static enum pawl_error event_keep(struct decide *decide, struct expiry *expiry)
         TRY(event_close(decide, expiry));
     if (expiry->owed == OWED_PERHAPS)
         return timer_put(decide, expiry, 0);
+    if (!id128_is_none(expiry->owed_to))
+        TRY(owed_note(decide, expiry));
     expiry->after = bytes_of(NULL, 0); /* a task may listen at another of its topics by then */
     return timer_put(decide, expiry, wait_us < OWED_US_MAX ? wait_us : OWED_US_MAX);
 }
@@ -177,6 +203,8 @@ static enum pawl_error kept_uncount(struct decide *decide, const struct expiry *
     TRY(changes_get_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept));
     kept.count--;
     kept.bytes -= expiry->id.bytes;
+    if (is_named(&kept, expiry))
+        kept = (struct events_row){.count = kept.count, .bytes = kept.bytes, .next = kept.next};
     return kept.count > 0 ? changes_put_row(&decide->changes, TABLE_EVENT, key, &schema_events_row,
                                             &kept, false)
                           : changes_delete(&decide->changes, TABLE_EVENT, key);
