@@ -60,6 +60,9 @@ MUST_USE enum pawl_error wf_handout(const struct view *view, struct id128 sessio
 uint64_t timer_key_due_us(struct bytes key);
 /* The run that a timer concerns, the key of its header. False: none, or it is not known which. */
 bool timer_run(const struct row *timer, struct arena *arena, struct id128 *run_out);
+/* Whose timer it is: only among those of one namespace does the engine rely on their order. Empty:
+ * nobody's, or the view lacks the header of its run. It borrows from the rows. */
+struct bytes timer_namespace(const struct view *view, const struct row *timer, struct arena *arena);
 /* Split a key of TABLE_HANDOUT. False: not such a key. */
 bool handout_key_parse(struct bytes key, struct id128 *session_out, struct msg_fence *fence_out);
 /* The prefix of a session's rows in TABLE_HANDOUT: 16 bytes. */

@@ -11,18 +11,43 @@ uint64_t timer_key_due_us(struct bytes key)
     return key_timer_parse(key, &due_us, &run, &number) ? due_us : UINT64_MAX;
 }
 
+static bool timer_read(const struct row *timer, struct arena *arena, struct timer_row *row_out)
+{
+    return codec_decode(&schema_timer_row, timer->value, arena, row_out, NULL) == PAWL_OK;
+}
+
+static bool run_of(struct bytes key, const struct timer_row *row, struct id128 *run_out)
+{
+    uint64_t due_us;
+    uint32_t number;
+    if (!key_timer_parse(key, &due_us, run_out, &number) || number == REQUEST_TIMER_NUMBER)
+        return false;
+    if (row->kind == TIMER_ERRAND && row->errand.kind == ERRAND_REPORT)
+        *run_out = row->errand.parent.run;
+    return row->kind != TIMER_SCHEDULE &&
+           (row->kind != TIMER_ERRAND || row->errand.kind == ERRAND_REPORT);
+}
+
 bool timer_run(const struct row *timer, struct arena *arena, struct id128 *run_out)
 {
     struct timer_row row;
-    uint64_t due_us;
-    uint32_t number;
-    if (!key_timer_parse(timer->key, &due_us, run_out, &number) || number == REQUEST_TIMER_NUMBER ||
-        codec_decode(&schema_timer_row, timer->value, arena, &row, NULL) != PAWL_OK)
-        return false;
-    if (row.kind == TIMER_ERRAND && row.errand.kind == ERRAND_REPORT)
-        *run_out = row.errand.parent.run;
-    return row.kind != TIMER_SCHEDULE &&
-           (row.kind != TIMER_ERRAND || row.errand.kind == ERRAND_REPORT);
+    return timer_read(timer, arena, &row) && run_of(timer->key, &row, run_out);
+}
+
+struct bytes timer_namespace(const struct view *view, const struct row *timer, struct arena *arena)
+{
+    struct timer_row row;
+    struct run_row use;
+    struct id128 run;
+    struct bytes header;
+    if (!timer_read(timer, arena, &row))
+        return bytes_of(NULL, 0);
+    if (!run_of(timer->key, &row, &run))
+        return row.row.size > 0 ? key_namespace(row.row) : row.errand.namespace_name;
+    return view->get(view->self, TABLE_INSTANCE, id128_bytes(&run), &header) == PAWL_OK &&
+                   codec_decode(&schema_run_use, header, arena, &use, NULL) == PAWL_OK
+               ? use.namespace_name
+               : bytes_of(NULL, 0);
 }
 
 bool handout_key_parse(struct bytes key, struct id128 *session_out, struct msg_fence *fence_out)

@@ -7,6 +7,7 @@ pawl_room(replica
           loads.c log_queue.c members.c metrics.c mutant.c open.c origin.c outcomes.c page_jobs.c
           pages.c passing.c pressure.c
           quarantine.c reads.c registry.c replica.c restore.c role.c rounds.c
-          scrubbing.c sessions.c status.c stopped.c surveys.c tally.c timekeeper.c timers.c
+          scrubbing.c sessions.c status.c stopped.c surveys.c tally.c timekeeper.c timer_lines.c
+          timers.c
           transfer.c waiting.c window.c withdrawn.c
   ROOMS raft workflow backup store log proto)

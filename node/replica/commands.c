@@ -30,6 +30,7 @@ enum {
     DISPATCH_AGAIN_US = 1000000, /* after one that was refused */
     TURN_US = 20000,
     CHAIN_US = 2000,
+    TIMERS_PER_LINK = 256,
     LINKS_PER_TURN = 8,
     BATCH_MAX = 256,
 };
@@ -458,27 +459,16 @@ static const struct origin nobody = {0};
 /* Those that are due now, as far as their rows are here. False: there is none. */
 static bool fire_due(struct partition *partition)
 {
-    const uint64_t clock_us = timekeeper_now_us(partition);
-    int loaded = partition->loads.own[LOAD_TIMERS] == 0 ? 1 : 0;
-    for (int i = 0; i < loaded && (i == 0 || !has_lasted(partition, TURN_US)); i++) {
-        struct bytes key;
-        struct memory_reader reader = {.memory = partition->memory,
-                                       .level = MEMORY_HEAD,
-                                       .arena = &partition->replica->turn_arena};
-        const bool is_found = timers_first(partition, &reader, &key);
-        if (reader.missing_count > 0)
-            loads_own(partition, LOAD_TIMERS, &reader);
-        /* One that waits for rows is still the first: a finished load goes on from there. */
-        if (!is_found || timer_key_due_us(key) > clock_us || pressure_holds_timers(partition))
-            return false;
-        const struct bytes first = arena_copy(&partition->replica->turn_arena, key);
-        if (i == 0 && (loaded = timers_count_loaded(partition, first, clock_us)) == 0)
-            return false;
-        const struct command command = {.kind = CMD_TIMER_FIRE, .timer_key = first};
-        if (!timers_overtake(partition, first))
-            commands_take(partition, &command, nobody);
-    }
-    return loaded > 0;
+    struct timer_key key;
+    const struct command command = {.kind = CMD_TIMER_FIRE,
+                                    .timer_key = bytes_of(key.byte, sizeof key.byte)};
+    int count = 0;
+    timers_gather(partition);
+    for (; count < TIMERS_PER_LINK && (count == 0 || !has_lasted(partition, TURN_US)) &&
+           timers_take(partition, &key);
+         count++)
+        commands_take(partition, &command, nobody);
+    return count > 0;
 }
 
 /* What runs do to each other is due at once: a short chain of it costs one round of the quorum. */
@@ -556,24 +546,9 @@ void commands_due(struct partition *partition)
 /* Of what waits for rows, and of timers. */
 static uint64_t work_deadline_us(const struct partition *partition)
 {
-    struct arena arena = {0};
-    struct memory_reader reader = {
-        .memory = partition->memory, .level = MEMORY_HEAD, .arena = &arena};
-    const uint64_t now_us = partition->replica->now_us;
-    struct bytes key;
-    uint64_t deadline_us = UINT64_MAX;
     if (partition->commands.waiting.awake.first != NULL && !pressure_holds_decisions(partition))
-        return now_us;
-    if (partition->loads.own[LOAD_TIMERS] != 0 || pressure_holds_timers(partition))
-        return UINT64_MAX;
-    if (partition->timers.passed_until_us > now_us)
-        deadline_us = partition->timers.passed_until_us;
-    if (timers_first(partition, &reader, &key)) {
-        const uint64_t fire_us = timekeeper_own_us(partition, timer_key_due_us(key));
-        deadline_us = fire_us < deadline_us ? fire_us : deadline_us;
-    }
-    arena_done(&arena);
-    return deadline_us;
+        return partition->replica->now_us;
+    return timers_deadline_us(partition);
 }
 
 uint64_t commands_deadline_us(const struct partition *partition)

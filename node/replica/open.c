@@ -50,6 +50,7 @@ static void defaults(struct replica_options *options)
                                             .append_bytes_max = 1 << 20,
                                             .query_window_bytes = (size_t)4 << 20,
                                             .light_bytes_max = DEFINITION_LIGHT_BYTES,
+                                            .timers_aside_max = 8192,
                                             .backup_bytes = (size_t)1 << 20,
                                             .direct_bytes_max = 64 << 10,
                                             .compare_interval_ms = 60 * 1000,
@@ -77,6 +78,7 @@ static void defaults(struct replica_options *options)
     DEFAULT(append_bytes_max);
     DEFAULT(query_window_bytes);
     DEFAULT(light_bytes_max);
+    DEFAULT(timers_aside_max);
     DEFAULT(backup_bytes);
     DEFAULT(direct_bytes_max);
     DEFAULT(compare_interval_ms);
@@ -186,6 +188,7 @@ static enum pawl_error partition_open(struct replica *replica,
     TRY(credentials_init(partition, map_seed, restored));
     sessions_init(partition, map_seed);
     commands_init(partition, map_seed);
+    timers_init(partition, map_seed);
     tally_init(partition, map_seed);
     TRY(reads_init(partition, map_seed));
     TRY(fill_cache(partition, restored));
@@ -242,7 +245,7 @@ void replica_free(struct replica *replica)
     sessions_done(partition);
     credentials_done(partition);
     reads_done(partition);
-    timers_done(partition);
+    timers_end(partition);
     commands_done(partition);
     forgetting_done(partition);
     backlog_done(partition);

@@ -7,7 +7,7 @@ enum {
     WAITING_MAX = 16384,
     WAITING_BYTES_MAX = 64 << 20,
     TIMERS_UNCOMMITTED_BYTES_MAX = 256 << 10,
-    TIMERS_ASIDE_MAX = WAITING_MAX / 2,
+    TIMERS_ASIDE_SHARES = 128,
 };
 
 bool pressure_holds_decisions(const struct partition *partition)
@@ -38,6 +38,13 @@ bool pressure_holds_timers(const struct partition *partition)
 {
     const struct waiting_list *waiting = &partition->commands.waiting;
     return pressure_holds_steps(partition) || waiting->timer_count > waiting->timer_aside_count ||
-           waiting->timer_aside_count >= TIMERS_ASIDE_MAX ||
+           waiting->timer_aside_count >= partition->replica->options.timers_aside_max ||
            partition->window.head_bytes > TIMERS_UNCOMMITTED_BYTES_MAX;
+}
+
+bool pressure_holds_timers_of(const struct partition *partition, struct bytes namespace_name)
+{
+    const size_t most = partition->replica->options.timers_aside_max;
+    return partition->commands.waiting.timer_aside_count > most / 2 &&
+           computing_count_of(partition, namespace_name) > most / TIMERS_ASIDE_SHARES;
 }

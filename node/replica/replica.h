@@ -62,6 +62,7 @@ struct replica_options {
     size_t query_window_bytes; /* ... up to which they are laid over the store for each query;
                                   behind more a query waits for a flush; 0: 4 MiB */
     size_t light_bytes_max;    /* of a definition that the loop compiles itself; 0: 4 KiB */
+    size_t timers_aside_max;   /* that wait for a computation (waiting.h); 0: 8192 */
     size_t backup_bytes;       /* in one piece of a backup, or one page for a node that is filled,
                                   about; 0: 1 MiB */
     size_t cache_bytes_max;    /* payloads of applied entries kept for followers; 0: 2 MiB */

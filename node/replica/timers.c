@@ -1,113 +1,292 @@
 #include "node/replica/timers.h"
 
+#include <assert.h>
+
 #include "node/replica/loads.h"
 #include "node/replica/partition.h"
+#include "node/replica/pressure.h"
+#include "node/replica/timekeeper.h"
 
 enum {
-    TIMERS_PER_TURN = 256,
-    PASSED_US = 1000 * 1000, /* until what could not be decided is tried again */
+    PAGE_TIMERS = 256,
+    GATHERED_MAX = 1 << 20,
+    SLICE_US = 2000,
+    STUCK_US = 1000 * 1000,
 };
 
-/* The least key that is larger. */
-static void put_behind(struct buffer *buffer, struct bytes key)
+void timers_init(struct partition *partition, uint64_t map_seed)
 {
-    buffer_reset(buffer);
-    buffer_append(buffer, key.data, key.size);
-    buffer_append(buffer, "", 1);
+    partition->timers.lines.by_name.seed = map_seed;
 }
 
-/* This one does not wait aside. */
-static void come_back_to(struct timers *timers, struct bytes key)
+/* Also when there is no memory: one that waits already and is gathered again fires once. */
+void timers_end(struct partition *partition)
 {
-    if (bytes_compare(key, buffer_bytes(&timers->aside_key)) >= 0)
+    struct timers *timers = &partition->timers;
+    timer_lines_clear(&timers->lines);
+    timer_heap_done(&timers->strays);
+    timer_heap_done(&timers->stuck);
+    timers->has_gathered = false;
+    timers->slice_ends_us = timers->gather_us = 0;
+}
+
+static struct timer_key key_of(struct bytes bytes)
+{
+    struct timer_key key;
+    assert(bytes.size == sizeof key.byte); /* no other is ever due */
+    memcpy(key.byte, bytes.data, sizeof key.byte);
+    return key;
+}
+
+static struct bytes key_bytes_of(const struct timer_key *key)
+{
+    return bytes_of(key->byte, sizeof key->byte);
+}
+
+/* ---- reading the table ---- */
+
+static struct memory_reader reader_of(const struct partition *partition, struct arena *arena)
+{
+    return (struct memory_reader){
+        .memory = partition->memory, .level = MEMORY_HEAD, .arena = arena};
+}
+
+static bool first_from(struct memory_reader *reader, struct bytes begin, struct row *row_out)
+{
+    const struct view view = memory_view(reader);
+    size_t count;
+    return view.scan(view.self, TABLE_TIMER, begin, bytes_of(NULL, 0), 1, row_out, &count) ==
+               PAWL_OK &&
+           count > 0;
+}
+
+/* Those that are due from the first row on, as far as memory has them. How many. */
+static size_t page_scan(struct partition *partition, uint64_t clock_us, struct row *rows)
+{
+    struct memory_reader reader = reader_of(partition, &partition->replica->turn_arena);
+    const struct view view = memory_view(&reader);
+    const struct row first = rows[0];
+    uint8_t end[8];
+    size_t count;
+    be64_put(end, clock_us + 1);
+    for (size_t most = PAGE_TIMERS; most > 1; most /= 4)
+        if (view.scan(view.self, TABLE_TIMER, first.key, bytes_of(end, sizeof end), most, rows,
+                      &count) == PAWL_OK)
+            return count;
+    rows[0] = first;
+    return 1;
+}
+
+/* Due timers from `begin` on, and their namespaces. How many: up to the first whose run's header is
+ * not here. What is missing is loaded together. */
+static size_t page_read(struct partition *partition, struct bytes begin, struct row *rows,
+                        struct bytes *names)
+{
+    struct memory_reader reader = reader_of(partition, &partition->replica->turn_arena);
+    const uint64_t clock_us = timekeeper_now_us(partition);
+    size_t whole_count = 0;
+    if (first_from(&reader, begin, &rows[0]) && timer_key_due_us(rows[0].key) <= clock_us) {
+        const struct view view = memory_view(&reader);
+        const size_t count = page_scan(partition, clock_us, rows);
+        for (size_t i = 0; i < count && rows[i].key.size == TIMER_KEY_BYTES; i++) {
+            names[i] = timer_namespace(&view, &rows[i], reader.arena);
+            whole_count += reader.missing_count == 0;
+        }
+    }
+    if (reader.missing_count > 0)
+        loads_own(partition, LOAD_TIMERS, &reader);
+    return whole_count;
+}
+
+/* Its row, without data if it is gone. False: that or its run's header is not here, and is loaded
+ * with those behind it. */
+static bool row_get(struct partition *partition, const struct timer_key *key, struct row *row_out)
+{
+    struct memory_reader reader = reader_of(partition, &partition->replica->turn_arena);
+    const struct view view = memory_view(&reader);
+    struct row rows[PAGE_TIMERS];
+    struct bytes names[PAGE_TIMERS], header;
+    struct id128 run;
+    row_out->key = key_bytes_of(key);
+    if (view.get(view.self, TABLE_TIMER, row_out->key, &row_out->value) != PAWL_OK)
+        row_out->value = bytes_of(NULL, 0);
+    else if (timer_run(row_out, reader.arena, &run))
+        (void)view.get(view.self, TABLE_INSTANCE, id128_bytes(&run), &header);
+    if (reader.missing_count > 0)
+        (void)page_read(partition, row_out->key, rows, names);
+    return reader.missing_count == 0;
+}
+
+/* ---- gathering ---- */
+
+static struct bytes gathering_begin(const struct timers *timers, struct arena *arena)
+{
+    return timers->has_gathered ? arena_next(arena, key_bytes_of(&timers->gathered))
+                                : bytes_of(NULL, 0);
+}
+
+static void page_gather(struct partition *partition)
+{
+    struct timers *timers = &partition->timers;
+    struct row rows[PAGE_TIMERS];
+    struct bytes names[PAGE_TIMERS];
+    timers->gather_us = 0;
+    if (timers->lines.key_count >= GATHERED_MAX)
         return;
-    buffer_reset(&timers->aside_key);
-    buffer_append(&timers->aside_key, key.data, key.size);
+    const size_t count =
+        page_read(partition, gathering_begin(timers, &partition->replica->turn_arena), rows, names);
+    for (size_t i = 0; i < count; i++) {
+        timers->gathered = key_of(rows[i].key);
+        timers->has_gathered = true;
+        if (!timer_lines_add(&timers->lines, names[i], timers->gathered)) {
+            timers_end(partition);
+            return;
+        }
+    }
 }
 
-bool timers_overtake(struct partition *partition, struct bytes first)
+/* False: some are left, and one of them may have to fire first. */
+static bool strays_gather(struct partition *partition)
 {
-    const struct waiting_list *waiting = &partition->commands.waiting;
-    if (waiting->timer_aside_count == 0 || !waiting_has_timer(waiting, first))
-        return false;
-    put_behind(&partition->timers.aside_key, first);
-    return true;
+    struct timers *timers = &partition->timers;
+    struct memory_reader reader = reader_of(partition, &partition->replica->turn_arena);
+    const struct view view = memory_view(&reader);
+    struct row row;
+    for (int i = 0; i < PAGE_TIMERS && timers->strays.count > 0; i++) {
+        if (!row_get(partition, &timers->strays.at[0], &row))
+            return false;
+        const struct bytes name = timer_namespace(&view, &row, reader.arena);
+        if (!timer_lines_add(&timers->lines, name, timer_heap_pop(&timers->strays)))
+            timers_end(partition);
+    }
+    return timers->strays.count == 0;
 }
 
 void timers_decided(struct partition *partition, const struct row_write *writes, size_t count)
 {
     struct timers *timers = &partition->timers;
-    if (timers->aside_key.size == 0)
-        return;
-    if (partition->commands.waiting.timer_aside_count == 0)
-        buffer_reset(&timers->aside_key);
-    for (size_t i = 0; i < count; i++)
-        if (writes[i].table == TABLE_TIMER && !writes[i].is_deleted)
-            come_back_to(timers, writes[i].key);
+    for (size_t i = 0; timers->has_gathered && i < count; i++)
+        if (writes[i].table == TABLE_TIMER && !writes[i].is_deleted &&
+            bytes_compare(writes[i].key, key_bytes_of(&timers->gathered)) <= 0 &&
+            !timer_heap_push(&timers->strays, key_of(writes[i].key)))
+            timers_end(partition);
 }
 
 void timers_pass_over(struct partition *partition, struct bytes key)
 {
     struct timers *timers = &partition->timers;
     timers->stuck_count++;
-    timers->passed_until_us = partition->replica->now_us + PASSED_US;
-    put_behind(&timers->passed_key, key);
-    come_back_to(timers, key);
+    if (timers->stuck.count == 0)
+        timers->stuck_until_us = partition->replica->now_us + STUCK_US;
+    if (!timer_heap_push(&timers->stuck, key_of(key)))
+        timers_end(partition);
 }
 
-void timers_end(struct partition *partition)
+/* ---- taking turns ---- */
+
+static bool are_held(const struct partition *partition)
 {
-    partition->timers.passed_until_us = 0;
-    buffer_reset(&partition->timers.aside_key);
+    return partition->loads.own[LOAD_TIMERS] != 0 || pressure_holds_timers(partition);
 }
 
-bool timers_first(const struct partition *partition, struct memory_reader *reader,
-                  struct bytes *key_out)
+/* The first that may fire; NULL: none. */
+static const struct timer_line *line_next(const struct partition *partition)
 {
-    const bool is_passing = partition->timers.passed_until_us > partition->replica->now_us;
-    const struct bytes none = {NULL, 0};
-    const struct bytes passed = is_passing ? buffer_bytes(&partition->timers.passed_key) : none;
-    const struct bytes aside = partition->commands.waiting.timer_aside_count > 0
-                                   ? buffer_bytes(&partition->timers.aside_key)
-                                   : none;
-    const struct bytes begin = aside.size > 0 && bytes_compare(aside, passed) > 0 ? aside : passed;
-    const struct view view = memory_view(reader);
+    const struct timer_line *line = partition->timers.lines.circle.first;
+    while (line != NULL &&
+           pressure_holds_timers_of(partition, bytes_of(line->name, line->name_size)))
+        line = line->link.next;
+    return line;
+}
+
+static bool is_all_done(const struct partition *partition)
+{
+    const struct timers *timers = &partition->timers;
+    return timers->lines.key_count == 0 && timers->stuck.count == 0 &&
+           partition->commands.waiting.timer_count == 0;
+}
+
+void timers_gather(struct partition *partition)
+{
+    struct timers *timers = &partition->timers;
+    if (timers->has_gathered && is_all_done(partition)) {
+        timers->has_gathered = false;
+        timers->strays.count = 0;
+    }
+    if (timers->stuck.count > 0 && timers->stuck_until_us <= partition->replica->now_us &&
+        timers->strays.count == 0) {
+        timer_heap_done(&timers->strays);
+        timers->strays = timers->stuck;
+        timers->stuck = (struct timer_heap){.at = NULL};
+    }
+    if (!are_held(partition) && line_next(partition) == NULL)
+        page_gather(partition);
+}
+
+/* The line whose turn it is now becomes the first. False: none may fire. */
+static bool turn_give(struct partition *partition, uint64_t now_us)
+{
+    struct timers *timers = &partition->timers;
+    struct timer_lines *lines = &timers->lines;
+    if (timers->slice_ends_us != 0 && now_us >= timers->slice_ends_us) {
+        timer_lines_rotate(lines);
+        timers->slice_ends_us = 0;
+    }
+    const struct timer_line *line = line_next(partition);
+    while (line != NULL && lines->circle.first != line) {
+        timer_lines_rotate(lines);
+        timers->slice_ends_us = 0;
+    }
+    return line != NULL;
+}
+
+/* Both times begin with one that fires: however slow the disk, loading does not take them all. */
+static struct timer_key first_take(struct timers *timers, uint64_t now_us)
+{
+    if (timers->gather_us == 0)
+        timers->gather_us = now_us + SLICE_US;
+    if (timers->lines.circle.first->keys.count == 1)
+        timers->slice_ends_us = 0;
+    else if (timers->slice_ends_us == 0)
+        timers->slice_ends_us = now_us + SLICE_US;
+    return timer_lines_take(&timers->lines);
+}
+
+bool timers_take(struct partition *partition, struct timer_key *key_out)
+{
+    struct timers *timers = &partition->timers;
+    const struct clock_port *clock = &partition->replica->options.clock;
     struct row row;
-    size_t count;
-    if (view.scan(view.self, TABLE_TIMER, begin, none, 1, &row, &count) != PAWL_OK || count == 0)
+    if (timers->lines.key_count + timers->strays.count == 0 || are_held(partition) ||
+        !strays_gather(partition))
         return false;
-    *key_out = row.key;
+    const uint64_t now_us = clock->monotonic_us(clock->self);
+    if (timers->gather_us != 0 && now_us >= timers->gather_us)
+        page_gather(partition);
+    if (are_held(partition) || !turn_give(partition, now_us) ||
+        !row_get(partition, &timers->lines.circle.first->keys.at[0], &row))
+        return false;
+    *key_out = first_take(timers, now_us);
     return true;
 }
 
-int timers_count_loaded(struct partition *partition, struct bytes first, uint64_t clock_us)
+uint64_t timers_deadline_us(const struct partition *partition)
 {
-    struct memory_reader reader = {.memory = partition->memory,
-                                   .level = MEMORY_HEAD,
-                                   .arena = &partition->replica->turn_arena};
-    const struct view view = memory_view(&reader);
-    struct row rows[TIMERS_PER_TURN];
-    uint8_t end[8];
-    size_t count;
-    int loaded = 0;
-    be64_put(end, clock_us + 1);
-    if (view.scan(view.self, TABLE_TIMER, first, bytes_of(end, sizeof end), TIMERS_PER_TURN, rows,
-                  &count) != PAWL_OK)
-        return 1; /* the last that is here */
-    for (size_t i = 0; i < count; i++) {
-        struct id128 run;
-        struct bytes header;
-        if (timer_run(&rows[i], &partition->replica->turn_arena, &run))
-            (void)view.get(view.self, TABLE_INSTANCE, id128_bytes(&run), &header);
-        loaded += reader.missing_count == 0;
+    const struct timers *timers = &partition->timers;
+    struct arena arena = {0};
+    struct memory_reader reader = reader_of(partition, &arena);
+    struct row first;
+    if (are_held(partition))
+        return UINT64_MAX;
+    if (timers->strays.count > 0 || line_next(partition) != NULL)
+        return partition->replica->now_us;
+    uint64_t deadline_us = timers->stuck.count > 0 ? timers->stuck_until_us : UINT64_MAX;
+    if (timers->lines.key_count < GATHERED_MAX &&
+        first_from(&reader, gathering_begin(timers, &arena), &first)) {
+        const uint64_t fire_us = timekeeper_own_us(partition, timer_key_due_us(first.key));
+        deadline_us = fire_us < deadline_us ? fire_us : deadline_us;
     }
-    if (reader.missing_count > 0)
-        loads_own(partition, LOAD_TIMERS, &reader);
-    return loaded;
-}
-
-void timers_done(struct partition *partition)
-{
-    buffer_done(&partition->timers.aside_key);
-    buffer_done(&partition->timers.passed_key);
+    arena_done(&arena);
+    const bool is_unread = timers->has_gathered && reader.missing_count > 0;
+    return is_unread ? partition->replica->now_us : deadline_us;
 }

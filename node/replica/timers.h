@@ -1,34 +1,47 @@
-/* Timers that are due: which is the first, and how many can fire without waiting for rows.
+/* Timers that are due: which one fires next.
+ *
+ * 1. They are gathered from their table into one line for each namespace (timer_lines.h), a page at
+ * a time. Within a namespace they fire in the order of their keys, on which the engine relies.
+ * 2. A line fires for a slice of time, and then the next one has its turn; and for each such time
+ * another page is gathered. So the more a timer costs, the further gathering runs ahead of firing,
+ * and it finds those of other namespaces behind any number that are dear.
+ * 3. When many timers wait aside (waiting.h), a namespace that has its share of them misses its
+ * turns.
+ * 4. One that could not be decided stays in the table, and is tried again after a while.
+ * 5. All this is only a view of the table: whenever nothing is left to do, and in a new term,
+ * gathering begins at the first row again.
  */
 #ifndef PAWL_NODE_REPLICA_TIMERS_H
 #define PAWL_NODE_REPLICA_TIMERS_H
 
-#include "node/store/memory.h"
+#include "node/replica/timer_lines.h"
 
 struct partition;
 
 struct timers {
-    struct buffer passed_key; /* timers before this key are passed over ... */
-    uint64_t passed_until_us; /* ... until then: the last of them could not be decided */
-    uint64_t stuck_count;     /* ever */
-    struct buffer aside_key;  /* timers before this key wait aside (waiting.h); empty: none does */
+    struct timer_lines lines;
+    bool has_gathered;
+    struct timer_key gathered; /* the last row that gathering has passed */
+    struct timer_heap strays;  /* set before that since, and not in their lines yet */
+    struct timer_heap stuck;   /* they become strays ... */
+    uint64_t stuck_until_us;   /* ... then */
+    uint64_t stuck_count;      /* ever */
+    uint64_t slice_ends_us;    /* of the first line; 0: it begins with the next one that fires */
+    uint64_t gather_us;        /* when the next page is; 0: a slice after the next one that fires */
 };
 
-void timers_done(struct partition *partition);
-/* The first timer that is not passed over. False: none, or it is being loaded. */
-bool timers_first(const struct partition *partition, struct memory_reader *reader,
-                  struct bytes *key_out);
-/* How many of the timers due from `first` on can fire now: up to the first whose run's header is
- * not here. What is missing is loaded together. */
-int timers_count_loaded(struct partition *partition, struct bytes first, uint64_t clock_us);
-/* It could not be decided. It stays, and is passed over for a while, so that those behind it fire.
- */
-void timers_pass_over(struct partition *partition, struct bytes key);
-/* True: the first timer waits aside already. From now on the next one is the first. */
-bool timers_overtake(struct partition *partition, struct bytes first);
-/* A decision may have set timers before those that were overtaken. */
-void timers_decided(struct partition *partition, const struct row_write *writes, size_t count);
-/* A new leader tries all of them. */
+void timers_init(struct partition *partition, uint64_t map_seed);
+/* A new leader tries all of them. No memory is held then. */
 void timers_end(struct partition *partition);
+/* A page of those that are due, unless there are some that may fire. */
+void timers_gather(struct partition *partition);
+/* The next to fire. False: none may now; what it needs may be loading. */
+bool timers_take(struct partition *partition, struct timer_key *key_out);
+/* It could not be decided. */
+void timers_pass_over(struct partition *partition, struct bytes key);
+/* A decision may have set timers where gathering has passed. */
+void timers_decided(struct partition *partition, const struct row_write *writes, size_t count);
+/* When there is something to gather or to take, by the node's own clock. */
+uint64_t timers_deadline_us(const struct partition *partition);
 
 #endif

@@ -171,16 +171,6 @@ void waiting_set_aside(struct waiting_list *list, struct waiting *waiting)
     }
 }
 
-bool waiting_has_timer(const struct waiting_list *list, struct bytes key)
-{
-    const struct command command = {.kind = CMD_TIMER_FIRE, .timer_key = key};
-    const struct waiting *w = waiting_youngest(list, command_subject(&command));
-    while (w != NULL &&
-           (w->command.kind != CMD_TIMER_FIRE || !bytes_equal(w->command.timer_key, key)))
-        w = w->ahead;
-    return w != NULL;
-}
-
 /* ---- loads ---- */
 
 static struct waiting *first_of_load(const struct waiting_list *list, uint64_t token)

@@ -64,7 +64,6 @@ struct waiting *waiting_add(struct waiting_list *list, const struct command *com
 void waiting_remove(struct waiting_list *list, struct waiting *waiting);
 /* The last that waits of a subject; NULL: none does. */
 const struct waiting *waiting_youngest(const struct waiting_list *list, struct id128 subject);
-bool waiting_has_timer(const struct waiting_list *list, struct bytes key);
 /* It is the oldest of its subject. */
 void waiting_set_aside(struct waiting_list *list, struct waiting *waiting);
 /* It needs no rows, only a later turn; it is the oldest of its subject. */

@@ -394,6 +394,7 @@ static enum pawl_error new_replica(struct sim_node *node, const struct replica_r
         .lag_bytes_max = plan->lag_bytes_max,
         .query_window_bytes = plan->query_window_bytes,
         .light_bytes_max = plan->light_bytes_max,
+        .timers_aside_max = plan->timers_aside_max,
         .backup_bytes = plan->backup_bytes,
         .quarantined = bytes_string(node->quarantined),
         .compare_interval_ms = ROT_COMPARE_MS,

@@ -203,6 +203,7 @@ struct plan plan_draw(const struct random *root)
     plan.has_walls = random_chance(&walls, 330000);
     struct random compiling = random_fork(root, 19);
     plan.light_bytes_max = random_chance(&compiling, 400000) ? 1 : 0;
+    plan.timers_aside_max = random_chance(&compiling, 500000) ? 3 : 0;
     draw_members(root, &plan);
     draw_whole_logs(root, &plan);
     if (plan.change != CHANGE_NONE)

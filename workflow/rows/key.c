@@ -205,7 +205,7 @@ struct bytes key_attempt(struct arena *arena, struct id128 run, uint32_t step,
 
 struct bytes key_timer(struct arena *arena, uint64_t due_us, struct id128 run, uint32_t number)
 {
-    struct key key = key_begin(arena, 28);
+    struct key key = key_begin(arena, TIMER_KEY_BYTES);
     key_add_u64(&key, due_us);
     key_add(&key, id128_bytes(&run));
     key_add_u32(&key, number);
@@ -215,7 +215,7 @@ struct bytes key_timer(struct arena *arena, uint64_t due_us, struct id128 run, u
 bool key_timer_parse(struct bytes key, uint64_t *due_out, struct id128 *run_out,
                      uint32_t *number_out)
 {
-    if (key.size != 28)
+    if (key.size != TIMER_KEY_BYTES)
         return false;
     *due_out = be64_get(key.data);
     memcpy(run_out->byte, key.data + 8, 16);

@@ -512,6 +512,7 @@ bool key_ready_parse(struct bytes key, struct ready_place *place_out);
 struct bytes key_handout(struct arena *arena, struct id128 session, const struct msg_fence *fence);
 struct bytes key_attempt(struct arena *arena, struct id128 run, uint32_t step,
                          const struct msg_fence *fence);
+enum { TIMER_KEY_BYTES = 28 };
 struct bytes key_timer(struct arena *arena, uint64_t due_us, struct id128 run, uint32_t number);
 /* The number of a timer whose key names a request or an event, and no run; and of the one that has
  * a run look for events. */

@@ -16,7 +16,9 @@ static struct id128 id_of(uint8_t number)
 
 static uint64_t monotonic_us(void *self)
 {
-    const struct single *single = self;
+    struct single *single = self;
+    single->now_us += single->look_us;
+    single->wall_us += single->look_us;
     return single->now_us;
 }
 

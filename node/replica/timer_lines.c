@@ -1,0 +1,133 @@
+#include "node/replica/timer_lines.h"
+
+#include <stdlib.h>
+
+#include "node/store/place_hash.h"
+#include "proto/array.h"
+
+enum { SPARE_KEYS_MAX = 1024 };
+
+/* ---- one heap ---- */
+
+static bool is_before(const struct timer_key *a, const struct timer_key *b)
+{
+    return memcmp(a->byte, b->byte, sizeof a->byte) < 0;
+}
+
+bool timer_heap_push(struct timer_heap *heap, struct timer_key key)
+{
+    if (!ARRAY_RESERVE(&heap->at, &heap->capacity, heap->count + 1))
+        return false;
+    size_t hole = heap->count++;
+    for (; hole > 0 && is_before(&key, &heap->at[(hole - 1) / 2]); hole = (hole - 1) / 2)
+        heap->at[hole] = heap->at[(hole - 1) / 2];
+    heap->at[hole] = key;
+    return true;
+}
+
+struct timer_key timer_heap_pop(struct timer_heap *heap)
+{
+    const struct timer_key least = heap->at[0], last = heap->at[--heap->count];
+    size_t hole = 0;
+    for (size_t child = 1; child < heap->count; hole = child, child = 2 * hole + 1) {
+        child += child + 1 < heap->count && is_before(&heap->at[child + 1], &heap->at[child]);
+        if (!is_before(&heap->at[child], &last))
+            break;
+        heap->at[hole] = heap->at[child];
+    }
+    heap->at[hole] = last;
+    return least;
+}
+
+void timer_heap_done(struct timer_heap *heap)
+{
+    free(heap->at);
+    *heap = (struct timer_heap){.at = NULL};
+}
+
+/* ---- the circle ---- */
+
+static struct id128 id_of_name(const struct timer_lines *lines, struct bytes name)
+{
+    if (name.size == 0)
+        return id_of_number(1);
+    return id_of_number(place_hash(lines->by_name.seed, TABLE_TIMER, name));
+}
+
+static void line_free(struct timer_line *line)
+{
+    if (line != NULL)
+        timer_heap_done(&line->keys);
+    free(line);
+}
+
+/* It is in neither the circle nor the map. */
+static void line_give_back(struct timer_lines *lines, struct timer_line *line)
+{
+    line->keys.count = 0;
+    if (lines->spare == NULL && line->keys.capacity <= SPARE_KEYS_MAX)
+        lines->spare = line;
+    else
+        line_free(line);
+}
+
+static bool line_begin(struct timer_lines *lines, struct bytes name, struct timer_key key)
+{
+    struct timer_line *line = lines->spare != NULL ? lines->spare : calloc(1, sizeof *line);
+    if (line == NULL)
+        return false;
+    lines->spare = NULL;
+    if (!timer_heap_push(&line->keys, key) ||
+        !id_map_put(&lines->by_name, id_of_name(lines, name), line)) {
+        line_give_back(lines, line);
+        return false;
+    }
+    line->name_size = name.size;
+    if (name.size > 0)
+        memcpy(line->name, name.data, name.size);
+    LIST_APPEND(&lines->circle, line, link);
+    return true;
+}
+
+bool timer_lines_add(struct timer_lines *lines, struct bytes namespace_name, struct timer_key key)
+{
+    if (namespace_name.size > NAME_BYTES_MAX)
+        namespace_name.size = NAME_BYTES_MAX;
+    struct timer_line *line = id_map_get(&lines->by_name, id_of_name(lines, namespace_name));
+    const bool is_added =
+        line != NULL ? timer_heap_push(&line->keys, key) : line_begin(lines, namespace_name, key);
+    lines->key_count += is_added;
+    return is_added;
+}
+
+struct timer_key timer_lines_take(struct timer_lines *lines)
+{
+    struct timer_line *line = lines->circle.first;
+    const struct timer_key key = timer_heap_pop(&line->keys);
+    lines->key_count--;
+    if (line->keys.count == 0) {
+        LIST_REMOVE(&lines->circle, line, link);
+        id_map_remove(&lines->by_name, id_of_name(lines, bytes_of(line->name, line->name_size)));
+        line_give_back(lines, line);
+    }
+    return key;
+}
+
+void timer_lines_rotate(struct timer_lines *lines)
+{
+    struct timer_line *line = lines->circle.first;
+    LIST_REMOVE(&lines->circle, line, link);
+    LIST_APPEND(&lines->circle, line, link);
+}
+
+void timer_lines_clear(struct timer_lines *lines)
+{
+    const uint64_t seed = lines->by_name.seed;
+    for (struct timer_line *line = lines->circle.first, *next; line != NULL; line = next) {
+        next = line->link.next;
+        line_free(line);
+    }
+    line_free(lines->spare);
+    id_map_done(&lines->by_name);
+    *lines = (struct timer_lines){.by_name.seed = seed};
+}

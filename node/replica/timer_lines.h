@@ -1,0 +1,55 @@
+/* Keys of timers that are due, in one line for each namespace; the lines stand in a circle.
+ *
+ * 1. A line gives its least key first, in whatever order they came. A key may be there twice.
+ * 2. None is empty. A new one is the last of the circle.
+ */
+#ifndef PAWL_NODE_REPLICA_TIMER_LINES_H
+#define PAWL_NODE_REPLICA_TIMER_LINES_H
+
+#include "node/replica/id_map.h"
+#include "proto/limits.h"
+#include "proto/list.h"
+#include "workflow/engine.h"
+
+struct timer_key {
+    uint8_t byte[TIMER_KEY_BYTES];
+};
+
+/* A binary heap. Zeroed: empty. */
+struct timer_heap {
+    struct timer_key *at; /* the least is the first */
+    size_t count, capacity;
+};
+
+/* False: no memory. */
+MUST_USE bool timer_heap_push(struct timer_heap *heap, struct timer_key key);
+/* It is not empty. */
+struct timer_key timer_heap_pop(struct timer_heap *heap);
+void timer_heap_done(struct timer_heap *heap);
+
+struct timer_line {
+    LIST_LINK(struct timer_line) link;
+    struct timer_heap keys;
+    size_t name_size;
+    uint8_t name[NAME_BYTES_MAX]; /* of its namespace */
+};
+
+/* Zeroed but for the seed of its map: empty. */
+struct timer_lines {
+    LIST_OF(struct timer_line) circle;
+    struct id_map by_name;    /* a hash of it: two that have the same share a line */
+    struct timer_line *spare; /* so that a timer now and then allocates nothing */
+    size_t key_count;
+};
+
+/* False: no memory. */
+MUST_USE bool timer_lines_add(struct timer_lines *lines, struct bytes namespace_name,
+                              struct timer_key key);
+/* The least of the first line, which is there. */
+struct timer_key timer_lines_take(struct timer_lines *lines);
+/* The first line, which is there, becomes the last. */
+void timer_lines_rotate(struct timer_lines *lines);
+/* They are empty then, and hold no memory. */
+void timer_lines_clear(struct timer_lines *lines);
+
+#endif

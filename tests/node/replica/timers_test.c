@@ -1,0 +1,147 @@
+/* When more timers are due than can fire at once: whose come first, and that none is left. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "node/replica/partition.h"
+#include "tests/node/replica/single.h"
+
+#define HEAD(space, name)                                                                          \
+    "document: { dsl: '1.0.3', namespace: " space ", name: " name ", version: '1.0.0' }\n"
+#define HEAVY "{ heavy: { set: '${ last(range(100000)) }' } }"
+#define NAP   "{ nap: { wait: PT60S } }"
+#define WORK  "{ work: { call: a.work } }"
+#define CHILD                                                                                      \
+    "{ child: { run: { workflow: { namespace: default, name: nothing, version: '1.0.0' } } } }"
+
+enum { NAP_US = 60 * 1000 * 1000, MANY = 1000 };
+
+static int begin(void **state)
+{
+    struct single *single = malloc(sizeof *single);
+    if (single == NULL)
+        return -1;
+    single_begin(single);
+    single_deploy(single, 1, HEAD("noisy", "light") "do: [ " NAP " ]");
+    single_deploy(single, 2, HEAD("noisy", "heavy") "do: [ " NAP ", " HEAVY " ]");
+    single_deploy(single, 3, HEAD("default", "light") "do: [ " NAP ", " WORK " ]");
+    single_deploy(single, 4, HEAD("default", "nothing") "do: [ { nothing: { set: { a: 1 } } } ]");
+    single_deploy(single, 5, HEAD("default", "parent") "do: [ " NAP ", " CHILD ", " WORK " ]");
+    single_attach(single, 1, 1, 1);
+    *state = single;
+    return 0;
+}
+
+static int end(void **state)
+{
+    single_end(*state);
+    free(*state);
+    return 0;
+}
+
+/* There are not so many requests as runs: a parent starts them. */
+static void start(struct single *single, uint8_t number, const char *space, const char *name,
+                  int count)
+{
+    char text[400], starter[16];
+    snprintf(starter, sizeof starter, "starter-%u", number);
+    snprintf(text, sizeof text,
+             HEAD("%s", "%s") "do: [ { each: { for: { in: '[range(%d)]' }, do: [ { one: { run: {"
+                              " await: false, workflow: { namespace: %s, name: %s,"
+                              " version: '1.0.0' } } } } ] } } ]",
+             space, starter, count, space, name);
+    single_deploy(single, 10 + number, text);
+    const struct msg_start message = {.namespace_name = bytes_string(space),
+                                      .definition = bytes_string(starter)};
+    single_request(single, 1, 1, number, 20 + number, REQUEST_START, &schema_start, &message);
+    single_sleep(single, 1000);
+    assert_true(single->answers[number].is_here && single->answers[number].error == PAWL_OK);
+}
+
+/* The worker comes last, so that its session is alive. */
+static void wake(struct single *single)
+{
+    single->now_us += NAP_US;
+    single->wall_us += NAP_US;
+    single_attach_holder(single, 2, 2, 1, "a.work", SINGLE_HANDOUTS_MAX, NULL, 0);
+}
+
+static uint64_t count_ended(const struct single *single)
+{
+    return single->replica->partition.tally.events[EV_WORKFLOW_COMPLETED];
+}
+
+static void test_dear_timers_of_one_namespace_do_not_stand_before_those_of_another(void **state)
+{
+    struct single *single = *state;
+    start(single, 1, "noisy", "light", MANY);
+    start(single, 2, "default", "light", 1);
+    const uint64_t woken_ms = (single->now_us + NAP_US) / 1000;
+    single->look_us = 500;
+    wake(single);
+    assert_int_equal(count_ended(single), 2 + MANY);
+    assert_int_equal(single->handouts.count, 1);
+    assert_in_range(single->handouts.monotonic_ms - woken_ms, 0,
+                    (single->now_us / 1000 - woken_ms) / 10);
+}
+
+static void test_namespace_with_its_share_aside_leaves_room_for_the_others(void **state)
+{
+    struct single *single = *state;
+    const struct partition *partition = &single->replica->partition;
+    single->replica->options.timers_aside_max = 8;
+    start(single, 1, "noisy", "heavy", 12);
+    start(single, 2, "default", "light", 1);
+    single->holds_computations = true;
+    wake(single);
+    single_sleep(single, 1000);
+    assert_int_equal(single->handouts.count, 1);
+    assert_int_equal(partition->commands.waiting.timer_aside_count, 5);
+    assert_true(timers_deadline_us(partition) > single->now_us);
+    single->holds_computations = false;
+    single_sleep(single, 1000);
+    assert_int_equal(count_ended(single), 2 + 12);
+}
+
+/* What runs do to each other is due at once, under keys before and behind the last that fired. */
+static void test_timers_that_are_set_where_gathering_has_passed_fire(void **state)
+{
+    struct single *single = *state;
+    start(single, 1, "noisy", "heavy", 1);
+    start(single, 2, "default", "parent", 20);
+    single->holds_computations = true;
+    wake(single);
+    single_sleep(single, 1000);
+    assert_int_equal(single->replica->partition.commands.waiting.timer_aside_count, 1);
+    assert_int_equal(single->handouts.count, 20);
+}
+
+static void test_timers_that_are_not_in_memory_are_loaded_together(void **state)
+{
+    struct single *single = *state;
+    start(single, 1, "noisy", "light", MANY);
+    single->clean_bytes_max = 1;
+    single_restart(single);
+    const uint64_t loads_before = replica_status(single->replica).load_count;
+    single_sleep(single, NAP_US);
+    assert_int_equal(count_ended(single), MANY);
+    assert_in_range(replica_status(single->replica).load_count - loads_before, 1, MANY / 20);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_dear_timers_of_one_namespace_do_not_stand_before_those_of_another),
+        TEST(test_namespace_with_its_share_aside_leaves_room_for_the_others),
+        TEST(test_timers_that_are_set_where_gathering_has_passed_fire),
+        TEST(test_timers_that_are_not_in_memory_are_loaded_together),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
