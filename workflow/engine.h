@@ -58,9 +58,11 @@ MUST_USE enum pawl_error wf_handout(const struct view *view, struct id128 sessio
 
 /* Keys of the tables that the replica reads by itself. */
 uint64_t timer_key_due_us(struct bytes key);
+/* Of an event, an answer or a queue. */
+bool timer_key_is_runless(struct bytes key);
 /* The run that a timer concerns, the key of its header. False: none, or it is not known which. */
 bool timer_run(const struct row *timer, struct arena *arena, struct id128 *run_out);
-/* Whose timer it is: only among those of one namespace does the engine rely on their order. Empty:
+/* Whose timer it is: those of one namespace have to fire in their order. Empty:
  * nobody's, or the view lacks the header of its run. It borrows from the rows. */
 struct bytes timer_namespace(const struct view *view, const struct row *timer, struct arena *arena);
 /* Split a key of TABLE_HANDOUT. False: not such a key. */

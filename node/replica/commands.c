@@ -206,8 +206,9 @@ static enum pawl_error ask_engine(struct partition *partition, const struct comm
         .level = partition->members.latest.is.level,
         .dispatch = pressure_holds_steps(partition) ? partition->nobody_free : partition->dispatch,
         .arena = arena,
-        .computed = attempt->computed,
-        .overtaken_us = partition->commands.waiting.timer_aside_us};
+        .computed = attempt->computed};
+    if (command->kind == CMD_TIMER_FIRE && timer_key_is_runless(command->timer_key))
+        context.overtaken_us = timers_overtaken_us(partition);
     arena_reset(arena);
     random_seed(partition, context.seed);
     name_asker(partition, origin, &context);
@@ -459,15 +460,15 @@ static const struct origin nobody = {0};
 /* Those that are due now, as far as their rows are here. False: there is none. */
 static bool fire_due(struct partition *partition)
 {
-    struct timer_key key;
-    const struct command command = {.kind = CMD_TIMER_FIRE,
-                                    .timer_key = bytes_of(key.byte, sizeof key.byte)};
+    struct timer_key key = {{0}};
+    struct origin origin = nobody;
+    const struct command command = {.kind = CMD_TIMER_FIRE, .timer_key = timer_key_bytes(&key)};
     int count = 0;
     timers_gather(partition);
     for (; count < TIMERS_PER_LINK && (count == 0 || !has_lasted(partition, TURN_US)) &&
-           timers_take(partition, &key);
+           timers_take(partition, &key, &origin.correlation);
          count++)
-        commands_take(partition, &command, nobody);
+        commands_take(partition, &command, origin);
     return count > 0;
 }
 

@@ -9,7 +9,6 @@
 struct computing_line {
     LIST_LINK(struct computing_line) link;
     LIST_OF(struct waiting) commands;
-    size_t count; /* of them */
     size_t name_size;
     uint8_t name[]; /* of its namespace */
 };
@@ -50,7 +49,6 @@ static enum pawl_error line_join(struct partition *partition, struct waiting *wa
     if (line == NULL && (line = line_add(computing, name)) == NULL)
         return PAWL_E_NO_MEMORY;
     LIST_APPEND(&line->commands, waiting, line);
-    line->count++;
     computing->waiting_count++;
     waiting_set_aside(&partition->commands.waiting, waiting);
     return PAWL_OK;
@@ -91,12 +89,6 @@ const struct computation *computing_results(const struct partition *partition,
     return computing->job->computations.first;
 }
 
-size_t computing_count_of(const struct partition *partition, struct bytes namespace_name)
-{
-    const struct computing_line *line = line_find(&partition->computing, namespace_name);
-    return line != NULL ? line->count : 0;
-}
-
 void computing_leave(struct partition *partition, const struct waiting *waiting)
 {
     struct computing *computing = &partition->computing;
@@ -109,7 +101,6 @@ void computing_leave(struct partition *partition, const struct waiting *waiting)
         engine_adopt(partition->engine, &computing->job->computations);
     job_free(computing->job);
     computing->job = NULL;
-    line->count--;
     computing->waiting_count--;
     LIST_REMOVE(&line->commands, line->commands.first, line);
     if (line->commands.first == NULL) {

@@ -31,8 +31,6 @@ MUST_USE enum pawl_error computing_want(struct partition *partition, struct wait
 /* What was computed for a command that is awake; NULL: nothing. */
 const struct computation *computing_results(const struct partition *partition,
                                             const struct waiting *waiting);
-/* How many commands stand in its line. */
-size_t computing_count_of(const struct partition *partition, struct bytes namespace_name);
 /* It was awake, and waits no more. If it was its turn, the next one wakes. */
 void computing_leave(struct partition *partition, const struct waiting *waiting);
 void computing_finished(struct partition *partition, struct job *job_take);

@@ -43,9 +43,9 @@ struct connections {
 
 /* Who waits for an answer. */
 struct origin {
-    uint64_t connection; /* 0: nobody, an internal command */
-    uint64_t correlation;
-    uint64_t attachment; /* under which it came */
+    uint64_t connection;  /* 0: nobody, an internal command */
+    uint64_t correlation; /* of a timer: the number of its line (timers.h) */
+    uint64_t attachment;  /* under which it came */
 };
 
 void connections_init(struct replica *replica, uint64_t map_seed);

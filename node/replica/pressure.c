@@ -42,9 +42,10 @@ bool pressure_holds_timers(const struct partition *partition)
            partition->window.head_bytes > TIMERS_UNCOMMITTED_BYTES_MAX;
 }
 
-bool pressure_holds_timers_of(const struct partition *partition, struct bytes namespace_name)
+bool pressure_holds_line(const struct partition *partition, uint64_t line)
 {
+    const struct waiting_list *waiting = &partition->commands.waiting;
     const size_t most = partition->replica->options.timers_aside_max;
-    return partition->commands.waiting.timer_aside_count > most / 2 &&
-           computing_count_of(partition, namespace_name) > most / TIMERS_ASIDE_SHARES;
+    return waiting->timer_aside_count > most / 2 &&
+           waiting_aside_of(waiting, line) > most / TIMERS_ASIDE_SHARES;
 }

@@ -2,7 +2,8 @@
 #ifndef PAWL_NODE_REPLICA_PRESSURE_H
 #define PAWL_NODE_REPLICA_PRESSURE_H
 
-#include "proto/bytes.h"
+#include <stdbool.h>
+#include <stdint.h>
 
 struct partition;
 
@@ -17,7 +18,8 @@ bool pressure_holds_steps(const struct partition *partition);
 /* A run that goes on and on by itself must not fill the log's queue before everybody else: its
  * timer waits until what was decided is nearly all committed, and a commit is a turn. */
 bool pressure_holds_timers(const struct partition *partition);
-/* Half of the timers that may wait aside do: the rest is for namespaces that have few of them. */
-bool pressure_holds_timers_of(const struct partition *partition, struct bytes namespace_name);
+/* Half of the timers that may wait aside do: the rest is for lines (timers.h) that have few there.
+ */
+bool pressure_holds_line(const struct partition *partition, uint64_t line);
 
 #endif

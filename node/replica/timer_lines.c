@@ -47,13 +47,6 @@ void timer_heap_done(struct timer_heap *heap)
 
 /* ---- the circle ---- */
 
-static struct id128 id_of_name(const struct timer_lines *lines, struct bytes name)
-{
-    if (name.size == 0)
-        return id_of_number(1);
-    return id_of_number(place_hash(lines->by_name.seed, TABLE_TIMER, name));
-}
-
 static void line_free(struct timer_line *line)
 {
     if (line != NULL)
@@ -71,31 +64,30 @@ static void line_give_back(struct timer_lines *lines, struct timer_line *line)
         line_free(line);
 }
 
-static bool line_begin(struct timer_lines *lines, struct bytes name, struct timer_key key)
+static bool line_begin(struct timer_lines *lines, uint64_t number, struct timer_key key)
 {
     struct timer_line *line = lines->spare != NULL ? lines->spare : calloc(1, sizeof *line);
     if (line == NULL)
         return false;
     lines->spare = NULL;
     if (!timer_heap_push(&line->keys, key) ||
-        !id_map_put(&lines->by_name, id_of_name(lines, name), line)) {
+        !id_map_put(&lines->by_number, id_of_number(number), line)) {
         line_give_back(lines, line);
         return false;
     }
-    line->name_size = name.size;
-    if (name.size > 0)
-        memcpy(line->name, name.data, name.size);
+    line->number = number;
     LIST_APPEND(&lines->circle, line, link);
     return true;
 }
 
 bool timer_lines_add(struct timer_lines *lines, struct bytes namespace_name, struct timer_key key)
 {
-    if (namespace_name.size > NAME_BYTES_MAX)
-        namespace_name.size = NAME_BYTES_MAX;
-    struct timer_line *line = id_map_get(&lines->by_name, id_of_name(lines, namespace_name));
+    const uint64_t number = namespace_name.size > 0
+                                ? place_hash(lines->by_number.seed, TABLE_TIMER, namespace_name)
+                                : 0;
+    struct timer_line *line = id_map_get(&lines->by_number, id_of_number(number));
     const bool is_added =
-        line != NULL ? timer_heap_push(&line->keys, key) : line_begin(lines, namespace_name, key);
+        line != NULL ? timer_heap_push(&line->keys, key) : line_begin(lines, number, key);
     lines->key_count += is_added;
     return is_added;
 }
@@ -107,10 +99,21 @@ struct timer_key timer_lines_take(struct timer_lines *lines)
     lines->key_count--;
     if (line->keys.count == 0) {
         LIST_REMOVE(&lines->circle, line, link);
-        id_map_remove(&lines->by_name, id_of_name(lines, bytes_of(line->name, line->name_size)));
+        id_map_remove(&lines->by_number, id_of_number(line->number));
         line_give_back(lines, line);
     }
     return key;
+}
+
+uint64_t timer_lines_oldest_us(const struct timer_lines *lines)
+{
+    uint64_t oldest_us = UINT64_MAX;
+    for (const struct timer_line *line = lines->circle.first; line != NULL;
+         line = line->link.next) {
+        const uint64_t due_us = timer_key_due_us(timer_key_bytes(&line->keys.at[0]));
+        oldest_us = due_us < oldest_us ? due_us : oldest_us;
+    }
+    return oldest_us;
 }
 
 void timer_lines_rotate(struct timer_lines *lines)
@@ -122,12 +125,12 @@ void timer_lines_rotate(struct timer_lines *lines)
 
 void timer_lines_clear(struct timer_lines *lines)
 {
-    const uint64_t seed = lines->by_name.seed;
+    const uint64_t seed = lines->by_number.seed;
     for (struct timer_line *line = lines->circle.first, *next; line != NULL; line = next) {
         next = line->link.next;
         line_free(line);
     }
     line_free(lines->spare);
-    id_map_done(&lines->by_name);
-    *lines = (struct timer_lines){.by_name.seed = seed};
+    id_map_done(&lines->by_number);
+    *lines = (struct timer_lines){.by_number.seed = seed};
 }

@@ -7,13 +7,17 @@
 #define PAWL_NODE_REPLICA_TIMER_LINES_H
 
 #include "node/replica/id_map.h"
-#include "proto/limits.h"
 #include "proto/list.h"
 #include "workflow/engine.h"
 
 struct timer_key {
     uint8_t byte[TIMER_KEY_BYTES];
 };
+
+static inline struct bytes timer_key_bytes(const struct timer_key *key)
+{
+    return bytes_of(key->byte, sizeof key->byte);
+}
 
 /* A binary heap. Zeroed: empty. */
 struct timer_heap {
@@ -30,14 +34,13 @@ void timer_heap_done(struct timer_heap *heap);
 struct timer_line {
     LIST_LINK(struct timer_line) link;
     struct timer_heap keys;
-    size_t name_size;
-    uint8_t name[NAME_BYTES_MAX]; /* of its namespace */
+    uint64_t number; /* a hash of its namespace: two that have the same share a line */
 };
 
 /* Zeroed but for the seed of its map: empty. */
 struct timer_lines {
     LIST_OF(struct timer_line) circle;
-    struct id_map by_name;    /* a hash of it: two that have the same share a line */
+    struct id_map by_number;
     struct timer_line *spare; /* so that a timer now and then allocates nothing */
     size_t key_count;
 };
@@ -47,6 +50,8 @@ MUST_USE bool timer_lines_add(struct timer_lines *lines, struct bytes namespace_
                               struct timer_key key);
 /* The least of the first line, which is there. */
 struct timer_key timer_lines_take(struct timer_lines *lines);
+/* When the least of all was due; UINT64_MAX: there is none. It looks at every line. */
+uint64_t timer_lines_oldest_us(const struct timer_lines *lines);
 /* The first line, which is there, becomes the last. */
 void timer_lines_rotate(struct timer_lines *lines);
 /* They are empty then, and hold no memory. */

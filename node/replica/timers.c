@@ -16,10 +16,11 @@ enum {
 
 void timers_init(struct partition *partition, uint64_t map_seed)
 {
-    partition->timers.lines.by_name.seed = map_seed;
+    partition->timers.lines.by_number.seed = map_seed;
 }
 
-/* Also when there is no memory: one that waits already and is gathered again fires once. */
+/* It is also the way out when memory lacks. Who waits already is gathered again then, and finds its
+ * row gone the second time. */
 void timers_end(struct partition *partition)
 {
     struct timers *timers = &partition->timers;
@@ -36,11 +37,6 @@ static struct timer_key key_of(struct bytes bytes)
     assert(bytes.size == sizeof key.byte); /* no other is ever due */
     memcpy(key.byte, bytes.data, sizeof key.byte);
     return key;
-}
-
-static struct bytes key_bytes_of(const struct timer_key *key)
-{
-    return bytes_of(key->byte, sizeof key->byte);
 }
 
 /* ---- reading the table ---- */
@@ -98,30 +94,37 @@ static size_t page_read(struct partition *partition, struct bytes begin, struct 
     return whole_count;
 }
 
-/* Its row, without data if it is gone. False: that or its run's header is not here, and is loaded
- * with those behind it. */
-static bool row_get(struct partition *partition, const struct timer_key *key, struct row *row_out)
+static void page_load(struct partition *partition, struct bytes begin)
+{
+    struct row rows[PAGE_TIMERS];
+    struct bytes names[PAGE_TIMERS];
+    (void)page_read(partition, begin, rows, names);
+}
+
+/* PAWL_E_NOT_FOUND: it has fired or was cleared. PAWL_E_NOT_LOADED: it or its run's header is not
+ * here, and is loaded with those behind it. */
+static enum pawl_error row_get(struct partition *partition, const struct timer_key *key,
+                               struct row *row_out)
 {
     struct memory_reader reader = reader_of(partition, &partition->replica->turn_arena);
     const struct view view = memory_view(&reader);
-    struct row rows[PAGE_TIMERS];
-    struct bytes names[PAGE_TIMERS], header;
+    struct bytes header;
     struct id128 run;
-    row_out->key = key_bytes_of(key);
-    if (view.get(view.self, TABLE_TIMER, row_out->key, &row_out->value) != PAWL_OK)
-        row_out->value = bytes_of(NULL, 0);
-    else if (timer_run(row_out, reader.arena, &run))
+    row_out->key = timer_key_bytes(key);
+    const enum pawl_error error = view.get(view.self, TABLE_TIMER, row_out->key, &row_out->value);
+    if (error == PAWL_OK && timer_run(row_out, reader.arena, &run))
         (void)view.get(view.self, TABLE_INSTANCE, id128_bytes(&run), &header);
-    if (reader.missing_count > 0)
-        (void)page_read(partition, row_out->key, rows, names);
-    return reader.missing_count == 0;
+    if (reader.missing_count == 0)
+        return error;
+    page_load(partition, row_out->key);
+    return PAWL_E_NOT_LOADED;
 }
 
 /* ---- gathering ---- */
 
 static struct bytes gathering_begin(const struct timers *timers, struct arena *arena)
 {
-    return timers->has_gathered ? arena_next(arena, key_bytes_of(&timers->gathered))
+    return timers->has_gathered ? arena_next(arena, timer_key_bytes(&timers->gathered))
                                 : bytes_of(NULL, 0);
 }
 
@@ -130,11 +133,11 @@ static void page_gather(struct partition *partition)
     struct timers *timers = &partition->timers;
     struct row rows[PAGE_TIMERS];
     struct bytes names[PAGE_TIMERS];
-    timers->gather_us = 0;
-    if (timers->lines.key_count >= GATHERED_MAX)
-        return;
+    const struct bytes begin = gathering_begin(timers, &partition->replica->turn_arena);
     const size_t count =
-        page_read(partition, gathering_begin(timers, &partition->replica->turn_arena), rows, names);
+        timers->lines.key_count < GATHERED_MAX ? page_read(partition, begin, rows, names) : 0;
+    if (count > 0 || partition->loads.own[LOAD_TIMERS] == 0) /* else as soon as it is loaded */
+        timers->gather_us = 0;
     for (size_t i = 0; i < count; i++) {
         timers->gathered = key_of(rows[i].key);
         timers->has_gathered = true;
@@ -153,11 +156,15 @@ static bool strays_gather(struct partition *partition)
     const struct view view = memory_view(&reader);
     struct row row;
     for (int i = 0; i < PAGE_TIMERS && timers->strays.count > 0; i++) {
-        if (!row_get(partition, &timers->strays.at[0], &row))
+        const enum pawl_error error = row_get(partition, &timers->strays.at[0], &row);
+        if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
             return false;
-        const struct bytes name = timer_namespace(&view, &row, reader.arena);
-        if (!timer_lines_add(&timers->lines, name, timer_heap_pop(&timers->strays)))
+        if (error == PAWL_OK &&
+            !timer_lines_add(&timers->lines, timer_namespace(&view, &row, reader.arena),
+                             timers->strays.at[0]))
             timers_end(partition);
+        else
+            (void)timer_heap_pop(&timers->strays);
     }
     return timers->strays.count == 0;
 }
@@ -167,7 +174,7 @@ void timers_decided(struct partition *partition, const struct row_write *writes,
     struct timers *timers = &partition->timers;
     for (size_t i = 0; timers->has_gathered && i < count; i++)
         if (writes[i].table == TABLE_TIMER && !writes[i].is_deleted &&
-            bytes_compare(writes[i].key, key_bytes_of(&timers->gathered)) <= 0 &&
+            bytes_compare(writes[i].key, timer_key_bytes(&timers->gathered)) <= 0 &&
             !timer_heap_push(&timers->strays, key_of(writes[i].key)))
             timers_end(partition);
 }
@@ -193,8 +200,7 @@ static bool are_held(const struct partition *partition)
 static const struct timer_line *line_next(const struct partition *partition)
 {
     const struct timer_line *line = partition->timers.lines.circle.first;
-    while (line != NULL &&
-           pressure_holds_timers_of(partition, bytes_of(line->name, line->name_size)))
+    while (line != NULL && pressure_holds_line(partition, line->number))
         line = line->link.next;
     return line;
 }
@@ -240,7 +246,8 @@ static bool turn_give(struct partition *partition, uint64_t now_us)
     return line != NULL;
 }
 
-/* Both times begin with one that fires: however slow the disk, loading does not take them all. */
+/* The slice, and the time until the next page, begin with one that fires: however slow the disk is,
+ * loading does not use them up. */
 static struct timer_key first_take(struct timers *timers, uint64_t now_us)
 {
     if (timers->gather_us == 0)
@@ -252,7 +259,7 @@ static struct timer_key first_take(struct timers *timers, uint64_t now_us)
     return timer_lines_take(&timers->lines);
 }
 
-bool timers_take(struct partition *partition, struct timer_key *key_out)
+bool timers_take(struct partition *partition, struct timer_key *key_out, uint64_t *line_out)
 {
     struct timers *timers = &partition->timers;
     const struct clock_port *clock = &partition->replica->options.clock;
@@ -263,11 +270,25 @@ bool timers_take(struct partition *partition, struct timer_key *key_out)
     const uint64_t now_us = clock->monotonic_us(clock->self);
     if (timers->gather_us != 0 && now_us >= timers->gather_us)
         page_gather(partition);
-    if (are_held(partition) || !turn_give(partition, now_us) ||
-        !row_get(partition, &timers->lines.circle.first->keys.at[0], &row))
-        return false;
-    *key_out = first_take(timers, now_us);
-    return true;
+    enum pawl_error error = PAWL_E_NOT_FOUND;
+    for (int i = 0; i < PAGE_TIMERS && error == PAWL_E_NOT_FOUND; i++) {
+        if (are_held(partition) || !turn_give(partition, now_us))
+            return false;
+        *line_out = timers->lines.circle.first->number;
+        error = row_get(partition, &timers->lines.circle.first->keys.at[0], &row);
+        if (error == PAWL_OK || error == PAWL_E_NOT_FOUND)
+            *key_out = first_take(timers, now_us);
+    }
+    return error == PAWL_OK;
+}
+
+uint64_t timers_overtaken_us(const struct partition *partition)
+{
+    const struct waiting_list *waiting = &partition->commands.waiting;
+    const uint64_t oldest_us = timer_lines_oldest_us(&partition->timers.lines);
+    if (waiting->timer_aside_count > 0 && waiting->timer_aside_us < oldest_us)
+        return waiting->timer_aside_us;
+    return oldest_us != UINT64_MAX ? oldest_us : 0;
 }
 
 uint64_t timers_deadline_us(const struct partition *partition)
@@ -287,6 +308,7 @@ uint64_t timers_deadline_us(const struct partition *partition)
         deadline_us = fire_us < deadline_us ? fire_us : deadline_us;
     }
     arena_done(&arena);
+    /* The last page has ended where memory does. Without one, this turn has begun the load. */
     const bool is_unread = timers->has_gathered && reader.missing_count > 0;
     return is_unread ? partition->replica->now_us : deadline_us;
 }

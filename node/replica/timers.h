@@ -1,10 +1,11 @@
 /* Timers that are due: which one fires next.
  *
  * 1. They are gathered from their table into one line for each namespace (timer_lines.h), a page at
- * a time. Within a namespace they fire in the order of their keys, on which the engine relies.
+ * a time. Within a namespace they fire in the order of their keys; of the others the engine is
+ * told how far they are behind.
  * 2. A line fires for a slice of time, and then the next one has its turn; and for each such time
  * another page is gathered. So the more a timer costs, the further gathering runs ahead of firing,
- * and it finds those of other namespaces behind any number that are dear.
+ * and it finds those of other namespaces behind up to a million that are dear.
  * 3. When many timers wait aside (waiting.h), a namespace that has its share of them misses its
  * turns.
  * 4. One that could not be decided stays in the table, and is tried again after a while.
@@ -33,10 +34,14 @@ struct timers {
 void timers_init(struct partition *partition, uint64_t map_seed);
 /* A new leader tries all of them. No memory is held then. */
 void timers_end(struct partition *partition);
-/* A page of those that are due, unless there are some that may fire. */
+/* Before a round of taking: a page of those that are due, unless some may fire as it is; and those
+ * whose time to be tried again has come. */
 void timers_gather(struct partition *partition);
-/* The next to fire. False: none may now; what it needs may be loading. */
-bool timers_take(struct partition *partition, struct timer_key *key_out);
+/* The next to fire, and the number of its line. False: none may now; what it needs may be loading.
+ */
+bool timers_take(struct partition *partition, struct timer_key *key_out, uint64_t *line_out);
+/* When the oldest was due that waits aside or in a line; 0: none does. It looks at every line. */
+uint64_t timers_overtaken_us(const struct partition *partition);
 /* It could not be decided. */
 void timers_pass_over(struct partition *partition, struct bytes key);
 /* A decision may have set timers where gathering has passed. */

@@ -5,7 +5,8 @@
 
 void waiting_init(struct waiting_list *list, uint64_t seed)
 {
-    *list = (struct waiting_list){.subjects.seed = seed, .loads.seed = seed};
+    *list =
+        (struct waiting_list){.subjects.seed = seed, .loads.seed = seed, .aside_counts.seed = seed};
 }
 
 static void waiting_free(struct waiting *waiting)
@@ -24,6 +25,7 @@ void waiting_clear(struct waiting_list *list)
     }
     id_map_done(&list->subjects);
     id_map_done(&list->loads);
+    id_map_done(&list->aside_counts);
     waiting_init(list, seed);
 }
 
@@ -145,22 +147,51 @@ static bool is_timer_aside(const struct waiting *waiting)
     return waiting->is_aside && waiting->command.kind == CMD_TIMER_FIRE;
 }
 
+static uint64_t due_us_of(const struct waiting *timer)
+{
+    return timer_key_due_us(timer->command.timer_key);
+}
+
+size_t waiting_aside_of(const struct waiting_list *list, uint64_t line)
+{
+    return (size_t)(uintptr_t)id_map_get(&list->aside_counts, id_of_number(line));
+}
+
+static void line_count(struct waiting_list *list, uint64_t line, int change)
+{
+    const intptr_t count = (intptr_t)waiting_aside_of(list, line) + change;
+    if (count > 0)
+        (void)id_map_put(&list->aside_counts, id_of_number(line), (void *)count);
+    else if (count == 0)
+        id_map_remove(&list->aside_counts, id_of_number(line));
+}
+
 static void aside_count(struct waiting_list *list, const struct waiting *waiting)
 {
     if (!is_timer_aside(waiting))
         return;
-    const uint64_t due_us = timer_key_due_us(waiting->command.timer_key);
-    if (list->timer_aside_count++ == 0 || due_us < list->timer_aside_us)
-        list->timer_aside_us = due_us;
+    line_count(list, waiting->origin.correlation, 1);
+    if (list->timer_aside_count++ == 0 || due_us_of(waiting) < list->timer_aside_us)
+        list->timer_aside_us = due_us_of(waiting);
 }
 
-/* Timers come in the order in which they are due, so the first is as good as the earliest. */
-static void aside_uncount(struct waiting_list *list)
+/* least_us: none is earlier than that. */
+static uint64_t aside_earliest_us(const struct waiting_list *list, uint64_t least_us)
 {
-    const struct waiting *w = --list->timer_aside_count > 0 ? list->all.first : NULL;
-    while (w != NULL && !is_timer_aside(w))
-        w = w->link.next;
-    list->timer_aside_us = w != NULL ? timer_key_due_us(w->command.timer_key) : 0;
+    uint64_t earliest_us = UINT64_MAX;
+    for (const struct waiting *w = list->all.first; w != NULL && earliest_us > least_us;
+         w = w->link.next)
+        if (is_timer_aside(w) && due_us_of(w) < earliest_us)
+            earliest_us = due_us_of(w);
+    return earliest_us;
+}
+
+/* It has left the list. */
+static void aside_uncount(struct waiting_list *list, const struct waiting *waiting)
+{
+    line_count(list, waiting->origin.correlation, -1);
+    if (--list->timer_aside_count > 0 && due_us_of(waiting) == list->timer_aside_us)
+        list->timer_aside_us = aside_earliest_us(list, list->timer_aside_us);
 }
 
 void waiting_set_aside(struct waiting_list *list, struct waiting *waiting)
@@ -260,7 +291,7 @@ void waiting_remove(struct waiting_list *list, struct waiting *waiting)
     list->forget_count -= waiting->command.kind == CMD_FORGET;
     list->batch_count -= waiting->command.kind == CMD_BATCH_STEP;
     if (is_timer_aside(waiting))
-        aside_uncount(list);
+        aside_uncount(list, waiting);
     waiting_free(waiting);
 }
 
@@ -303,5 +334,7 @@ void waiting_check(const struct waiting_list *list)
     assert(count == list->count && bytes == list->bytes);
     assert(timer_count == list->timer_count && forget_count == list->forget_count);
     assert(batch_count == list->batch_count && timer_aside_count == list->timer_aside_count);
+    assert(timer_aside_count == 0 || list->timer_aside_us == aside_earliest_us(list, 0));
+    assert(timer_aside_count > 0 || list->aside_counts.count == 0);
     assert(loading_count == 0 && load_count == list->loads.count);
 }

@@ -50,10 +50,11 @@ struct waiting_list {
     size_t count, bytes;
     size_t timer_count, forget_count, batch_count; /* of them */
     size_t timer_aside_count;
-    uint64_t timer_aside_us; /* when the earliest of those was due; 0: there is none */
+    uint64_t timer_aside_us;    /* when the earliest of those was due */
+    struct id_map aside_counts; /* the line that they came from -> how many, as a number */
 };
 
-/* Both maps' places depend on the seed. */
+/* The maps' places depend on the seed. */
 void waiting_init(struct waiting_list *list, uint64_t seed);
 /* Forget all of them. */
 void waiting_clear(struct waiting_list *list);
@@ -64,6 +65,8 @@ struct waiting *waiting_add(struct waiting_list *list, const struct command *com
 void waiting_remove(struct waiting_list *list, struct waiting *waiting);
 /* The last that waits of a subject; NULL: none does. */
 const struct waiting *waiting_youngest(const struct waiting_list *list, struct id128 subject);
+/* How many timers that came from a line (timers.h) are aside; fewer if memory has lacked. */
+size_t waiting_aside_of(const struct waiting_list *list, uint64_t line);
 /* It is the oldest of its subject. */
 void waiting_set_aside(struct waiting_list *list, struct waiting *waiting);
 /* It needs no rows, only a later turn; it is the oldest of its subject. */

@@ -29,7 +29,7 @@ enum command_kind {
     CMD_START = 1,
     CMD_STEP_REPORT, /* completed or failed, by the worker that holds it */
     CMD_DEPLOY,
-    CMD_TIMER_FIRE,   /* internal: the first timer is due */
+    CMD_TIMER_FIRE,   /* internal: a timer is due */
     CMD_LEASE_LOST,   /* internal: the session of a hand-out is gone */
     CMD_DISPATCH,     /* internal: hand out ready steps of a type to sessions with credit */
     CMD_CLOCK_JUMP,   /* internal: put on record that the cluster's clock has jumped forward */
@@ -106,7 +106,8 @@ struct command_context {
     struct bytes by_key;                /* its open half; empty: somebody on a node itself */
     struct arena *arena;                /* everything the decision points to */
     const struct computation *computed; /* the first of those for this command; NULL: none */
-    /* When the oldest timer was due that waits for a computation while later ones fire; or 0. */
+    /* For a timer that is runless: when the oldest was due that has not fired yet, because it waits
+     * for a computation or is of another namespace; or 0. */
     uint64_t overtaken_us;
 };
 

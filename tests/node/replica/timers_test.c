@@ -16,8 +16,9 @@
 #define HEAVY "{ heavy: { set: '${ last(range(100000)) }' } }"
 #define NAP   "{ nap: { wait: PT60S } }"
 #define WORK  "{ work: { call: a.work } }"
-#define CHILD                                                                                      \
-    "{ child: { run: { workflow: { namespace: default, name: nothing, version: '1.0.0' } } } }"
+#define HEAR  "{ hear: { listen: { to: { one: { with: { type: news } } } } } }"
+#define CHILD(name)                                                                                \
+    "{ child: { run: { workflow: { namespace: default, name: " name ", version: '1.0.0' } } } }"
 
 enum { NAP_US = 60 * 1000 * 1000, MANY = 1000 };
 
@@ -31,7 +32,12 @@ static int begin(void **state)
     single_deploy(single, 2, HEAD("noisy", "heavy") "do: [ " NAP ", " HEAVY " ]");
     single_deploy(single, 3, HEAD("default", "light") "do: [ " NAP ", " WORK " ]");
     single_deploy(single, 4, HEAD("default", "nothing") "do: [ { nothing: { set: { a: 1 } } } ]");
-    single_deploy(single, 5, HEAD("default", "parent") "do: [ " NAP ", " CHILD ", " WORK " ]");
+    single_deploy(single, 5,
+                  HEAD("default", "parent") "do: [ " NAP ", " CHILD("nothing") ", " WORK " ]");
+    single_deploy(single, 6,
+                  "document: { dsl: '1.0.3', namespace: default, name: hears, version: '1.0.0',"
+                  " metadata: { pawl: { runBy: [ noisy ] } } }\ndo: [ " HEAR ", " WORK " ]");
+    single_deploy(single, 7, HEAD("noisy", "parent") "do: [ " NAP ", " CHILD("hears") " ]");
     single_attach(single, 1, 1, 1);
     *state = single;
     return 0;
@@ -108,6 +114,23 @@ static void test_namespace_with_its_share_aside_leaves_room_for_the_others(void 
     assert_int_equal(count_ended(single), 2 + 12);
 }
 
+static void test_event_stays_for_the_child_of_a_namespace_that_is_behind(void **state)
+{
+    struct single *single = *state;
+    struct buffer event = {.limit = 0};
+    pack_map(&event, 1);
+    pack_pair_string(&event, "type", BYTES_LITERAL("news"));
+    const struct msg_publish publish = {.event = buffer_bytes(&event), .keep_ms = NAP_US / 1000};
+    start(single, 1, "noisy", "light", MANY);
+    start(single, 2, "noisy", "parent", 1);
+    single_request(single, 1, 1, 3, 30, REQUEST_PUBLISH, &schema_publish, &publish);
+    buffer_done(&event);
+    single->look_us = 2000;
+    wake(single);
+    /* the child, and what it does when it has heard */
+    assert_int_equal(single->replica->partition.tally.events[EV_STEP_SCHEDULED], 2);
+}
+
 /* What runs do to each other is due at once, under keys before and behind the last that fired. */
 static void test_timers_that_are_set_where_gathering_has_passed_fire(void **state)
 {
@@ -140,6 +163,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_dear_timers_of_one_namespace_do_not_stand_before_those_of_another),
         TEST(test_namespace_with_its_share_aside_leaves_room_for_the_others),
+        TEST(test_event_stays_for_the_child_of_a_namespace_that_is_behind),
         TEST(test_timers_that_are_set_where_gathering_has_passed_fire),
         TEST(test_timers_that_are_not_in_memory_are_loaded_together),
     };

@@ -73,11 +73,41 @@ static void test_one_that_misses_another_row_after_its_load_waits_anew(void **st
     waiting_clear(&list);
 }
 
+static struct waiting *add_aside(struct waiting_list *list, uint64_t line, uint64_t due_us)
+{
+    struct arena arena = {0};
+    const struct command command = {
+        .kind = CMD_TIMER_FIRE, .timer_key = key_timer(&arena, due_us, id_of_number(due_us), 1)};
+    struct waiting *waiting = waiting_add(list, &command, (struct origin){.correlation = line});
+    arena_done(&arena);
+    assert_non_null(waiting);
+    waiting_set_aside(list, waiting);
+    return waiting;
+}
+
+static void test_timers_aside_are_counted_by_line_and_the_earliest_is_known(void **state)
+{
+    (void)state;
+    struct waiting_list list;
+    waiting_init(&list, 1);
+    (void)add_aside(&list, 0, 30);
+    struct waiting *second = add_aside(&list, 7, 20), *earliest = add_aside(&list, 7, 10);
+    assert_int_equal(waiting_aside_of(&list, 7), 2);
+    waiting_remove(&list, earliest);
+    assert_int_equal(list.timer_aside_us, 20);
+    waiting_remove(&list, second);
+    assert_int_equal(list.timer_aside_us, 30);
+    assert_int_equal(waiting_aside_of(&list, 7), 0);
+    assert_int_equal(waiting_aside_of(&list, 0), 1);
+    waiting_clear(&list);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_those_that_miss_one_row_wait_for_one_load_and_wake_in_order),
         cmocka_unit_test(test_one_that_misses_another_row_after_its_load_waits_anew),
+        cmocka_unit_test(test_timers_aside_are_counted_by_line_and_the_earliest_is_known),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
