@@ -278,14 +278,16 @@ def case_changed_identity(test):
     path = node.path('identity.json')
     with open(path, 'rb') as file:
         whole = file.read()
-    for offset in sorted(test.random.sample(range(len(whole)), 24)):
+    number = whole.index(b'pawl-identity-') + len(b'pawl-identity-')  # it says how to read the rest
+    for offset in sorted({number, *test.random.sample(range(len(whole)), 24)}):
         _flip(path, offset, test)
         with open(path, 'rb') as file:
             changed = file.read()
         node.start(wait=False)
         code = node.wait()
         said = node.said().splitlines()[-1]
-        if code != 1 or not re.search('PAWL_CORRUPT|PAWL_WRONG_CLUSTER', said):
+        other = 'PAWL_VERSION' if offset == number else 'PAWL_WRONG_CLUSTER'
+        if code != 1 or not re.search(f'PAWL_CORRUPT|{other}', said):
             raise Failed(f'byte {offset} changed from {whole[offset]:#x} to '
                          f'{changed[offset]:#x}: exit status {code}, {said}')
         with open(path, 'wb') as file:
