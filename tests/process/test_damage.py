@@ -197,9 +197,9 @@ def case_several_segments(test):
         for path in glob.glob(node.path('log', 'segment-*')):
             if path != newest:
                 os.truncate(path, test.random.randrange(1024, _written_bytes(path)))
+    late.start().status()  # a new leader that has not heard it cuts the log without reading it
     for node in others:
         node.start(wait=False)
-    late.start()
     cluster.wait_level()
     test.check('old entries that are damaged cost nobody his vote',
                not any(WITHHELD in node.said() for node in others))
