@@ -226,6 +226,12 @@ class Node(Program):
             raise Failed(f'{self.name} was asked and {outcome.json["name"]} answered')
         return outcome.json
 
+    def has_sound_store(self):
+        """It has read all of the store that it runs with, and has found nothing wrong. To be level
+        says less: a node in quarantine is, until there is another entry."""
+        status = self.status()
+        return status.get('scrubs', 0) > 0 and 'quarantinedBecause' not in status
+
     def path(self, *parts):
         return os.path.join(self.data, *parts)
 

@@ -333,6 +333,7 @@ def case_changed_store(test):
             if answer.code == 5:  # its words are in its log
                 break
         other.start()
+        wait_until('its store to be sound, or replaced', node.has_sound_store)
     cluster.wait_level()
     missing = record.missing()
     test.check('what a damaged store holds is never served, and nothing is lost', not missing,

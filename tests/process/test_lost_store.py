@@ -98,10 +98,8 @@ DAMAGES = {
 
 
 def _wait_healed(cluster, node):
-    def look():
-        status = node.status_now()
-        return not status['voteWithheld'] and 'quarantinedBecause' not in status
-    wait_until(f'{node.name} to have another store', look, 120)
+    wait_until(f'{node.name} to have another store',
+               lambda: node.has_sound_store() and not node.status()['voteWithheld'], 120)
     cluster.wait_level()
 
 
