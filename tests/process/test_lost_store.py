@@ -122,11 +122,13 @@ def case_stopped(test):
 
 
 def _interfere(test, cluster, node):
-    """Whoever has a part in the healing is killed at any moment of it."""
-    for _ in range(3):
+    """Whoever has a part in the healing is killed at any moment of it. The node itself at least
+    once: it works on with a file that was removed, and would miss it when another one is down."""
+    certain = test.random.randrange(3)
+    for i in range(3):
         moment = time.monotonic() + test.random.uniform(0, 1)
         wait_until('the moment', lambda: time.monotonic() > moment, every_s=0.001)
-        victim = test.random.choice((node, node, cluster.find_leader() or node))
+        victim = node if i == certain else test.random.choice((node, cluster.find_leader() or node))
         victim.kill()
         victim.start()
 
