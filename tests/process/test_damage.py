@@ -364,7 +364,8 @@ def case_damaged_node_is_filled(test):
     test.check('it has said what was wrong', 'the store of this node is damaged' in node.said())
     cluster.wait_level()
     test.check('it is in quarantine no more', 'quarantinedBecause' not in node.status())
-    test.pawl_ok('cluster', 'transfer', node.name)
+    wait_until('its leader to know that, and to hand over',
+               lambda: test.pawl('cluster', 'transfer', node.name).code == 0)
     test.check('it leads, and has everything',
                cluster.leader() is node and not record.missing(), record.missing())
     test.pawl_ok('wf', 'show', 'kept-3', namespace='shop')
