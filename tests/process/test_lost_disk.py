@@ -209,14 +209,24 @@ def case_older_copies(test):
     cluster.start()
     record.add(6)
     cluster.wait_level()
+    term = keeper.status()['term']
     for node in cluster.nodes:
         node.kill()
     for node in others:
         copy_directory(node.data, test.path(f'new-{node.name}'))
         _replace(node, test.path(f'old-{node.name}'))
         node.start()
-    leader = cluster.leader(others)
     known = ','.join(node.client for node in others)
+
+    def has_reached_the_term():
+        """Else the third deposes their leader, and chance decides who leads and who stops."""
+        if cluster.leader(others).status()['term'] >= term:
+            return True
+        test.pawl('cluster', 'transfer', nodes=known)
+        return False
+
+    wait_until('the two to be in the term of the third', has_reached_the_term)
+    leader = cluster.leader(others)
     test.pawl_ok('wf', 'start', 'hold', '--id', 'since', namespace='shop', nodes=known)
     keeper.start()
     status = wait_until('the node that has more to stop',
