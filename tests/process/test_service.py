@@ -2,6 +2,7 @@
 import os
 import socket
 import subprocess
+import threading
 import urllib.error
 import urllib.request
 
@@ -77,20 +78,18 @@ def case_metrics(test):
 
 
 class Manager:
-    """The end of the socket that systemd has."""
+    """The end of the socket that systemd has. It is read all the time: the kernel may keep no more
+    than ten messages, and a node does not wait for room."""
 
     def __init__(self, path):
         self.socket = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         self.socket.bind(path)
-        self.socket.setblocking(False)
         self.heard = []
+        threading.Thread(target=self._hear, daemon=True).start()
 
-    def hear(self):
-        try:
-            while True:
-                self.heard += self.socket.recv(4096).decode().split('\n')
-        except BlockingIOError:
-            return self.heard
+    def _hear(self):
+        while True:
+            self.heard += self.socket.recv(4096).decode().split('\n')
 
 
 def case_systemd(test):
@@ -100,17 +99,17 @@ def case_systemd(test):
     test.environment.update(NOTIFY_SOCKET=test.path('notify'), WATCHDOG_USEC='200000')
     node.environment = test.environment
     node.start()
-    test.check_soon('it says that it is ready', lambda: 'READY=1' in manager.hear())
+    test.check_soon('it says that it is ready', lambda: 'READY=1' in manager.heard)
     test.check_soon('and for what it waits', lambda: any(
-        line.startswith('STATUS=waits for pawl cluster init') for line in manager.hear()))
+        line.startswith('STATUS=waits for pawl cluster init') for line in manager.heard))
     test.check_soon('it gives signs of life while nothing happens',
-                    lambda: manager.hear().count('WATCHDOG=1') > 3)
+                    lambda: manager.heard.count('WATCHDOG=1') > 3)
     test.pawl_ok('cluster', 'init', '--voters', 1, at=node)
     test.check_soon('its status follows its role', lambda: any(
-        line.startswith('STATUS=leads') for line in manager.hear()))
+        line.startswith('STATUS=leads') for line in manager.heard))
     node.terminate()
     test.check('it ends when it is told to', node.wait() == 0)
-    test.check('and says so before', 'STOPPING=1' in manager.hear(), manager.heard)
+    test.check_soon('and says so before', lambda: 'STOPPING=1' in manager.heard)
 
 
 main([case_health, case_metrics, case_systemd])
