@@ -156,6 +156,7 @@ def case_status_by_one_address(test):
                any(killed.name in problem for problem in told['problems']), told)
     killed.start()
     cluster.wait_level()
+    wait_until('it to be seen again', lambda: not report(at=asked)['problems'])
     paused.pause()
     told = report(at=asked)
     paused.resume()

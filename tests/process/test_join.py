@@ -76,9 +76,9 @@ def case_three_join(test):
     for node in cluster.nodes:
         node.start(wait=False)
     cluster.wait_level()
+    wait_until('all to vote again', lambda: _voters(test, first) == ['n1', 'n2', 'n3'])
     test.check('it comes back from its directories',
-               test.pawl('wf', 'show', 'kept', namespace='shop').code == 0
-               and _voters(test, first) == ['n1', 'n2', 'n3'])
+               test.pawl('wf', 'show', 'kept', namespace='shop').code == 0)
 
 
 def case_refusals(test):

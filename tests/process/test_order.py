@@ -155,6 +155,7 @@ def _pause_and_resume(test, cluster, shop):
 
 def _stop_and_start(test, cluster, shop):
     node = test.random.choice(cluster.nodes)
+    node.status()  # the fault before may have started it, and a signal ends who is not set up yet
     shop.mark(node, 'stopped')
     code = node.stop()
     test.check(f'{node.name} stops in order', code == 0, f'exit status {code}')
