@@ -1,5 +1,7 @@
 /* How long the store's file is. LMDB leaves pages that it took and gave back unwritten, also the
  * last ones. */
+#include <fcntl.h>
+#include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -23,9 +25,55 @@ static uint64_t bytes_there(const struct rows_lmdb *store)
     return is_known ? (uint64_t)stat.st_size : 0;
 }
 
-bool lmdb_file_is_whole(const struct rows_lmdb *store)
+/* How the first two pages begin: MDB_meta of LMDB's mdb.c, in its data version 1. */
+struct meta_page {
+    size_t page_number;
+    uint16_t page_head[4];
+    uint32_t magic, version;
+    size_t map_address, map_bytes;
+    struct {
+        uint32_t page_bytes; /* in the first */
+        uint16_t flags, depth;
+        size_t counts[4], root;
+    } trees[2];
+    size_t last_page, transaction;
+};
+
+static bool meta_read(int file, uint64_t offset, struct meta_page *meta_out)
 {
-    return bytes_there(store) == 0 || bytes_there(store) >= bytes_needed(store);
+    enum { PAGE_BYTES_MIN = 512, PAGE_BYTES_MAX = 64 << 10 };
+    if (pread(file, meta_out, sizeof *meta_out, (off_t)offset) != (ssize_t)sizeof *meta_out)
+        return false;
+    const uint32_t bytes = meta_out->trees[0].page_bytes;
+    return bytes >= PAGE_BYTES_MIN && bytes <= PAGE_BYTES_MAX && (bytes & (bytes - 1)) == 0;
+}
+
+static enum pawl_error file_check(int file, struct pawl_diag *diag)
+{
+    struct meta_page first, second;
+    struct stat stat;
+    if (fstat(file, &stat) != 0 || stat.st_size == 0)
+        return PAWL_OK;
+    if (!meta_read(file, 0, &first) || !meta_read(file, first.trees[0].page_bytes, &second) ||
+        first.trees[0].page_bytes != second.trees[0].page_bytes)
+        return lmdb_damaged("the beginning of its file", diag);
+    const struct meta_page *newer = second.transaction > first.transaction ? &second : &first;
+    if (fstat(file, &stat) == 0 && /* again: somebody may be writing */
+        newer->last_page >= (uint64_t)stat.st_size / newer->trees[0].page_bytes)
+        return diag_fail(diag, PAWL_E_CORRUPT, "the store: the file has lost its end");
+    return PAWL_OK;
+}
+
+enum pawl_error lmdb_file_check(const char *path, struct pawl_diag *diag)
+{
+    char name[4096];
+    snprintf(name, sizeof name, "%s/data.mdb", path);
+    const int file = open(name, O_RDONLY | O_CLOEXEC);
+    if (file < 0) /* there is none yet, or LMDB says what is wrong */
+        return PAWL_OK;
+    const enum pawl_error error = file_check(file, diag);
+    close(file);
+    return error;
 }
 
 void lmdb_file_complete(const struct rows_lmdb *store)

@@ -79,8 +79,9 @@ enum pawl_error lmdb_map_grow(struct rows_lmdb *store, struct pawl_diag *diag);
 /* Make the file as long as the pages that are in use: after every commit, so that one that is too
  * short when it is opened has lost something. */
 void lmdb_file_complete(const struct rows_lmdb *store);
-/* It is, or there is none yet. */
-bool lmdb_file_is_whole(const struct rows_lmdb *store);
+/* Before LMDB opens the one in a folder: it divides by the size of a page and maps up to the last
+ * one, whatever the file says that these are. PAWL_E_CORRUPT. */
+MUST_USE enum pawl_error lmdb_file_check(const char *path, struct pawl_diag *diag);
 
 /* ---- lmdb_ahead.c: what will be wanted of the disk ---- */
 

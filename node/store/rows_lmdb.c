@@ -116,8 +116,6 @@ static enum pawl_error content_prepare(struct rows_lmdb *store, struct pawl_diag
 static enum pawl_error content_open(struct rows_lmdb *store, struct pawl_diag *diag)
 {
     enum pawl_error error;
-    if (!lmdb_file_is_whole(store))
-        return diag_fail(diag, PAWL_E_CORRUPT, "the store: the file has lost its end");
     while ((error = content_prepare(store, diag)) == PAWL_E_LIMIT)
         TRY(lmdb_map_grow(store, diag));
     return error;
@@ -170,6 +168,7 @@ static enum pawl_error env_open(struct rows_lmdb *store, const char *path, struc
                            (options->is_read_only ? MDB_RDONLY | MDB_NOLOCK : 0) |
                            (options->is_synced_late ? MDB_NOSYNC : 0);
     const uint64_t map_bytes = lmdb_map_begin(options->map_bytes, file_bytes_at(path));
+    TRY(lmdb_file_check(path, diag));
     if (!options->is_read_only)
         TRY(lock_file_reserve(path, diag));
     int code = mdb_env_set_mapsize(store->env, (size_t)map_bytes);

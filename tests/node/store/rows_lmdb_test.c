@@ -149,6 +149,40 @@ static void test_rows_lmdb_file_cut_short_is_corrupt(void **state)
     }
 }
 
+/* The size of a page, and the number of the last one, in both places where the file says them. */
+static void test_rows_lmdb_changed_size_is_corrupt_or_harmless(void **state)
+{
+    (void)state;
+    static const size_t offsets[] = {40, 41, 42, 43, 137, 138, 139, 140, 141, 142, 143};
+    enum { PLACES = sizeof offsets / sizeof offsets[0] };
+    struct fixture fixture;
+    char path[128];
+    size_t corrupt_count = 0;
+    scratch_make(&fixture.scratch);
+    open_usual(&fixture);
+    rows_lmdb_close(fixture.store);
+    data_path(&fixture, path);
+    struct rows_lmdb_options options = usual(&fixture);
+    options.is_read_only = true;
+    const int file = open(path, O_RDWR);
+    for (size_t i = 0; i < 2 * PLACES * 8; i++) {
+        const off_t offset = (off_t)(offsets[i / 8 % PLACES] + i / 8 / PLACES * getpagesize());
+        uint8_t byte;
+        assert_int_equal(pread(file, &byte, 1, offset), 1);
+        assert_int_equal(pwrite(file, &(uint8_t){byte ^ (uint8_t)(1 << i % 8)}, 1, offset), 1);
+        const enum pawl_error error = open_with(&fixture, &options);
+        if (error == PAWL_OK)
+            rows_lmdb_close(fixture.store);
+        else
+            assert_int_equal(error, PAWL_E_CORRUPT);
+        corrupt_count += error != PAWL_OK;
+        assert_int_equal(pwrite(file, &byte, 1, offset), 1);
+    }
+    assert_int_equal(corrupt_count, (PLACES + 4) * 8); /* but for the last page of the older one */
+    close(file);
+    scratch_remove(&fixture.scratch);
+}
+
 static void test_rows_lmdb_other_sum_key_is_wrong_cluster(void **state)
 {
     (void)state;
@@ -762,6 +796,7 @@ int main(void)
         cmocka_unit_test(test_rows_lmdb_missing_directory_is_io),
         cmocka_unit_test(test_rows_lmdb_file_of_something_else_is_corrupt),
         cmocka_unit_test(test_rows_lmdb_file_cut_short_is_corrupt),
+        cmocka_unit_test(test_rows_lmdb_changed_size_is_corrupt_or_harmless),
         cmocka_unit_test(test_rows_lmdb_other_sum_key_is_wrong_cluster),
         cmocka_unit_test(test_rows_lmdb_more_partitions_keep_the_first),
         cmocka_unit_test(test_rows_lmdb_largest_and_smallest_rows_come_back),
