@@ -1,11 +1,15 @@
-/* How long the store's file is. LMDB leaves pages that it took and gave back unwritten, also the
- * last ones. */
+/* How long the store's file is, and which of its pages are free. LMDB leaves pages that it took and
+ * gave back unwritten, also the last ones. */
 #include <fcntl.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "node/store/lmdb_store.h"
+
+enum { META_PAGES = 2 };
+enum { FREE_PAGES = 0, NAMES = 1 }; /* LMDB's own tables */
 
 /* For every page that is in use. */
 static uint64_t bytes_needed(const struct rows_lmdb *store)
@@ -25,7 +29,7 @@ static uint64_t bytes_there(const struct rows_lmdb *store)
     return is_known ? (uint64_t)stat.st_size : 0;
 }
 
-/* How the first two pages begin: MDB_meta of LMDB's mdb.c, in its data version 1. */
+/* How the first two pages begin: LMDB's MDB_meta, in its data version 1. */
 struct meta_page {
     size_t page_number;
     uint16_t page_head[4];
@@ -76,6 +80,51 @@ enum pawl_error lmdb_file_check(const char *path, struct pawl_diag *diag)
     return error;
 }
 
+/* How many follow, and their numbers from the highest down. There may be room behind them. */
+static bool are_pages_sound(MDB_val list, size_t last_page)
+{
+    const uint8_t *at = list.mv_data;
+    size_t count, page, above = last_page + 1;
+    if (list.mv_size < sizeof count || list.mv_size / sizeof count > last_page)
+        return false;
+    memcpy(&count, at, sizeof count);
+    if (count >= list.mv_size / sizeof count)
+        return false;
+    for (size_t i = 1; i <= count; i++, above = page) {
+        memcpy(&page, at + i * sizeof page, sizeof page);
+        if (page < META_PAGES || page >= above)
+            return false;
+    }
+    return true;
+}
+
+static int free_pages_read(MDB_txn *txn, size_t last_page)
+{
+    MDB_cursor *cursor;
+    MDB_val key, list;
+    int code = mdb_cursor_open(txn, FREE_PAGES, &cursor);
+    if (code != 0)
+        return code;
+    while ((code = mdb_cursor_get(cursor, &key, &list, MDB_NEXT)) == 0 &&
+           are_pages_sound(list, last_page))
+        continue;
+    mdb_cursor_close(cursor);
+    return code == MDB_NOTFOUND ? 0 : code == 0 ? MDB_CORRUPTED : code;
+}
+
+enum pawl_error lmdb_file_check_free(const struct rows_lmdb *store, struct pawl_diag *diag)
+{
+    MDB_envinfo info;
+    MDB_txn *txn;
+    mdb_env_info(store->env, &info);
+    int code = mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn);
+    if (code == 0) {
+        code = free_pages_read(txn, info.me_last_pgno);
+        mdb_txn_abort(txn);
+    }
+    return code == 0 ? PAWL_OK : lmdb_fail(store, code, "its list of free pages", diag);
+}
+
 void lmdb_file_complete(const struct rows_lmdb *store)
 {
     mdb_filehandle_t file;
@@ -97,7 +146,6 @@ static uint64_t pages_of(MDB_txn *txn, MDB_dbi dbi)
 /* Of all tables, and of LMDB's lists of tables and of free pages. */
 static uint64_t pages_used(const struct rows_lmdb *store, MDB_txn *txn)
 {
-    enum { META_PAGES = 2, FREE_PAGES = 0, NAMES = 1 };
     uint64_t pages = META_PAGES + pages_of(txn, FREE_PAGES) + pages_of(txn, NAMES);
     for (uint32_t partition = 0; partition < store->options.partition_count; partition++)
         for (unsigned table = 0; table < TABLE_COUNT; table++)

@@ -82,6 +82,10 @@ void lmdb_file_complete(const struct rows_lmdb *store);
 /* Before LMDB opens the one in a folder: it divides by the size of a page and maps up to the last
  * one, whatever the file says that these are. PAWL_E_CORRUPT. */
 MUST_USE enum pawl_error lmdb_file_check(const char *path, struct pawl_diag *diag);
+/* Before anything is written: LMDB writes wherever its list says that a page is free, and a number
+ * beyond all bounds would pass for a full disk. PAWL_E_CORRUPT. */
+MUST_USE enum pawl_error lmdb_file_check_free(const struct rows_lmdb *store,
+                                              struct pawl_diag *diag);
 
 /* ---- lmdb_ahead.c: what will be wanted of the disk ---- */
 

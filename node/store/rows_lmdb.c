@@ -116,6 +116,8 @@ static enum pawl_error content_prepare(struct rows_lmdb *store, struct pawl_diag
 static enum pawl_error content_open(struct rows_lmdb *store, struct pawl_diag *diag)
 {
     enum pawl_error error;
+    if (!store->options.is_read_only)
+        TRY(lmdb_file_check_free(store, diag));
     while ((error = content_prepare(store, diag)) == PAWL_E_LIMIT)
         TRY(lmdb_map_grow(store, diag));
     return error;

@@ -183,6 +183,38 @@ static void test_rows_lmdb_changed_size_is_corrupt_or_harmless(void **state)
     scratch_remove(&fixture.scratch);
 }
 
+static uint64_t word_at(int file, uint64_t offset)
+{
+    uint64_t word;
+    assert_int_equal(pread(file, &word, sizeof word, (off_t)offset), sizeof word);
+    return word;
+}
+
+/* The list has one page, which ends with the number of a free one. */
+static void test_rows_lmdb_free_page_beyond_the_file_is_corrupt(void **state)
+{
+    (void)state;
+    enum { FREE_ROOT_AT = 80, TRANSACTION_AT = 144 };
+    const uint64_t page = (uint64_t)getpagesize(), absurd = (uint64_t)1 << 40;
+    struct fixture fixture;
+    char path[128];
+    scratch_make(&fixture.scratch);
+    open_usual(&fixture);
+    assert_int_equal(put(&fixture, 1, BYTES_LITERAL("key"), BYTES_LITERAL("value")), PAWL_OK);
+    rows_lmdb_close(fixture.store);
+    data_path(&fixture, path);
+    const int file = open(path, O_RDWR);
+    const uint64_t newer =
+        word_at(file, page + TRANSACTION_AT) > word_at(file, TRANSACTION_AT) ? page : 0;
+    const uint64_t end = (word_at(file, newer + FREE_ROOT_AT) + 1) * page;
+    assert_int_equal(pwrite(file, &absurd, sizeof absurd, (off_t)(end - sizeof absurd)), 8);
+    close(file);
+    const struct rows_lmdb_options options = usual(&fixture);
+    assert_int_equal(open_with(&fixture, &options), PAWL_E_CORRUPT);
+    assert_non_null(strstr(fixture.diag.text, "free pages"));
+    scratch_remove(&fixture.scratch);
+}
+
 static void test_rows_lmdb_other_sum_key_is_wrong_cluster(void **state)
 {
     (void)state;
@@ -797,6 +829,7 @@ int main(void)
         cmocka_unit_test(test_rows_lmdb_file_of_something_else_is_corrupt),
         cmocka_unit_test(test_rows_lmdb_file_cut_short_is_corrupt),
         cmocka_unit_test(test_rows_lmdb_changed_size_is_corrupt_or_harmless),
+        cmocka_unit_test(test_rows_lmdb_free_page_beyond_the_file_is_corrupt),
         cmocka_unit_test(test_rows_lmdb_other_sum_key_is_wrong_cluster),
         cmocka_unit_test(test_rows_lmdb_more_partitions_keep_the_first),
         cmocka_unit_test(test_rows_lmdb_largest_and_smallest_rows_come_back),
