@@ -378,47 +378,57 @@ static bool is_refused(struct replica *replica, struct client_connection *connec
     return error != PAWL_OK;
 }
 
-/* A backup has all that there is: that one was made is on record. False: it cannot be just now. */
-static bool backup_note(struct partition *partition, struct client_connection *connection,
-                        struct bytes body, struct origin origin)
+/* A backup has all that there is: that one was made is on record. PAWL_E_BUSY: it cannot be just
+ * now. */
+static enum pawl_error backup_note(struct partition *partition,
+                                   struct client_connection *connection, struct bytes body,
+                                   struct origin origin)
 {
     const struct bytes none = {NULL, 0};
     const struct credential_row *by = caller_credential(partition, connection);
     return backups_go_on(body) || !rights_allow(&by->rights, VERB_ADMIN, none, none) ||
-           act_note(partition, origin, "backup-made", none);
+                   act_note(partition, origin, "backup-made", none)
+               ? PAWL_OK
+               : PAWL_E_BUSY;
 }
 
-/* The same of workers that are drained. What will be refused, or means nobody, is not noted. */
-static bool drain_note(struct partition *partition, struct client_connection *connection,
-                       struct bytes body, struct origin origin)
+/* The same of workers that are drained. What will be refused is not noted. What means nobody is
+ * refused here: by the end of the read round it may mean somebody. */
+static enum pawl_error drain_note(struct partition *partition, struct client_connection *connection,
+                                  struct bytes body, struct origin origin, struct pawl_diag *diag)
 {
     struct arena *arena = &partition->replica->turn_arena;
     struct msg_workers wanted;
     struct bytes meant;
-    struct pawl_diag diag;
     if (codec_decode(&schema_workers, body, arena, &wanted, NULL) != PAWL_OK ||
         wanted.worker.size == 0 ||
         caller_permit_read(caller_credential(partition, connection), REQUEST_WORKER_DRAIN, body,
-                           arena, &diag) != PAWL_OK ||
-        registry_answer(partition, body, arena, &meant, &diag) != PAWL_OK)
-        return true;
-    return role_decides(partition) &&
-           act_note(partition, origin, wanted.is_over ? "worker-resumed" : "worker-drained",
-                    wanted.worker);
+                           arena, diag) != PAWL_OK)
+        return PAWL_OK;
+    if (!role_decides(partition))
+        return PAWL_E_BUSY;
+    TRY(registry_answer(partition, body, arena, &meant, diag));
+    return act_note(partition, origin, wanted.is_over ? "worker-resumed" : "worker-drained",
+                    wanted.worker)
+               ? PAWL_OK
+               : PAWL_E_BUSY;
 }
 
 static void take_read(struct partition *partition, struct client_connection *connection,
                       const struct msg_request *request, struct origin origin)
 {
-    const bool is_noted = request->kind == REQUEST_BACKUP
-                              ? backup_note(partition, connection, request->body, origin)
-                          : request->kind == REQUEST_WORKER_DRAIN
-                              ? drain_note(partition, connection, request->body, origin)
-                              : true;
-    if (is_noted)
+    struct pawl_diag diag;
+    enum pawl_error error = PAWL_OK;
+    diag.text[0] = '\0';
+    if (request->kind == REQUEST_BACKUP)
+        error = backup_note(partition, connection, request->body, origin);
+    else if (request->kind == REQUEST_WORKER_DRAIN)
+        error = drain_note(partition, connection, request->body, origin, &diag);
+    if (error == PAWL_OK)
         reads_take(partition, request, origin);
     else
-        answer_error(partition->replica, origin, PAWL_E_BUSY);
+        connection_respond(partition->replica, origin, error, bytes_string(diag.text),
+                           bytes_of(NULL, 0), 0);
 }
 
 /* Earlier releases ask without a body. */

@@ -533,6 +533,21 @@ static void test_credentials_are_known_after_a_restart(void **state)
     assert_int_equal(attach(single, 2), PAWL_E_UNAUTHENTICATED);
 }
 
+/* Else one that attaches during the read round would be drained, and nothing be on record. */
+static void test_drain_that_means_nobody_is_refused_as_it_comes(void **state)
+{
+    (void)state;
+    struct single single;
+    single_begin_with_followers(&single);
+    single_attach(&single, 1, 1, 1);
+    single.are_followers_silent = true;
+    single_request(&single, 1, 1, 1, 1, REQUEST_WORKER_DRAIN, &schema_workers,
+                   &(struct msg_workers){.worker = BYTES_LITERAL("late")});
+    assert_true(single.answers[1].is_here);
+    assert_int_equal(single.answers[1].error, PAWL_E_NOT_FOUND);
+    single_end(&single);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -553,6 +568,7 @@ int main(void)
         TEST(test_a_credential_ends_with_its_time),
         TEST(test_a_worker_gets_nothing_in_the_turn_that_ends_his_time),
         TEST(test_credentials_are_known_after_a_restart),
+        cmocka_unit_test(test_drain_that_means_nobody_is_refused_as_it_comes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
