@@ -148,19 +148,20 @@ def case_requests(test):
 
 
 def case_secrets(test):
+    """All of them end with a word that no port, id or time holds by chance."""
     def guarded(asked):
-        if asked.headers.get('x-key') != 'key-4711' or asked.query.get('also') != 'other-4711':
+        if asked.headers.get('x-key') != 'key-zulu' or asked.query.get('also') != 'other-zulu':
             return 403, {}, f'no way, {asked.headers.get("x-key")}'
         return 200, {}, 'welcome'
     os.mkdir(test.path('secrets'))
-    test.write('secrets/stock-key', 'key-4711\n')
-    test.write('secrets/account', json.dumps({'username': 'ada', 'password': 'pass-4711'}))
+    test.write('secrets/stock-key', 'key-zulu\n')
+    test.write('secrets/account', json.dumps({'username': 'ada', 'password': 'pass-zulu'}))
     shop = Shop(test, {
         '/key': guarded, '/refused': lambda asked: (500, {}, f'{asked.headers} are wrong'),
         '/basic': lambda asked: (
-            200 if asked.headers.get('authorization') == basic('ada', 'pass-4711') else 401, {}, '')
+            200 if asked.headers.get('authorization') == basic('ada', 'pass-zulu') else 401, {}, '')
     }, '--allow', '127.0.0.1', '--secrets', test.path('secrets'),
-                environment={'PAWL_SECRET_OTHER_KEY': 'other-4711'})
+                environment={'PAWL_SECRET_OTHER_KEY': 'other-zulu'})
     at = shop.stub.at
     use = {'secrets': ['stock-key', 'other-key', 'account', 'nowhere'],
            'authentications': {'mine': {'basic': {'use': 'account'}}}}
@@ -171,20 +172,20 @@ def case_secrets(test):
     shop.result([{'ask': _get({'uri': at('/basic'), 'authentication': {'use': 'mine'}})}], use=use)
     error = shop.error([{'ask': _get(at('/refused'),
                                      headers={'X-Key': 'a ${ $secrets.stock-key }'})}], use=use)
-    test.check('no error shows one', '***' in error['detail'] and '4711' not in error['detail'],
+    test.check('no error shows one', '***' in error['detail'] and 'zulu' not in error['detail'],
                error)
     smuggled = shop.run([{'ask': _get(at('/key'), headers='${ .headers }')}],
                         {'headers': {'X-Key': [{'secret': ['stock-key']}]}, 'secrets':
                          [['headers', 'X-Key']]}, use)
     test.check('data cannot name one', smuggled.code == 7
-               and all('4711' not in str(asked.headers) for asked in shop.stub.of('/key')[1:]),
+               and all('zulu' not in str(asked.headers) for asked in shop.stub.of('/key')[1:]),
                smuggled)
     gone = shop.error([{'ask': _get(at('/key?also=${ $secrets.nowhere }'))}], use=use)
     test.check('one that is not there is an error of its own',
                gone['type'].endswith('authorization') and gone['status'] == 403, gone)
     shop.cluster.nodes[0].stop()
     files = [path for path in pathlib.Path(shop.cluster.nodes[0].data).rglob('*') if path.is_file()]
-    test.check('no node has a secret', files and not any(b'4711' in path.read_bytes()
+    test.check('no node has a secret', files and not any(b'zulu' in path.read_bytes()
                                                          for path in files))
 
 
@@ -398,7 +399,7 @@ def case_programs(test):
     shop = Shop(test, {'/script.py': lambda asked: (200, {'Content-Type': 'text/plain'},
                                                     'print("from afar")')},
                 '--allow', 'private',
-                types=('shell', 'script'), environment={'PAWL_SECRET_KEY': 'key-4711'})
+                types=('shell', 'script'), environment={'PAWL_SECRET_KEY': 'key-zulu'})
 
     def shell(command, **more):
         return {'command': command, **more}
@@ -414,13 +415,13 @@ def case_programs(test):
     test.check('or the code alone', run(shell('exit 4'), **{'return': 'code'}) == 4)
     test.check('or nothing', run(shell('echo a'), **{'return': 'none'}) is None)
     use = {'secrets': ['key']}
-    kept = run(shell('test "$KEY" = key-4711 && env | grep -c PAWL_SECRET', environment={
+    kept = run(shell('test "$KEY" = key-zulu && env | grep -c PAWL_SECRET', environment={
         'KEY': '${ $secrets.key }'}), use=use, **{'return': 'all'})
     test.check('it gets its secrets and no others', kept['stdout'] == '0\n', kept)
     error = shop.error([{'run': {'run': {'shell': shell(
         'echo "no $KEY" >&2; exit 69', environment={'KEY': '${ $secrets.key }'})}}}], use=use)
     test.check('a code is an error', error['type'].endswith('communication')
-               and 'no ***' in error['detail'] and 'key-4711' not in shop.connector.log(), error)
+               and 'no ***' in error['detail'] and 'key-zulu' not in shop.connector.log(), error)
     begun = run(shell('cat >"$FILE"; while [ -e "$FILE" ]; do sleep 0.1; done', stdin='later',
                       environment={'FILE': test.path('begun')}), {'a': 1}, **{'await': False})
     test.check('one that is only begun gives the input', begun == {'a': 1}, begun)
