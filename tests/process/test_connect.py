@@ -69,6 +69,15 @@ class Shop:
         self.test.check('it fails', outcome.code == 7, outcome)
         return outcome.json
 
+    def error_in_the_middle(self, task, has_begun):
+        """Of a task whose time is up while it is done: after a second, or as much more as a busy
+        machine needs to begin it."""
+        for seconds in (1, 4, 16):
+            error = self.error([{'late': {**task, 'timeout': {'after': f'PT{seconds}S'}}}])
+            if has_begun():
+                break
+        return error
+
 
 def _get(endpoint, **more):
     return {'call': 'http', 'with': {'method': 'get', 'endpoint': endpoint, **more}}
@@ -325,7 +334,7 @@ def case_hostile(test):
     at = shop.stub.at
     large = shop.error([{'get': _get(at('/huge'))}])
     test.check('an answer has an end', '1 MiB of content' in large['detail'], large)
-    late = shop.error([{'get': {**_get(at('/endless')), 'timeout': {'after': 'PT1S'}}}])
+    late = shop.error_in_the_middle(_get(at('/endless')), lambda: shop.stub.of('/endless'))
     test.check('and a time', late['type'].endswith('timeout'), late)
     wait_until('its request to end with the step', left.is_set)
     half = shop.error([{'get': _get(at('/dropped'))}])
@@ -539,8 +548,8 @@ case "$*" in *slow*) exec sleep 600 ;; esac
     test.check('a container is run', told == 'A is b\n' and asked() == [
         'run -i --name one --pull=never --rm -e A -p 8080:80 -v /a:/b alpine sh -c echo sh x'],
                asked())
-    late = shop.error([{'run': {'run': {'container': {'image': 'slow'}},
-                                'timeout': {'after': 'PT1S'}}}])
+    late = shop.error_in_the_middle({'run': {'container': {'image': 'slow'}}},
+                                    lambda: any('slow' in line for line in asked()))
     test.check('its time is up', late['type'].endswith('timeout'), late)
     wait_until('it to be removed', lambda: asked()[-1].startswith('rm -f pawl-'))
 
