@@ -1,6 +1,7 @@
 """What has ended long ago goes into files, and only then from the cluster, whoever is killed."""
 import json
 import os
+import signal
 import subprocess
 
 from cluster import main, wait_until
@@ -11,6 +12,7 @@ do:
   - first: { wait: PT1H }
 '''
 OLD = ('--older-than', '1s')
+WRITING, DELETING = 'writing', 'deleting'
 
 
 def _lines(folder):
@@ -53,7 +55,7 @@ def case_what_is_written(test):
     _open(test)
     _start(test, 'order', 'one', 'two', 'open')
     _start(test, 'refund', 'other')
-    _end(test, 'one', 'two', 'other')
+    _end(test, 'other', 'one', 'two')  # old enough when they are: --follow looks once a minute
     before, folder = _histories(test, ('one', 'two', 'other')), test.path('archive')
 
     def is_archived(left):
@@ -84,34 +86,54 @@ def case_what_is_written(test):
     test.check('one at a time', second.code != 0 and 'another pawl archive' in second.err, second)
 
 
-def _files(folder):
-    return os.listdir(folder) if os.path.exists(folder) else []
+def _has_file(folder, prefix):
+    return os.path.exists(folder) and any(name.startswith(prefix) for name in os.listdir(folder))
 
 
-def case_killed_at_any_moment(test):
-    cluster = _open(test, 3)
-    names = [f'w-{i}' for i in range(60)]
+def _kill_archiver(test, folder, moment, has_come):
+    """At that moment, or as soon after it as this process gets its turn."""
+    archiver = test.spawn('archiver', test.words('archive', folder, *OLD, namespace='shop'))
+    wait_until(moment, lambda: has_come() or not archiver.is_running(), every_s=0.001)
+    archiver.kill()
+    test.check('it does not fail by itself', archiver.wait() in (0, -signal.SIGKILL),
+               archiver.log())
+
+
+def _archive_under_kills(test, cluster, folder, names):
+    """What the kills have interrupted."""
     _start(test, 'order', *names)
     _end(test, *names)
-    before, folder = _histories(test, names), test.path('archive')
+    before = _histories(test, names)
     wait_until('them to be old enough', lambda: test.pawl_ok(
         'wf', 'count', 'ended < 1s ago', namespace='shop').out == f'{len(names)}\n')
-    moments = {'a file is begun': lambda: any(name.startswith('unfinished')
-                                              for name in _files(folder)),
-               'a file is whole': lambda: any(name.startswith('2') for name in _files(folder)),
-               'some are deleted': lambda: len(_there(test)) < len(names)}
-    for moment, has_come in moments.items():
-        archiver = test.spawn('archiver', test.words('archive', folder, *OLD, namespace='shop'))
-        wait_until(moment, has_come, every_s=0.001)
-        archiver.kill()
-    cluster.leader().kill()
+    _kill_archiver(test, folder, 'a file is begun', lambda: _has_file(folder, 'unfinished'))
+    met = {WRITING} if _has_file(folder, 'unfinished') else set()
+    _kill_archiver(test, folder, 'a file is whole', lambda: _has_file(folder, '2'))
+    _kill_archiver(test, folder, 'some are deleted', lambda: len(_there(test)) < len(names))
+    leader = cluster.leader()
+    leader.kill()
     test.pawl_ok('archive', folder, *OLD, namespace='shop')
     test.check('all are deleted in the end', not _there(test))
     lines = _lines(folder)
     test.check('nobody is lost', {line['workflow']['workflowId'] for line in lines} == set(names),
                len(lines))
-    test.check('whoever is there twice is the same', len(lines) > len(names) and all(
+    test.check('whoever is there twice is the same', all(
         line['events'] == before[line['workflow']['workflowId']] for line in lines), len(lines))
+    leader.start()
+    return met | {DELETING} if len(lines) > len(names) else met
+
+
+def case_killed_at_any_moment(test):
+    """The moments last milliseconds. A kill that comes too late must do no harm either, and then
+    it is all done again with other workflows."""
+    cluster = _open(test, 3)
+    met = set()
+    for turn in range(10):
+        met |= _archive_under_kills(test, cluster, test.path(f'archive-{turn}'),
+                                    [f'w-{turn}-{i}' for i in range(60)])
+        if met == {WRITING, DELETING}:
+            break
+    test.check('it was killed in the middle of both', met == {WRITING, DELETING}, met)
 
 
 main([case_what_is_written, case_killed_at_any_moment])
