@@ -51,16 +51,14 @@ def case_ask_while_nobody_leads(test):
     cluster = test.cluster(3).form()
     test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
     request = str(uuid.uuid4())
-    words = ['-o', 'json', '--timeout', '3s', 'wf', 'start', 'hold', '--id', 'late', '--request',
-             request]
-    leader = cluster.leader()
-    for node in cluster.followers():
+    words = ['-o', 'json', 'wf', 'start', 'hold', '--id', 'late', '--request', request]
+    followers = cluster.followers()
+    for node in followers:
         node.kill()
-    unknown = test.pawl(*words, namespace='shop')
+    unknown = test.pawl('--timeout', '3s', *words, namespace='shop')
     test.check('without a quorum a start is not acknowledged', unknown.code == 5, unknown)
-    for node in cluster.nodes:
-        if node is not leader:
-            node.start(wait=False)
+    for node in followers:
+        node.start(wait=False)
     cluster.leader()
     late = test.pawl_ok(*words, namespace='shop').json
     again = test.pawl_ok(*words, namespace='shop').json
