@@ -52,6 +52,7 @@ def _kill_while_copying(test, node):
         return os.path.exists(node.path('compacting'))
     wait_until('a copy to be made', is_copying, every_s=0.001)
     node.kill()
+    asked[-1].kill()  # it would ask the node's next life for another copy
 
 
 def case_under_load(test):
