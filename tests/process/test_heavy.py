@@ -36,9 +36,17 @@ def _metric(node, name):
     return float(node.metrics().split(f'\npawl_{name} ')[1].split()[0])
 
 
+def _computed(nodes):
+    return sum(_metric(node, 'computations_total') for node in nodes)
+
+
+def _term(cluster):
+    return cluster.leader().status()['term']
+
+
 def _computing(cluster):
     """The node that is at it, once the starts and a part of the rest are computed."""
-    if sum(_metric(node, 'computations_total') for node in cluster.nodes) < 1.5 * RUNS:
+    if _computed(cluster.nodes) < 1.5 * RUNS:
         return None
     return next((node for node in cluster.nodes if _metric(node, 'commands_computing') > 0), None)
 
@@ -77,20 +85,27 @@ def case_work_without_end_hinders_nobody(test):
 
 
 def case_largest_definition_is_compiled_beside_the_loop(test):
+    """Whoever comes to lead meanwhile compiles it once more."""
     cluster = test.watched(3).form()
     fields = ', '.join(f"{name}: '${{ .a + {n} | abs }}'" for n, name in enumerate('abcde'))
     tasks = ''.join(f'  - t{i}: {{ set: {{ {fields} }} }}\n' for i in range(990))
     text = LIGHT.replace('light', 'large').split('do:')[0] + 'do:\n  - look: { call: look }\n'
-    first = cluster.leader()
+    term = _term(cluster)
     test.pawl_ok('def', 'deploy', test.write('large.yaml', text + tasks))
     test.pawl_ok('wf', 'start', 'large', '--id', 'w', '-i', '{"a": 1}')
-    test.check('for its deployment and its first run', _metric(first, 'computations_total') == 2)
+    count, elections = _computed(cluster.nodes), _term(cluster) - term
+    test.check('for its deployment and its first run', 2 <= count <= 2 + elections,
+               (count, elections))
+    first = cluster.leader()
     longest_s = _metric(first, 'turn_longest_seconds')
     first.kill()
+    before = _computed(cluster.running())
     test.check('the next leader shows the run', test.pawl('wf', 'show', 'w').code == 0)
     test.spawn('worker', test.words('run', '--type', 'look', '--', 'echo', '{"a": 1}'))
     test.check('and ends it', test.pawl_ok('wf', 'result', 'w').json['e'] == 5)
-    test.check('having compiled it once', _metric(cluster.leader(), 'computations_total') == 1)
+    count, elections = _computed(cluster.running()), _term(cluster) - term
+    test.check('having compiled it once', 1 <= count <= before + elections,
+               (count, before, elections))
     longest_s = max(longest_s, _metric(cluster.leader(), 'turn_longest_seconds'))
     test.note(f'the longest turn of both leaders: {longest_s * 1000:.0f} ms')
 

@@ -47,10 +47,10 @@ class Terminal:
 
     def shows(self, pattern):
         wait_until(f'{pattern!r} on the screen',
-                   lambda: re.search(pattern, '\n'.join(self.frame())) or self._fail())
+                   lambda: re.search(pattern, '\n'.join(self.frame())) or self.fail())
         return self.frame()
 
-    def _fail(self):
+    def fail(self):
         raise Failed('\n'.join(self.frame()) or self.said[-1000:])
 
     def end(self):
@@ -101,9 +101,12 @@ def case_once(test):
 
 def case_in_a_terminal(test):
     cluster = _open(test, 3)
-    leader = cluster.leader()
     screen = Terminal(test, 'top', '--every', '100ms')
-    screen.shows(rf': {leader.name} leads, 1 more may fail')
+
+    def shown_leader():
+        node = cluster.leader()
+        return f': {node.name} leads, 1 more may fail' in '\n'.join(screen.frame()) and node
+    leader = wait_until('who leads on the screen', lambda: shown_leader() or screen.fail())
     screen.shows(r'payment.charge +3 ')
     test.check('titles stand out', '\x1b[1m' in screen.said)
     leader.kill()

@@ -124,27 +124,47 @@ def case_limits(test):
     _soon(test, 'second', 'worker-has-it', "^'payment.charge' is being done")
 
 
-def case_drain(test):
-    cluster = _open(test, 3)
+def _drained_worker(test):
+    """Its name."""
     worker = _worker(test, 'till', 'payment.charge', 'echo {}')
-    wait_until('the worker is there', lambda: _workers(test, 'ls'))
-    place = f'{_workers(test, "ls")[0]["host"]}:{worker.pid}'
-    drained = _workers(test, 'drain', place)
+    found = wait_until('the worker is there', lambda: _workers(test, 'ls'))
+    place = f'{found[0]["host"]}:{worker.pid}'
+    drained = wait_until('whoever leads to know it', lambda: _workers(test, 'drain', place))
     test.check('a drained worker says so', [one['state'] for one in drained] == ['drained'],
                drained)
+    return place
+
+
+def _acts(test, place):
+    acts = test.pawl_ok('-o', 'json', 'audit').json['acts']
+    return [act['act'] for act in acts if act['detail'] == place]
+
+
+def case_drain(test):
+    """With one node: it holds only as long as the same one leads."""
+    _open(test, 1)
+    place = _drained_worker(test)
     _start(test, 'first', 'step')
     _soon(test, 'first', 'workers-drained', "^all workers of 'payment.charge' are drained")
     _workers(test, 'drain', place, '--over')
     test.pawl_ok('wf', 'result', 'first', namespace='shop')
     _workers(test, 'drain', place)
+    acts = _acts(test, place)
+    test.check('who did that is on record',
+               acts == ['worker-drained', 'worker-resumed', 'worker-drained'], acts)
+
+
+def case_drain_ends_with_the_leader(test):
+    cluster = _open(test, 3)
+    place = _drained_worker(test)
     _start(test, 'second', 'step')
     cluster.leader().kill()
     test.pawl_ok('wf', 'result', 'second', namespace='shop')
+    found = wait_until('the worker is there', lambda: _workers(test, 'ls'))
     test.check('the next leader knows the worker, and hands it steps',
-               [one['state'] for one in _workers(test, 'ls')] == ['serving'])
-    acts = test.pawl_ok('-o', 'json', 'audit').json['acts']
-    test.check('who did that is on record', [act['act'] for act in acts if act['detail'] == place]
-               == ['worker-drained', 'worker-resumed', 'worker-drained'], acts)
+               [one['state'] for one in found] == ['serving'], found)
+    acts = _acts(test, place)
+    test.check('the record stays', acts == ['worker-drained'], acts)
 
 
 def _incidents(test, *words):
@@ -204,4 +224,5 @@ def case_incidents(test):
     test.check('there is nothing left to resolve', again.code == 3, again)
 
 
-main([case_each_reason, case_workers, case_limits, case_drain, case_incidents])
+main([case_each_reason, case_workers, case_limits, case_drain, case_drain_ends_with_the_leader,
+      case_incidents])
