@@ -63,6 +63,12 @@ def case_delete(test):
     test.check('and deleted by that name', 'first' not in kept, kept)
 
 
+def _rules(test, namespace):
+    """The table, without the line that follows it until the leader has had its next look."""
+    listed = test.pawl_ok('retention', 'ls', namespace=namespace).out
+    return listed.removesuffix('(what had ended before is still being looked through)\n')
+
+
 def case_rules(test):
     cluster = _shop(test)
     for name in ('before', 'open', 'later'):
@@ -75,10 +81,10 @@ def case_rules(test):
     test.check('too short a time is refused', short.code == 1 and 'ten seconds' in short.err, short)
     test.pawl_ok('retention', 'set', '10s', namespace='shop')
     test.pawl_ok('retention', 'set', 'forever', '--definition', 'kept', namespace='shop')
-    rules = test.pawl_ok('retention', 'ls', namespace='shop').out
+    rules = _rules(test, 'shop')
     test.check('the rules are listed', re.search(r'(?m)^shop +\(all others\) +10s$', rules)
                and re.search(r'(?m)^shop +kept +for ever$', rules), rules)
-    everywhere = test.pawl_ok('retention', 'ls').out
+    everywhere = _rules(test, None)
     test.check('those of all namespaces, unless one is named', everywhere == rules, everywhere)
     _end(test, 'later')
     cluster.leader().kill()

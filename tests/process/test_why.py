@@ -88,8 +88,9 @@ def case_workers(test):
     test.check('the worker is listed', len(found) == 1 and found[0]['pid'] == worker.pid
                and found[0]['types'] == ['payment.charge'] and found[0]['taken'] == 1
                and found[0]['free'] == 0 and found[0]['state'] == 'serving', found)
-    test.check('and has a name', _workers(test, 'show', f'{found[0]["host"]}:{worker.pid}')
-               == found, found)
+    shown = _workers(test, 'show', f'{found[0]["host"]}:{worker.pid}')
+    test.check('and has a name',  # `since` is reckoned anew each time, by a clock that is corrected
+               [dict(one, since=0) for one in shown] == [dict(found[0], since=0)], (shown, found))
     table = test.pawl_ok('worker', 'ls').out.split('\n\n')[0].splitlines()  # queues follow
     test.check('a table has a line for each, of all namespaces', table[0].startswith('PROGRAM')
                and len(table) == 2 and ' shop ' in table[1], table)
