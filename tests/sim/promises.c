@@ -234,6 +234,9 @@ static void step_handed_out(const struct page *page, struct story *story,
     }
     step->is_undo = row.is_undo;
     step->child = row.is_child ? row.session : (struct id128){.byte = {0}};
+    struct story *child = child_of(page->promises, step);
+    if (child != NULL && !step->is_undo) /* it goes on with its parent */
+        child->unwanted_us = 0;
     if (story->unwanted_us != 0 && !step->is_undo &&
         page->sim->events.now_us > story->unwanted_us + CHILD_US_MAX)
         sim_fail(page->sim, "P9", "entry %llu hands out a step of %s, for which nobody waits",

@@ -275,6 +275,7 @@ enum errand_kind {
     ERRAND_TERMINATE = 3, /* nor is what it has done to be undone */
     ERRAND_UNDO = 4,      /* what it has done is to be undone, and that is a step */
     ERRAND_REPORT = 5,    /* it has ended, and the step with it */
+    ERRAND_RETRY = 6,     /* it has had the step before, and is to go on with it */
 };
 
 /* What one run wants of another: decided for that one as a command of its own, in the same turn. */

@@ -2,7 +2,7 @@
  *
  * 1. Such a step is like any other: it has a fence, completes or fails once, is tried again, timed
  * out or withdrawn. Where others name the session of a worker it names the workflow id of its
- * child, which is drawn for each attempt.
+ * child, which is drawn for each attempt that a definition makes.
  * 2. What one run wants of another is an errand: a timer that is due at once, and whose command
  * concerns that other run alone. It is decided in the same turn, so that a chain costs one quorum
  * round; and it is a row, so that whoever leads next finds it.
@@ -12,15 +12,19 @@
  * and the newest one both name the namespace that asks. So who gave it can take it back.
  * 5. In the past of a fork a child is what it was then, and so is a refusal. What begins anew there
  * is an errand like any other, and needs the consent of today.
+ * 6. When a person has a run go on that has failed, its child goes on too: another one would do
+ * again what that one has done. Only one that has undone its work, or is gone, has a successor.
  */
 #include "workflow/run/child.h"
 
+#include "proto/peer_messages.h"
 #include "workflow/definition/document.h"
 #include "workflow/definition/node.h"
 #include "workflow/definition/version.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/fault.h"
+#include "workflow/run/step.h"
 #include "workflow/run/value.h"
 
 /* ---- errands on their way ---- */
@@ -210,11 +214,97 @@ enum pawl_error wf_child_start(struct decide *decide, struct run *run, struct by
                : errand_send_at(decide, run, link_due_us(decide, run, links), *child_out, &errand);
 }
 
+/* It ends when all that it has done is undone, or has ended so. */
+static bool is_undone(const struct run_row *child)
+{
+    const struct token_row *tokens = child->tokens.elements;
+    for (size_t i = 0; i < child->tokens.count; i++)
+        if (tokens[i].undoing.is_for_cancel || tokens[i].undoing.is_for_fault)
+            return true;
+    return child->status == RUN_CANCELLED ||
+           (child->status == RUN_FAULTED && child->tokens.count == 0);
+}
+
+static enum pawl_error refuse_child(struct decide *decide, const struct step_row *step,
+                                    const char *why)
+{
+    char text[37];
+    id128_format(step->session, text);
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT, "the workflow %s, which it runs, %s",
+                     text, why);
+}
+
+/* Where the child has failed, a step may run at most once, and may have. */
+static enum pawl_error doubt_check(struct decide *decide, const struct step_row *step,
+                                   const struct run *child)
+{
+    const struct token_row *places = child->failed.elements;
+    for (size_t i = 0; i < child->failed.count; i++) {
+        struct step_row over;
+        if (!places[i].awaited.is_at_most_once || !step_was_out(&places[i].awaited))
+            continue;
+        TRY(wf_step_get(decide, child, places[i].step, &over));
+        if (over.state == STEP_ABANDONED)
+            return refuse_child(decide, step,
+                                "has a step that may run at most once, and may have: help that "
+                                "workflow on first, then retry this one");
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error going_on_check(struct decide *decide, struct run *run,
+                                      const struct step_row *step, struct id128 id)
+{
+    struct run child;
+    struct bytes given = step->arguments, taken;
+    TRY(wf_run_load(decide, id, &child));
+    if (child.row.status == RUN_TERMINATED)
+        return refuse_child(decide, step,
+                            "was terminated, and what it had done was not undone: skip goes on "
+                            "without it, move to its task does all of it again");
+    if (step->arguments_value != 0)
+        TRY(wf_value_get(decide, run, step->arguments_value, &given));
+    TRY(wf_value_get(decide, &child, child.row.input, &taken));
+    if (!bytes_equal(given, taken))
+        return refuse_child(decide, step,
+                            "has begun with another input: cancel that workflow first, or move to "
+                            "its task, which does all of it again");
+    if (decide->context->level < LEVEL_CHILDREN_GO_ON)
+        return refuse_child(decide, step, "can go on with it once all nodes run this release");
+    return doubt_check(decide, step, &child);
+}
+
+enum pawl_error wf_child_offer(struct decide *decide, struct run *run, struct token *token,
+                               struct step_row *step)
+{
+    struct run_row child;
+    struct id128 id;
+    if (step->is_undo)
+        return wf_step_hand_out(decide, run, token, step, step->session);
+    const enum pawl_error error =
+        id128_is_none(step->session)
+            ? PAWL_E_NOT_FOUND
+            : find_child(&decide->changes, run->id, step->session, &id, &child);
+    if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && is_undone(&child)))
+        return wf_step_hand_out(decide, run, token, step, wf_id_make(decide));
+    TRY(error);
+    TRY(going_on_check(decide, run, step, id));
+    return wf_step_hand_out(decide, run, token, step, step->session);
+}
+
+/* The token still has the step as it was before this hand-out. */
+static enum errand_kind kind_of(const struct run *run, uint32_t number, const struct step_row *step)
+{
+    const struct id128 before = wf_step_token(run, number)->row.awaited.session;
+    if (step->is_undo)
+        return ERRAND_UNDO;
+    return id128_equal(before, step->session) ? ERRAND_RETRY : ERRAND_START;
+}
+
 enum pawl_error wf_child_send(struct decide *decide, struct run *run, uint32_t number,
                               const struct step_row *step)
 {
-    struct errand errand =
-        errand_of(run, step->is_undo ? ERRAND_UNDO : ERRAND_START, step->session);
+    struct errand errand = errand_of(run, kind_of(run, number, step), step->session);
     errand.parent = (struct parent){.run = run->id,
                                     .step = number,
                                     .fence = step->fence,
@@ -222,7 +312,7 @@ enum pawl_error wf_child_send(struct decide *decide, struct run *run, uint32_t n
                                     .links = run->row.parent.links,
                                     .priority = run->row.priority};
     errand.type = step->type;
-    if (!step->is_undo) {
+    if (errand.kind == ERRAND_START) {
         errand.value = step->arguments;
         if (step->arguments_value != 0)
             TRY(wf_value_get(decide, run, step->arguments_value, &errand.value));
@@ -268,7 +358,8 @@ enum pawl_error wf_child_ended(struct decide *decide, struct run *run)
     if (run->row.result != 0)
         TRY(wf_value_get(decide, run, run->row.result, &result));
     TRY(wf_child_report(decide, run, (enum run_status)run->row.status, result));
-    if (run->undo_count == 0) /* else its parent may have it undone, whatever a person does first */
+    /* Else its parent may have it undone, whatever a person has it do first. */
+    if (run->undo_count == 0 && run->failed.count == 0)
         run->row.parent.step = 0;
     return PAWL_OK;
 }
@@ -283,6 +374,7 @@ enum pawl_error wf_child_is_needed(struct decide *decide, const struct run_row *
     const enum pawl_error error = find_run(&decide->changes, row->parent.run, &parent);
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
-    *is_needed_out = run_status_is_open(parent.status) || parent.undos.count > 0;
-    return error;
+    TRY(error);
+    *is_needed_out = parent.tokens.count > 0 || parent.undos.count > 0; /* it may go on, or undo */
+    return PAWL_OK;
 }

@@ -58,7 +58,7 @@ struct command {
         uint32_t error;   /* enum pawl_error */
         struct bytes detail, found;
     } past;
-    struct parent parent; /* CMD_START: the run that wants it */
+    struct parent parent; /* CMD_START, a retry of a child: the run that wants it */
     bool is_scheduled;    /* CMD_START: nobody asks for it, it is time */
     bool leaves_undos;    /* CMD_STEP_REPORT, of a child: what it has done can be undone */
     union {

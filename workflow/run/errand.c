@@ -118,6 +118,24 @@ static enum pawl_error start_refused(struct decide *decide, const struct errand 
     return report_take(decide, &report);
 }
 
+/* Another namespace may have taken its consent back by now: then the decision's diag says so. */
+static enum pawl_error consent_check(struct decide *decide, const struct errand *errand,
+                                     enum pawl_error *refusal_out)
+{
+    const struct child_name child = wf_child_name(errand);
+    struct bytes type;
+    *refusal_out = PAWL_OK;
+    if (bytes_equal(child.namespace_name, errand->namespace_name))
+        return PAWL_OK;
+    const enum pawl_error error = wf_child_type(decide, errand->namespace_name, child, &type);
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+    const struct bytes why = decide->fault.problem.detail;
+    *refusal_out =
+        diag_fail(&decide->decision->diag, error, "%.*s", (int)why.size, (const char *)why.data);
+    return PAWL_OK;
+}
+
 static enum pawl_error start_take(struct decide *decide, const struct errand *errand)
 {
     enum pawl_error refusal;
@@ -125,18 +143,11 @@ static enum pawl_error start_take(struct decide *decide, const struct errand *er
     struct parent parent = errand->parent;
     if (child.name.size == 0)
         return PAWL_E_CORRUPT;
-    if (!bytes_equal(child.namespace_name, errand->namespace_name)) { /* it may not, by now */
-        struct bytes type;
-        const enum pawl_error error = wf_child_type(decide, errand->namespace_name, child, &type);
-        if (error == PAWL_E_EXPRESSION) {
-            const struct bytes why = decide->fault.problem.detail;
-            (void)diag_fail(&decide->decision->diag, error, "%.*s", (int)why.size,
-                            (const char *)why.data);
-            return start_refused(decide, errand, error);
-        }
-        TRY(error);
+    TRY(consent_check(decide, errand, &refusal));
+    if (refusal != PAWL_OK)
+        return start_refused(decide, errand, refusal);
+    if (!bytes_equal(child.namespace_name, errand->namespace_name))
         parent.priority = 0; /* who goes first there is not for others to say */
-    }
     const struct command start = {.kind = CMD_START,
                                   .request = errand->child,
                                   .parent = parent,
@@ -254,6 +265,67 @@ static enum pawl_error undo_take(struct decide *decide, const struct errand *err
                                               : undo_closed(decide, &run);
 }
 
+/* decide->command is a retry of a child that has failed, in the name of its parent. */
+static enum pawl_error child_retry(struct decide *decide)
+{
+    struct run run;
+    TRY(wf_run_load(decide, decide->command->control.run, &run));
+    run.row.parent = decide->command->parent;
+    return wf_control_carry_out(decide, &run);
+}
+
+/* refusal_out: PAWL_OK, or the decision's diag says why it does not go on. */
+static enum pawl_error failed_retry(struct decide *decide, const struct errand *errand,
+                                    const struct run *run, enum pawl_error *refusal_out)
+{
+    const struct command command = {
+        .kind = CMD_CONTROL,
+        .parent = run->row.parent,
+        .control = {.act = CONTROL_RETRY,
+                    .run = run->id,
+                    .namespace_name = run->row.namespace_name,
+                    .reason = BYTES_LITERAL("the workflow that runs this one goes on")}};
+    TRY(consent_check(decide, errand, refusal_out));
+    if (*refusal_out != PAWL_OK)
+        return PAWL_OK;
+    return wf_decide_if_allowed(decide, &command, child_retry, refusal_out);
+}
+
+/* Its parent waits for it again. If it cannot go on, the step fails for good: a try must not begin
+ * another child in its place. */
+static enum pawl_error retry_take(struct decide *decide, const struct errand *errand)
+{
+    struct run run;
+    struct id128 id;
+    enum pawl_error refusal;
+    char text[37];
+    const enum pawl_error error =
+        find_child(&decide->changes, errand->parent.run, errand->child, &id, &run.row);
+    if (error == PAWL_E_NOT_FOUND) {
+        struct errand report = *errand;
+        report.status = RUN_TERMINATED;
+        report.value = BYTES_LITERAL("the workflow was deleted");
+        return report_take(decide, &report);
+    }
+    TRY(error);
+    TRY(wf_run_load(decide, id, &run));
+    const uint8_t priority = run.row.parent.priority;
+    run.row.parent = errand->parent;
+    run.row.parent.priority = priority;
+    if (run.failed.count > 0) {
+        TRY(failed_retry(decide, errand, &run, &refusal));
+        if (refusal == PAWL_OK)
+            return PAWL_OK;
+        id128_format(errand->child, text);
+        TRY(wf_child_report(decide, &run, RUN_TERMINATED,
+                            wf_text(decide, "the workflow %s cannot go on: %s", text,
+                                    decide->decision->diag.text)));
+    } else if (!run_status_is_open(run.row.status)) {
+        TRY(wf_child_ended(decide, &run));
+    }
+    return wf_header_put(decide, id, &run.row, false);
+}
+
 enum pawl_error wf_errand(struct decide *decide, const struct errand *errand)
 {
     switch ((enum errand_kind)errand->kind) {
@@ -264,6 +336,8 @@ enum pawl_error wf_errand(struct decide *decide, const struct errand *errand)
         return end_take(decide, errand);
     case ERRAND_UNDO:
         return undo_take(decide, errand);
+    case ERRAND_RETRY:
+        return retry_take(decide, errand);
     case ERRAND_REPORT:
         return report_take(decide, errand);
     }

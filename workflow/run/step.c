@@ -283,8 +283,7 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
         return wf_step_put(decide, run, token, step);
     }
     if (step->is_child)
-        return wf_step_hand_out(decide, run, token, step,
-                                step->is_undo ? step->session : wf_id_make(decide));
+        return wf_child_offer(decide, run, token, step);
     step->ready_us = decide->context->now_us;
     const bool is_late = step->deadline_us != 0 && step->deadline_us <= step->ready_us;
     const bool can_go = !is_late && decide->decision->handout_count < HANDOUTS_MAX;

@@ -118,7 +118,21 @@ enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct t
     return undo_add(decide, run, &undo);
 }
 
-/* Another attempt is another child, which undoes only what it has done itself. */
+enum pawl_error wf_undo_drop_child(struct decide *decide, struct run *run, struct id128 child)
+{
+    char text[37];
+    uint32_t number = 0;
+    id128_format(child, text);
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (bytes_equal(run->undos[i].visit, bytes_of(text, 36)))
+            number = run->undos[i].number;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token->row.undoing.undo == number)
+            return PAWL_OK;
+    return number != 0 ? wf_undo_delete(decide, run, number) : PAWL_OK;
+}
+
+/* Each child undoes only what it has done itself; one that went on after a failure does so once. */
 enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
                                       const struct token *token, const struct step_row *step)
 {
@@ -135,6 +149,8 @@ enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
     if (undo.visit.data == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(wf_name_get(decide, run, task, &undo.name));
+    if (step->attempt > 1)
+        TRY(wf_undo_drop_child(decide, run, step->session));
     return undo_add(decide, run, &undo);
 }
 

@@ -13,9 +13,12 @@ MUST_USE enum pawl_error wf_undo_capture(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
                                                const struct token *token,
                                                const struct step_row *step);
-/* The same for a call that has failed with decide->fault, if its definition wants it undone when
- * its outcome is unknown. If that cannot be noted, a fault that says so takes the place of the
- * other. */
+/* That is not noted any more, unless it is being undone. */
+MUST_USE enum pawl_error wf_undo_drop_child(struct decide *decide, struct run *run,
+                                            struct id128 child);
+/* Like wf_undo_capture, for a call that has failed with decide->fault, if its definition wants it
+ * undone when its outcome is unknown. If that cannot be noted, a fault that says so takes the place
+ * of the other. */
 MUST_USE enum pawl_error wf_undo_capture_unknown(struct decide *decide, struct run *run,
                                                  struct token *token);
 /* Whose work it undoes; NULL: there is no such one. */
