@@ -111,8 +111,8 @@ static bool is_event(struct bytes event, const char *key, const char *value)
     return bytes_equal(value_map_string(event, bytes_string(key)), bytes_string(value));
 }
 
-/* What followed from the newest request for that: the task that was skipped, and the first one to
- * which anything has happened since. No bytes: none. */
+/* What followed from the newest request for that: the event that tells of a skip, and the first
+ * task to which anything has happened since. No bytes: none. */
 static void places_find(struct bytes events, const char *act, struct bytes *skipped_out,
                         struct bytes *next_out)
 {
@@ -129,12 +129,24 @@ static void places_find(struct bytes events, const char *act, struct bytes *skip
             *skipped_out = *next_out = bytes_of(NULL, 0);
             was_asked = true;
         } else if (was_asked && is_event(event, "event", "step-skipped")) {
-            *skipped_out = task;
+            *skipped_out = event;
         } else if (was_asked && next_out->size == 0 &&
                    !is_event(event, "event", "step-abandoned")) {
             *next_out = task;
         }
     }
+}
+
+static void told_skipped(struct bytes event)
+{
+    const struct bytes child = value_map_string(event, BYTES_LITERAL("session"));
+    text_print(stdout, value_map_string(event, BYTES_LITERAL("task")));
+    puts(" is skipped");
+    if (child.size == 0)
+        return;
+    fputs("the workflow ", stdout);
+    text_print(stdout, child);
+    puts(", which it ran, is terminated: what that has done is not undone");
 }
 
 /* The history has it, in the entry of the request: nothing is said where it cannot be had. */
@@ -149,10 +161,8 @@ static void places_tell(struct session *session, const char *act)
     if (run.run == NULL || pawl_history(session->pawl, &run, &history, NULL) != PAWL_OK)
         return;
     places_find(history_events(history), act, &skipped, &next);
-    if (skipped.size > 0) {
-        text_print(stdout, skipped);
-        puts(" is skipped");
-    }
+    if (skipped.size > 0)
+        told_skipped(skipped);
     const bool is_ending = number_of(session_value(session), "toUndo") > 0;
     if (next.size > 0 && !is_ending && status != NULL && strcmp(status, "running") == 0) {
         fputs("it goes on at ", stdout);

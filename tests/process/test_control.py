@@ -110,6 +110,20 @@ def case_skip_what_nobody_does(test):
                result)
 
 
+def case_skip_a_workflow_that_it_runs(test):
+    _shop(test)
+    with open(test.path('outer.yaml'), 'w') as file:
+        file.write("document: { dsl: '1.0.3', namespace: shop, name: outer, version: '1.0.0' }\n"
+                   "do: [ { inner: { run: { workflow:\n"
+                   "  { namespace: shop, name: saga, version: latest } } } } ]\n")
+    test.pawl_ok('def', 'deploy', test.path('outer.yaml'))
+    test.pawl_ok('wf', 'start', 'outer', '--id', 'outer', namespace='shop')
+    child = _shown(test, 'outer')['steps'][0]['workflow']
+    told = test.pawl_ok('wf', 'skip', 'outer', namespace='shop').out
+    test.check('it is named', f'{child}, which it ran, is terminated' in told, told)
+    wait_until('it undoes nothing', lambda: _shown(test, child)['status'] == 'terminated')
+
+
 def case_retry_what_has_failed(test):
     cluster, notes = _shop(test)
     test.pawl_ok('def', 'deploy', os.path.join(HERE, 'mended.yaml'))
@@ -162,4 +176,4 @@ def case_set_and_move(test):
 
 
 main([case_cancel_while_the_leader_dies, case_pause_and_resume, case_skip_what_nobody_does,
-      case_retry_what_has_failed, case_set_and_move])
+      case_skip_a_workflow_that_it_runs, case_retry_what_has_failed, case_set_and_move])

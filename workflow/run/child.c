@@ -14,6 +14,7 @@
  * is an errand like any other, and needs the consent of today.
  * 6. When a person has a run go on that has failed, its child goes on too: another one would do
  * again what that one has done. Only one that has undone its work, or is gone, has a successor.
+ * 7. One whose step is skipped is terminated instead of cancelled: its work counts as done.
  */
 #include "workflow/run/child.h"
 
@@ -25,6 +26,7 @@
 #include "workflow/run/decision.h"
 #include "workflow/run/fault.h"
 #include "workflow/run/step.h"
+#include "workflow/run/undo.h"
 #include "workflow/run/value.h"
 
 /* ---- errands on their way ---- */
@@ -334,6 +336,25 @@ enum pawl_error wf_child_withdraw(struct decide *decide, struct run *run,
     run->told_count++;
     if (WF_MUTANT(CHILD_ORPHANED))
         return PAWL_OK;
+    return errand_send(decide, run, step->session, &errand);
+}
+
+enum pawl_error wf_child_skip(struct decide *decide, struct run *run, const struct step_row *step)
+{
+    struct errand errand = errand_of(run, ERRAND_TERMINATE, step->session);
+    struct run_row child;
+    struct id128 id;
+    TRY(wf_undo_drop_child(decide, run, step->session));
+    if (run->reliving != NULL)
+        return PAWL_OK;
+    const enum pawl_error error = find_child(&decide->changes, run->id, step->session, &id, &child);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    if (error == PAWL_OK && run_status_is_open(child.status) && is_undone(&child))
+        return refuse_child(decide, step,
+                            "is undoing what it has done: let that end, or terminate it");
+    errand.type = step->type;
+    run->told_count++;
     return errand_send(decide, run, step->session, &errand);
 }
 

@@ -32,6 +32,10 @@ MUST_USE enum pawl_error wf_child_send(struct decide *decide, struct run *run, u
 /* The run waits no more for the child that has this step. */
 MUST_USE enum pawl_error wf_child_withdraw(struct decide *decide, struct run *run,
                                            const struct step_row *step);
+/* The same, as a person skips the step: nothing of it is undone, now or later. PAWL_E_CONFLICT: the
+ * child has begun to undo. */
+MUST_USE enum pawl_error wf_child_skip(struct decide *decide, struct run *run,
+                                       const struct step_row *step);
 /* The run has ended: whoever waits for that is told. */
 MUST_USE enum pawl_error wf_child_ended(struct decide *decide, struct run *run);
 /* Its parent hears that it has ended so, or could not do more; value: its result, or why. */

@@ -1,6 +1,7 @@
 /* Helping a run on that waits: for a person, for its next attempt, or for a step that nobody will
  * do. */
 #include "workflow/run/advance.h"
+#include "workflow/run/child.h"
 #include "workflow/run/compensate.h"
 #include "workflow/run/control.h"
 #include "workflow/run/fire.h"
@@ -159,13 +160,21 @@ enum pawl_error wf_retry(struct decide *decide, struct run *run)
 
 /* ---- skip ---- */
 
+/* The workflow id of the run that is doing the step; none: there is no such run. */
+static struct id128 child_at_work(const struct step_row *step)
+{
+    return step->is_child && !step->is_undo && step->state == STEP_OUT ? step->session
+                                                                       : (struct id128){{0}};
+}
+
 /* The step that the token waits for, if any, is not awaited any more. */
 static enum pawl_error step_drop(struct decide *decide, struct run *run, struct token *token)
 {
     struct step_row step = token->row.awaited;
     if (!step_is_awaited(&step))
         return PAWL_OK;
-    TRY(wf_step_withdraw(decide, run, token, &step));
+    TRY(id128_is_none(child_at_work(&step)) ? wf_step_withdraw(decide, run, token, &step)
+                                            : wf_child_skip(decide, run, &step));
     step.ready_us = 0;
     step.state = STEP_ABANDONED;
     TRY(wf_step_put(decide, run, token, &step));
@@ -187,6 +196,7 @@ static enum pawl_error token_skip(struct decide *decide, struct run *run, struct
     const struct journal_event event = {.kind = EV_STEP_SKIPPED,
                                         .task = task_of(run, token)->pointer,
                                         .step = token->row.step,
+                                        .session = child_at_work(&token->row.awaited),
                                         .value = decide->command->control.output};
     const bool was_asking = is_asking(token);
     uint32_t output;
