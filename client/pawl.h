@@ -484,9 +484,9 @@ enum pawl_error pawl_batch(struct pawl *pawl, const struct pawl_batch *batch,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* The newest batches, or the one that is named. Answer: batches, each with batch, namespace, verb,
  * query, version, rate, by, reason; state (running, paused, stopped, done), begunAt, endedAt; done;
- * passed, how many were no longer as the query wants them, and left alone; refused, and refusals:
- * reason, count and the first run; nextAt. Of one that is named also left, how many it has not come
- * to, and leftAreMore: there are more than that. */
+ * passed, how many were no longer as the query wants them, or end with the workflow that runs them,
+ * and were left alone; refused, and refusals: reason, count and the first run; nextAt. Of one that
+ * is named also left, how many it has not come to, and leftAreMore: there are more than that. */
 enum pawl_error pawl_batches(struct pawl *pawl, const char *batch, struct pawl_answer **answer_out,
                              struct pawl_diag *diag);
 

@@ -69,7 +69,8 @@ static void batch_print(struct bytes answer)
            (unsigned long long)number_of(batch, "refused"), are_more ? "more than " : "",
            (unsigned long long)number_of(batch, "left"));
     if (number_of(batch, "passed") > 0)
-        printf("%llu had changed before it came to them, and were left alone\n",
+        printf("%llu had changed before it came to them, or end with the workflow that runs "
+               "them, and were left alone\n",
                (unsigned long long)number_of(batch, "passed"));
     refusals_print(batch);
 }

@@ -4,6 +4,7 @@
 
 #include "proto/array.h"
 #include "workflow/query/candidates.h"
+#include "workflow/rows/find.h"
 
 enum {
     AHEAD_US = 1000000,
@@ -117,6 +118,43 @@ static enum pawl_error step_add(struct planning *planning, const struct batch_st
     return PAWL_OK;
 }
 
+/* The run that waits for this one, and its header, in their places. PAWL_E_NOT_FOUND: none does. */
+static enum pawl_error waiting_find(const struct changes *rows, struct id128 *run,
+                                    struct run_row *row)
+{
+    const struct parent parent = row->parent;
+    if (parent.step == 0)
+        return PAWL_E_NOT_FOUND;
+    TRY(find_run(rows, parent.run, row));
+    const struct step_row *step = awaited_step(row, parent.step);
+    *run = parent.run;
+    return step != NULL && step->state == STEP_OUT && fence_equal(&step->fence, &parent.fence)
+               ? PAWL_OK
+               : PAWL_E_NOT_FOUND;
+}
+
+/* The batch ends runs, and will come to one that waits for this one, or for one that does. If the
+ * child ended first, that one would fail of it, or go on, and be no longer as the query wants. */
+static enum pawl_error is_left(struct chase *chase, struct id128 run, bool *is_left_out)
+{
+    const uint8_t act = chase->row->asked.control.act;
+    struct arena arena = {.limit = 0};
+    const struct changes rows = {.view = chase->search.view, .arena = &arena};
+    struct chased above = {.run = run};
+    struct run_row row;
+    *is_left_out = false;
+    if (act != CONTROL_CANCEL && act != CONTROL_TERMINATE)
+        return PAWL_OK;
+    enum pawl_error error = find_run(&rows, run, &row);
+    for (size_t i = 0; i < CHILD_DEPTH_MAX && error == PAWL_OK && !*is_left_out; i++) {
+        error = waiting_find(&rows, &above.run, &row);
+        if (error == PAWL_OK && memcmp(above.run.byte, run.byte, sizeof run.byte) < 0)
+            error = is_wanted(chase, &above, is_left_out);
+    }
+    arena_done(&arena);
+    return error == PAWL_E_NOT_FOUND || error == PAWL_E_CORRUPT ? PAWL_OK : error;
+}
+
 /* Where no run is wanted the batch goes on without one. */
 static enum pawl_error batch_follow(struct planning *planning, struct chase *chase,
                                     struct batch_step step)
@@ -134,9 +172,10 @@ static enum pawl_error batch_follow(struct planning *planning, struct chase *cha
         step.is_last = chase->is_over;
         if (step.attributes.size != chased.attributes.size)
             return PAWL_E_NO_MEMORY;
+        TRY(is_left(chase, chased.run, &step.is_left));
         TRY(step_add(planning, &step));
         step.from = step.to;
-        step.at_us += interval_us;
+        step.at_us += step.is_left ? 0 : interval_us;
     }
     if (is_found || step.is_last)
         return PAWL_OK;

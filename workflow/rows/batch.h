@@ -26,7 +26,8 @@ struct batch_progress {
     uint64_t due_us;   /* when its rate lets it ask the next */
     uint64_t ended_us;
     uint64_t done_count;
-    uint64_t passed_count; /* they were not as its query wants them any more, and were left alone */
+    uint64_t
+        passed_count; /* left alone: not as its query wants them any more, or to their parents */
     uint64_t refused_count;
     struct list refusals; /* struct batch_refusal */
 };
@@ -48,6 +49,7 @@ struct batch_step {
                                 change */
     uint64_t at_us;          /* not before, by the cluster's clock */
     bool is_last;
+    bool is_left;     /* to a run that waits for that one, and ends it when the batch comes there */
     uint32_t refusal; /* enum pawl_error: asking that run came to nothing that could be written */
 };
 

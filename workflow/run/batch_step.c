@@ -2,6 +2,7 @@
  * what came of it and moves the batch on: so no run is asked twice, and none is left out, whoever
  * leads. */
 #include "workflow/filter/filter.h"
+#include "workflow/rows/find.h"
 #include "workflow/run/batch.h"
 #include "workflow/run/commands.h"
 #include "workflow/run/control.h"
@@ -11,7 +12,7 @@
 enum { REASONS_MAX = 10 };              /* that are told apart */
 #define BEHIND_US_MAX (uint64_t)1000000 /* what the rate allowed longer ago is not made up for */
 
-/* The run is still as the query wants it. */
+/* The run is still as the query wants it, and not left to its parent. */
 static enum pawl_error is_meant(struct decide *decide, const struct batch *batch,
                                 bool *is_meant_out)
 {
@@ -28,7 +29,7 @@ static enum pawl_error is_meant(struct decide *decide, const struct batch *batch
     TRY(error);
     TRY(run_row_read(header, decide->arena, &row));
     const struct filtered run = {.row = &row, .attributes = step->attributes};
-    *is_meant_out = row.status != RUN_FORGOTTEN && filter_wants(filter, &run);
+    *is_meant_out = row.status != RUN_FORGOTTEN && !step->is_left && filter_wants(filter, &run);
     return PAWL_OK;
 }
 
@@ -53,6 +54,33 @@ static enum pawl_error run_signal(struct decide *decide)
     return wf_run_finish(decide, &run);
 }
 
+/* The run waits for that child, or has failed while it did. */
+static bool is_at_child(const struct run_row *row, struct id128 child)
+{
+    const struct token_row *tokens = row->tokens.elements;
+    for (size_t i = 0; i < row->tokens.count; i++)
+        if (tokens[i].awaited.is_child && id128_equal(tokens[i].awaited.session, child))
+            return true;
+    return false;
+}
+
+/* A child that has failed does not go on where its work was given up, or given to another one. */
+static enum pawl_error run_retry(struct decide *decide)
+{
+    struct run_row row, parent;
+    TRY(find_run(&decide->changes, decide->command->control.run, &row));
+    for (; row.status == RUN_FAULTED && row.parent.depth > 0; row = parent) {
+        const enum pawl_error error = find_run(&decide->changes, row.parent.run, &parent);
+        if (error != PAWL_E_NOT_FOUND)
+            TRY(error);
+        if (error == PAWL_E_NOT_FOUND || !is_at_child(&parent, row.request))
+            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                             "the workflow that ran it has gone on or ended without it: retry it "
+                             "by itself if its work is still wanted");
+    }
+    return wf_control_once(decide);
+}
+
 /* refusal_out: why it could not be; PAWL_OK: it was. */
 static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
                                enum pawl_error *refusal_out)
@@ -70,7 +98,9 @@ static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
         return wf_decide_if_allowed(decide, &command, run_signal, refusal_out);
     }
     command.control.run = step->run;
-    return wf_decide_if_allowed(decide, &command, wf_control_once, refusal_out);
+    return wf_decide_if_allowed(decide, &command,
+                                command.control.act == CONTROL_RETRY ? run_retry : wf_control_once,
+                                refusal_out);
 }
 
 static struct batch_refusal *refusal_find(const struct list *refusals, struct bytes reason)
