@@ -88,6 +88,39 @@ static enum pawl_error limit_tell(struct search *search, const struct step_row *
     return PAWL_OK;
 }
 
+/* The incident that stops a child, or one that this one waits for; of several children the first is
+ * followed. Other namespaces are not the asker's to read. */
+static enum pawl_error child_tell(struct search *search, struct id128 child, struct wait *wait)
+{
+    struct query *query = search->query;
+    struct id128 run = search->run->id;
+    for (size_t depth = 0; depth < CHILD_DEPTH_MAX && !id128_is_none(child); depth++) {
+        struct run_row row;
+        struct incident_row incident;
+        const enum pawl_error error = find_child(&query->rows, run, child, &run, &row);
+        if (error != PAWL_OK)
+            return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+        if (!run_status_is_open(row.status) ||
+            !bytes_equal(row.namespace_name, search->run->row.namespace_name))
+            return PAWL_OK;
+        const struct token_row *tokens = row.tokens.elements;
+        child = (struct id128){{0}};
+        for (size_t i = 0; i < row.tokens.count; i++) {
+            if (tokens[i].awaited.is_child && id128_is_none(child))
+                child = tokens[i].awaited.session;
+            if (tokens[i].incident == 0)
+                continue;
+            TRY(changes_get_row(&query->rows, TABLE_INCIDENT,
+                                key_run_number(query->arena, run, tokens[i].incident),
+                                &schema_incident_row, &incident));
+            wait->place = row.workflow_id;
+            wait->detail = incident.detail;
+            return PAWL_OK;
+        }
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error step_tell(struct search *search, const struct token_row *token)
 {
     const struct step_row *step = &token->awaited;
@@ -102,7 +135,8 @@ static enum pawl_error step_tell(struct search *search, const struct token_row *
     wait->session = step->session;
     wait->since_us = step->ready_us;
     search->clues[search->count - 1].fence = step->fence;
-    return limit_tell(search, step, wait);
+    return wait->cause == WAIT_FOR_CHILD ? child_tell(search, step->session, wait)
+                                         : limit_tell(search, step, wait);
 }
 
 static enum pawl_error time_tell(struct search *search, const struct token_row *token,

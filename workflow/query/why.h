@@ -50,7 +50,8 @@ struct wait {
     struct bytes by, detail; /* who has paused it; his reason, the error, which events or limit */
     uint32_t count;          /* WAIT_FOR_UNDO: steps to go */
     uint8_t help;            /* enum wait_help; of WAIT_FOR_RETRY and WAIT_FOR_RESCUE */
-    struct bytes place;      /* where it helps, if the run is at several places */
+    struct bytes place;      /* where it helps, if the run is at several places; CHILD: the workflow
+                                that an incident stops, which `detail` tells */
 };
 
 struct why {

@@ -248,6 +248,13 @@ static void child_tell(struct teller *teller, const struct wait *wait)
         say(teller, " for ");
         say_time(teller, since(teller, wait->since_us));
     }
+    if (wait->place.size > 0) {
+        say(teller, "; a person must resolve an incident of the workflow ");
+        say_bytes(teller, wait->place);
+        say(teller, ": ");
+        say_bytes(teller, wait->detail);
+        return;
+    }
     say(teller, "; `pawl wf why %s` says what that one waits for", id);
     const uint8_t *slash =
         wait->type.size > 0 ? memchr(wait->type.data, '/', wait->type.size) : NULL;
