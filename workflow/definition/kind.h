@@ -48,7 +48,8 @@ struct task_kind {
     enum pawl_error (*run)(struct decide *decide, struct run *run, struct token *token,
                            const struct task *task);
     /* The same once what it waits for has come, or its list has ended, with a value. NULL: the task
-     * is left with that. */
+     * is left with that. After a fault a person can have it called again, so it must have changed
+     * nothing by then that would count twice. */
     enum pawl_error (*resume)(struct decide *decide, struct run *run, struct token *token,
                               uint32_t value);
     /* A task directly inside it has ended; token->move says with what and where that leads to.

@@ -100,6 +100,21 @@ enum pawl_error foreach_end(struct decide *decide, struct run *run, struct token
     return foreach_put(decide, run, token, spec, output);
 }
 
+enum pawl_error foreach_resume(struct decide *decide, struct run *run, struct token *token,
+                               uint32_t value, foreach_move move)
+{
+    struct task_frame *frame = wf_token_top(token);
+    uint32_t *context = wf_token_context(run, token, frame);
+    const struct task_frame frame_before = *frame;
+    const uint32_t context_before = *context;
+    const enum pawl_error error = move(decide, run, token, value);
+    if (error != PAWL_OK) {
+        *frame = frame_before;
+        *context = context_before;
+    }
+    return error;
+}
+
 enum pawl_error foreach_variable(struct decide *decide, struct run *run,
                                  const struct task_frame *frame, uint32_t slot,
                                  struct bytes *value_out, bool *is_given_out)

@@ -32,4 +32,11 @@ MUST_USE enum pawl_error foreach_variable(struct decide *decide, struct run *run
                                           const struct task_frame *frame, uint32_t slot,
                                           struct bytes *value_out, bool *is_given_out);
 
+/* Has the task go on with a value, wholly or not at all: who has it tried again after a fault finds
+ * nothing counted, gathered or exported. */
+typedef enum pawl_error (*foreach_move)(struct decide *decide, struct run *run, struct token *token,
+                                        uint32_t value);
+MUST_USE enum pawl_error foreach_resume(struct decide *decide, struct run *run, struct token *token,
+                                        uint32_t value, foreach_move move);
+
 #endif

@@ -190,7 +190,7 @@ static enum pawl_error go_on(struct decide *decide, struct run *run, struct toke
     return PAWL_OK;
 }
 
-static enum pawl_error listen_resume(struct decide *decide, struct run *run, struct token *token,
+static enum pawl_error value_take_in(struct decide *decide, struct run *run, struct token *token,
                                      uint32_t value)
 {
     struct task_frame *frame = wf_token_top(token);
@@ -212,6 +212,12 @@ static enum pawl_error listen_resume(struct decide *decide, struct run *run, str
     frame->phase = PHASE_ROUND;
     wf_list_begin(token, task->first, value);
     return PAWL_OK;
+}
+
+static enum pawl_error listen_resume(struct decide *decide, struct run *run, struct token *token,
+                                     uint32_t value)
+{
+    return foreach_resume(decide, run, token, value, value_take_in);
 }
 
 static void listen_check(const struct task *task, const struct token_row *token,

@@ -289,13 +289,8 @@ static enum pawl_error round_end(struct decide *decide, struct run *run, struct 
 static enum pawl_error subscription_resume(struct decide *decide, struct run *run,
                                            struct token *token, uint32_t value)
 {
-    struct task_frame *frame = wf_token_top(token);
-    const struct task_frame before = *frame;
-    const enum pawl_error error =
-        (frame->phase == PHASE_EVENT ? message_take : round_end)(decide, run, token, value);
-    if (error != PAWL_OK) /* who has it tried again, has all of this done */
-        *frame = before;
-    return error;
+    return foreach_resume(decide, run, token, value,
+                          wf_token_top(token)->phase == PHASE_EVENT ? message_take : round_end);
 }
 
 /* That no message has come in its time is how it ends. */
