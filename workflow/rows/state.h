@@ -46,7 +46,8 @@ struct task_frame {
     uint64_t attempt_us;  /* limit of the attempt of a try */
     uint32_t attempt_timer;
     /* of a task that runs its list in rounds: */
-    uint32_t items; /* value: what the rounds are for; of a listen: what it hands on so far */
+    uint32_t items; /* value: what the rounds are for; of a listen: what it hands on so far; of the
+                       workflow: its corrections (run/correction.h) */
     uint32_t round; /* that runs now, from 0; of a try: of its catch */
     uint32_t at;    /* where its item begins in that value */
     /* of a task with branches, in each token its own: */

@@ -6,7 +6,7 @@ pawl_room(run
     schedule.c schedule_rows.c schedule_events.c
     credential.c permit.c audit.c act.c allot.c quota.c
     advance.c raise.c failure.c limit.c ending.c journal.c request.c compensate.c retry.c step.c
-    undo.c run.c token.c value.c evaluate.c ask.c heavy.c computation.c visit.c name.c
+    undo.c run.c token.c value.c evaluate.c ask.c heavy.c computation.c visit.c name.c correction.c
     timer_rows.c queue.c verdict.c turns.c
     throttle.c declared.c priority.c shed.c batch.c batch_step.c
     event.c event_expiry.c topics.c listening.c coming.c listen.c look.c publish.c

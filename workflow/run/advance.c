@@ -9,6 +9,7 @@
  */
 #include "workflow/run/advance.h"
 
+#include "workflow/run/correction.h"
 #include "workflow/run/ending.h"
 #include "workflow/run/evaluate.h"
 #include "workflow/run/journal.h"
@@ -99,15 +100,20 @@ static enum pawl_error input_make(struct decide *decide, struct run *run, const 
     if (task->input_from == NULL)
         return PAWL_OK;
     TRY(wf_render(decide, run, raw, task->input_from, &input));
-    return wf_value_add(decide, run, input, &frame->input);
+    TRY(wf_value_add(decide, run, input, &frame->input));
+    return wf_has_corrections(raw->token)
+               ? wf_correct_input(decide, run, raw->token, CORRECTED_INPUT)
+               : PAWL_OK;
 }
 
 static enum pawl_error task_begin(struct decide *decide, struct run *run, struct token *token)
 {
     const struct task *task = run->definition->tasks[token->move.task];
-    uint32_t raw = token->move.value;
-    TRY(wf_frame_push(decide, run, token, task->index, raw));
+    TRY(wf_frame_push(decide, run, token, task->index, token->move.value));
+    if (wf_has_corrections(token))
+        TRY(wf_correct_input(decide, run, token, CORRECTED_GIVEN));
     struct task_frame *frame = wf_token_top(token);
+    const uint32_t raw = frame->raw_input;
     struct place place = {.token = token, .frame = frame};
     bool is_met;
     TRY(wf_value_get(decide, run, raw, &place.dot));

@@ -2,6 +2,7 @@
 
 #include "workflow/run/advance.h"
 #include "workflow/run/control.h"
+#include "workflow/run/correction.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/limit.h"
@@ -123,8 +124,11 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
     if (!branch->undoes)
         TRY(wf_undos_drop(decide, run));
     TRY(version_take(decide, run, branch));
-    if (branch->input.size > 0)
+    if (branch->input.size > 0) {
+        const struct task_at at = {token->frames, token->frame_count, token->row.task};
+        TRY(wf_correction_note(decide, run, at, CORRECTED_GIVEN, branch->input));
         TRY(wf_value_add(decide, run, branch->input, &token->row.value));
+    }
     for (token = run->tokens; token != NULL; token = token->next)
         TRY(token_renew(decide, run, token));
     run->row.is_held = true;

@@ -11,6 +11,7 @@
 #include "proto/array.h"
 #include "workflow/definition/node.h"
 #include "workflow/run/control.h"
+#include "workflow/run/correction.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/ending.h"
 #include "workflow/run/fault.h"
@@ -172,7 +173,9 @@ static enum pawl_error input_find(struct migration *migration, const struct plac
     const struct task *task = task_from(migration, top_of(place)->task);
     *input_out = top_of(place)->raw_input;
     if (given.size > 0) {
+        const struct task_at at = {place->frames, place->frame_count - 1, task->index};
         migration->is_input_taken = true;
+        TRY(wf_correction_note(decide, migration->run, at, CORRECTED_GIVEN, given));
         return wf_value_add(decide, migration->run, given, input_out);
     }
     if (*input_out != 0 || step->state == 0 || !call_passes_input(migration->tasks.from, task))

@@ -1,54 +1,37 @@
 /* Changing the data of a run: its variables (`$context`), and what the task at hand works on. An
  * object is laid over the one that is there, key by key; anything else takes its place. */
-#include "workflow/definition/node.h"
 #include "workflow/run/control.h"
-#include "workflow/run/decision.h"
+#include "workflow/run/correction.h"
+#include "workflow/run/evaluate.h"
 #include "workflow/run/step.h"
 #include "workflow/run/undo.h"
 #include "workflow/run/value.h"
 
-/* The keys of `map` that `other` has too, or those that it has not. */
-static uint32_t keys_pack(struct bytes map, struct bytes other, bool are_shared, struct buffer *out)
-{
-    struct node_pairs pairs = node_pairs_of(map);
-    struct node_pair pair;
-    struct bytes value;
-    uint32_t count = 0;
-    while (node_pair_next(&pairs, &pair)) {
-        if (value_map_get(other, pair.key, &value) != are_shared)
-            continue;
-        count++;
-        if (out == NULL)
-            continue;
-        pack_string(out, pair.key);
-        pack_value(out, are_shared ? value : pair.value);
-    }
-    return count;
-}
+/* ---- where the run is ---- */
 
-static enum pawl_error lay_over(struct decide *decide, struct bytes before, struct bytes given,
-                                struct bytes *after_out)
+/* Of a run that is open its tokens; of one that has failed such as stand where it did. */
+static enum pawl_error tokens_find(struct decide *decide, const struct run *run,
+                                   struct token **first_out)
 {
-    struct buffer *out = decide->scratch;
-    const size_t begin = out->size;
-    *after_out = given;
-    if (value_kind_of(before) == VALUE_MAP && value_kind_of(given) == VALUE_MAP) {
-        pack_map(out, node_pairs_of(before).left + keys_pack(given, before, false, NULL));
-        (void)keys_pack(before, given, true, out);
-        (void)keys_pack(before, given, false, out);
-        (void)keys_pack(given, before, false, out);
-        TRY(wf_scratch_take(decide, begin, after_out));
+    const struct token_row *failed = run->failed.elements;
+    *first_out = run->tokens;
+    for (size_t i = run->failed.count; i-- > 0;) {
+        struct token *token = ARENA_NEW(decide->arena, struct token);
+        if (token == NULL)
+            return PAWL_E_NO_MEMORY;
+        *token = (struct token){.frames = failed[i].frames.elements,
+                                .frame_count = (uint32_t)failed[i].frames.count,
+                                .next = *first_out};
+        *first_out = token;
     }
-    if (after_out->size <= VALUE_BYTES_MAX)
-        return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_LIMIT, "a value can have at most %zu bytes",
-                     VALUE_BYTES_MAX);
+    return PAWL_OK;
 }
 
 /* ---- what the task at hand works on ---- */
 
 /* Where a token's data is. */
 struct data {
+    struct token *token;
     struct token_row *row;
     uint32_t *number;        /* a value of the run; NULL: */
     struct step_row *step;   /* the arguments of this step; NULL too: */
@@ -56,10 +39,10 @@ struct data {
     struct step_row *undone; /* and of its step, if that waits for a worker */
 };
 
-static enum pawl_error data_find(struct decide *decide, struct run *run, struct token_row *row,
-                                 struct task_frame *top, struct data *data_out)
+static enum pawl_error data_find(struct decide *decide, struct run *run, struct token *token,
+                                 struct token_row *row, struct data *data_out)
 {
-    struct data data = {.row = row};
+    struct data data = {.token = token, .row = row};
     struct step_row *step = step_is_awaited(&row->awaited) ? &row->awaited : NULL;
     if (step != NULL && step->state == STEP_OUT)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
@@ -74,7 +57,7 @@ static enum pawl_error data_find(struct decide *decide, struct run *run, struct 
         const bool is_waiting = row->state == TOKEN_WAIT || row->state == TOKEN_RETRY ||
                                 row->state == TOKEN_LISTEN ||
                                 (row->state == TOKEN_STOPPED && row->task == 0);
-        data.number = is_waiting ? &top->input : &row->value;
+        data.number = is_waiting ? &wf_token_top(token)->input : &row->value;
     }
     *data_out = data;
     return PAWL_OK;
@@ -95,8 +78,10 @@ static enum pawl_error data_get(struct decide *decide, struct run *run, const st
 static enum pawl_error data_put(struct decide *decide, struct run *run, struct data *data,
                                 struct bytes value)
 {
-    if (data->number != NULL)
+    if (data->number == &data->row->value)
         return wf_value_add(decide, run, value, data->number);
+    if (data->number != NULL)
+        return wf_input_put(decide, run, wf_token_top(data->token), value);
     if (data->step != NULL)
         return wf_step_give(decide, run, value, data->step);
     data->undo.arguments = value;
@@ -105,20 +90,16 @@ static enum pawl_error data_put(struct decide *decide, struct run *run, struct d
     return wf_undo_put(decide, run, data->row->undoing.undo, &data->undo);
 }
 
-/* Of a run that is open its tokens, of one that has failed where it did. */
-static enum pawl_error data_choose(struct decide *decide, struct run *run, struct data *data_out)
+static enum pawl_error data_choose(struct decide *decide, struct run *run, struct token *first,
+                                   struct data *data_out)
 {
     struct token_row *failed = run->failed.elements;
-    size_t count = 0;
-    for (struct token *token = run->tokens; token != NULL; token = token->next)
-        if (wf_is_meant(decide, run, &token->row, wf_token_top(token)) && count++ == 0)
-            TRY(data_find(decide, run, &token->row, wf_token_top(token), data_out));
-    for (size_t i = 0; i < run->failed.count; i++) {
-        struct task_frame *frames = failed[i].frames.elements;
-        struct task_frame *top =
-            failed[i].frames.count > 0 ? &frames[failed[i].frames.count - 1] : NULL;
-        if (wf_is_meant(decide, run, &failed[i], top) && count++ == 0)
-            TRY(data_find(decide, run, &failed[i], top, data_out));
+    size_t count = 0, i = 0;
+    for (struct token *token = first; token != NULL; token = token->next, i++) {
+        struct token_row *row = i < run->failed.count ? &failed[i] : &token->row;
+        const struct task_frame *top = token->frame_count > 0 ? wf_token_top(token) : NULL;
+        if (wf_is_meant(decide, run, row, top) && count++ == 0)
+            TRY(data_find(decide, run, token, row, data_out));
     }
     if (count == 1)
         return PAWL_OK;
@@ -127,15 +108,81 @@ static enum pawl_error data_choose(struct decide *decide, struct run *run, struc
                                 : "the run is at several tasks; say which one is meant");
 }
 
+/* ---- what else is made of the same data ---- */
+
+/* As far as that can be told before the task has an output. */
+static enum pawl_error undo_reads_input(struct decide *decide, struct run *run,
+                                        const struct token *token, const struct task_frame *frame,
+                                        bool *reads_out)
+{
+    const uint64_t slots = (uint64_t)1 << SLOT_INPUT | (uint64_t)1 << SLOT_TASK;
+    const struct compensation_spec *spec = wf_run_task(run, frame)->compensation;
+    struct bytes with_input, without;
+    struct place place;
+    *reads_out = spec != NULL && spec->with != NULL && spec->with->reads_dot;
+    if (!*reads_out || (spec->with->slots & slots) != 0)
+        return PAWL_OK;
+    TRY(wf_place_of_input(decide, run, token, frame, &place));
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    enum pawl_error error = wf_render(decide, run, &place, spec->with, &with_input);
+    place.dot = value_null;
+    if (error == PAWL_OK)
+        error = wf_render(decide, run, &place, spec->with, &without);
+    *reads_out = error != PAWL_OK || !bytes_equal(with_input, without);
+    return error == PAWL_E_EXPRESSION ? PAWL_OK : error;
+}
+
+/* So many tasks, from the outermost on, keep their input: none must be undone with it. */
+static enum pawl_error undos_check(struct decide *decide, struct run *run,
+                                   const struct token *token, uint32_t count)
+{
+    for (uint32_t i = 0; i < count && run->reliving == NULL; i++) {
+        const struct bytes name = wf_run_task(run, &token->frames[i])->name;
+        bool reads;
+        TRY(undo_reads_input(decide, run, token, &token->frames[i], &reads));
+        if (reads)
+            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                             "'%.*s' would be undone with its old input, which does not have these "
+                             "data as they are: move the run to that task, with the right input",
+                             (int)name.size, (const char *)name.data);
+    }
+    return PAWL_OK;
+}
+
+/* Later attempts and compensations have it too. Before the data is put. */
+static enum pawl_error data_spread(struct decide *decide, struct run *run, const struct data *data,
+                                   struct bytes before, struct bytes given)
+{
+    const struct token *token = data->token;
+    const struct token_row *row = data->row;
+    struct task_at at = {token->frames, token->frame_count, row->task};
+    enum corrected what = CORRECTED_GIVEN;
+    bool is_whole = true;
+    if (row->undoing.undo != 0 || row->state == TOKEN_LEAVE || row->state == TOKEN_RESUME)
+        return PAWL_OK;                /* it is no input of a task */
+    if (data->number != &row->value) { /* it has begun */
+        const struct task *task = wf_run_task(run, wf_token_top(token));
+        at = (struct task_at){token->frames, token->frame_count - 1, task->index};
+        what = task->input_from != NULL ? CORRECTED_INPUT : CORRECTED_GIVEN;
+    }
+    if (data->step != NULL) {
+        what = CORRECTED_ARGUMENTS;
+        TRY(wf_input_follow(decide, run, wf_token_top(token), before, given, &is_whole));
+    }
+    TRY(undos_check(decide, run, token, at.around_count + !is_whole));
+    return wf_correction_note(decide, run, at, what, given);
+}
+
 /* ---- both ---- */
 
-static enum pawl_error input_set(struct decide *decide, struct run *run, struct bytes given,
-                                 struct setting *setting)
+static enum pawl_error input_set(struct decide *decide, struct run *run, struct token *first,
+                                 struct bytes given, struct setting *setting)
 {
     struct data data;
-    TRY(data_choose(decide, run, &data));
+    TRY(data_choose(decide, run, first, &data));
     TRY(data_get(decide, run, &data, &setting->before));
-    TRY(lay_over(decide, setting->before, given, &setting->after));
+    TRY(wf_lay_over(decide, setting->before, given, &setting->after));
+    TRY(data_spread(decide, run, &data, setting->before, given));
     return data_put(decide, run, &data, setting->after);
 }
 
@@ -148,10 +195,10 @@ static enum pawl_error branches_set(struct decide *decide, struct run *run,
         if (!wf_run_task(run, &frames[i])->kind->has_branches)
             continue;
         TRY(wf_value_get(decide, run, frames[i].context, &before));
-        TRY(lay_over(decide, before, given, &after));
+        TRY(wf_lay_over(decide, before, given, &after));
         TRY(wf_value_add(decide, run, after, &frames[i].context));
         TRY(wf_value_get(decide, run, frames[i].items, &before));
-        TRY(lay_over(decide, before, given, &after));
+        TRY(wf_lay_over(decide, before, given, &after));
         TRY(wf_value_add(decide, run, after, &frames[i].items));
     }
     return PAWL_OK;
@@ -162,7 +209,7 @@ static enum pawl_error variables_set(struct decide *decide, struct run *run, str
 {
     const struct token_row *failed = run->failed.elements;
     TRY(wf_value_get(decide, run, run->row.context, &setting->before));
-    TRY(lay_over(decide, setting->before, given, &setting->after));
+    TRY(wf_lay_over(decide, setting->before, given, &setting->after));
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         TRY(branches_set(decide, run, token->frames, token->frame_count, given));
     for (size_t i = 0; i < run->failed.count; i++)
@@ -173,11 +220,13 @@ static enum pawl_error variables_set(struct decide *decide, struct run *run, str
 enum pawl_error wf_set(struct decide *decide, struct run *run)
 {
     const struct msg_control *control = &decide->command->control;
+    struct token *first;
     if (control->variables.size == 0 && control->input.size == 0)
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
                          "neither variables nor an input are given");
+    TRY(tokens_find(decide, run, &first));
     if (control->variables.size > 0)
         TRY(variables_set(decide, run, control->variables, &run->variables_set));
-    return control->input.size > 0 ? input_set(decide, run, control->input, &run->input_set)
+    return control->input.size > 0 ? input_set(decide, run, first, control->input, &run->input_set)
                                    : PAWL_OK;
 }

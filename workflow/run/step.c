@@ -11,6 +11,7 @@
 
 #include "proto/array.h"
 #include "workflow/run/child.h"
+#include "workflow/run/correction.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/limit.h"
@@ -338,7 +339,7 @@ enum pawl_error wf_attempt_keep(struct decide *decide, const struct run *run, ui
 static enum pawl_error retried_find(struct decide *decide, struct run *run, struct token *token,
                                     struct step_row *fresh, uint32_t *number_out)
 {
-    for (uint32_t i = 0; i < token->frame_count; i++) {
+    for (uint32_t i = 1; i + 1 < token->frame_count; i++) {
         struct task_frame *frame = &token->frames[i];
         struct step_row step;
         if (frame->retried_step == 0 || fresh->is_at_most_once)
@@ -355,6 +356,14 @@ static enum pawl_error retried_find(struct decide *decide, struct run *run, stru
     return PAWL_OK;
 }
 
+static enum pawl_error corrected_give(struct decide *decide, struct run *run,
+                                      const struct token *token, struct bytes arguments,
+                                      struct step_row *step)
+{
+    TRY(wf_correct_arguments(decide, run, token, &arguments));
+    return wf_step_give(decide, run, arguments, step);
+}
+
 enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct token *token,
                                  struct bytes arguments, struct step_row *step)
 {
@@ -365,7 +374,8 @@ enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct 
     step->pointer = task->pointer;
     step->attempt = 1;
     step->deadline_us = wf_limit_first_us(token);
-    TRY(wf_step_give(decide, run, arguments, step));
+    TRY(wf_has_corrections(token) ? corrected_give(decide, run, token, arguments, step)
+                                  : wf_step_give(decide, run, arguments, step));
     TRY(wf_visit(decide, run, token, &step->visit));
     TRY(wf_name_get(decide, run, task, &step->name));
     TRY(retried_find(decide, run, token, step, &number));
