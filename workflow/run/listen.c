@@ -292,6 +292,61 @@ enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct t
     return wf_listen_on(decide, run, token);
 }
 
+/* ---- with other data ---- */
+
+enum pawl_error wf_listen_expected(struct decide *decide, struct run *run,
+                                   const struct token *token, const struct task_frame *frame,
+                                   struct bytes **expected_out)
+{
+    const struct task *task = wf_run_task(run, frame);
+    struct bytes *expected = arena_array(decide->arena, task->filter_count, sizeof *expected);
+    struct place place;
+    if (expected == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(wf_place_of_input(decide, run, token, frame, &place));
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    for (uint32_t i = 0; i < task->filter_count; i++) {
+        const enum pawl_error error =
+            expected_make(decide, run, &place, &task->filters[i], &expected[i]);
+        if (error != PAWL_E_EXPRESSION)
+            TRY(error);
+    }
+    *expected_out = expected;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_listen_anew(struct decide *decide, struct run *run, const struct token *token,
+                               struct task_frame *frame, const struct bytes *before)
+{
+    const struct bytes name = wf_run_task(run, frame)->name;
+    struct listening listening;
+    struct bytes *after;
+    bool is_changed = false;
+    TRY(wf_listening_get(decide, frame, &listening));
+    TRY(wf_listen_expected(decide, run, token, frame, &after));
+    struct listening_filter *filters = listening.filters.elements;
+    for (size_t i = 0; i < listening.filters.count; i++) {
+        if (bytes_equal(after[i], before[i]) || bytes_equal(after[i], filters[i].expected))
+            continue;
+        if (after[i].size == 0)
+            return wf_refuse_fault(decide, "the run could not say which events it waits for");
+        if (filters[i].is_met)
+            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                             "'%.*s' has taken an event already that it would not want with these "
+                             "data: move the run to that task to have it begin anew",
+                             (int)name.size, (const char *)name.data);
+        filters[i].expected = after[i];
+        is_changed = true;
+    }
+    if (!is_changed)
+        return PAWL_OK;
+    listening.seen = listening.aside = (struct event_number){0, 0};
+    if (run->tokens == NULL) /* it has failed, and listens nowhere before it goes on */
+        return wf_listening_keep(decide, frame, &listening);
+    TRY(wf_listening_move(decide, run, frame, &listening));
+    return wf_coming_expect(decide, run);
+}
+
 /* ---- whether an event is wanted ---- */
 
 /* What an expression cannot say of an event is not so. */

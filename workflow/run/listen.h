@@ -15,6 +15,16 @@ MUST_USE enum pawl_error wf_listen_again(struct decide *decide, struct run *run,
 /* What it waits for has changed, and so may where the run listens for it. */
 MUST_USE enum pawl_error wf_listening_move(struct decide *decide, const struct run *run,
                                            struct task_frame *frame, struct listening *listening);
+/* What each of its filters would expect if it began now; no bytes, and a fault: it cannot say. */
+MUST_USE enum pawl_error wf_listen_expected(struct decide *decide, struct run *run,
+                                            const struct token *token,
+                                            const struct task_frame *frame,
+                                            struct bytes **expected_out);
+/* A person has changed data, before which they would have expected that. Those to which it makes a
+ * difference expect anew, also of events that have come already. PAWL_E_CONFLICT. */
+MUST_USE enum pawl_error wf_listen_anew(struct decide *decide, struct run *run,
+                                        const struct token *token, struct task_frame *frame,
+                                        const struct bytes *before);
 /* Whether one of its filters takes the event. What the event has in common with later ones, if it
  * is the first to say so, is in `listening` then. */
 MUST_USE enum pawl_error wf_filter_take(struct decide *decide, struct run *run,

@@ -3,6 +3,8 @@
 #include "workflow/run/control.h"
 #include "workflow/run/correction.h"
 #include "workflow/run/evaluate.h"
+#include "workflow/run/listen.h"
+#include "workflow/run/queue.h"
 #include "workflow/run/step.h"
 #include "workflow/run/undo.h"
 #include "workflow/run/value.h"
@@ -173,6 +175,58 @@ static enum pawl_error data_spread(struct decide *decide, struct run *run, const
     return wf_correction_note(decide, run, at, what, given);
 }
 
+/* ---- what the run waits for ---- */
+
+/* The key that a step has for the limits of its type is made of its arguments. */
+static enum pawl_error queue_follow(struct decide *decide, struct run *run, const struct data *data)
+{
+    struct queues queues;
+    bool is_limited = false;
+    if (data->row->awaited.state == STEP_READY)
+        TRY(wf_queues_of(decide, run, &data->row->awaited, &queues, &is_limited));
+    return is_limited ? wf_step_requeue(decide, run, data->token, &queues) : PAWL_OK;
+}
+
+/* A task that listens, and what it would have expected before the change. */
+struct expecting {
+    const struct token *token;
+    uint32_t depth;
+    struct bytes *before;
+    struct expecting *next;
+};
+
+static enum pawl_error expecting_find(struct decide *decide, struct run *run,
+                                      const struct token *token, struct expecting **first_out)
+{
+    *first_out = NULL;
+    for (struct expecting **last = first_out; token != NULL; token = token->next)
+        for (uint32_t i = 0; i < token->frame_count; i++) {
+            if (token->frames[i].listening.size == 0)
+                continue;
+            if ((*last = ARENA_NEW(decide->arena, struct expecting)) == NULL)
+                return PAWL_E_NO_MEMORY;
+            **last = (struct expecting){.token = token, .depth = i};
+            TRY(wf_listen_expected(decide, run, token, &token->frames[i], &(*last)->before));
+            last = &(*last)->next;
+        }
+    return PAWL_OK;
+}
+
+static enum pawl_error expecting_follow(struct decide *decide, struct run *run,
+                                        const struct expecting *each)
+{
+    for (; each != NULL; each = each->next) {
+        struct task_frame *frame = &each->token->frames[each->depth];
+        const struct task_frame *shared =
+            run->tokens != NULL ? wf_frame_shared(run, each->token, each->depth) : NULL;
+        if (shared != NULL)
+            frame->listening = shared->listening;
+        else
+            TRY(wf_listen_anew(decide, run, each->token, frame, each->before));
+    }
+    return PAWL_OK;
+}
+
 /* ---- both ---- */
 
 static enum pawl_error input_set(struct decide *decide, struct run *run, struct token *first,
@@ -183,7 +237,8 @@ static enum pawl_error input_set(struct decide *decide, struct run *run, struct 
     TRY(data_get(decide, run, &data, &setting->before));
     TRY(wf_lay_over(decide, setting->before, given, &setting->after));
     TRY(data_spread(decide, run, &data, setting->before, given));
-    return data_put(decide, run, &data, setting->after);
+    TRY(data_put(decide, run, &data, setting->after));
+    return queue_follow(decide, run, &data);
 }
 
 /* Branches that run side by side have variables of their own. */
@@ -220,13 +275,16 @@ static enum pawl_error variables_set(struct decide *decide, struct run *run, str
 enum pawl_error wf_set(struct decide *decide, struct run *run)
 {
     const struct msg_control *control = &decide->command->control;
+    struct expecting *expecting;
     struct token *first;
     if (control->variables.size == 0 && control->input.size == 0)
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
                          "neither variables nor an input are given");
     TRY(tokens_find(decide, run, &first));
+    TRY(expecting_find(decide, run, first, &expecting));
     if (control->variables.size > 0)
         TRY(variables_set(decide, run, control->variables, &run->variables_set));
-    return control->input.size > 0 ? input_set(decide, run, first, control->input, &run->input_set)
-                                   : PAWL_OK;
+    if (control->input.size > 0)
+        TRY(input_set(decide, run, first, control->input, &run->input_set));
+    return expecting_follow(decide, run, expecting);
 }
