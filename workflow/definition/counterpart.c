@@ -132,8 +132,7 @@ uint32_t counterpart_entry(const struct counterparts *found, const struct task *
     const struct task *entry = found->to->tasks[found->there[task->index]];
     while (entry->index != 0 && entry->owner != found->there[task->owner])
         entry = found->to->tasks[entry->owner];
-    return entry->index != 0 &&
-                   task_is_in_catch(found->to, entry) == task_is_in_catch(found->from, task)
+    return entry->index != 0 && list_number(found->to, entry) == list_number(found->from, task)
                ? entry->index
                : 0;
 }
@@ -197,15 +196,18 @@ bool call_is_same(const struct definition *from, const struct task *call,
            bytes_equal(functions_of(from), functions_of(to));
 }
 
-static struct bytes consume_of(const struct task *task)
+/* Of a subscription, also where a function says it. */
+static struct bytes consume_of(const struct definition *definition, const struct task *task)
 {
-    return value_map_part(connector_subscription(task->source), BYTES_LITERAL("consume"));
+    const struct task *step = definition->tasks[task->first];
+    return step->is_part ? part_of(step, "consume") : bytes_of(NULL, 0);
 }
 
-bool listen_is_same(const struct task *task, const struct task *other)
+bool listen_is_same(const struct counterparts *found, const struct task *task)
 {
+    const struct task *other = found->to->tasks[found->there[task->index]];
     return bytes_equal(part_of(task, "listen"), part_of(other, "listen")) &&
-           bytes_equal(consume_of(task), consume_of(other));
+           bytes_equal(consume_of(found->from, task), consume_of(found->to, other));
 }
 
 bool call_passes_input(const struct definition *definition, const struct task *call)

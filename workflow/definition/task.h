@@ -57,6 +57,7 @@ struct task {
     struct duration timeout;
     struct flow flow;
     bool keeps_input; /* something that runs after the task began names its input */
+    bool is_part;     /* the step of a subscription, which says its arguments and its time limit */
 
     const void *spec; /* what its kind has read for itself */
     /* What others ask for too: */

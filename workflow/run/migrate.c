@@ -207,9 +207,9 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
         return meet(migration, IS_OTHERWISE, frame->task);
     if (is_step && is_begun && !bytes_equal(from->call_type, to->call_type))
         return meet(migration, IS_BEGUN, frame->task);
-    if (is_begun && !listen_is_same(from, to))
+    if (is_begun && !listen_is_same(tasks, from))
         return meet(migration, HAS_EVENTS, frame->task);
-    if (!is_begun && (entry != to->index || !listen_is_same(from, to) ||
+    if (!is_begun && (entry != to->index || !listen_is_same(tasks, from) ||
                       !call_is_same(tasks->from, from, tasks->to, to)))
         place->anew = entry;
     if (place->anew == 0 && (frame->input != 0 || !to->keeps_input))
@@ -227,7 +227,7 @@ static enum pawl_error outer_check(struct migration *migration, uint32_t task, u
         return meet(migration, IS_ELSEWHERE, task);
     if (task_from(migration, task)->kind != counterpart(migration, task)->kind)
         return meet(migration, IS_OTHERWISE, task);
-    if (!listen_is_same(task_from(migration, task), counterpart(migration, task)))
+    if (!listen_is_same(&migration->tasks, task_from(migration, task)))
         return meet(migration, HAS_EVENTS, task);
     return PAWL_OK;
 }

@@ -198,7 +198,8 @@ static enum pawl_error value_take_in(struct decide *decide, struct run *run, str
     const struct listen_spec *spec = task->spec;
     struct bytes event;
     if (frame->phase == PHASE_ROUND) {
-        TRY(foreach_end(decide, run, token, &spec->each, value));
+        if (spec->each.round != NULL) /* else the round began under another version */
+            TRY(foreach_end(decide, run, token, &spec->each, value));
         return go_on(decide, run, token);
     }
     if (frame->phase != PHASE_EVENT) { /* it is over */

@@ -153,6 +153,7 @@ static enum pawl_error receive_make(struct compile *compile, struct bytes node, 
     receive->kind = &task_receive;
     receive->call_type = task->call_type;
     receive->spec = task->spec;
+    receive->is_part = true;
     receive->keeps_input = task->keeps_input = true;
     task->call_type = bytes_of(NULL, 0);
     task->first = receive->index;
