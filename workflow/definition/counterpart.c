@@ -172,17 +172,20 @@ bool counterpart_has_branches(const struct counterparts *found, const struct tas
 
 /* ---- calls ---- */
 
-static struct bytes functions_of(const struct definition *definition)
+static struct bytes used(const struct definition *definition, const char *key)
 {
-    struct bytes use, functions = {NULL, 0};
-    if (value_map_get(definition->value, BYTES_LITERAL("use"), &use))
-        (void)value_map_get(use, BYTES_LITERAL("functions"), &functions);
-    return functions;
+    return value_map_part(value_map_part(definition->value, BYTES_LITERAL("use")),
+                          bytes_string(key));
 }
 
 static struct bytes part_of(const struct task *task, const char *key)
 {
     return value_map_part(task->source, bytes_string(key));
+}
+
+static struct bytes with_of(const struct definition *definition, const struct task *call)
+{
+    return part_of(call->is_part ? definition->tasks[call->owner] : call, "with");
 }
 
 bool call_is_same(const struct definition *from, const struct task *call,
@@ -191,9 +194,12 @@ bool call_is_same(const struct definition *from, const struct task *call,
     return call->kind == other->kind && bytes_equal(call->call_type, other->call_type) &&
            call->is_at_most_once == other->is_at_most_once &&
            call->fails_fast == other->fails_fast &&
-           bytes_equal(part_of(call, "with"), part_of(other, "with")) &&
+           bytes_equal(with_of(from, call), with_of(to, other)) &&
+           bytes_equal(part_of(call, "run"), part_of(other, "run")) &&
            bytes_equal(part_of(call, "input"), part_of(other, "input")) &&
-           bytes_equal(functions_of(from), functions_of(to));
+           bytes_equal(used(from, "functions"), used(to, "functions")) &&
+           (!connector_is_called(call->call_type) ||
+            bytes_equal(used(from, "authentications"), used(to, "authentications")));
 }
 
 /* Of a subscription, also where a function says it. */
@@ -212,6 +218,10 @@ bool listen_is_same(const struct counterparts *found, const struct task *task)
 
 bool call_passes_input(const struct definition *definition, const struct task *call)
 {
-    return part_of(call, "with").size == 0 && functions_of(definition).size == 0 &&
+    const struct bytes run = part_of(call, "run");
+    const struct bytes child = value_map_part(run, BYTES_LITERAL("workflow"));
+    if (run.size > 0 && (child.size == 0 || value_map_part(child, BYTES_LITERAL("input")).size > 0))
+        return false;
+    return with_of(definition, call).size == 0 && used(definition, "functions").size == 0 &&
            call->input_from == NULL;
 }

@@ -36,8 +36,8 @@ bool counterpart_has_branches(const struct counterparts *found, const struct tas
 /* The task stands in the catch of the try around it. */
 bool task_is_in_catch(const struct definition *definition, const struct task *task);
 
-/* A call asks for the same as its counterpart does: the same function with the same arguments, as
- * often. */
+/* A call asks for the same as its counterpart does: the same function, program or workflow with the
+ * same arguments, as often. */
 bool call_is_same(const struct definition *from, const struct task *call,
                   const struct definition *to, const struct task *other);
 /* A task waits for the same events or messages as its counterpart does; or both for none. */
