@@ -216,6 +216,13 @@ bool listen_is_same(const struct counterparts *found, const struct task *task)
            bytes_equal(consume_of(found->from, task), consume_of(found->to, other));
 }
 
+bool limit_is_same(const struct counterparts *found, const struct task *task)
+{
+    const struct task *other = found->to->tasks[found->there[task->index]];
+    return bytes_equal(part_of(task, "timeout"), part_of(other, "timeout")) &&
+           bytes_equal(used(found->from, "timeouts"), used(found->to, "timeouts"));
+}
+
 bool call_passes_input(const struct definition *definition, const struct task *call)
 {
     const struct bytes run = part_of(call, "run");

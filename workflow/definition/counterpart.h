@@ -42,6 +42,8 @@ bool call_is_same(const struct definition *from, const struct task *call,
                   const struct definition *to, const struct task *other);
 /* A task waits for the same events or messages as its counterpart does; or both for none. */
 bool listen_is_same(const struct counterparts *found, const struct task *task);
+/* Its counterpart says the same of how long it may take. */
+bool limit_is_same(const struct counterparts *found, const struct task *task);
 /* What it is called with is its input as it was when the task began. */
 bool call_passes_input(const struct definition *definition, const struct task *call);
 

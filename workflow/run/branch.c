@@ -4,9 +4,9 @@
 #include "workflow/run/control.h"
 #include "workflow/run/correction.h"
 #include "workflow/run/decision.h"
+#include "workflow/run/fault.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/limit.h"
-#include "workflow/run/timer_rows.h"
 #include "workflow/run/undo.h"
 #include "workflow/run/value.h"
 
@@ -76,17 +76,11 @@ static enum pawl_error version_take(struct decide *decide, struct run *run,
 static enum pawl_error frame_renew(struct decide *decide, struct run *run,
                                    const struct token *token, struct task_frame *frame)
 {
-    const uint64_t limit_us = frame->timeout_timer != 0 ? frame->timeout_us - frame->started_us : 0;
-    const bool has_attempt = frame->attempt_timer != 0;
-    TRY(wf_frame_timers_clear(decide, run, frame));
-    frame->started_us = decide->begun_us;
-    frame->held_ms = 0;
+    const enum pawl_error error = wf_limits_renew(decide, run, token, frame);
     frame->forgiven = frame->retries;
-    if (limit_us != 0) {
-        frame->timeout_us = decide->context->now_us + limit_us;
-        TRY(wf_timer_set(decide, run, TIMER_TIMEOUT, frame->timeout_us, &frame->timeout_timer));
-    }
-    return has_attempt ? wf_limit_attempt(decide, run, token, frame) : PAWL_OK;
+    return error == PAWL_E_EXPRESSION
+               ? wf_refuse_fault(decide, "a time limit of the run cannot begin anew")
+               : error;
 }
 
 static enum pawl_error token_renew(struct decide *decide, struct run *run, struct token *token)

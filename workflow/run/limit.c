@@ -33,6 +33,27 @@ enum pawl_error wf_limit_attempt(struct decide *decide, struct run *run, const s
     return wf_timer_set(decide, run, TIMER_ATTEMPT, frame->attempt_us, &frame->attempt_timer);
 }
 
+enum pawl_error wf_limits_renew(struct decide *decide, struct run *run, const struct token *token,
+                                struct task_frame *frame)
+{
+    const struct task *task = wf_run_task(run, frame);
+    const bool is_migrated = run->row.past_versions.count > 0;
+    const bool is_attempt = frame->attempt_us != 0 || (is_migrated && frame->phase == PHASE_BODY);
+    const uint64_t before_us = frame->timeout_us != 0 ? frame->timeout_us - frame->started_us : 0;
+    const bool is_told = task->timeout.text == NULL || (before_us == 0 && frame->input != 0);
+    TRY(wf_frame_timers_clear(decide, run, frame));
+    frame->timeout_us = frame->attempt_us = 0;
+    frame->started_us = decide->begun_us;
+    frame->held_ms = 0;
+    if (is_migrated && is_told && !task->is_part) {
+        TRY(wf_limit_task(decide, run, token, frame));
+    } else if (before_us != 0) {
+        frame->timeout_us = decide->context->now_us + before_us;
+        TRY(wf_timer_set(decide, run, TIMER_TIMEOUT, frame->timeout_us, &frame->timeout_timer));
+    }
+    return is_attempt ? wf_limit_attempt(decide, run, token, frame) : PAWL_OK;
+}
+
 /* ---- time that stands still ---- */
 
 static bool is_queued(const struct step_row *step)

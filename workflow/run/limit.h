@@ -10,6 +10,10 @@ MUST_USE enum pawl_error wf_limit_task(struct decide *decide, struct run *run,
 /* The same of an attempt, if it is a try that limits them. */
 MUST_USE enum pawl_error wf_limit_attempt(struct decide *decide, struct run *run,
                                           const struct token *token, struct task_frame *frame);
+/* Both limits of the frame, and its time, begin anew. Under another version they are as that has
+ * them, but an expression that has given a time is not asked again. PAWL_E_EXPRESSION. */
+MUST_USE enum pawl_error wf_limits_renew(struct decide *decide, struct run *run,
+                                         const struct token *token, struct task_frame *frame);
 /* The time of the task of that frame stands still: all in it that have not ended wait for steps
  * which gates hold. The workflow's own time goes on. */
 MUST_USE enum pawl_error wf_limit_stands(struct decide *decide, const struct run *run,

@@ -163,6 +163,14 @@ static struct task_frame *top_of(const struct place *place)
     return &place->frames[place->frame_count - 1];
 }
 
+/* When the run goes on from its failure, another expression says how long the task may take. */
+static bool is_limit_asked(const struct migration *migration, const struct place *place,
+                           uint32_t task)
+{
+    return place->token == NULL && counterpart(migration, task)->timeout.text != NULL &&
+           !limit_is_same(&migration->tasks, task_from(migration, task));
+}
+
 /* What it has begun with, as it is given or known; 0: it is not. */
 static enum pawl_error input_find(struct migration *migration, const struct place *place,
                                   uint32_t *input_out)
@@ -212,7 +220,8 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
     if (!is_begun && (entry != to->index || !listen_is_same(tasks, from) ||
                       !call_is_same(tasks->from, from, tasks->to, to)))
         place->anew = entry;
-    if (place->anew == 0 && (frame->input != 0 || !to->keeps_input))
+    const bool needs_input = to->keeps_input || is_limit_asked(migration, place, frame->task);
+    if (place->anew == 0 && (frame->input != 0 || !needs_input))
         return PAWL_OK;
     TRY(input_find(migration, place, &place->input));
     return place->input == 0 ? meet(migration, LACKS_INPUT, frame->task) : PAWL_OK;
@@ -389,8 +398,12 @@ static void place_carry(const struct migration *migration, struct place *place)
 {
     const uint32_t *there = migration->tasks.there;
     struct token_row *row = place->row;
-    for (uint32_t i = 0; i < place->frame_count; i++)
-        place->frames[i].task = there[place->frames[i].task];
+    for (uint32_t i = 0; i < place->frame_count; i++) {
+        struct task_frame *frame = &place->frames[i];
+        if (is_limit_asked(migration, place, frame->task))
+            frame->timeout_us = 0;
+        frame->task = there[frame->task];
+    }
     row->task = place->task;
     row->flow_task = place->flow_task;
     row->undoing.scope = there[row->undoing.scope];

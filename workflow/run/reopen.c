@@ -10,6 +10,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/compensate.h"
 #include "workflow/run/control.h"
+#include "workflow/run/fault.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/limit.h"
 #include "workflow/run/listen.h"
@@ -61,19 +62,16 @@ static enum pawl_error name_take(struct decide *decide, const struct run *run)
 static enum pawl_error frame_begin(struct decide *decide, struct run *run,
                                    const struct token *token, struct task_frame *frame)
 {
-    const uint64_t now_us = decide->context->now_us;
-    const uint64_t limit_us = frame->timeout_us != 0 ? frame->timeout_us - frame->started_us : 0;
-    frame->started_us = decide->begun_us;
-    frame->held_ms = 0;
     if (frame != token->frames)
         frame->forgiven = frame->retries;
     else
         frame->retries = WF_MUTANT(FAILURE_UNCOUNTED) ? 0 : frame->retries + 1;
-    if (limit_us != 0) {
-        frame->timeout_us = now_us + limit_us;
-        TRY(wf_timer_set(decide, run, TIMER_TIMEOUT, frame->timeout_us, &frame->timeout_timer));
-    }
-    return frame->attempt_us != 0 ? wf_limit_attempt(decide, run, token, frame) : PAWL_OK;
+    const enum pawl_error error = wf_limits_renew(decide, run, token, frame);
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+    return decide->command->control.act == CONTROL_CANCEL /* which needs no limits */
+               ? PAWL_OK
+               : wf_refuse_fault(decide, "a time limit of the run cannot begin anew");
 }
 
 /* One that may run at most once is another step from now on, as when its definition has it done
