@@ -170,6 +170,41 @@ bool counterpart_has_branches(const struct counterparts *found, const struct tas
     return a > task->last && b > other->last;
 }
 
+/* ---- where they lead ---- */
+
+/* The way of `other` that is like one of the task; NULL: it has none. */
+static const struct flow *way_like(const struct task *task, const struct way_on *way,
+                                   const struct task *other)
+{
+    struct way_on like;
+    if (way->flow == &task->flow)
+        return &other->flow;
+    if (task->catch_spec != NULL)
+        return task_flow_caught(other);
+    for (uint32_t i = 0; task_way(other, i, &like); i++)
+        if (!like.is_skipped && bytes_equal(like.name, way->name))
+            return like.flow;
+    return NULL;
+}
+
+const struct flow *counterpart_flow(const struct task *task, struct flow taken,
+                                    const struct task *other)
+{
+    const struct flow *found = NULL;
+    struct way_on way;
+    task = task_extended(task);
+    other = task_extended(other);
+    for (uint32_t i = 0; task_way(task, i, &way); i++) {
+        if (way.is_skipped || !flow_equal(way.flow, &taken))
+            continue;
+        const struct flow *like = way_like(task, &way, other);
+        if (like == NULL || (found != NULL && !flow_equal(found, like)))
+            return NULL;
+        found = like;
+    }
+    return found != NULL ? found : &other->flow; /* an extension has answered for a switch */
+}
+
 /* ---- calls ---- */
 
 static struct bytes used(const struct definition *definition, const char *key)

@@ -33,6 +33,12 @@ enum task_order counterpart_order(const struct counterparts *found, uint32_t tas
 /* Its branches are those of the task. */
 bool counterpart_has_branches(const struct counterparts *found, const struct task *task);
 
+/* A task has ended with a flow: where the same way leads from `other`, which stands for it in
+ * another version. NULL: the case that was chosen is not there, or may be one of several that
+ * part there. */
+const struct flow *counterpart_flow(const struct task *task, struct flow taken,
+                                    const struct task *other);
+
 /* The task stands in the catch of the try around it. */
 bool task_is_in_catch(const struct definition *definition, const struct task *task);
 

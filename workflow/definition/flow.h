@@ -14,6 +14,11 @@ struct flow {
     struct bytes name; /* FLOW_TASK, until it is resolved */
 };
 
+static inline bool flow_equal(const struct flow *a, const struct flow *b)
+{
+    return a->kind == b->kind && a->task == b->task;
+}
+
 /* One that names a task, until the list has been read. */
 struct pending_flow {
     struct flow *flow;

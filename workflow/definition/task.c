@@ -331,3 +331,12 @@ bool task_way(const struct task *task, uint32_t number, struct way_on *way_out)
     *way_out = (struct way_on){.flow = &task->flow};
     return number == 0;
 }
+
+uint32_t task_way_find(const struct task *task, const struct flow *flow)
+{
+    struct way_on way;
+    uint32_t number = 0;
+    while (task_way(task, number, &way) && !flow_equal(way.flow, flow))
+        number++;
+    return number;
+}

@@ -83,6 +83,13 @@ static inline const struct task *task_extended(const struct task *task)
     return task;
 }
 
+/* Where a task leads whose catch has run. */
+static inline const struct flow *task_flow_caught(const struct task *task)
+{
+    const struct catch_spec *spec = task->catch_spec;
+    return spec != NULL && spec->has_flow ? &spec->flow : &task->flow;
+}
+
 struct definition {
     struct arena arena;
     struct bytes namespace_name, name, version;
@@ -102,6 +109,8 @@ struct definition {
 struct bytes workflow_run_by(const struct task *task);
 /* The ways on from a task, one after the other from 0; false: there are no more. */
 bool task_way(const struct task *task, uint32_t number, struct way_on *way_out);
+/* The number of the first of them that leads there; none does: the one behind the last. */
+uint32_t task_way_find(const struct task *task, const struct flow *flow);
 
 /* Where a task stands, and what it says. */
 struct task_place {

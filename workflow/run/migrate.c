@@ -32,6 +32,7 @@ enum obstacle {
     IS_PASSED,
     IS_BEGUN,
     HAS_EVENTS,
+    HAS_CHOSEN,
     LACKS_INPUT,
     OBSTACLES,
 };
@@ -44,6 +45,7 @@ static const char *const obstacle_texts[OBSTACLES] = {
     [IS_PASSED] = "still to come, and there passed by now: rename it to leave it out",
     [IS_BEGUN] = "called otherwise there, and this one has begun: let it end, or skip it",
     [HAS_EVENTS] = "waiting for other events there, and has some already: let it end, or skip it",
+    [HAS_CHOSEN] = "has chosen a way on that is not clear there: keep its cases, or move the run",
     [LACKS_INPUT] = "its input is needed there, and is not kept: give it",
 };
 
@@ -53,9 +55,10 @@ struct place {
     struct token_row *row;
     struct task_frame *frames;
     uint32_t frame_count;
-    uint32_t anew;  /* task there that begins in the place of the innermost one; 0: none */
-    uint32_t input; /* of the innermost one, if it is not at hand; or of that one */
-    uint32_t task, flow_task; /* tasks there that the row names */
+    uint32_t anew;    /* task there that begins in the place of the innermost one; 0: none */
+    uint32_t input;   /* of the innermost one, if it is not at hand; or of that one */
+    uint32_t task;    /* there, that the row names */
+    struct flow flow; /* there, of the innermost one if that is about to be left */
 };
 
 struct migration {
@@ -241,14 +244,53 @@ static enum pawl_error outer_check(struct migration *migration, uint32_t task, u
     return PAWL_OK;
 }
 
+/* Where the task of a frame that is about to be left leads there; NULL: that is not clear. */
+static const struct flow *flow_left(const struct migration *migration, const struct place *place)
+{
+    const struct task_frame *frame = top_of(place);
+    const struct task *to = counterpart(migration, frame->task);
+    const struct flow taken = {(enum flow_kind)place->row->flow, .task = place->row->flow_task};
+    if (to->catch_spec != NULL)
+        return frame->phase == PHASE_CATCH ? task_flow_caught(to) : &to->flow;
+    return counterpart_flow(task_from(migration, frame->task), taken, to);
+}
+
+/* The same of the task that has ended inside an extension, whose `after` runs. */
+static const struct flow *flow_extended(const struct migration *migration,
+                                        const struct task_frame *frame)
+{
+    const struct task *inner = task_from(migration, frame->task)->extension->inner;
+    struct way_on way;
+    return counterpart_flow(inner, task_way(inner, frame->at, &way) ? *way.flow : inner->flow,
+                            counterpart(migration, frame->task));
+}
+
+/* What has ended and is not left yet leads where the other version says. */
+static enum pawl_error flows_check(struct migration *migration, struct place *place)
+{
+    for (uint32_t i = 0; i < place->frame_count; i++) {
+        const struct task_frame *frame = &place->frames[i];
+        if (frame->phase == PHASE_AFTER && flow_extended(migration, frame) == NULL)
+            TRY(meet(migration, HAS_CHOSEN,
+                     task_extended(task_from(migration, frame->task))->index));
+    }
+    if (place->row->state != TOKEN_LEAVE)
+        return PAWL_OK;
+    const struct flow *flow = flow_left(migration, place);
+    if (flow == NULL)
+        return meet(migration, HAS_CHOSEN, top_of(place)->task);
+    place->flow = *flow;
+    return PAWL_OK;
+}
+
 /* Of the task that is next, or else of the innermost one. */
 static enum pawl_error place_order_check(struct migration *migration, const struct place *place)
 {
     const struct token_row *row = place->row;
     if (row->task != 0)
         return order_check(migration, row->task, place->task);
-    if (row->flow_task != 0)
-        return order_check(migration, row->flow_task, place->flow_task);
+    if (place->flow.task != 0 && migration->tasks.there[row->flow_task] == place->flow.task)
+        return order_check(migration, row->flow_task, place->flow.task);
     if (place->frame_count <= 1) /* all is done, or nothing has begun */
         return PAWL_OK;
     const uint32_t task = top_of(place)->task;
@@ -273,8 +315,7 @@ static enum pawl_error place_check(struct migration *migration, struct place *pl
     }
     if (migration->met_count > met_count) /* so it is with all that stands inside */
         return PAWL_OK;
-    if (row->flow_task != 0)
-        TRY(entry_find(migration, row->flow_task, &place->flow_task));
+    TRY(flows_check(migration, place));
     if (row->task != 0)
         TRY(entry_find(migration, row->task, &place->task));
     return migration->met_count == met_count ? place_order_check(migration, place) : PAWL_OK;
@@ -402,10 +443,14 @@ static void place_carry(const struct migration *migration, struct place *place)
         struct task_frame *frame = &place->frames[i];
         if (is_limit_asked(migration, place, frame->task))
             frame->timeout_us = 0;
+        if (frame->phase == PHASE_AFTER)
+            frame->at = task_way_find(counterpart(migration, frame->task)->extension->inner,
+                                      flow_extended(migration, frame));
         frame->task = there[frame->task];
     }
     row->task = place->task;
-    row->flow_task = place->flow_task;
+    row->flow = (uint8_t)place->flow.kind;
+    row->flow_task = place->flow.task;
     row->undoing.scope = there[row->undoing.scope];
     if (row->awaited.state != 0 && !row->awaited.is_undo)
         step_carry(migration, &row->awaited);

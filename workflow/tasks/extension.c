@@ -255,17 +255,6 @@ static enum pawl_error extension_resume(struct decide *decide, struct run *run, 
     return PAWL_OK;
 }
 
-/* The number of the way that leads there. */
-static uint32_t way_find(const struct task *task, const struct flow *flow)
-{
-    struct way_on way;
-    uint32_t number = 0;
-    while (task_way(task, number, &way) &&
-           (way.flow->kind != flow->kind || way.flow->task != flow->task))
-        number++;
-    return number;
-}
-
 /* The task has a result without having run; extensions nearer to it are passed over. */
 static enum pawl_error task_answer(struct decide *decide, struct run *run, struct token *token,
                                    uint32_t value)
@@ -296,7 +285,7 @@ static enum pawl_error extension_follow(struct decide *decide, struct run *run, 
     frame->phase = PHASE_AFTER;
     frame->loops = 0;
     frame->items = move.value;
-    frame->at = way_find(spec->inner, &move.flow);
+    frame->at = task_way_find(spec->inner, &move.flow);
     wf_list_begin(token, spec->after, move.value);
     return PAWL_OK;
 }

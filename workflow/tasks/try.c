@@ -97,11 +97,10 @@ static enum pawl_error try_resume(struct decide *decide, struct run *run, struct
 {
     const struct task_frame *frame = wf_token_top(token);
     const struct task *task = wf_run_task(run, frame);
-    const struct catch_spec *spec = task->catch_spec;
     if (frame->phase == PHASE_RETRY)
         return attempt_begin(decide, run, token, task);
     wf_token_leave(token, value,
-                   frame->phase == PHASE_CATCH && spec->has_flow ? spec->flow : task->flow);
+                   frame->phase == PHASE_CATCH ? *task_flow_caught(task) : task->flow);
     return PAWL_OK;
 }
 
