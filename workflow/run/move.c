@@ -20,6 +20,9 @@ static uint32_t list_of(const struct run *run, const struct token *token, uint32
     const struct task *task = wf_run_task(run, frame);
     if (token->row.state == TOKEN_LISTEN && depth + 1 == token->frame_count)
         return 0; /* what it does with an event needs one */
+    if (token->row.state == TOKEN_LEAVE && depth + 1 == token->frame_count &&
+        task->kind->variable != NULL && task->kind->catch == NULL)
+        return 0; /* its rounds are over, and another one would have no item */
     if (task->kind->has_branches)
         return depth + 1 < token->frame_count ? frame[1].task : token->row.task;
     return frame->phase == PHASE_CATCH ? task->catch_spec->first : task->first;

@@ -302,7 +302,7 @@ static void extension_check(const struct task *task, const struct token_row *tok
     const bool is_top = token_row_top(token) == frame;
     const bool is_in_lists = frame->phase == PHASE_BEFORE || frame->phase == PHASE_AFTER;
     assert(is_in_lists || frame->phase == PHASE_EXTENDED || frame->phase == PHASE_BODY);
-    assert((frame->phase == PHASE_AFTER) == (frame->items != 0));
+    assert(frame->phase == PHASE_AFTER || frame->items == 0); /* a skipped step may give none */
     assert(is_top || is_in_lists == (inside->task != task->extension->inner->index));
 }
 
