@@ -68,6 +68,9 @@ endif()
 pawl_test(workflow_random_test SOURCES engine_random_test.c play.c play_person.c play_work.c
           author.c deeds.c taken.c world.c
           ROOMS workflow ARGS --seeds ${random_seeds} TIMEOUT 120)
+add_test(NAME workflow_random_migrating_test
+         COMMAND workflow_random_test --migrating --seeds ${random_seeds})
+set_tests_properties(workflow_random_migrating_test PROPERTIES TIMEOUT 120)
 
 # Each mutant must be found.
 if(PAWL_MUTANTS)

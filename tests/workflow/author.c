@@ -12,13 +12,22 @@ struct author {
     unsigned depth;
     unsigned catches, rounds; /* open ones */
     unsigned number;          /* of the definition */
+    bool is_rich;
+    uint64_t place; /* rich: what the part that is being written draws from */
 };
+
+/* Rich: each part draws for itself, so that a change stays where it is. */
+static void part_begin(struct author *author, uint64_t around, unsigned part)
+{
+    if (author->is_rich)
+        *author->random = author->place = random_mix(around + part + 1);
+}
 
 static uint64_t draw(struct author *author, uint64_t below)
 {
-    enum { CHANGES_IN_100 = 2 };
+    const unsigned changes_in_100 = author->is_rich ? 6 : 2;
     const uint64_t drawn = random_next(author->random) % below;
-    if (author->changes == NULL || random_next(author->changes) % 100 >= CHANGES_IN_100)
+    if (author->changes == NULL || random_next(author->changes) % 100 >= changes_in_100)
         return drawn;
     return random_next(author->changes) % below;
 }
@@ -26,6 +35,18 @@ static uint64_t draw(struct author *author, uint64_t below)
 static bool chance(struct author *author, unsigned percent)
 {
     return draw(author, 100) < percent;
+}
+
+/* Draws nothing for a plain definition. */
+static bool rich_chance(struct author *author, unsigned percent)
+{
+    return author->is_rich && chance(author, percent);
+}
+
+/* Rich: a part that runs keep something of is there in one version and not in another, often. */
+static bool is_turned(struct author *author)
+{
+    return author->is_rich && author->changes != NULL && random_next(author->changes) % 3 == 0;
 }
 
 static void say(struct author *author, const char *format, ...)
@@ -152,7 +173,7 @@ static void try_write(struct author *author, unsigned count)
         flow_write(author, count);
         say(author, ", ");
     }
-    if (chance(author, 70)) {
+    if (chance(author, 70) != is_turned(author)) {
         author->catches++;
         say(author, "do: ");
         list_write(author);
@@ -204,6 +225,35 @@ static void filter_write(struct author *author)
         chance(author, 20) ? ", data: '${ .n != 1 }'" : "", correlations[pick(author, 3)]);
 }
 
+static void foreach_write(struct author *author)
+{
+    say(author, ", foreach: { ");
+    if (rich_chance(author, 40))
+        say(author, "output: { as: 'error(\"no\")' }, ");
+    if (rich_chance(author, 50)) {
+        say(author, "at: index }");
+        return;
+    }
+    say(author, "do: ");
+    author->rounds++;
+    list_write(author);
+    author->rounds--;
+    say(author, " }");
+}
+
+static void subscription_write(struct author *author)
+{
+    static const char *const ends[] = {"amount: 2", "amount: 3, for: PT0.4S", "until: '${ false }'",
+                                       "while: '${ .[0].n.x == null }'"};
+    say(author,
+        "call: asyncapi, with: { document: { endpoint: 'https://example.com' }, operation: o%u, "
+        "subscription: { consume: { %s }",
+        pick(author, 2), ends[pick(author, 4)]);
+    if (chance(author, 60) != is_turned(author))
+        foreach_write(author);
+    say(author, " } }");
+}
+
 static void listen_write(struct author *author)
 {
     static const char *const strategies[] = {"any", "all"};
@@ -218,13 +268,8 @@ static void listen_write(struct author *author)
     if (strategy == 0 && chance(author, 50))
         say(author, ", until: 'length > %u'", pick(author, 3));
     say(author, " }, read: %s }", chance(author, 50) ? "data" : "envelope");
-    if (!chance(author, 40))
-        return;
-    say(author, ", foreach: { do: ");
-    author->rounds++;
-    list_write(author);
-    author->rounds--;
-    say(author, " }");
+    if (chance(author, 40) != is_turned(author))
+        foreach_write(author);
 }
 
 /* One that stands behind this one, so that they end. */
@@ -238,7 +283,9 @@ static void child_write(struct author *author)
 static void kind_write(struct author *author, unsigned count)
 {
     unsigned kind = pick(author, author->depth >= 4 ? 12 : 20);
-    if (kind == 0 && chance(author, 40))
+    if (author->depth < 4 && rich_chance(author, 25))
+        (chance(author, 60) ? listen_write : subscription_write)(author);
+    else if (kind == 0 && chance(author, 40))
         child_write(author);
     else if (kind == 5)
         emit_write(author);
@@ -278,14 +325,18 @@ static void common_write(struct author *author, unsigned count)
         say(author, ", input: { from: '%s'%s }", chance(author, 50) ? "{ n: .n, was: . }" : ".n",
             chance(author, 30) ? ", schema: { document: { type: [ object, 'null' ] } }" : "");
     }
-    if (chance(author, 10)) {
+    if (rich_chance(author, 15)) {
+        say(author, ", output: { as: 'error(\"no\")' }");
+    } else if (chance(author, 10)) {
         say(author, ", output: { as: ");
         expression_write(author);
         say(author, " }");
     }
     if (chance(author, 10))
         say(author, ", export: { as: '{ c: . }' }");
-    if (chance(author, 15))
+    if (rich_chance(author, 5))
+        say(author, ", timeout: { after: '${ { seconds: .n } }' }");
+    else if (chance(author, 15))
         say(author, ", timeout: { after: { milliseconds: %u } }", 50 + pick(author, 500));
     if (chance(author, 10)) {
         say(author, ", then: ");
@@ -295,17 +346,22 @@ static void common_write(struct author *author, unsigned count)
 
 static void elements_write(struct author *author, bool are_branches)
 {
+    const uint64_t around = author->place;
+    part_begin(author, around, 0);
     unsigned count = 1 + pick(author, 4);
     author->depth++;
     say(author, "[ ");
     for (unsigned i = 0; i < count; i++) {
         say(author, "%s{ t%u: { ", i == 0 ? "" : ", ", i);
+        part_begin(author, around, 1 + 2 * i);
         kind_write(author, are_branches ? 0 : count);
+        part_begin(author, around, 2 + 2 * i);
         common_write(author, are_branches ? 0 : count);
         say(author, " } }");
     }
     say(author, " ]");
     author->depth--;
+    part_begin(author, around, 9);
 }
 
 /* Its tasks are simple ones: they are there as often as it applies. */
@@ -328,18 +384,39 @@ static void extension_write(struct author *author)
     author->depth = depth;
 }
 
+static void document_write(struct author *author, const char *name, const char *version)
+{
+    const uint64_t around = author->place;
+    say(author, "document: { dsl: '1.0.3', namespace: test, name: %s, version: '%s'%s }\n", name,
+        version,
+        chance(author, author->is_rich ? 15 : 50) ? ", metadata: { pawl: { onFault: compensate } }"
+                                                  : "");
+    if (chance(author, 20))
+        say(author, "timeout: { after: PT2S }\n");
+    if (chance(author, author->is_rich ? 30 : 10))
+        extension_write(author);
+    say(author, "do: ");
+    part_begin(author, around, 10);
+    list_write(author);
+    say(author, "\n");
+}
+
 void author_write(const char *name, const char *version, uint64_t *random, uint64_t *changes,
                   struct buffer *out)
 {
     struct author author = {
         .out = out, .random = random, .changes = changes, .number = name[1] - '0'};
-    say(&author, "document: { dsl: '1.0.3', namespace: test, name: %s, version: '%s'%s }\n", name,
-        version, chance(&author, 50) ? ", metadata: { pawl: { onFault: compensate } }" : "");
-    if (chance(&author, 20))
-        say(&author, "timeout: { after: PT2S }\n");
-    if (chance(&author, 10))
-        extension_write(&author);
-    say(&author, "do: ");
-    list_write(&author);
-    say(&author, "\n");
+    document_write(&author, name, version);
+}
+
+void author_write_rich(const char *name, const char *version, uint64_t *random, uint64_t *changes,
+                       struct buffer *out)
+{
+    struct author author = {.out = out,
+                            .random = random,
+                            .changes = changes,
+                            .number = name[1] - '0',
+                            .is_rich = true,
+                            .place = *random};
+    document_write(&author, name, version);
 }

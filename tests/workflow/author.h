@@ -12,5 +12,9 @@ enum { AUTHOR_EVENTS = 3 }; /* types of events "e0" to "e2" */
  * none. */
 void author_write(const char *name, const char *version, uint64_t *random, uint64_t *changes,
                   struct buffer *out);
+/* The same with more that fails once it is done, with subscriptions (steps of type "asyncapi"), and
+ * with more changes, none of which changes what stands behind it. */
+void author_write_rich(const char *name, const char *version, uint64_t *random, uint64_t *changes,
+                       struct buffer *out);
 
 #endif

@@ -1,8 +1,9 @@
 /* Random plays: random definitions, random commands in random order, every decision made twice (see
  * world.h), and a model of what has been promised (play.h).
  *
- *   workflow_random_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show]
+ *   workflow_random_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating]
  *
+ * With --migrating runs come to other versions all the time, whatever they are doing.
  * With a mutant the test succeeds when some seed finds it. */
 #include <inttypes.h>
 #include <stdio.h>
@@ -11,10 +12,25 @@
 #include "play.h"
 #include "workflow/run/mutant.h"
 
+/* Timers take it to those who listen. */
+static void event_deliver(struct play *play)
+{
+    const struct shelf_row *row;
+    play_publish(play);
+    for (int i = 0; i < 8 && (row = world_first(&play->world, TABLE_TIMER)) != NULL &&
+                    timer_key_due_us(row->key) <= play->world.now_us;
+         i++)
+        play_timer(play);
+}
+
 static void play_once(struct play *play)
 {
     uint64_t kind = play_draw(play, play->is_forked ? 26 : play->is_controlled ? 24 : 20);
-    if (play_draw(play, 12) == 0)
+    if (play->is_migrating && play_draw(play, 4) == 0)
+        play_migrate(play);
+    else if (play->is_migrating && play_draw(play, 6) == 0)
+        event_deliver(play);
+    else if (play_draw(play, 12) == 0)
         play_publish(play);
     else if (kind < 3)
         play_start(play);
@@ -65,6 +81,7 @@ static bool play_run(struct play *play, uint64_t seed)
     play->fate_count = play->start_count = play->controlled_count = play->fork_count = 0;
     play->is_controlled = seed % 2 == 0;
     play->is_forked = seed % 4 == 0;
+    play->is_mapped = play->is_migrating && seed % 3 == 0;
     play->request_last = 0;
     memset(play->has_session, 0, sizeof play->has_session);
     play->world.random = seed * 0x9e3779b97f4a7c15u;
@@ -129,7 +146,7 @@ static bool choose_mutant(const char *name)
 struct plan {
     uint64_t first_seed, seed_count;
     const char *mutant;
-    bool is_shown;
+    bool is_shown, is_migrating;
 };
 
 static bool plan_read(struct plan *plan, int argc, char **argv)
@@ -139,6 +156,8 @@ static bool plan_read(struct plan *plan, int argc, char **argv)
         bool has_value = i + 1 < argc;
         if (strcmp(argv[i], "--show") == 0)
             plan->is_shown = true;
+        else if (strcmp(argv[i], "--migrating") == 0)
+            plan->is_migrating = true;
         else if (strcmp(argv[i], "--seeds") == 0 && has_value)
             plan->seed_count = strtoull(argv[++i], NULL, 0);
         else if (strcmp(argv[i], "--mutant") == 0 && has_value)
@@ -156,12 +175,14 @@ int main(int argc, char **argv)
     static struct play play;
     struct plan plan;
     if (!plan_read(&plan, argc, argv)) {
-        fprintf(stderr, "usage: %s [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show]\n",
+        fprintf(stderr,
+                "usage: %s [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating]\n",
                 argv[0]);
         return 2;
     }
     play.is_mutant = plan.mutant != NULL;
     play.is_shown = plan.is_shown;
+    play.is_migrating = plan.is_migrating;
     for (uint64_t i = 0; i < plan.seed_count; i++) {
         uint64_t seed = plan.first_seed + i;
         if (play_run(&play, seed))

@@ -264,8 +264,11 @@ const struct decision *play_decide(struct play *play, const struct command *comm
     if (decision->rejection != PAWL_OK && decision->rejection != PAWL_E_STALE &&
         decision->write_count > 0)
         (void)play_fail(play, "a rejection wrote something");
+    if (decision->rejection == PAWL_E_CORRUPT || decision->rejection == PAWL_E_INTERNAL ||
+        decision->rejection == PAWL_E_EXPRESSION)
+        (void)play_fail(play, pawl_error_name(decision->rejection));
     (void)(fates_follow(play, decision) && undo_order_check(play, decision));
-    if (!deeds_follow(&play->deeds, decision))
+    if (!deeds_follow(&play->deeds, decision) && !play->is_mapped)
         (void)play_fail(play, "an idempotency key stands for two pieces of work");
     if (!taken_follow(&play->taken, decision))
         (void)play_fail(play, "a run takes an event again");

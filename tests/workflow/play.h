@@ -56,6 +56,8 @@ struct play {
     bool is_mutant, is_shown;
     bool is_controlled; /* by a person, in every second play: who ends a run hides what it does */
     bool is_forked;     /* in every second of these */
+    bool is_migrating;  /* runs come to other versions all the time, and are helped on there */
+    bool is_mapped;     /* a person has said that one task is another: so it has that one's keys */
     uint64_t completed, faulted, paused, migrated, forked, decisions, taken_count;
 };
 
@@ -89,6 +91,8 @@ void play_session(struct play *play);
 /* ---- What a person does: play_person.c. ---- */
 
 void play_control(struct play *play);
+/* Migrates a run, has it go on in some way, and looks at it. */
+void play_migrate(struct play *play);
 void play_fork(struct play *play);
 void play_forget(struct play *play);
 

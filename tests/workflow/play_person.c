@@ -3,6 +3,9 @@
 #include <stdio.h>
 
 #include "play.h"
+#include "workflow/definition/task.h"
+#include "workflow/rows/changes.h"
+#include "workflow/run/cache.h"
 
 static void controlled_follow(struct play *play, const struct msg_control *control)
 {
@@ -44,6 +47,32 @@ static uint8_t act_choose(struct play *play)
     return kind < 5 ? CONTROL_MIGRATE : (uint8_t)(CONTROL_CANCEL + play_draw(play, CONTROL_MOVE));
 }
 
+static void control_ask(struct play *play, const struct command *command)
+{
+    const struct msg_control *control = &command->control;
+    struct arena arena = {.limit = 0};
+    struct run_row before, after;
+    if (!play_header(play, &arena, control->run, &before)) {
+        arena_done(&arena);
+        return;
+    }
+    struct controlled *known = play_controlled(play, control->run);
+    if (known != NULL && !control->is_dry_run &&
+        (control->act == CONTROL_RESUME || control->act == CONTROL_CANCEL ||
+         (before.status == RUN_FAULTED && control->act != CONTROL_SET)))
+        known->is_paused = false;
+    const struct decision *decision = play_decide(play, command);
+    if (control->is_dry_run && decision->write_count > 0)
+        (void)play_fail(play, "a dry run has changed something");
+    if (decision->rejection == PAWL_OK && decision->write_count > 0)
+        controlled_follow(play, control);
+    if (control->act == CONTROL_CANCEL && /* or else the last thing to undo was skipped */
+        play_header(play, &arena, control->run, &after) && after.status == RUN_CANCELLED &&
+        run_status_is_open(before.status) && before.undos.count > 0)
+        (void)play_fail(play, "a cancelled run has ended with its work not undone");
+    arena_done(&arena);
+}
+
 void play_control(struct play *play)
 {
     struct command command = {.kind = CMD_CONTROL,
@@ -54,27 +83,88 @@ void play_control(struct play *play)
     if (command.control.act == CONTROL_DELETE) /* has its own turn */
         command.control.act = CONTROL_RETRY;
     control_fill(play, &command.control);
+    if (play_run_choose(play, &command.control.run))
+        control_ask(play, &command);
+}
+
+/* ---- Other versions. ---- */
+
+/* The place of a task of the version that the row names: of that one, or of any if it is 0. */
+static struct bytes pointer_choose(struct play *play, const struct run_row *row, uint32_t task)
+{
     struct arena arena = {.limit = 0};
-    struct run_row before, after;
-    if (!play_run_choose(play, &command.control.run) ||
-        !play_header(play, &arena, command.control.run, &before)) {
-        arena_done(&arena);
+    const struct view view = world_view(&play->world);
+    const struct definition *definition;
+    struct changes rows = {.view = &view, .arena = &arena};
+    struct pawl_diag diag;
+    const enum pawl_error error =
+        wf_definition_get(play->world.engine, &rows, row, &definition, &diag);
+    assert(error == PAWL_OK);
+    if (task == 0)
+        task = 1 + (uint32_t)play_draw(play, definition->task_count - 1);
+    const struct bytes pointer = arena_copy(&play->lasting, definition->tasks[task]->pointer);
+    arena_done(&arena);
+    return pointer;
+}
+
+/* A task that the run is in becomes any other. */
+static void map_choose(struct play *play, struct run_row row, struct msg_control *control)
+{
+    const struct token_row *token = row.tokens.elements;
+    const struct task_frame *frames = token->frames.elements;
+    struct buffer map = {.limit = 0};
+    if (token->frames.count == 0)
         return;
+    pack_map(&map, 1);
+    pack_string(&map,
+                pointer_choose(play, &row, frames[play_draw(play, token->frames.count)].task));
+    row.version = control->version;
+    pack_string(&map, pointer_choose(play, &row, 0));
+    control->map = arena_copy(&play->lasting, buffer_bytes(&map));
+    buffer_done(&map);
+}
+
+static void run_look(struct play *play, struct id128 run)
+{
+    static const enum request_kind kinds[] = {REQUEST_SHOW, REQUEST_WHY};
+    const struct msg_target target = {.namespace_name = BYTES_LITERAL("test"), .run = run};
+    const struct view view = world_view(&play->world);
+    struct arena arena = {.limit = 0};
+    struct buffer body = {.limit = 0};
+    codec_encode(&schema_target, &target, &body);
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+        struct pawl_diag diag;
+        struct bytes answer;
+        if (wf_query(play->world.engine, &view, kinds[i], buffer_bytes(&body), &arena, &answer,
+                     &run, &diag) != PAWL_OK)
+            (void)play_fail(play, "a run under another version cannot be shown");
     }
-    struct controlled *known = play_controlled(play, command.control.run);
-    if (known != NULL && !command.control.is_dry_run &&
-        (command.control.act == CONTROL_RESUME || command.control.act == CONTROL_CANCEL ||
-         (before.status == RUN_FAULTED && command.control.act != CONTROL_SET)))
-        known->is_paused = false;
-    const struct decision *decision = play_decide(play, &command);
-    if (command.control.is_dry_run && decision->write_count > 0)
-        (void)play_fail(play, "a dry run has changed something");
-    if (decision->rejection == PAWL_OK && decision->write_count > 0)
-        controlled_follow(play, &command.control);
-    if (command.control.act == CONTROL_CANCEL && /* or else the last thing to undo was skipped */
-        play_header(play, &arena, command.control.run, &after) && after.status == RUN_CANCELLED &&
-        run_status_is_open(before.status) && before.undos.count > 0)
-        (void)play_fail(play, "a cancelled run has ended with its work not undone");
+    buffer_done(&body);
+    arena_done(&arena);
+}
+
+void play_migrate(struct play *play)
+{
+    static const uint8_t nexts[] = {CONTROL_RETRY, CONTROL_RETRY,   CONTROL_RETRY, CONTROL_SKIP,
+                                    CONTROL_MOVE,  CONTROL_MIGRATE, CONTROL_RESUME};
+    struct arena arena = {.limit = 0};
+    struct run_row row;
+    struct id128 run;
+    const bool is_there = play_run_choose(play, &run) && play_header(play, &arena, run, &row) &&
+                          row.tokens.count > 0 && row.status != RUN_FORGOTTEN;
+    for (int i = 0; is_there && i < 2; i++) {
+        struct command command = {
+            .kind = CMD_CONTROL,
+            .request = world_id(++play->request_last),
+            .control = {.namespace_name = BYTES_LITERAL("test"),
+                        .run = run,
+                        .act = i == 0 ? CONTROL_MIGRATE : nexts[play_draw(play, sizeof nexts)]}};
+        control_fill(play, &command.control);
+        if (i == 0 && play->is_mapped && play_draw(play, 2) == 0)
+            map_choose(play, row, &command.control);
+        control_ask(play, &command);
+        run_look(play, run);
+    }
     arena_done(&arena);
 }
 
