@@ -20,7 +20,7 @@
  * and runs that have the past of another one. 4: what runs do to each other, and what
  * connectors do. 5: priorities, limits that definitions declare, steps that leave their queue
  * when a breaker opens, quotas, subscriptions, workflows that another namespace runs, forks whose
- * time stands still behind gates, children that go on when their parent is retried. */
+ * time stands still behind gates. 6: children that go on when their parent is retried. */
 enum {
     LEVEL_INCIDENTS = 3,
     LEVEL_SEARCH = 3,
@@ -45,8 +45,8 @@ enum {
     LEVEL_SUBSCRIPTIONS = 5,
     LEVEL_RUN_BY = 5,
     LEVEL_HELD_FORKS = 5,
-    LEVEL_CHILDREN_GO_ON = 5,
-    RELEASE_LEVEL = 5,
+    LEVEL_CHILDREN_GO_ON = 6,
+    RELEASE_LEVEL = 6,
 };
 
 struct msg_peer_hello {

@@ -39,7 +39,7 @@ static const struct field step_fields[] = {
     FIELD(struct batch_step, at_us, 7, FIELD_U64),
     FIELD(struct batch_step, is_last, 8, FIELD_BOOL),
     FIELD(struct batch_step, refusal, 9, FIELD_U32),
-    FIELD(struct batch_step, is_left, 12, FIELD_BOOL),
+    FIELD(struct batch_step, is_left, 10, FIELD_BOOL),
 };
 const struct schema schema_batch_step = SCHEMA("batch-step", struct batch_step, step_fields);
 

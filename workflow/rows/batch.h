@@ -26,8 +26,7 @@ struct batch_progress {
     uint64_t due_us;   /* when its rate lets it ask the next */
     uint64_t ended_us;
     uint64_t done_count;
-    uint64_t
-        passed_count; /* left alone: not as its query wants them any more, or to their parents */
+    uint64_t passed_count; /* not as its query wants them any more, or left to their parents */
     uint64_t refused_count;
     struct list refusals; /* struct batch_refusal */
 };
