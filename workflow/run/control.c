@@ -332,9 +332,8 @@ enum pawl_error wf_control(struct decide *decide)
     if (is_answered)
         return PAWL_OK;
     TRY(wf_run_find(decide, control->namespace_name, control->workflow_id, control->run, &run));
-    if (is_so(decide, &run, act))
-        return answer_make(decide, &run);
-    TRY(wf_control_carry_out(decide, &run));
+    if (!is_so(decide, &run, act)) /* else it is kept all the same: later it may not be so */
+        TRY(wf_control_carry_out(decide, &run));
     TRY(answer_make(decide, &run));
     if (!control->is_dry_run)
         return wf_request_answer_keep(decide);
