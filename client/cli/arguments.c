@@ -30,7 +30,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_INPUT] = {"input", 'i', KIND_TEXT, 0, "JSON|@FILE|-",
                       "input, from a file or standard input"},
     [OPTION_ID] = {"id", 0, KIND_TEXT, 0, "ID",
-                   "workflow id (default: drawn; of a fork: the same); of an event: its own"},
+                   "id of the workflow, or of the event (start draws one; fork keeps it)"},
     [OPTION_WAIT] = {"wait", 0, KIND_FLAG, 0, NULL, "wait for the end and print the output"},
     [OPTION_VERSION] =
         {"version", 0, KIND_TEXT, 0, "VERSION",

@@ -225,14 +225,16 @@ static bool wait_below(struct crowd *crowd, size_t most)
     return goes_on;
 }
 
-/* Of one incident: it follows from that of the command, so that all can be asked for again. */
-static void request_of(const struct incident *incident, const char *request, char text_out[37])
+/* Of one run: it follows from that of the command, so that all can be asked for again. The number
+ * of the incident has no part in it: a run that has stopped again since has another one. */
+static void request_of(const struct incident *incident, const char *cause, const char *request,
+                       char text_out[37])
 {
     struct id128 id = {{0}}, run = {{0}};
     (void)id128_parse(bytes_string(request), &id);
     (void)id128_parse(bytes_string(incident->run), &run);
     const uint64_t mixed = le64_get(run.byte) * UINT64_C(0x9e3779b97f4a7c15) ^
-                           le64_get(run.byte + 8) ^ (uint64_t)incident->number << 32;
+                           le64_get(run.byte + 8) ^ strtoull(cause, NULL, 16);
     le64_put(id.byte + 8, le64_get(id.byte + 8) ^ mixed);
     id128_format(id, text_out);
 }
@@ -267,7 +269,7 @@ static void crowd_ask(struct session *session, struct crowd *crowd, struct pawl_
         char own[37];
         if (!time_is_left(crowd, &control.timeout_ms))
             break;
-        request_of(incident, request, own);
+        request_of(incident, session->arguments->words[0], request, own);
         control.run = incident->run;
         control.incident = incident->number;
         control.request_id = own;

@@ -208,6 +208,12 @@ def case_incidents(test):
     given_up = test.pawl('incident', 'resolve', cause, 'give-up', '--id', 'w-4', namespace='shop')
     test.check('another one is given up', given_up.code == 0
                and test.pawl('wf', 'result', 'w-4', namespace='shop').code == 7, given_up)
+    for _ in range(2):
+        test.pawl_ok('incident', 'resolve', cause, 'retry', '--id', 'w-5', '--request',
+                     '018c0d6e-2f60-7a31-9d2b-5a0c6d1f7e43', namespace='shop')
+        wait_until('it has stopped again', lambda: _incidents(test, 'ls')[0]['count'] == 10)
+    history = test.pawl_ok('wf', 'history', 'w-5', namespace='shop').out
+    test.check('the same request retries once', history.count('incident-resolved') == 1, history)
     bank.terminate()
     bank.wait()
     _worker(test, 'open', 'bank.charge', 'echo true', 4)
