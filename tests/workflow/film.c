@@ -255,7 +255,7 @@ static bool do_hand_over(struct film *film, const struct line *line)
 }
 
 /* ACT ID [JSON of the output, or {"variables":, "input":, "map":}] [task=T] [version=V] [id=NEW]
- * [reason=R] [dry] */
+ * [incident=N] [reason=R] [dry] */
 static bool do_control(struct film *film, const struct line *line)
 {
     static const char *const acts[] = {"cancel", "terminate", "pause", "resume",  "retry", "skip",
@@ -281,6 +281,8 @@ static bool do_control(struct film *film, const struct line *line)
                     .version = arena_copy(&film->lasting, bytes_string(option(line, "version"))),
                     .new_id = arena_copy(&film->lasting, bytes_string(option(line, "id"))),
                     .is_dry_run = has_word(line, "dry")}};
+    if (option(line, "incident") != NULL)
+        film->last.control.incident = (uint32_t)strtoul(option(line, "incident"), NULL, 10);
     if (act == CONTROL_SET || act == CONTROL_MOVE || act == CONTROL_MIGRATE ||
         act == CONTROL_FORK) {
         struct msg_control *set = &film->last.control;

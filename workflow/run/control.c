@@ -223,7 +223,8 @@ static enum pawl_error refuse_again(struct decide *decide, const struct run *run
                      (int)run->stopped_by.size, (const char *)run->stopped_by.data);
 }
 
-/* The data that a person gives is on the record, and from which version the run comes. */
+/* The data that a person gives is on the record, the incident that is meant, and from which
+ * version the run comes. */
 static enum pawl_error given_pack(struct decide *decide, const struct run *run,
                                   struct bytes *value_out)
 {
@@ -236,7 +237,7 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
     const bool has_version = control->act == CONTROL_MIGRATE;
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
-    uint32_t count = has_version ? 2 : 0;
+    uint32_t count = (has_version ? 2u : 0u) + (control->incident != 0);
     for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++)
         count += pairs[i].value.size > 0;
     if (count == 0)
@@ -246,6 +247,8 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
         pack_pair_string(out, "from", run->row.version);
         pack_pair_string(out, "to", control->version);
     }
+    if (control->incident != 0)
+        pack_pair_unsigned(out, "incident", control->incident);
     for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
         if (pairs[i].value.size == 0)
             continue;

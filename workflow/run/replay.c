@@ -264,6 +264,24 @@ static enum pawl_error resume_prepare(struct replay *replay, const struct lived 
     return PAWL_OK;
 }
 
+/* Earlier releases did not record which incident was meant, but what came of it tells: the task
+ * that was skipped, the first that was given up, the only one of several that was retried. */
+static struct bytes task_helped(const struct replay *replay, const struct lived *lived, uint8_t act)
+{
+    struct bytes first = {NULL, 0};
+    size_t stopped_count = 0, resolved_count = 0;
+    for (const struct token *token = replay->run->tokens; token != NULL; token = token->next)
+        stopped_count += token->row.state == TOKEN_STOPPED;
+    for (const struct journal_event *next = lived->event + 1; next < lived->record_end; next++) {
+        if (next->kind == EV_STEP_SKIPPED)
+            return next->task;
+        if (next->kind == EV_INCIDENT_RESOLVED && resolved_count++ == 0)
+            first = next->task;
+    }
+    const bool is_one = act == CONTROL_GIVE_UP || (act == CONTROL_RETRY && resolved_count == 1);
+    return is_one && stopped_count > 1 ? first : bytes_of(NULL, 0);
+}
+
 static enum pawl_error control_again(struct replay *replay, const struct lived *lived)
 {
     const struct journal_event *event = lived->event;
@@ -274,11 +292,18 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
                                       value_map_part(event->value, BYTES_LITERAL("variables")),
                                   .input = value_map_part(event->value, BYTES_LITERAL("input")),
                                   .map = value_map_part(event->value, BYTES_LITERAL("map"))};
+    struct bytes named;
+    int64_t incident;
     if (is_branch(event))
         return branch_again(replay, event);
     if (control.act == 0)
         return otherwise(replay, event);
     control.version = value_map_string(event->value, BYTES_LITERAL("to"));
+    if (value_map_get(event->value, BYTES_LITERAL("incident"), &named) &&
+        value_integer(named, &incident))
+        control.incident = (uint32_t)incident;
+    else if (control.task.size == 0)
+        control.task = task_helped(replay, lived, control.act);
     for (const struct journal_event *next = event + 1; next < lived->record_end; next++)
         if (next->kind == EV_STEP_SKIPPED)
             control.output = next->value;
