@@ -1,6 +1,7 @@
 /* A run goes on at another task: one of a list that it is in. What it waits for is given up, and
  * what it has done stays done. Going back is a jump like that of a `then`: the tasks from there on
  * are another visit, and so is their work. */
+#include "workflow/definition/node.h"
 #include "workflow/run/control.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/ending.h"
@@ -92,8 +93,16 @@ enum pawl_error wf_move(struct decide *decide, struct run *run)
         if (token->row.undoing.is_on)
             return diag_fail(diag, PAWL_E_CONFLICT,
                              "what the run has done is being undone: let that end, or skip it");
+        const struct goal found = goal_find(decide, run, token);
         if (goal.token == NULL)
-            goal = goal_find(decide, run, token);
+            goal = found;
+        else if (found.token != NULL && found.task != goal.task &&
+                 run->reliving == NULL) /* earlier releases took the first */
+            return diag_fail(
+                diag, PAWL_E_CONFLICT,
+                "several tasks have that name; say which is meant, as '%.*s' or '%.*s'",
+                TEXT_OF(run->definition->tasks[goal.task]->pointer),
+                TEXT_OF(run->definition->tasks[found.task]->pointer));
     }
     if (goal.token == NULL)
         return diag_fail(diag, PAWL_E_CONFLICT,
