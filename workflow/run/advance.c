@@ -265,6 +265,8 @@ static enum pawl_error task_enter(struct decide *decide, struct run *run, struct
                          "what the run did before that step is too much to be gone through again: "
                          "choose an earlier one, or move the run");
     if (is_stopped(run, task)) {
+        if (run->reliving != NULL && bytes_equal(run->reliving->last_task, task->pointer))
+            run->reliving->has_come = true;
         stop_before(token);
         wf_token_wait(token, TOKEN_ENTER);
         return PAWL_OK;

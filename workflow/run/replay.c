@@ -403,6 +403,16 @@ static void self_find(struct replay *replay, size_t at, const struct past *past,
     replay->run->workflow_variable = bytes_of(NULL, 0);
 }
 
+/* The run has stopped where its past ends, and what went on beside that has ended it there. */
+static bool is_overtaken(const struct replay *replay)
+{
+    const uint32_t task = wf_task_at(replay->run, replay->reliving.last_task);
+    for (const struct token *token = replay->run->tokens; token != NULL; token = token->next)
+        if (token->row.state == TOKEN_ENTER && token->row.task == task)
+            return false;
+    return true;
+}
+
 static enum pawl_error relive(struct replay *replay, const struct past *past,
                               const struct run_row *old, const struct command *start)
 {
@@ -412,6 +422,13 @@ static enum pawl_error relive(struct replay *replay, const struct past *past,
             TRY(record_begin(replay, lived->record));
         self_find(replay, i, past, old);
         TRY(live(replay, lived, start));
+        if (replay->reliving.has_come && is_overtaken(replay))
+            return diag_fail(
+                &replay->decide->decision->diag, PAWL_E_CONFLICT,
+                "a branch beside '%.*s' fails or wins at once, and ends it before it "
+                "can begin: choose a step before the branches, or start a new workflow",
+                (int)replay->reliving.last_task.size,
+                (const char *)replay->reliving.last_task.data);
     }
     return wf_run_tell(replay->decide, replay->run);
 }

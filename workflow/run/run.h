@@ -24,6 +24,7 @@ struct reliving {
     struct bytes last_task; /* pointer: it stops before this one; empty: it goes on */
     struct bytes retried;   /* pointer: this one is tried again; empty: none */
     const struct journal_record *record, *records_end; /* the one at hand, and those to come */
+    bool has_come;                                     /* to the last task */
 };
 
 struct run {
@@ -43,8 +44,8 @@ struct run {
     const struct task_variable *task_variable; /* $task, as it was named last; NULL: it was not */
     struct bytes stopped_by;                   /* what the newest incident of this decision says */
     struct setting variables_set, input_set;
-    struct bytes mapping; /* its tasks under another version, as a value; empty: nobody asks */
-    const struct reliving *reliving; /* NULL: what happens to it happens now */
+    struct bytes mapping;      /* its tasks under another version, as a value; empty: nobody asks */
+    struct reliving *reliving; /* NULL: what happens to it happens now */
     bool is_new;
     bool is_reopened;     /* it had failed before this decision */
     bool is_terminated;   /* now: nothing is to be undone */
