@@ -3,8 +3,7 @@
 #include "workflow/run/control.h"
 #include "workflow/run/ending.h"
 
-/* The token that undoes everything because the run is to end; NULL: none does. */
-static const struct token *ending_token(const struct run *run)
+const struct token *wf_ending_token(const struct run *run)
 {
     const struct token *token = run->tokens;
     while (token != NULL && !token->row.undoing.is_for_cancel && !token->row.undoing.is_for_fault)
@@ -14,7 +13,7 @@ static const struct token *ending_token(const struct run *run)
 
 enum pawl_error wf_cancel(struct decide *decide, struct run *run)
 {
-    const struct token *ending = ending_token(run);
+    const struct token *ending = wf_ending_token(run);
     if (ending != NULL && ending->row.state == TOKEN_STOPPED)
         return diag_fail(
             &decide->decision->diag, PAWL_E_CONFLICT,
