@@ -254,8 +254,19 @@ static bool do_hand_over(struct film *film, const struct line *line)
            report(film, line, &(struct msg_report){.outcome = REPORT_HANDED_OVER});
 }
 
+/* The K-th from 1 of all that are kept, by their ids; none: not that many are, or K is NULL. */
+static struct id128 run_at(const struct film *film, const char *k)
+{
+    struct id128 run = {{0}};
+    size_t left = k != NULL ? strtoul(k, NULL, 10) : 0;
+    for (size_t i = 0; i < film->world.shelf.count && left > 0; i++)
+        if (film->world.shelf.row[i].table == TABLE_INSTANCE && --left == 0)
+            memcpy(run.byte, film->world.shelf.row[i].key.data, sizeof run.byte);
+    return run;
+}
+
 /* ACT ID [JSON of the output, or {"variables":, "input":, "map":}] [task=T] [version=V] [id=NEW]
- * [incident=N] [reason=R] [dry] */
+ * [incident=N] [run=K, in the place of ID] [reason=R] [dry] */
 static bool do_control(struct film *film, const struct line *line)
 {
     static const char *const acts[] = {"cancel", "terminate", "pause", "resume",  "retry", "skip",
@@ -272,6 +283,7 @@ static bool do_control(struct film *film, const struct line *line)
         .request = request_of(film, line),
         .control = {.namespace_name = BYTES_LITERAL("test"),
                     .workflow_id = arena_copy(&film->lasting, bytes_string(line->words[1])),
+                    .run = run_at(film, option(line, "run")),
                     .act = act,
                     .task = arena_copy(&film->lasting, bytes_string(option(line, "task"))),
                     .output = line->count > 2 && line->words[2][0] == '{' ? json_of(film, line, 2)

@@ -399,3 +399,38 @@ enum pawl_error wf_child_is_needed(struct decide *decide, const struct run_row *
     *is_needed_out = parent.tokens.count > 0 || parent.undos.count > 0; /* it may go on, or undo */
     return PAWL_OK;
 }
+
+/* PAWL_E_NOT_FOUND: it was deleted before. */
+static enum pawl_error child_adopt(struct decide *decide, const struct run *run, uint32_t number)
+{
+    struct undo_row undo;
+    struct run_row row;
+    struct id128 id;
+    char text[37];
+    TRY(wf_undo_get(decide, run, number, &undo));
+    if (id128_is_none(undo.child))
+        return PAWL_OK;
+    const struct errand errand = {.namespace_name = run->row.namespace_name, .type = undo.type};
+    id128_format(undo.child, text);
+    TRY(find_workflow(&decide->changes, wf_child_name(&errand).namespace_name, bytes_of(text, 36),
+                      &id));
+    TRY(find_run(&decide->changes, id, &row));
+    if (!wf_child_is_counted_on(&row))
+        return PAWL_OK;
+    row.parent.run = run->id;
+    return wf_header_put(decide, id, &row, false);
+}
+
+/* All are looked at, so that what is not in memory is loaded at once. */
+enum pawl_error wf_children_adopt(struct decide *decide, const struct run *run)
+{
+    enum pawl_error result = PAWL_OK;
+    for (size_t i = 0; i < run->undo_count; i++) {
+        const enum pawl_error error = child_adopt(decide, run, run->undos[i].number);
+        if (error == PAWL_E_NOT_LOADED)
+            result = error;
+        else if (error != PAWL_E_NOT_FOUND)
+            TRY(error);
+    }
+    return result;
+}

@@ -49,5 +49,7 @@ static inline bool wf_child_is_counted_on(const struct run_row *row)
 /* The parent of such a run can still want that. */
 MUST_USE enum pawl_error wf_child_is_needed(struct decide *decide, const struct run_row *row,
                                             bool *is_needed_out);
+/* The run has taken over what another one had to undo: the children among that are its own. */
+MUST_USE enum pawl_error wf_children_adopt(struct decide *decide, const struct run *run);
 
 #endif

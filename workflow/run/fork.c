@@ -93,6 +93,7 @@ static enum pawl_error undos_settle(struct decide *decide, const struct run *run
     branch->undoes = !is_needed && !can_undo(old, run);
     if (!branch->undoes)
         return PAWL_OK;
+    TRY(wf_children_adopt(decide, run));
     old->heir = run->id;
     return wf_header_put(decide, past->run, old, false);
 }
