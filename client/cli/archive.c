@@ -37,7 +37,10 @@ struct archive {
     char found[PAGE_RUNS][37]; /* runs that are to be written */
     size_t found_count, next;  /* of them, or of `runs`: whose turn it is */
     size_t deleted;
-    enum pawl_error error; /* the first one; its text is the session's */
+    size_t staying_count;    /* of this pass: they cannot be deleted now */
+    char staying[37];        /* the first of them, */
+    struct pawl_diag reason; /* and why */
+    enum pawl_error error;   /* the first one; its text is the session's */
 };
 
 /* Each asks the cluster about one run after the other, so that many questions are on their way. */
@@ -81,6 +84,18 @@ static void failure_keep(struct hand *hand, enum pawl_error error)
         return;
     archive->error = error;
     archive->session.diag = hand->session.diag;
+}
+
+/* With the mutex: it is not deleted in this pass. */
+static void refusal_keep(struct hand *hand, const char *run, enum pawl_error error)
+{
+    struct archive *archive = hand->archive;
+    if (error != PAWL_E_NOT_FOUND && error != PAWL_E_CONFLICT)
+        failure_keep(hand, error);
+    if (error != PAWL_E_CONFLICT || archive->staying_count++ > 0)
+        return;
+    snprintf(archive->staying, sizeof archive->staying, "%s", run);
+    archive->reason = hand->session.diag;
 }
 
 /* ---- writing ---- */
@@ -184,9 +199,24 @@ static enum pawl_error archived_keep(struct hand *hand, const struct archived *a
     return PAWL_OK;
 }
 
+/* What has to stay would be written again by every pass. */
+static bool can_go(struct hand *hand, const char *run)
+{
+    const struct pawl_control control = {
+        .size = sizeof control, .act = PAWL_ACT_DELETE, .run = run, .is_dry_run = true};
+    const enum pawl_error error =
+        pawl_control(hand->session.pawl, &control, NULL, &hand->session.diag);
+    pthread_mutex_lock(&hand->archive->mutex);
+    refusal_keep(hand, run, error);
+    pthread_mutex_unlock(&hand->archive->mutex);
+    return error == PAWL_OK;
+}
+
 static void run_write(struct hand *hand, const char *run)
 {
     struct archived archived = {.run = ""};
+    if (!can_go(hand, run))
+        return;
     enum pawl_error error = line_write(hand, run, &archived);
     if (!hand->has_file)
         pthread_mutex_lock(&hand->archive->mutex);
@@ -245,8 +275,7 @@ static void *delete_all(void *self)
         const enum pawl_error error = run_delete(hand, archived);
         pthread_mutex_lock(&archive->mutex);
         archive->deleted += error == PAWL_OK;
-        if (error != PAWL_E_NOT_FOUND && error != PAWL_E_CONFLICT)
-            failure_keep(hand, error);
+        refusal_keep(hand, archived->run, error);
     }
     pthread_mutex_unlock(&archive->mutex);
     return NULL;
@@ -311,6 +340,16 @@ static enum pawl_error page_archive(struct archive *archive, struct bytes page)
     return PAWL_OK;
 }
 
+static void staying_tell(const struct archive *archive)
+{
+    if (archive->staying_count == 0)
+        return;
+    fprintf(stderr, "%zu left for a later time, as run %s: ", archive->staying_count,
+            archive->staying);
+    text_print(stderr, bytes_string(archive->reason.text));
+    fputc('\n', stderr);
+}
+
 /* What is left of a file that could not be finished is dropped: nothing in it was deleted. */
 static enum pawl_error archive_all(struct archive *archive)
 {
@@ -319,6 +358,7 @@ static enum pawl_error archive_all(struct archive *archive)
     enum pawl_error error;
     const char *next = NULL;
     archive->error = PAWL_OK;
+    archive->staying_count = 0;
     do {
         const struct pawl_list list = {.size = sizeof list,
                                        .query = archive->query,
@@ -339,6 +379,7 @@ static enum pawl_error archive_all(struct archive *archive)
     } while (next != NULL);
     if (error == PAWL_OK)
         error = file_finish(archive);
+    staying_tell(archive);
     pawl_answer_free(page);
     archive_drop(&archive->file);
     archive->count = 0;

@@ -136,4 +136,35 @@ def case_killed_at_any_moment(test):
     test.check('it was killed in the middle of both', met == {WRITING, DELETING}, met)
 
 
-main([case_what_is_written, case_killed_at_any_moment])
+PART = '''
+document: { dsl: '1.0.3', namespace: shop, name: part, version: '1.0.0' }
+do: [ { book: { call: room.book, metadata: { pawl: { compensate: { call: room.cancel } } } } } ]
+'''
+WHOLE = '''
+document: { dsl: '1.0.3', namespace: shop, name: whole, version: '1.0.0' }
+do:
+  - part: { run: { workflow: { namespace: shop, name: part, version: '1.0.0' } } }
+  - rest: { wait: PT1H }
+'''
+
+
+def case_what_is_still_needed(test):
+    _open(test)
+    for name, text in (('part', PART), ('whole', WHOLE)):
+        test.pawl_ok('def', 'deploy', test.write(f'{name}.yaml', text))
+    test.spawn('worker', test.words('run', '--type', 'room.book', '--', 'echo', 'true',
+                                    namespace='shop'))
+    _start(test, 'whole', 'trip')
+    wait_until('the child to be old enough', lambda: test.pawl_ok(
+        'wf', 'count', 'ended < 1s ago', namespace='shop').out == '1\n')
+    folder = test.path('archive')
+    early = test.pawl_ok('archive', folder, *OLD, namespace='shop')
+    test.check('it is not written, and why is said', not early.out
+               and '1 left for a later time' in early.err and 'undo' in early.err, early)
+    _end(test, 'trip')
+    late = test.pawl_ok('archive', folder, *OLD, '--definition', 'part', namespace='shop')
+    test.check('it goes once nobody needs it', '1 workflows archived, 1 deleted' in late.out
+               and len(_lines(folder)) == 1, late)
+
+
+main([case_what_is_written, case_what_is_still_needed, case_killed_at_any_moment])
