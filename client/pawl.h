@@ -261,7 +261,8 @@ struct pawl_control {
  * help.
  *
  * fork leaves the workflow as it is. Its answer is of the new one: run, workflowId, status,
- * version; and from, the run whose past it has, up to task. Asked again it is another fork, unless
+ * version; from, the run whose past it has, up to task; and undoneBy, which of the two undoes
+ * that past if it is cancelled. Asked again it is another fork, unless
  * it is the same request. PAWL_E_EXISTS: the workflow id is that of one that runs. */
 enum pawl_error pawl_control(struct pawl *pawl, const struct pawl_control *control,
                              struct pawl_answer **answer_out, struct pawl_diag *diag);

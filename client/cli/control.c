@@ -22,10 +22,14 @@ static int64_t number_of(struct bytes answer, const char *key)
 static void told_fork(struct bytes answer)
 {
     const struct bytes run = value_map_string(answer, BYTES_LITERAL("run"));
+    const struct bytes undoer = value_map_string(answer, BYTES_LITERAL("undoneBy"));
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
     fputs(" goes on from ", stdout);
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("task")));
     printf(", as run %.*s\n", (int)run.size, (const char *)run.data);
+    if (undoer.size > 0 && !bytes_equal(undoer, run))
+        printf("cancelling it undoes nothing of what was done before: that is left to run %.*s\n",
+               (int)undoer.size, (const char *)undoer.data);
 }
 
 /* What has become of it, in a sentence. */

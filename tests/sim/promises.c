@@ -184,15 +184,41 @@ static bool undoes(const struct journal_event *event)
            bytes_equal(value, bytes_of("\xc3", 1));
 }
 
+static void undo_forget(struct story *story, struct bytes task);
+
+/* What a fork has taken over is not asked of the other run any more, nor are its children. */
+static void heir_follow(const struct page *page, const struct story *heir,
+                        const struct journal_event *event)
+{
+    struct id128 from = {{0}};
+    (void)id128_parse(value_map_string(event->value, BYTES_LITERAL("from")), &from);
+    struct story *old = story_find(page->promises, from);
+    struct run_row row;
+    if (old == NULL || heir->undo_count == 0 || !header_written(page, heir->run, &row))
+        return;
+    for (size_t i = 0; i < heir->undo_count; i++)
+        undo_forget(old, bytes_string(heir->undos[i]));
+    for (size_t i = 0; i < old->step_count; i++) {
+        struct story *child = child_of(page->promises, &old->steps[i]);
+        if (child != NULL && old->steps[i].number <= row.step_last)
+            child->is_given_up = true;
+    }
+}
+
 /* What a person has asked of it takes effect in that very entry. One that has failed goes on. */
 static void run_controlled(const struct page *page, struct story *story,
                            const struct journal_event *event)
 {
     const struct bytes act = event->type;
+    struct run_row row;
     if (bytes_equal(act, BYTES_LITERAL("fork"))) {
         story->undo_count = undoes(event) ? story->undo_count : 0;
+        heir_follow(page, story, event);
         return;
     }
+    if (story->has_failed && header_written(page, story->run, &row)) /* it may have another id */
+        snprintf(story->workflow_id, sizeof story->workflow_id, "%.*s", (int)row.workflow_id.size,
+                 (const char *)row.workflow_id.data);
     if (bytes_equal(act, BYTES_LITERAL("migrate")) || bytes_equal(act, BYTES_LITERAL("set")))
         return;
     if (story->is_ended)

@@ -49,6 +49,21 @@ static bool is_undo(const struct msg_handout *handout)
     return key.size > end.size && memcmp(key.data + key.size - end.size, end.data, end.size) == 0;
 }
 
+/* The other run has something that the fork has taken over, or does not know what that is. */
+static bool has_inherited(struct play *play, const struct forked *fork)
+{
+    struct arena arena = {.limit = 0};
+    struct run_row row;
+    bool has = fork->inherited == 0;
+    if (play_header(play, &arena, fork->from, &row)) {
+        const struct pending_undo *undos = row.undos.elements;
+        for (size_t i = 0; i < row.undos.count; i++)
+            has |= undos[i].number < 64 && (fork->inherited >> undos[i].number & 1) != 0;
+    }
+    arena_done(&arena);
+    return has;
+}
+
 static bool fork_check(struct play *play, const struct msg_handout *fresh)
 {
     for (size_t i = 0; i < play->fork_count; i++) {
@@ -56,7 +71,8 @@ static bool fork_check(struct play *play, const struct msg_handout *fresh)
         if (id128_equal(fork->run, fresh->run) && fresh->step < 64 &&
             (fork->done >> fresh->step & 1) != 0)
             return play_fail(play, "a step was done again that counts as done");
-        if (id128_equal(fork->from, fresh->run) && fork->undoes && is_undo(fresh))
+        if (id128_equal(fork->from, fresh->run) && fork->undoes && is_undo(fresh) &&
+            has_inherited(play, fork))
             return play_fail(play, "two runs undo what one has done");
     }
     return true;

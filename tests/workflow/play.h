@@ -32,8 +32,9 @@ struct controlled {
 /* A run that has the past of another one. */
 struct forked {
     struct id128 run, from;
-    bool undoes;   /* what was done in that past */
-    uint64_t done; /* steps of it that had completed: a bit for each of the first 64 */
+    bool undoes;        /* what was done in that past */
+    uint64_t inherited; /* by their numbers in the other run, what it undoes */
+    uint64_t done;      /* steps of it that had completed: a bit for each of the first 64 */
 };
 
 struct play {

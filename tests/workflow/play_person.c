@@ -209,6 +209,10 @@ static void fork_note(struct play *play, struct id128 from)
             fork->done |= (uint64_t)(step.state == STEP_COMPLETED) << number;
     }
     fork->undoes = play_header(play, &arena, from, &row) && id128_equal(row.heir, fork->run);
+    const struct pending_undo *undos = row.undos.elements;
+    for (size_t i = 0; fork->undoes && i < row.undos.count; i++)
+        fork->inherited |= (uint64_t)undos[i].is_inherited
+                           << (undos[i].number < 64 ? undos[i].number : 0);
     play->forked++;
     arena_done(&arena);
 }

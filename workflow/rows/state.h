@@ -183,6 +183,7 @@ struct pending_undo {
     uint32_t number;
     uint32_t task;      /* of the run's version now */
     struct bytes visit; /* of the task, as in its row */
+    bool is_inherited;  /* the run's heir undoes it */
 };
 
 /* The run that has started another one with a step, if it waits for its end. */

@@ -296,6 +296,8 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
     TRY(wf_quota_given(decide, run->row.namespace_name));
     const bool had_fault = wf_has_fault(run);
     TRY(given_pack(decide, run, &event.value));
+    if (goes_on && control->act == CONTROL_CANCEL)
+        TRY(wf_run_rename(decide, run, &event.value));
     TRY(wf_journal(decide, run, &event));
     TRY(wf_control_again(decide, run));
     if (control->act == CONTROL_RETRY && run->stopped_by.size > 0)

@@ -36,6 +36,10 @@ MUST_USE enum pawl_error wf_unpause(struct decide *decide, struct run *run);
 MUST_USE enum pawl_error wf_run_reopen(struct decide *decide, struct run *run);
 /* The same: one that has completed undoes all that it has done, and ends as cancelled. */
 MUST_USE enum pawl_error wf_run_recall(struct decide *decide, struct run *run);
+/* The same: one that has failed is to be cancelled. If another has its workflow id, and it has
+ * something to undo, it gets another one; then value_out is set, and tells its history the old. */
+MUST_USE enum pawl_error wf_run_rename(struct decide *decide, struct run *run,
+                                       struct bytes *value_out);
 /* mend.c */
 MUST_USE enum pawl_error wf_retry(struct decide *decide, struct run *run);
 MUST_USE enum pawl_error wf_skip(struct decide *decide, struct run *run);

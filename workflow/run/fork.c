@@ -3,9 +3,9 @@
  *
  * 1. The other run stays as it is. Its workflow id names the new one, if it is free or no other is
  * given.
- * 2. What the past has done is undone by one run at most: by the other one as long as that can,
- * which is while it runs or can be retried, or another that ran it may want that; else by the new
- * one, its heir.
+ * 2. What the past has done is undone by one run at most: by the other one if that runs, or another
+ * that ran it may want that; else by the new one, its heir. One that has failed keeps what it has
+ * done behind the step, and can be cancelled for that.
  * 3. What is done anew is other work: idempotency keys begin with the run.
  */
 #include "workflow/rows/find.h"
@@ -37,14 +37,6 @@ static enum pawl_error past_take(struct decide *decide, struct past *past_out)
 }
 
 /* ---- what was done, and who undoes it ---- */
-
-/* It runs, or has failed and can be retried or cancelled as long as it has its workflow id. */
-static bool can_undo(const struct run_row *old, const struct run *run)
-{
-    return run_status_is_open(old->status) ||
-           (old->status == RUN_FAULTED && old->tokens.count > 0 &&
-            !bytes_equal(old->workflow_id, run->row.workflow_id));
-}
 
 static bool is_undoing(const struct run_row *old)
 {
@@ -79,6 +71,30 @@ static enum pawl_error undone_check(struct decide *decide, const struct past *pa
                      heir);
 }
 
+/* The same among those of the other run; NULL: it is not there. What was done again since has
+ * another number, and under another version tasks have. */
+static struct pending_undo *undo_find(const struct run *run, const struct pending_undo *undo,
+                                      const struct run_row *old)
+{
+    struct pending_undo *undos = old->undos.elements;
+    const bool is_same_version = bytes_equal(run->row.version, old->version);
+    for (size_t i = 0; i < old->undos.count; i++)
+        if (bytes_equal(undos[i].visit, undo->visit) &&
+            (is_same_version ? undos[i].task == undo->task : undos[i].number == undo->number))
+            return &undos[i];
+    return NULL;
+}
+
+/* All or none: where it is not sure which they are, the other run undoes nothing any more. */
+static void inherited_mark(const struct run *run, struct run_row *old)
+{
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (undo_find(run, &run->undos[i], old) == NULL)
+            return;
+    for (size_t i = 0; i < run->undo_count; i++)
+        undo_find(run, &run->undos[i], old)->is_inherited = true;
+}
+
 /* The other run is told who takes over. */
 static enum pawl_error undos_settle(struct decide *decide, const struct run *run,
                                     const struct past *past, struct run_row *old,
@@ -90,10 +106,11 @@ static enum pawl_error undos_settle(struct decide *decide, const struct run *run
         return PAWL_OK;
     TRY(undone_check(decide, past, old));
     TRY(wf_child_is_needed(decide, old, &is_needed));
-    branch->undoes = !is_needed && !can_undo(old, run);
+    branch->undoes = !is_needed && !run_status_is_open(old->status);
     if (!branch->undoes)
         return PAWL_OK;
     TRY(wf_children_adopt(decide, run));
+    inherited_mark(run, old);
     old->heir = run->id;
     return wf_header_put(decide, past->run, old, false);
 }
@@ -106,6 +123,18 @@ static struct bytes id_choose(const struct decide *decide, const struct run_row 
     if (control_of(decide)->new_id.size > 0)
         return control_of(decide)->new_id;
     return old->is_unnamed ? bytes_of(NULL, 0) : old->workflow_id;
+}
+
+/* Its past has seen a workflow id that it has no more (reopen.c). */
+static enum pawl_error renamed_check(struct decide *decide, struct id128 id,
+                                     const struct run_row *old)
+{
+    struct id128 named;
+    if (!id128_parse(old->workflow_id, &named) || !id128_equal(named, id))
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the run was cancelled after another had taken its workflow id: fork that "
+                     "one, or start a new workflow");
 }
 
 static struct bytes version_first(const struct run_row *old)
@@ -132,7 +161,7 @@ static enum pawl_error run_new(struct decide *decide, const struct command *star
 }
 
 static enum pawl_error run_fork(struct decide *decide, const struct past *past, struct run_row *old,
-                                struct run *run)
+                                struct run *run, bool *undoes_out)
 {
     const struct msg_control *control = control_of(decide);
     const struct command start = {.kind = CMD_START,
@@ -162,17 +191,18 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     if (bytes_equal(branch.version, run->row.version))
         branch.version = bytes_of(NULL, 0);
     TRY(undos_settle(decide, run, past, old, &branch));
+    *undoes_out = branch.undoes;
     TRY(wf_branch(decide, run, &branch, &event));
     return wf_has_fault(run) ? wf_refuse_fault(decide, "the new run would fail at once")
                              : wf_run_finish(decide, run);
 }
 
 static enum pawl_error answer_make(struct decide *decide, const struct run *run,
-                                   const struct past *past)
+                                   const struct past *past, struct id128 undoer)
 {
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
-    pack_map(out, 6);
+    pack_map(out, 7);
     pack_pair_id(out, "run", run->id);
     pack_pair_string(out, "workflowId", run->row.workflow_id);
     pack_text(out, "status");
@@ -180,6 +210,7 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run,
     pack_pair_string(out, "version", run->row.version);
     pack_pair_id(out, "from", past->run);
     pack_pair_string(out, "task", past->task);
+    pack_pair_id(out, "undoneBy", undoer);
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
 
@@ -206,7 +237,7 @@ enum pawl_error wf_fork(struct decide *decide)
     struct run_row old;
     struct run run;
     struct request_row request = {.answer = {NULL, 0}};
-    bool is_answered;
+    bool is_answered, undoes;
     TRY(wf_permit(decide, control_of(decide)->namespace_name));
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
@@ -217,8 +248,9 @@ enum pawl_error wf_fork(struct decide *decide)
         return diag_fail(&decide->decision->diag, error, "the run was deleted meanwhile");
     TRY(error);
     TRY(wf_quota_given(decide, old.namespace_name));
-    TRY(run_fork(decide, &past, &old, &run));
-    TRY(answer_make(decide, &run, &past));
+    TRY(renamed_check(decide, past.run, &old));
+    TRY(run_fork(decide, &past, &old, &run, &undoes));
+    TRY(answer_make(decide, &run, &past, undoes ? run.id : past.run));
     request.answer = decide->decision->answer;
     TRY(wf_request_keep(decide, &request));
     TRY(size_check(decide));

@@ -6,10 +6,13 @@
  * 2. The tasks around it count as begun now: so do their time limits, and their retries.
  * 3. The run has its workflow id again, its result is not known any more, and its time to be kept
  * begins when it ends.
+ * 4. One whose place another has taken can only be cancelled, and undoes what is its own. No two
+ * that run have one workflow id: if its own is taken, its run id serves as one from then on.
  */
 #include "workflow/rows/find.h"
 #include "workflow/run/compensate.h"
 #include "workflow/run/control.h"
+#include "workflow/run/decision.h"
 #include "workflow/run/fault.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/limit.h"
@@ -17,6 +20,7 @@
 #include "workflow/run/request.h"
 #include "workflow/run/step.h"
 #include "workflow/run/timer_rows.h"
+#include "workflow/run/undo.h"
 
 static enum pawl_error refuse(struct decide *decide, const struct run *run)
 {
@@ -27,15 +31,57 @@ static enum pawl_error refuse(struct decide *decide, const struct run *run)
                            "start it again");
 }
 
-/* No other run counts on what this one has done. */
-static enum pawl_error heir_check(struct decide *decide, const struct run *run)
+/* Something is for this run to undo, and for no other. An heir that has marked nothing as its own
+ * may count on all. */
+static bool has_own_undos(const struct run *run)
+{
+    size_t inherited_count = 0;
+    for (size_t i = 0; i < run->undo_count; i++)
+        inherited_count += run->undos[i].is_inherited;
+    return inherited_count < run->undo_count &&
+           (inherited_count > 0 || id128_is_none(run->row.heir));
+}
+
+static const char *rest_hint(const struct run *run)
+{
+    return has_own_undos(run) ? "; cancel undoes what only this one has done" : "";
+}
+
+/* No other run counts on what this one has, when it goes on. */
+static enum pawl_error heir_settle(struct decide *decide, struct run *run)
 {
     char text[37];
     if (id128_is_none(run->row.heir))
         return PAWL_OK;
     id128_format(run->row.heir, text);
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "run %s goes on with what this one has done, and undoes it if need be", text);
+    if (decide->command->control.act != CONTROL_CANCEL || !has_own_undos(run))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "run %s goes on with what this one has done, and undoes it if need be%s",
+                         text, rest_hint(run));
+    for (size_t i = run->undo_count; i-- > 0;)
+        if (run->undos[i].is_inherited)
+            TRY(wf_undo_delete(decide, run, run->undos[i].number));
+    return PAWL_OK;
+}
+
+enum pawl_error wf_run_rename(struct decide *decide, struct run *run, struct bytes *value_out)
+{
+    struct id128 newest;
+    char text[37];
+    const enum pawl_error error =
+        find_workflow(&decide->changes, run->row.namespace_name, run->row.workflow_id, &newest);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    if (error == PAWL_E_NOT_FOUND || id128_equal(newest, run->id) || !has_own_undos(run))
+        return PAWL_OK;
+    const size_t begin = decide->scratch->size;
+    pack_map(decide->scratch, 1);
+    pack_pair_string(decide->scratch, "workflowId", run->row.workflow_id);
+    TRY(wf_scratch_take(decide, begin, value_out));
+    id128_format(run->id, text);
+    run->row.workflow_id = arena_copy(decide->arena, bytes_of(text, 36));
+    run->row.is_unnamed = false;
+    return run->row.workflow_id.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
 /* Nobody else has taken its workflow id since. */
@@ -56,7 +102,8 @@ static enum pawl_error name_take(struct decide *decide, const struct run *run)
         return PAWL_OK;
     id128_format(newest, text);
     return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "the run has failed, and run %s has its workflow id since", text);
+                     "the run has failed, and run %s has its workflow id since%s", text,
+                     rest_hint(run));
 }
 
 static enum pawl_error frame_begin(struct decide *decide, struct run *run,
@@ -120,7 +167,7 @@ enum pawl_error wf_run_reopen(struct decide *decide, struct run *run)
 {
     if (run->failed.count == 0)
         return refuse(decide, run);
-    TRY(heir_check(decide, run));
+    TRY(heir_settle(decide, run));
     TRY(name_take(decide, run));
     if (!run->row.is_unnamed)
         TRY(wf_request_unexpire(decide, run->row.request, run->row.ended_us));
