@@ -3,14 +3,6 @@
 #include "workflow/run/control.h"
 #include "workflow/run/ending.h"
 
-const struct token *wf_ending_token(const struct run *run)
-{
-    const struct token *token = run->tokens;
-    while (token != NULL && !token->row.undoing.is_for_cancel && !token->row.undoing.is_for_fault)
-        token = token->next;
-    return token;
-}
-
 enum pawl_error wf_cancel(struct decide *decide, struct run *run)
 {
     const struct token *ending = wf_ending_token(run);

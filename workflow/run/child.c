@@ -25,7 +25,6 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/fault.h"
-#include "workflow/run/step.h"
 #include "workflow/run/undo.h"
 #include "workflow/run/value.h"
 
@@ -245,7 +244,9 @@ static enum pawl_error doubt_check(struct decide *decide, const struct step_row 
         struct step_row over;
         if (!places[i].awaited.is_at_most_once || !step_was_out(&places[i].awaited))
             continue;
-        TRY(wf_step_get(decide, child, places[i].step, &over));
+        TRY(changes_get_row(&decide->changes, TABLE_STEP,
+                            key_run_number(decide->arena, child->id, places[i].step),
+                            &schema_step_row, &over));
         if (over.state == STEP_ABANDONED)
             return refuse_child(decide, step,
                                 "has a step that may run at most once, and may have: help that "
@@ -276,39 +277,40 @@ static enum pawl_error going_on_check(struct decide *decide, struct run *run,
     return doubt_check(decide, step, &child);
 }
 
-enum pawl_error wf_child_offer(struct decide *decide, struct run *run, struct token *token,
-                               struct step_row *step)
+enum pawl_error wf_child_pick(struct decide *decide, struct run *run, const struct step_row *step,
+                              struct id128 *child_out)
 {
     struct run_row child;
     struct id128 id;
+    *child_out = step->session;
     if (step->is_undo)
-        return wf_step_hand_out(decide, run, token, step, step->session);
+        return PAWL_OK;
     const enum pawl_error error =
         id128_is_none(step->session)
             ? PAWL_E_NOT_FOUND
             : find_child(&decide->changes, run->id, step->session, &id, &child);
-    if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && is_undone(&child)))
-        return wf_step_hand_out(decide, run, token, step, wf_id_make(decide));
+    if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && is_undone(&child))) {
+        *child_out = wf_id_make(decide);
+        return PAWL_OK;
+    }
     TRY(error);
-    TRY(going_on_check(decide, run, step, id));
-    return wf_step_hand_out(decide, run, token, step, step->session);
+    return going_on_check(decide, run, step, id);
 }
 
 /* The token still has the step as it was before this hand-out. */
-static enum errand_kind kind_of(const struct run *run, uint32_t number, const struct step_row *step)
+static enum errand_kind kind_of(const struct token *token, const struct step_row *step)
 {
-    const struct id128 before = wf_step_token(run, number)->row.awaited.session;
     if (step->is_undo)
         return ERRAND_UNDO;
-    return id128_equal(before, step->session) ? ERRAND_RETRY : ERRAND_START;
+    return id128_equal(token->row.awaited.session, step->session) ? ERRAND_RETRY : ERRAND_START;
 }
 
-enum pawl_error wf_child_send(struct decide *decide, struct run *run, uint32_t number,
+enum pawl_error wf_child_send(struct decide *decide, struct run *run, const struct token *token,
                               const struct step_row *step)
 {
-    struct errand errand = errand_of(run, kind_of(run, number, step), step->session);
+    struct errand errand = errand_of(run, kind_of(token, step), step->session);
     errand.parent = (struct parent){.run = run->id,
-                                    .step = number,
+                                    .step = token->row.step,
                                     .fence = step->fence,
                                     .depth = run->row.parent.depth + 1,
                                     .links = run->row.parent.links,

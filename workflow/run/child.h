@@ -22,13 +22,13 @@ struct child_name wf_child_name(const struct errand *errand);
 /* A run begins for which nobody waits; its workflow id. */
 MUST_USE enum pawl_error wf_child_start(struct decide *decide, struct run *run, struct bytes type,
                                         struct bytes input, struct id128 *child_out);
-/* Hand the step out: to the child that has had it, if that can go on, or else to a new one.
+/* Who is to have the step: the child that has had it, if that can go on, or else a new one.
  * PAWL_E_CONFLICT: it cannot, and a new one would do again what it has done. */
-MUST_USE enum pawl_error wf_child_offer(struct decide *decide, struct run *run, struct token *token,
-                                        struct step_row *step);
+MUST_USE enum pawl_error wf_child_pick(struct decide *decide, struct run *run,
+                                       const struct step_row *step, struct id128 *child_out);
 /* The step is out: the run step->session begins with it, goes on, or undoes what it has done. */
-MUST_USE enum pawl_error wf_child_send(struct decide *decide, struct run *run, uint32_t number,
-                                       const struct step_row *step);
+MUST_USE enum pawl_error wf_child_send(struct decide *decide, struct run *run,
+                                       const struct token *token, const struct step_row *step);
 /* The run waits no more for the child that has this step. */
 MUST_USE enum pawl_error wf_child_withdraw(struct decide *decide, struct run *run,
                                            const struct step_row *step);

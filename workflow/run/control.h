@@ -25,8 +25,7 @@ bool wf_has_fault(const struct run *run);
 /* Which act histories call so; 0: none, or none that a run goes on after. */
 uint8_t wf_control_named(struct bytes name);
 
-/* cancel.c: the token that undoes everything because the run is to end; NULL: none does. */
-const struct token *wf_ending_token(const struct run *run);
+/* cancel.c */
 MUST_USE enum pawl_error wf_cancel(struct decide *decide, struct run *run);
 MUST_USE enum pawl_error wf_terminate(struct decide *decide, struct run *run);
 /* pause.c */

@@ -193,3 +193,11 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     TRY(wf_expiry_put(decide, run->id, until_us));
     return wf_decision_closed(decide, run->id);
 }
+
+const struct token *wf_ending_token(const struct run *run)
+{
+    const struct token *token = run->tokens;
+    while (token != NULL && !token->row.undoing.is_for_cancel && !token->row.undoing.is_for_fault)
+        token = token->next;
+    return token;
+}

@@ -17,5 +17,7 @@ MUST_USE enum pawl_error wf_others_end(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_run_unwind(struct decide *decide, struct run *run);
 MUST_USE enum pawl_error wf_run_close(struct decide *decide, struct run *run,
                                       enum run_status status, uint32_t result);
+/* The token that undoes everything because the run is to end; NULL: none does. */
+const struct token *wf_ending_token(const struct run *run);
 
 #endif

@@ -2,6 +2,7 @@
  * step begins. Timers go on: what was to follow one waits, but the limits of tasks are kept. */
 #include "workflow/run/coming.h"
 #include "workflow/run/control.h"
+#include "workflow/run/ending.h"
 #include "workflow/run/fire.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/step.h"

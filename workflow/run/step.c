@@ -161,7 +161,8 @@ enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct 
         .index = decide->context->index,
         .ordinal = decide->fence_count++,
     };
-    TRY((step->is_child ? wf_child_send : handout_put)(decide, run, number, step));
+    TRY(step->is_child ? wf_child_send(decide, run, token, step)
+                       : handout_put(decide, run, number, step));
     struct journal_event event = {.kind = EV_STEP_HANDED_OUT,
                                   .task = step->pointer,
                                   .type = step->type,
@@ -283,8 +284,10 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
         step->state = STEP_HELD;
         return wf_step_put(decide, run, token, step);
     }
-    if (step->is_child)
-        return wf_child_offer(decide, run, token, step);
+    if (step->is_child) {
+        TRY(wf_child_pick(decide, run, step, &session));
+        return wf_step_hand_out(decide, run, token, step, session);
+    }
     step->ready_us = decide->context->now_us;
     const bool is_late = step->deadline_us != 0 && step->deadline_us <= step->ready_us;
     const bool can_go = !is_late && decide->decision->handout_count < HANDOUTS_MAX;
