@@ -10,12 +10,17 @@ static struct pawl_target target_by(const struct session *session, const char *i
                                 .timeout_ms = session->timeout_ms};
 }
 
-/* Whether there is one; PAWL_E_NOT_FOUND is no error here. */
-static enum pawl_error look(struct session *session, const char *id, enum by by, bool *is_there)
+/* The run that it names; none, and no error, if there is no such. */
+static enum pawl_error look(struct session *session, const char *id, enum by by,
+                            struct id128 *run_out)
 {
     const struct pawl_target target = target_by(session, id, by);
-    enum pawl_error error = pawl_show(session->pawl, &target, NULL, &session->diag);
-    *is_there = error == PAWL_OK;
+    struct pawl_answer *answer = NULL;
+    const enum pawl_error error = pawl_show(session->pawl, &target, &answer, &session->diag);
+    const char *run = error == PAWL_OK ? pawl_answer_text(answer, "run") : NULL;
+    if (run == NULL || !id128_parse(bytes_string(run), run_out))
+        *run_out = (struct id128){{0}};
+    pawl_answer_free(answer);
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 
@@ -23,7 +28,7 @@ static enum pawl_error look(struct session *session, const char *id, enum by by,
 static enum exit_code target_find(struct session *session, const char *id,
                                   struct pawl_target *target_out)
 {
-    struct id128 uuid;
+    struct id128 uuid, named, run = {{0}};
     bool is_workflow = true, is_run = false;
     enum pawl_error error = PAWL_OK;
     const bool is_told = session->arguments->values[OPTION_BY] != NULL;
@@ -31,9 +36,11 @@ static enum exit_code target_find(struct session *session, const char *id,
         is_run = option_choice(session->arguments, OPTION_BY) == BY_RUN;
         is_workflow = !is_run;
     } else if (id128_parse(bytes_string(id), &uuid)) {
-        error = look(session, id, BY_WORKFLOW_ID, &is_workflow);
+        error = look(session, id, BY_WORKFLOW_ID, &named);
         if (error == PAWL_OK)
-            error = look(session, id, BY_RUN, &is_run);
+            error = look(session, id, BY_RUN, &run);
+        is_run = !id128_is_none(run);
+        is_workflow = !id128_is_none(named) && !id128_equal(named, run);
     }
     if (error == PAWL_OK && is_workflow && is_run)
         error = diag_fail(&session->diag, PAWL_E_CONFLICT,

@@ -93,4 +93,20 @@ def case_beside_one_that_runs(test):
     test.check('the step was done for both', _lines(notes['mail.send']) == ['o-1', 'o-2', 'o-3'])
 
 
-main([case_another_version_from_a_step_on, case_beside_one_that_runs])
+def case_failed_one_whose_id_is_taken(test):
+    test.cluster(1).form()
+    notes = _serve(test)
+    test.pawl_ok('def', 'deploy', test.write('o.yaml', ORDER % ('1.0.0', "'${ 1 / .stock }'")))
+    start = ('-o', 'json', 'wf', 'start', 'order', '--id', 'o-1')
+    run = test.pawl_ok(*start, namespace='shop').json['run']
+    test.check('it fails', test.pawl('wf', 'result', 'o-1', namespace='shop').code != 0)
+    test.pawl_ok(*start, namespace='shop')
+    test.pawl_ok('wf', 'cancel', run, namespace='shop')
+    test.pawl('wf', 'result', run, namespace='shop')
+    shown = test.pawl('-o', 'json', 'wf', 'show', run, namespace='shop')
+    test.check('its run id names it still', shown.code == 0 and 'cancelled' in shown.out, shown)
+    test.check('and it is undone under that', _lines(notes['stock.release']) == [run], notes)
+
+
+main([case_another_version_from_a_step_on, case_beside_one_that_runs,
+      case_failed_one_whose_id_is_taken])

@@ -28,7 +28,7 @@ enum wait_cause {
 enum wait_help {
     HELP_NONE,  /* nothing, as far as is known */
     HELP_START, /* nothing: what it had done was undone when it failed */
-    HELP_TAKEN, /* nothing: another run has its workflow id, or goes on with its work */
+    HELP_TAKEN, /* cancel at most: another run has its workflow id, or goes on with its work */
     HELP_SKIP,  /* retry, skip */
     HELP_MOVE,  /* retry, move */
     HELP_SET,   /* retry once its data was set */

@@ -368,7 +368,8 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
         say(teller, "; it cannot go on, for what it had done is undone: start it again");
         return;
     case HELP_TAKEN:
-        say(teller, "; it cannot go on, for another run has taken its place");
+        say(teller, "; it cannot go on, for another run has taken its place: if it has done "
+                    "anything that no other undoes, cancel by its run id does");
         return;
     case HELP_SKIP:
         say(teller, "; retry has it go on from there, skip");
