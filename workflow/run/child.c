@@ -215,13 +215,18 @@ enum pawl_error wf_child_start(struct decide *decide, struct run *run, struct by
                : errand_send_at(decide, run, link_due_us(decide, run, links), *child_out, &errand);
 }
 
-/* It ends when all that it has done is undone, or has ended so. */
-static bool is_undone(const struct run_row *child)
+/* It ends when all that it has done is undone. */
+static bool is_undoing(const struct run_row *child)
 {
     const struct token_row *tokens = child->tokens.elements;
-    for (size_t i = 0; i < child->tokens.count; i++)
+    for (size_t i = 0; i < child->tokens.count && run_status_is_open(child->status); i++)
         if (tokens[i].undoing.is_for_cancel || tokens[i].undoing.is_for_fault)
             return true;
+    return false;
+}
+
+static bool is_undone(const struct run_row *child)
+{
     return child->status == RUN_CANCELLED ||
            (child->status == RUN_FAULTED && child->tokens.count == 0);
 }
@@ -294,6 +299,8 @@ enum pawl_error wf_child_pick(struct decide *decide, struct run *run, const stru
         return PAWL_OK;
     }
     TRY(error);
+    if (is_undoing(&child)) /* it would undo what a new one has done again */
+        return refuse_child(decide, step, "is undoing what it has done: let that end first");
     return going_on_check(decide, run, step, id);
 }
 
@@ -352,7 +359,7 @@ enum pawl_error wf_child_skip(struct decide *decide, struct run *run, const stru
     const enum pawl_error error = find_child(&decide->changes, run->id, step->session, &id, &child);
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
-    if (error == PAWL_OK && run_status_is_open(child.status) && is_undone(&child))
+    if (error == PAWL_OK && is_undoing(&child))
         return refuse_child(decide, step,
                             "is undoing what it has done: let that end, or terminate it");
     errand.type = step->type;
