@@ -304,6 +304,47 @@ enum pawl_error wf_child_pick(struct decide *decide, struct run *run, const stru
     return going_on_check(decide, run, step, id);
 }
 
+/* The child that had the step when the run failed; a person may have helped it on since.
+ * child_out->status 0: there is none, or the run only relives that. */
+static enum pawl_error former_find(struct decide *decide, const struct run *run,
+                                   const struct step_row *step, struct run_row *child_out)
+{
+    struct id128 id;
+    *child_out = (struct run_row){.status = 0};
+    if (!wf_child_is_former(step) || run->reliving != NULL)
+        return PAWL_OK;
+    const enum pawl_error error =
+        find_child(&decide->changes, run->id, step->session, &id, child_out);
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+/* What the record that is relived tells of the task of the step; NULL: nothing of that kind. */
+static const struct journal_event *lived_find(const struct run *run, const struct step_row *step,
+                                              enum event_kind kind)
+{
+    const struct list *list = &run->reliving->record->events;
+    const struct journal_event *events = list->elements;
+    for (size_t i = 0; i < list->count; i++)
+        if (events[i].kind == kind && bytes_equal(events[i].task, step->pointer))
+            return &events[i];
+    return NULL;
+}
+
+enum pawl_error wf_child_at_work(struct decide *decide, const struct run *run,
+                                 const struct step_row *step, struct id128 *child_out)
+{
+    struct run_row child;
+    TRY(former_find(decide, run, step, &child));
+    const bool is_out = step->is_child && !step->is_undo && step->state == STEP_OUT;
+    *child_out = is_out || run_status_is_open(child.status) ? step->session : (struct id128){{0}};
+    if (run->reliving == NULL || !wf_child_is_former(step))
+        return PAWL_OK;
+    const struct journal_event *skipped = lived_find(run, step, EV_STEP_SKIPPED);
+    if (skipped != NULL)
+        *child_out = skipped->session;
+    return PAWL_OK;
+}
+
 /* The token still has the step as it was before this hand-out. */
 static enum errand_kind kind_of(const struct token *token, const struct step_row *step)
 {
@@ -346,6 +387,22 @@ enum pawl_error wf_child_withdraw(struct decide *decide, struct run *run,
     if (WF_MUTANT(CHILD_ORPHANED))
         return PAWL_OK;
     return errand_send(decide, run, step->session, &errand);
+}
+
+enum pawl_error wf_child_leave(struct decide *decide, struct run *run, const struct token *token,
+                               const struct step_row *step)
+{
+    struct run_row child;
+    TRY(former_find(decide, run, step, &child));
+    const bool is_open = run_status_is_open(child.status);
+    if (is_open)
+        TRY(wf_child_withdraw(decide, run, step));
+    const bool leaves_undos = run->reliving != NULL
+                                  ? lived_find(run, step, EV_COMPENSATION_CAPTURED) != NULL
+                                  : is_open || wf_child_is_counted_on(&child);
+    return leaves_undos && wf_undo_of_child(run, step->session) == 0
+               ? wf_undo_capture_child(decide, run, token, step)
+               : PAWL_OK;
 }
 
 enum pawl_error wf_child_skip(struct decide *decide, struct run *run, const struct step_row *step)

@@ -36,6 +36,19 @@ MUST_USE enum pawl_error wf_child_withdraw(struct decide *decide, struct run *ru
  * child has begun to undo. */
 MUST_USE enum pawl_error wf_child_skip(struct decide *decide, struct run *run,
                                        const struct step_row *step);
+/* A child had the step when the run failed, and has not been given it again. */
+static inline bool wf_child_is_former(const struct step_row *step)
+{
+    return step->is_child && !step->is_undo && step->state != STEP_OUT &&
+           !id128_is_none(step->session);
+}
+/* The run gives up such a step. If a person has helped that child on, it is cancelled, and what it
+ * has done since is undone with the run. PAWL_E_EXPRESSION: there is too much to undo. */
+MUST_USE enum pawl_error wf_child_leave(struct decide *decide, struct run *run,
+                                        const struct token *token, const struct step_row *step);
+/* The workflow id of the run that is doing a step that is being skipped; none: no run is. */
+MUST_USE enum pawl_error wf_child_at_work(struct decide *decide, const struct run *run,
+                                          const struct step_row *step, struct id128 *child_out);
 /* The run has ended: whoever waits for that is told. */
 MUST_USE enum pawl_error wf_child_ended(struct decide *decide, struct run *run);
 /* Its parent hears that it has ended so, or could not do more; value: its result, or why. */

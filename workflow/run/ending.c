@@ -22,6 +22,7 @@ static enum pawl_error step_abandon(struct decide *decide, struct run *run, stru
 {
     struct step_row step;
     TRY(wf_step_get(decide, run, token->row.step, &step));
+    const bool had_child = wf_child_is_former(&step) && !step_was_out(&step);
     TRY(wf_step_withdraw(decide, run, token, &step));
     step.state = STEP_ABANDONED;
     TRY(wf_step_put(decide, run, token, &step));
@@ -32,6 +33,8 @@ static enum pawl_error step_abandon(struct decide *decide, struct run *run, stru
                                   .attempt = step.attempt};
     TRY(wf_journal(decide, run, &event));
     token->row.step = 0;
+    if (had_child)
+        return wf_child_leave(decide, run, token, &step);
     if (!step_was_out(&step) || step.is_undo)
         return PAWL_OK;
     if (step.is_child)

@@ -4,6 +4,7 @@
 #include "workflow/run/child.h"
 #include "workflow/run/compensate.h"
 #include "workflow/run/control.h"
+#include "workflow/run/fault.h"
 #include "workflow/run/fire.h"
 #include "workflow/run/journal.h"
 #include "workflow/run/raise.h"
@@ -160,21 +161,29 @@ enum pawl_error wf_retry(struct decide *decide, struct run *run)
 
 /* ---- skip ---- */
 
-/* The workflow id of the run that is doing the step; none: there is no such run. */
-static struct id128 child_at_work(const struct step_row *step)
+/* A child that has ended is not terminated: what it has done is undone with the run. */
+static enum pawl_error former_keep(struct decide *decide, struct run *run,
+                                   const struct token *token, const struct step_row *step)
 {
-    return step->is_child && !step->is_undo && step->state == STEP_OUT ? step->session
-                                                                       : (struct id128){{0}};
+    const enum pawl_error error = wf_child_leave(decide, run, token, step);
+    return error == PAWL_E_EXPRESSION
+               ? wf_refuse_fault(decide, "how to undo the step at hand cannot be noted")
+               : error;
 }
 
-/* The step that the token waits for, if any, is not awaited any more. */
-static enum pawl_error step_drop(struct decide *decide, struct run *run, struct token *token)
+/* The step that the token waits for, if any, is not awaited any more. child: who is doing it. */
+static enum pawl_error step_drop(struct decide *decide, struct run *run, struct token *token,
+                                 struct id128 child)
 {
     struct step_row step = token->row.awaited;
     if (!step_is_awaited(&step))
         return PAWL_OK;
-    TRY(id128_is_none(child_at_work(&step)) ? wf_step_withdraw(decide, run, token, &step)
-                                            : wf_child_skip(decide, run, &step));
+    if (!id128_is_none(child))
+        TRY(wf_child_skip(decide, run, &step));
+    else if (wf_child_is_former(&step))
+        TRY(former_keep(decide, run, token, &step));
+    else
+        TRY(wf_step_withdraw(decide, run, token, &step));
     step.ready_us = 0;
     step.state = STEP_ABANDONED;
     TRY(wf_step_put(decide, run, token, &step));
@@ -193,17 +202,19 @@ static enum pawl_error output_take(struct decide *decide, struct run *run,
 
 static enum pawl_error token_skip(struct decide *decide, struct run *run, struct token *token)
 {
+    struct id128 child;
+    TRY(wf_child_at_work(decide, run, &token->row.awaited, &child));
     const struct journal_event event = {.kind = EV_STEP_SKIPPED,
                                         .task = task_of(run, token)->pointer,
                                         .step = token->row.step,
-                                        .session = child_at_work(&token->row.awaited),
+                                        .session = child,
                                         .value = decide->command->control.output};
     const bool was_asking = is_asking(token);
     uint32_t output;
     TRY(wf_journal(decide, run, &event));
     TRY(wf_incident_resolve(decide, run, token));
     TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
-    TRY(step_drop(decide, run, token));
+    TRY(step_drop(decide, run, token, child));
     if (token->row.undoing.is_on)
         return wf_undo_skip(decide, run, token);
     TRY(output_take(decide, run, token, &output));

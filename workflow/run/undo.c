@@ -118,7 +118,7 @@ enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct t
     return undo_add(decide, run, &undo);
 }
 
-enum pawl_error wf_undo_drop_child(struct decide *decide, struct run *run, struct id128 child)
+uint32_t wf_undo_of_child(const struct run *run, struct id128 child)
 {
     char text[37];
     uint32_t number = 0;
@@ -126,6 +126,12 @@ enum pawl_error wf_undo_drop_child(struct decide *decide, struct run *run, struc
     for (size_t i = 0; i < run->undo_count; i++)
         if (bytes_equal(run->undos[i].visit, bytes_of(text, 36)))
             number = run->undos[i].number;
+    return number;
+}
+
+enum pawl_error wf_undo_drop_child(struct decide *decide, struct run *run, struct id128 child)
+{
+    const uint32_t number = wf_undo_of_child(run, child);
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         if (token->row.undoing.undo == number)
             return PAWL_OK;

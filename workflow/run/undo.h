@@ -13,6 +13,8 @@ MUST_USE enum pawl_error wf_undo_capture(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
                                                const struct token *token,
                                                const struct step_row *step);
+/* The number under which that is noted; 0: it is not. */
+uint32_t wf_undo_of_child(const struct run *run, struct id128 child);
 /* That is not noted any more, unless it is being undone. */
 MUST_USE enum pawl_error wf_undo_drop_child(struct decide *decide, struct run *run,
                                             struct id128 child);
