@@ -232,7 +232,8 @@ bool call_is_same(const struct definition *from, const struct task *call,
            bytes_equal(with_of(from, call), with_of(to, other)) &&
            bytes_equal(part_of(call, "run"), part_of(other, "run")) &&
            bytes_equal(part_of(call, "input"), part_of(other, "input")) &&
-           bytes_equal(used(from, "functions"), used(to, "functions")) &&
+           (part_of(call, "run").size > 0 ||
+            bytes_equal(used(from, "functions"), used(to, "functions"))) &&
            (!connector_is_called(call->call_type) ||
             bytes_equal(used(from, "authentications"), used(to, "authentications")));
 }

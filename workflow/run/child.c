@@ -318,6 +318,15 @@ static enum pawl_error former_find(struct decide *decide, const struct run *run,
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 
+enum pawl_error wf_child_has_begun(struct decide *decide, const struct run *run,
+                                   const struct step_row *step, bool *has_begun_out)
+{
+    struct run_row child;
+    TRY(former_find(decide, run, step, &child));
+    *has_begun_out = child.status != 0 && !is_undone(&child);
+    return PAWL_OK;
+}
+
 /* What the record that is relived tells of the task of the step; NULL: nothing of that kind. */
 static const struct journal_event *lived_find(const struct run *run, const struct step_row *step,
                                               enum event_kind kind)

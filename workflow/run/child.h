@@ -46,6 +46,9 @@ static inline bool wf_child_is_former(const struct step_row *step)
  * has done since is undone with the run. PAWL_E_EXPRESSION: there is too much to undo. */
 MUST_USE enum pawl_error wf_child_leave(struct decide *decide, struct run *run,
                                         const struct token *token, const struct step_row *step);
+/* The step is such a one, and a new child would do again what that one has not undone. */
+MUST_USE enum pawl_error wf_child_has_begun(struct decide *decide, const struct run *run,
+                                            const struct step_row *step, bool *has_begun_out);
 /* The workflow id of the run that is doing a step that is being skipped; none: no run is. */
 MUST_USE enum pawl_error wf_child_at_work(struct decide *decide, const struct run *run,
                                           const struct step_row *step, struct id128 *child_out);

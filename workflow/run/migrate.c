@@ -5,11 +5,13 @@
  * changes.
  * 2. What has begun goes on as it began: the step that a worker has, a wait until its moment, a
  * loop over its items, a time limit, what a compensation will be called with.
- * 3. A call that no worker has begins anew if the other version calls otherwise.
+ * 3. A call that no worker has begins anew if the other version calls otherwise; but not while
+ * the child that had it has work that is not undone.
  * 4. Work keeps its idempotency key (name.c).
  */
 #include "proto/array.h"
 #include "workflow/definition/node.h"
+#include "workflow/run/child.h"
 #include "workflow/run/control.h"
 #include "workflow/run/correction.h"
 #include "workflow/run/decision.h"
@@ -31,6 +33,7 @@ enum obstacle {
     COMES_AGAIN,
     IS_PASSED,
     IS_BEGUN,
+    HAS_CHILD,
     HAS_EVENTS,
     HAS_CHOSEN,
     LACKS_INPUT,
@@ -44,6 +47,8 @@ static const char *const obstacle_texts[OBSTACLES] = {
     [COMES_AGAIN] = "perhaps done, and there still to come: rename it to have it done again",
     [IS_PASSED] = "still to come, and there passed by now: rename it to leave it out",
     [IS_BEGUN] = "called otherwise there, and this one has begun: let it end, or skip it",
+    [HAS_CHILD] =
+        "run otherwise there, and has begun: migrate its child and retry, or cancel the child",
     [HAS_EVENTS] = "waiting for other events there, and has some already: let it end, or skip it",
     [HAS_CHOSEN] = "has chosen a way on that is not clear there: keep its cases, or move the run",
     [LACKS_INPUT] = "its input is needed there, and is not kept: give it",
@@ -223,6 +228,11 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
     if (!is_begun && (entry != to->index || !listen_is_same(tasks, from) ||
                       !call_is_same(tasks->from, from, tasks->to, to)))
         place->anew = entry;
+    bool has_child = false;
+    if (place->anew != 0)
+        TRY(wf_child_has_begun(migration->decide, migration->run, step, &has_child));
+    if (has_child)
+        return meet(migration, HAS_CHILD, frame->task);
     const bool needs_input = to->keeps_input || is_limit_asked(migration, place, frame->task);
     if (place->anew == 0 && (frame->input != 0 || !needs_input))
         return PAWL_OK;
