@@ -159,16 +159,20 @@ static enum pawl_error start_take(struct decide *decide, const struct errand *er
     return refusal != PAWL_OK ? start_refused(decide, errand, refusal) : PAWL_OK;
 }
 
-/* The child, if it has ever begun and is still known. */
+/* The child, if it has ever begun and is still known. Its workflow id may name another run by now;
+ * its request is kept as long as it is. */
 static enum pawl_error child_load(struct decide *decide, const struct errand *errand,
                                   struct run *run)
 {
-    char text[37];
-    struct id128 id;
-    id128_format(errand->child, text);
-    TRY(find_workflow(&decide->changes, wf_child_name(errand).namespace_name, bytes_of(text, 36),
-                      &id));
-    return wf_run_load(decide, id, run);
+    struct request_row request;
+    TRY(changes_get_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, errand->child),
+                        &schema_request_row, &request));
+    if (id128_is_none(request.run))
+        return PAWL_E_NOT_FOUND;
+    TRY(wf_run_load(decide, request.run, run));
+    return bytes_equal(run->row.namespace_name, wf_child_name(errand).namespace_name)
+               ? PAWL_OK
+               : PAWL_E_NOT_FOUND;
 }
 
 /* End it as a person would. is_refused_out: it goes on as it is, and only its parent has changed;

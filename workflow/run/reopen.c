@@ -192,6 +192,8 @@ enum pawl_error wf_run_recall(struct decide *decide, struct run *run)
     run->tokens = ARENA_NEW(decide->arena, struct token);
     if (run->tokens == NULL)
         return PAWL_E_NO_MEMORY;
+    TRY(wf_run_rename(decide, run, &event.value));
+    TRY(name_take(decide, run));
     TRY(wf_journal(decide, run, &event));
     TRY(wf_frame_push(decide, run, run->tokens, 0, run->row.input));
     TRY(wf_compensate_begin(decide, run, run->tokens, run->definition->tasks[0], RUN_CANCELLED));
