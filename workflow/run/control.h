@@ -33,8 +33,10 @@ MUST_USE enum pawl_error wf_pause(struct decide *decide, struct run *run);
 MUST_USE enum pawl_error wf_unpause(struct decide *decide, struct run *run);
 /* reopen.c: one that has failed is open again, as if it were paused there. */
 MUST_USE enum pawl_error wf_run_reopen(struct decide *decide, struct run *run);
-/* The same: one that has completed undoes all that it has done, and ends as cancelled. */
-MUST_USE enum pawl_error wf_run_recall(struct decide *decide, struct run *run);
+/* The same: one that has completed undoes all that is its own, and ends as cancelled.
+ * is_refused_out: its heir has all; nothing has changed, and the diag of the decision says so. */
+MUST_USE enum pawl_error wf_run_recall(struct decide *decide, struct run *run,
+                                       bool *is_refused_out);
 /* The same: one that has failed is to be cancelled. If another has its workflow id, and it has
  * something to undo, it gets another one; then value_out is set, and tells its history the old. */
 MUST_USE enum pawl_error wf_run_rename(struct decide *decide, struct run *run,

@@ -234,8 +234,9 @@ static enum pawl_error undo_closed(struct decide *decide, struct run *run)
     if (run->undo_count == 0)
         return undo_answer(decide, run, RUN_CANCELLED, NULL);
     if (run->row.status == RUN_COMPLETED)
-        return wf_run_recall(decide, run);
-    TRY(child_end(decide, run, CONTROL_CANCEL, &is_refused));
+        TRY(wf_run_recall(decide, run, &is_refused));
+    else
+        TRY(child_end(decide, run, CONTROL_CANCEL, &is_refused));
     return is_refused ? undo_answer(decide, run, RUN_TERMINATED, decide->decision->diag.text)
                       : PAWL_OK;
 }

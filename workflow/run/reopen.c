@@ -48,13 +48,13 @@ static const char *rest_hint(const struct run *run)
 }
 
 /* No other run counts on what this one has, when it goes on. */
-static enum pawl_error heir_settle(struct decide *decide, struct run *run)
+static enum pawl_error heir_settle(struct decide *decide, struct run *run, enum control_act act)
 {
     char text[37];
     if (id128_is_none(run->row.heir))
         return PAWL_OK;
     id128_format(run->row.heir, text);
-    if (decide->command->control.act != CONTROL_CANCEL || !has_own_undos(run))
+    if (act != CONTROL_CANCEL || !has_own_undos(run))
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "run %s goes on with what this one has done, and undoes it if need be%s",
                          text, rest_hint(run));
@@ -167,7 +167,7 @@ enum pawl_error wf_run_reopen(struct decide *decide, struct run *run)
 {
     if (run->failed.count == 0)
         return refuse(decide, run);
-    TRY(heir_settle(decide, run));
+    TRY(heir_settle(decide, run, (enum control_act)decide->command->control.act));
     TRY(name_take(decide, run));
     if (!run->row.is_unnamed)
         TRY(wf_request_unexpire(decide, run->row.request, run->row.ended_us));
@@ -182,9 +182,13 @@ enum pawl_error wf_run_reopen(struct decide *decide, struct run *run)
     return PAWL_OK;
 }
 
-enum pawl_error wf_run_recall(struct decide *decide, struct run *run)
+enum pawl_error wf_run_recall(struct decide *decide, struct run *run, bool *is_refused_out)
 {
     struct journal_event event = {.kind = EV_WORKFLOW_RESUMED};
+    const enum pawl_error error = heir_settle(decide, run, CONTROL_CANCEL);
+    *is_refused_out = error == PAWL_E_CONFLICT;
+    if (error != PAWL_OK)
+        return *is_refused_out ? PAWL_OK : error;
     TRY(wf_run_define(decide, run));
     run->row.status = RUN_RUNNING;
     run->row.ended_us = 0;
