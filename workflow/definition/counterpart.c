@@ -259,6 +259,14 @@ bool limit_is_same(const struct counterparts *found, const struct task *task)
            bytes_equal(used(found->from, "timeouts"), used(found->to, "timeouts"));
 }
 
+bool compensation_reads_anew(const struct counterparts *found, const struct task *task)
+{
+    const struct task *other = found->to->tasks[found->there[task->index]];
+    const struct compensation_spec *spec = other->compensation;
+    return spec != NULL && spec->with != NULL && spec->with->reads_dot &&
+           !bytes_equal(part_of(task, "metadata"), part_of(other, "metadata"));
+}
+
 bool call_passes_input(const struct definition *definition, const struct task *call)
 {
     const struct bytes run = part_of(call, "run");

@@ -50,6 +50,8 @@ bool call_is_same(const struct definition *from, const struct task *call,
 bool listen_is_same(const struct counterparts *found, const struct task *task);
 /* Its counterpart says the same of how long it may take. */
 bool limit_is_same(const struct counterparts *found, const struct task *task);
+/* Its counterpart is undone otherwise, and perhaps with its input. */
+bool compensation_reads_anew(const struct counterparts *found, const struct task *task);
 /* What it is called with is its input as it was when the task began. */
 bool call_passes_input(const struct definition *definition, const struct task *call);
 

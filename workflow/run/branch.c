@@ -120,7 +120,7 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
     TRY(version_take(decide, run, branch));
     if (branch->input.size > 0) {
         const struct task_at at = {token->frames, token->frame_count, token->row.task};
-        TRY(wf_correction_note(decide, run, at, CORRECTED_GIVEN, branch->input));
+        TRY(wf_correction_replace(decide, run, at, branch->input));
         TRY(wf_value_add(decide, run, branch->input, &token->row.value));
     }
     for (token = run->tokens; token != NULL; token = token->next)

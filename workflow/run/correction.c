@@ -62,6 +62,17 @@ static bool are_maps(struct bytes a, struct bytes b)
     return value_kind_of(a) == VALUE_MAP && value_kind_of(b) == VALUE_MAP;
 }
 
+static bool input_has(struct bytes input, struct bytes given)
+{
+    struct node_pair pair;
+    if (!are_maps(input, given))
+        return bytes_equal(input, given);
+    for (struct node_pairs pairs = node_pairs_of(given); node_pair_next(&pairs, &pair);)
+        if (!bytes_equal(value_map_part(input, pair.key), pair.value))
+            return false;
+    return true;
+}
+
 /* The pairs of `given` whose keys have the same in both, or are in neither. */
 static uint32_t passed_pack(struct bytes input, struct bytes arguments, struct bytes given,
                             struct buffer *out, bool *is_whole_out)
@@ -185,9 +196,17 @@ static bool is_in_try(const struct run *run, struct task_at at)
     return false;
 }
 
-/* Those of data that is made of it lose what `given` says anew: perhaps all, which leaves {}. */
+struct correction {
+    struct task_at at;
+    enum corrected what;
+    struct bytes given;
+    bool is_whole; /* it takes the place of the data, and is not laid over it */
+    bool is_kept;  /* also outside of a try */
+};
+
+/* Those of data that is made of it lose what it says anew: perhaps all, which leaves {}. */
 static enum pawl_error keys_yield(struct decide *decide, struct correction_key key,
-                                  uint32_t list_count, struct bytes given, struct bytes *all)
+                                  const struct correction *said, struct bytes *all)
 {
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
@@ -196,11 +215,12 @@ static enum pawl_error keys_yield(struct decide *decide, struct correction_key k
     pack_map(out, pairs.left);
     while (node_pair_next(&pairs, &pair)) {
         pack_string(out, pair.key);
-        if (!is_made_of(key_read(pair.key), key, list_count)) {
+        if (!is_made_of(key_read(pair.key), key, said->at.around_count) &&
+            !(said->is_whole && bytes_equal(pair.key, key.whole))) {
             pack_value(out, pair.value);
-        } else if (are_maps(pair.value, given)) {
-            pack_map(out, keys_pack(pair.value, given, false, NULL));
-            (void)keys_pack(pair.value, given, false, out);
+        } else if (!said->is_whole && are_maps(pair.value, said->given)) {
+            pack_map(out, keys_pack(pair.value, said->given, false, NULL));
+            (void)keys_pack(pair.value, said->given, false, out);
         } else {
             pack_map(out, 0);
         }
@@ -223,33 +243,56 @@ static enum pawl_error one_put(struct decide *decide, struct bytes key, struct b
     return wf_lay_over(decide, *all, one, all);
 }
 
-enum pawl_error wf_correction_note(struct decide *decide, struct run *run, struct task_at at,
-                                   enum corrected what, struct bytes given)
+static enum pawl_error note(struct decide *decide, struct run *run, const struct correction *said)
 {
+    const struct task_at at = said->at;
+    const bool is_kept = said->is_kept || is_in_try(run, at);
     struct token_row *failed = run->failed.elements;
     struct task_frame frames[FRAMES_MAX];
     const struct token there = {.frames = frames, .frame_count = at.around_count + 1};
     struct bytes all = value_empty_map;
     struct correction_key key;
     uint32_t number;
-    if (at.around_count == 0 || (at.around[0].items == 0 && !is_in_try(run, at)))
+    if (at.around_count == 0 || (at.around[0].items == 0 && !is_kept))
         return PAWL_OK;
     memcpy(frames, at.around, at.around_count * sizeof *frames);
     frames[at.around_count] = (struct task_frame){.task = at.task};
-    TRY(key_make(decide, run, &there, what, &key));
+    TRY(key_make(decide, run, &there, said->what, &key));
     if (key.whole.size == 0)
         return PAWL_OK;
     if (frames[0].items != 0)
         TRY(wf_value_get(decide, run, frames[0].items, &all));
-    TRY(keys_yield(decide, key, at.around_count, given, &all));
-    if (is_in_try(run, at))
-        TRY(one_put(decide, key.whole, given, &all));
+    TRY(keys_yield(decide, key, said, &all));
+    if (is_kept || value_map_part(all, key.whole).size > 0)
+        TRY(one_put(decide, key.whole, said->given, &all));
     TRY(wf_value_add(decide, run, all, &number));
     for (struct token *token = run->tokens; token != NULL; token = token->next)
         token->frames[0].items = number;
     for (size_t i = 0; i < run->failed.count; i++)
         ((struct task_frame *)failed[i].frames.elements)->items = number;
     return PAWL_OK;
+}
+
+enum pawl_error wf_correction_note(struct decide *decide, struct run *run, struct task_at at,
+                                   enum corrected what, struct bytes given)
+{
+    return note(decide, run, &(struct correction){.at = at, .what = what, .given = given});
+}
+
+enum pawl_error wf_correction_keep(struct decide *decide, struct run *run, struct task_at at,
+                                   struct bytes arguments)
+{
+    const struct correction said = {
+        .at = at, .what = CORRECTED_ARGUMENTS, .given = arguments, .is_kept = true};
+    return note(decide, run, &said);
+}
+
+enum pawl_error wf_correction_replace(struct decide *decide, struct run *run, struct task_at at,
+                                      struct bytes input)
+{
+    const struct correction said = {
+        .at = at, .what = CORRECTED_GIVEN, .given = input, .is_whole = true};
+    return note(decide, run, &said);
 }
 
 /* ---- in another attempt ---- */
@@ -266,6 +309,21 @@ static enum pawl_error correction_find(struct decide *decide, struct run *run,
     *given_out = value_map_part(all, key.whole);
     if (bytes_equal(*given_out, value_empty_map))
         *given_out = bytes_of(NULL, 0);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_correction_check(struct decide *decide, struct run *run,
+                                    const struct token *token, bool *is_set_out, bool *is_stale_out)
+{
+    struct bytes given = {NULL, 0}, input;
+    if (wf_has_corrections(token))
+        TRY(correction_find(decide, run, token, CORRECTED_ARGUMENTS, &given));
+    *is_set_out = given.size > 0;
+    *is_stale_out = false;
+    if (given.size == 0 || wf_token_top(token)->input == 0)
+        return PAWL_OK;
+    TRY(wf_value_get(decide, run, wf_token_top(token)->input, &input));
+    *is_stale_out = !input_has(input, given);
     return PAWL_OK;
 }
 

@@ -4,7 +4,9 @@
  * 1. A correction is of one visit of one task, by the name that it has in every version.
  * 2. They are one value of the run, an object: `items` of the workflow's own frame, in every token.
  * 3. What a person says later of a task, or of one around it, takes the place of what was said of
- * the same keys before. */
+ * the same keys before; a whole input takes the place of all that.
+ * 4. Outside of a try only arguments are kept that the input knows nothing of: another version may
+ * make them anew. */
 #ifndef PAWL_WORKFLOW_RUN_CORRECTION_H
 #define PAWL_WORKFLOW_RUN_CORRECTION_H
 
@@ -41,6 +43,18 @@ MUST_USE enum pawl_error wf_input_follow(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_correction_note(struct decide *decide, struct run *run,
                                             struct task_at at, enum corrected what,
                                             struct bytes given);
+
+/* The same of arguments that the input of the task does not have as they are. */
+MUST_USE enum pawl_error wf_correction_keep(struct decide *decide, struct run *run,
+                                            struct task_at at, struct bytes arguments);
+/* The same of all that the task is given. */
+MUST_USE enum pawl_error wf_correction_replace(struct decide *decide, struct run *run,
+                                               struct task_at at, struct bytes input);
+/* is_set_out: a person has set arguments of the step of the innermost task. is_stale_out: that task
+ * keeps an input which does not have them. */
+MUST_USE enum pawl_error wf_correction_check(struct decide *decide, struct run *run,
+                                             const struct token *token, bool *is_set_out,
+                                             bool *is_stale_out);
 
 static inline bool wf_has_corrections(const struct token *token)
 {

@@ -37,6 +37,7 @@ enum obstacle {
     HAS_EVENTS,
     HAS_CHOSEN,
     LACKS_INPUT,
+    HAS_OLD_INPUT,
     OBSTACLES,
 };
 static const char *const obstacle_texts[OBSTACLES] = {
@@ -52,6 +53,7 @@ static const char *const obstacle_texts[OBSTACLES] = {
     [HAS_EVENTS] = "waiting for other events there, and has some already: let it end, or skip it",
     [HAS_CHOSEN] = "has chosen a way on that is not clear there: keep its cases, or move the run",
     [LACKS_INPUT] = "its input is needed there, and is not kept: give it",
+    [HAS_OLD_INPUT] = "undone there with its input, which lacks what was set: give the right one",
 };
 
 /* Where the run is: a token, or where it has failed. */
@@ -191,7 +193,7 @@ static enum pawl_error input_find(struct migration *migration, const struct plac
     if (given.size > 0) {
         const struct task_at at = {place->frames, place->frame_count - 1, task->index};
         migration->is_input_taken = true;
-        TRY(wf_correction_note(decide, migration->run, at, CORRECTED_GIVEN, given));
+        TRY(wf_correction_replace(decide, migration->run, at, given));
         return wf_value_add(decide, migration->run, given, input_out);
     }
     if (*input_out != 0 || step->state == 0 || !call_passes_input(migration->tasks.from, task))
@@ -234,8 +236,18 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
     if (has_child)
         return meet(migration, HAS_CHILD, frame->task);
     const bool needs_input = to->keeps_input || is_limit_asked(migration, place, frame->task);
-    if (place->anew == 0 && (frame->input != 0 || !needs_input))
+    const bool is_given = migration->decide->command->control.input.size > 0;
+    const struct token at = {.frames = place->frames, .frame_count = place->frame_count};
+    bool is_set = false, is_stale = false;
+    if (is_step)
+        TRY(wf_correction_check(migration->decide, migration->run, &at, &is_set, &is_stale));
+    is_stale = is_stale && compensation_reads_anew(tasks, from); /* `set` has not seen that one */
+    if (is_stale && !is_given && migration->run->reliving == NULL)
+        return meet(migration, HAS_OLD_INPUT, frame->task);
+    if (place->anew == 0 && (frame->input != 0 || !needs_input) && !(is_stale && is_given))
         return PAWL_OK;
+    if (is_set && is_given && !is_begun && !step->is_child) /* its arguments are made of that */
+        place->anew = entry;
     TRY(input_find(migration, place, &place->input));
     return place->input == 0 ? meet(migration, LACKS_INPUT, frame->task) : PAWL_OK;
 }

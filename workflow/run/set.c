@@ -172,7 +172,8 @@ static enum pawl_error data_spread(struct decide *decide, struct run *run, const
         TRY(wf_input_follow(decide, run, wf_token_top(token), before, given, &is_whole));
     }
     TRY(undos_check(decide, run, token, at.around_count + !is_whole));
-    return wf_correction_note(decide, run, at, what, given);
+    return is_whole ? wf_correction_note(decide, run, at, what, given)
+                    : wf_correction_keep(decide, run, at, given);
 }
 
 /* ---- what the run waits for ---- */
