@@ -103,7 +103,9 @@ def case_largest_definition_is_compiled_beside_the_loop(test):
     test.check('the next leader shows the run', test.pawl('wf', 'show', 'w').code == 0)
     test.spawn('worker', test.words('run', '--type', 'look', '--', 'echo', '{"a": 1}'))
     test.check('and ends it', test.pawl_ok('wf', 'result', 'w').json['e'] == 5)
-    count, elections = _computed(cluster.running()), _term(cluster) - term
+    # A node tells the same figures for a tenth of a second, and all this may take less.
+    count = wait_until('newer figures', lambda: _computed(cluster.running()))
+    elections = _term(cluster) - term
     test.check('having compiled it once', 1 <= count <= before + elections,
                (count, before, elections))
     longest_s = max(longest_s, _metric(cluster.leader(), 'turn_longest_seconds'))
