@@ -3,10 +3,6 @@ find_package(Threads REQUIRED)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 
 pawl_room(client
-  SOURCES
-    addresses.c attachment.c backoff.c core.c held.c links.c mutant.c outbox.c requests.c sending.c
-    access.c answer.c batch.c call.c connection_line.c handle.c ids.c lifecycle.c open.c operate.c
-    options.c pool.c published.c question.c task.c worker.c
   ROOMS wire proto
   LIBRARIES PkgConfig::SODIUM Threads::Threads)
 

@@ -32,11 +32,19 @@ if(PAWL_MUTANTS)
   add_compile_definitions(PAWL_MUTANTS=1)
 endif()
 
-# pawl_room(NAME SOURCES ... ROOMS ... LIBRARIES ...): one static library per room. Headers are
-# named from the top of the tree ("proto/bytes.h"), so an include says which room it enters.
+# pawl_room(NAME FOLDERS ... SOURCES ... ROOMS ... LIBRARIES ...): one static library per module,
+# built from every C file in FOLDERS (default: the current folder) except a program's main file,
+# and from SOURCES. Headers are named from the top of the tree ("proto/bytes.h").
 function(pawl_room name)
-  cmake_parse_arguments(ROOM "" "" "SOURCES;ROOMS;LIBRARIES" ${ARGN})
-  add_library(pawl_${name} STATIC ${ROOM_SOURCES})
+  cmake_parse_arguments(ROOM "" "" "FOLDERS;SOURCES;ROOMS;LIBRARIES" ${ARGN})
+  if(NOT ROOM_FOLDERS)
+    set(ROOM_FOLDERS .)
+  endif()
+  list(TRANSFORM ROOM_FOLDERS APPEND /*.c)
+  file(GLOB sources CONFIGURE_DEPENDS ${ROOM_FOLDERS})
+  list(FILTER sources EXCLUDE REGEX "/main\\.c$")
+  list(TRANSFORM sources REPLACE "/\\./" "/")
+  add_library(pawl_${name} STATIC ${sources} ${ROOM_SOURCES})
   target_include_directories(pawl_${name} PUBLIC ${PROJECT_SOURCE_DIR})
   list(TRANSFORM ROOM_ROOMS PREPEND pawl_)
   target_link_libraries(pawl_${name} PUBLIC ${ROOM_ROOMS} PRIVATE ${ROOM_LIBRARIES})

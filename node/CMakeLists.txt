@@ -11,10 +11,6 @@ add_subdirectory(cluster)
 add_subdirectory(http)
 
 pawl_room(node
-  SOURCES
-    arrivals.c at_rest.c compaction.c daemon.c filled.c gather.c health.c links.c new_cluster.c
-    notices.c offline.c rescue.c runner.c running.c settings.c soundness.c stopping.c storage.c
-    system.c takeover.c trial.c verdicts.c wrong_port.c
   ROOMS backup cluster host http replica store_lmdb log wire
   LIBRARIES PkgConfig::SODIUM Threads::Threads)
 target_compile_definitions(pawl_node PUBLIC PAWL_VERSION="${PROJECT_VERSION}")

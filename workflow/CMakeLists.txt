@@ -10,6 +10,5 @@ add_subdirectory(tasks)
 add_subdirectory(query)
 
 pawl_room(workflow
-  SOURCES decide.c recorded.c check.c
   ROOMS query tasks run rows gate proto)
 add_subdirectory(trial)

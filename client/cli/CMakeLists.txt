@@ -12,14 +12,7 @@ const uint8_t definition_schema[] = {@bytes@};
 const size_t definition_schema_size = sizeof definition_schema;\n" @ONLY)
 
 pawl_room(cli
-  SOURCES
-    archive.c archive_file.c arguments.c auth.c backup.c batches.c cluster.c connector.c context.c
-    context_files.c control.c credential.c definitions.c dev.c dev_place.c ending.c events.c expr.c
-    find.c functions.c glance.c help.c history.c incidents.c json_given.c limits.c lint.c offline.c
-    outcome.c pawld.c print.c program.c publish.c report.c retention.c run.c running.c schedules.c
-    screen.c serving.c session.c settings.c sibling.c step_program.c table.c target.c text_file.c
-    token.c top.c trial.c version.c wait.c workers.c workflows.c quotas.c
-    chart.c difference.c schema.c ${CMAKE_CURRENT_BINARY_DIR}/definition_schema.c
+  SOURCES ${CMAKE_CURRENT_BINARY_DIR}/definition_schema.c
   ROOMS client trial tasks definition expression proto
   LIBRARIES Threads::Threads PkgConfig::ZSTD)
 set_source_files_properties(session.c version.c PROPERTIES COMPILE_DEFINITIONS

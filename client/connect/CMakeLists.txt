@@ -1,9 +1,6 @@
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 
 pawl_room(connect
-  SOURCES
-    authenticate.c call.c connect.c content.c exchange.c fetch.c http.c kept.c openapi.c operation.c
-    process.c reach.c request.c resource.c secrets.c
   ROOMS cli client proto
   LIBRARIES Threads::Threads PkgConfig::CURL)
 

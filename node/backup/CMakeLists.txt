@@ -2,6 +2,5 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash) # its header only
 
 pawl_room(backup
-  SOURCES block.c load.c make.c messages.c
   ROOMS store proto
   LIBRARIES PkgConfig::ZSTD PkgConfig::XXHASH)

@@ -2,6 +2,5 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 
 pawl_room(noise
-  SOURCES noise.c records.c
   ROOMS proto
   LIBRARIES PkgConfig::SODIUM)

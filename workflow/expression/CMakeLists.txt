@@ -1,34 +1,3 @@
 pawl_room(expression
-  SOURCES
-    builtin.c
-    builtin_array.c
-    builtin_date.c
-    builtin_math.c
-    builtin_object.c
-    builtin_regex.c
-    builtin_string.c
-    builtin_value.c
-    civil.c
-    combine.c
-    compile.c
-    datum.c
-    encode.c
-    evaluate.c
-    expression.c
-    failure.c
-    format.c
-    lexer.c
-    machine.c
-    number.c
-    operate.c
-    order.c
-    parser.c
-    parser_make.c
-    parser_term.c
-    paths.c
-    plain.c
-    resume.c
-    text.c
-    work.c
   ROOMS regex proto
   LIBRARIES m)

@@ -1,1 +1,2 @@
-pawl_room(gate SOURCES gate.c rows.c ROOMS proto)
+pawl_room(gate
+  ROOMS proto)

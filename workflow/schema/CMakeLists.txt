@@ -1,4 +1,3 @@
 pawl_room(schema
-  SOURCES schema.c keywords.c
   ROOMS expression proto
   LIBRARIES m)

@@ -1,2 +1,2 @@
-pawl_room(trial SOURCES answer.c judge.c play.c scenario.c ROOMS workflow query run rows definition
-              expression proto)
+pawl_room(trial
+  ROOMS workflow query run rows definition expression proto)

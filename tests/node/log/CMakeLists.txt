@@ -10,7 +10,6 @@ pawl_test(wal_crc32c_test SOURCES crc32c_test.c ROOMS log)
 
 # The log once more, with its mutants compiled in, in every build.
 get_target_property(WAL_SOURCES pawl_log SOURCES)
-list(TRANSFORM WAL_SOURCES PREPEND ${PROJECT_SOURCE_DIR}/node/log/)
 pawl_test(wal_mutant_test SOURCES wal_mutant_test.c ${WAL_SOURCES} ${WORLD} ROOMS proto TIMEOUT 600)
 target_compile_definitions(wal_mutant_test PRIVATE PAWL_MUTANTS=1)
 pawl_test(wal_sim_disk_test SOURCES sim_disk_test.c ${SIM} ROOMS proto)
