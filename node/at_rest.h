@@ -12,9 +12,9 @@
 #include "node/host/disk_aside.h"
 #include "node/replica/configuration.h"
 #include "node/replica/replica.h"
+#include "node/store/lmdb/rows_lmdb.h"
 #include "node/store/net_change.h"
 #include "node/store/rows_ahead.h"
-#include "node/store/rows_lmdb.h"
 #include "node/store/rows_map.h"
 
 /* Zeroed but for the first two, which are the caller's. */

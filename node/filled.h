@@ -11,7 +11,7 @@
 #include "node/cluster/identity.h"
 #include "node/log/wal.h"
 #include "node/replica/ports.h"
-#include "node/store/rows_lmdb.h"
+#include "node/store/lmdb/rows_lmdb.h"
 
 struct filled_place {
     const struct data_dir *dir;

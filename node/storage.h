@@ -17,7 +17,7 @@
 #include "node/filled.h"
 #include "node/host/disk_posix.h"
 #include "node/replica/replica.h"
-#include "node/store/rows_lmdb.h"
+#include "node/store/lmdb/rows_lmdb.h"
 
 struct storage {
     const char *path; /* of the data directory; these three are the caller's */

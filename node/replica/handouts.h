@@ -8,7 +8,7 @@
 
 #include "node/replica/fences.h"
 #include "node/replica/sessions.h"
-#include "node/store/memory.h"
+#include "node/store/memory/memory.h"
 #include "proto/list.h"
 #include "workflow/engine.h"
 

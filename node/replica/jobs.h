@@ -12,7 +12,7 @@
 #define PAWL_NODE_REPLICA_JOBS_H
 
 #include "node/log/wal.h"
-#include "node/store/memory.h"
+#include "node/store/memory/memory.h"
 #include "node/store/net_change.h"
 #include "node/store/walk.h"
 #include "proto/peer_messages.h"

@@ -11,7 +11,7 @@
 
 #include "client/core.h"
 #include "node/replica/replica.h"
-#include "node/store/rows_lmdb.h"
+#include "node/store/lmdb/rows_lmdb.h"
 #include "tests/bench/actor.h"
 #include "tests/bench/mailbox.h"
 #include "tests/bench/memory_disk.h"

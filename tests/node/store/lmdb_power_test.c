@@ -13,7 +13,7 @@
 
 #include <cmocka.h>
 
-#include "node/store/rows_lmdb.h"
+#include "node/store/lmdb/rows_lmdb.h"
 #include "node/store/rows_sum.h"
 #include "tests/node/store/scratch.h"
 #include "tests/sim/random.h"

@@ -9,7 +9,7 @@
 #ifndef PAWL_TESTS_MEMORY_MODEL_H
 #define PAWL_TESTS_MEMORY_MODEL_H
 
-#include "node/store/memory.h"
+#include "node/store/memory/memory.h"
 #include "node/store/net_change.h"
 #include "node/store/rows_map.h"
 #include "tests/sim/random.h"

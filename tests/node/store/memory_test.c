@@ -4,8 +4,8 @@
 
 #include <cmocka.h>
 
-#include "node/store/memory.h"
-#include "node/store/memory_rows.h"
+#include "node/store/memory/memory.h"
+#include "node/store/memory/memory_rows.h"
 #include "proto/limits.h"
 
 enum { BIG = 1 << 20 };

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/store/pool.h"
+#include "node/store/memory/pool.h"
 #include "tests/sim/random.h"
 
 /* Blocks of all sizes, each filled with its own byte for as long as it lives. */

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "node/store/ranges.h"
+#include "node/store/memory/ranges.h"
 #include "tests/sim/random.h"
 
 enum { BYTES = 40, POINTS = 2 * BYTES };

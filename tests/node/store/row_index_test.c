@@ -4,7 +4,7 @@
 
 #include <cmocka.h>
 
-#include "node/store/memory_rows.h"
+#include "node/store/memory/memory_rows.h"
 #include "tests/sim/random.h"
 
 enum { ROWS = 3000, STEPS = 60000 };

@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "node/store/memory_rows.h"
+#include "node/store/memory/memory_rows.h"
 #include "tests/sim/random.h"
 
 enum { ROWS = 6000, KEY_BYTES = 12 };

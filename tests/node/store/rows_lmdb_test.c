@@ -16,7 +16,7 @@
 
 #include <cmocka.h>
 
-#include "node/store/rows_lmdb.h"
+#include "node/store/lmdb/rows_lmdb.h"
 #include "node/store/rows_sum.h"
 #include "proto/limits.h"
 #include "tests/node/store/scratch.h"

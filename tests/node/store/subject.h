@@ -2,7 +2,7 @@
 #ifndef PAWL_TESTS_STORE_SUBJECT_H
 #define PAWL_TESTS_STORE_SUBJECT_H
 
-#include "node/store/rows_lmdb.h"
+#include "node/store/lmdb/rows_lmdb.h"
 #include "node/store/rows_map.h"
 #include "tests/node/store/scratch.h"
 

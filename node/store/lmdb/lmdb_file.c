@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/store/lmdb_store.h"
+#include "node/store/lmdb/lmdb_store.h"
 
 enum { META_PAGES = 2 };
 enum { FREE_PAGES = 0, NAMES = 1 }; /* LMDB's own tables */

@@ -1,9 +1,9 @@
-#include "node/store/row_index.h"
+#include "node/store/memory/row_index.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-#include "node/store/memory_rows.h"
+#include "node/store/memory/memory_rows.h"
 #include "proto/large_pages.h"
 
 static size_t home_of(const struct row_index *index, uint64_t hash)

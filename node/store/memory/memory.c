@@ -1,9 +1,9 @@
-#include "node/store/memory.h"
+#include "node/store/memory/memory.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-#include "node/store/memory_rows.h"
+#include "node/store/memory/memory_rows.h"
 #include "node/store/table_place.h"
 #include "proto/limits.h"
 

@@ -8,7 +8,7 @@
  */
 #include <sys/mman.h>
 
-#include "node/store/lmdb_store.h"
+#include "node/store/lmdb/lmdb_store.h"
 
 #define MIB ((uint64_t)1 << 20)
 

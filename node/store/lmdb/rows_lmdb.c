@@ -1,4 +1,4 @@
-#include "node/store/rows_lmdb.h"
+#include "node/store/lmdb/rows_lmdb.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/store/lmdb_store.h"
+#include "node/store/lmdb/lmdb_store.h"
 
 enum {
     FORMAT = 5,

@@ -1,7 +1,7 @@
 #include <errno.h>
 #include <sys/statvfs.h>
 
-#include "node/store/lmdb_store.h"
+#include "node/store/lmdb/lmdb_store.h"
 #include "node/store/rows_sum.h"
 
 enum {

@@ -1,9 +1,9 @@
-#include "node/store/row_tree.h"
+#include "node/store/memory/row_tree.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-#include "node/store/memory_rows.h"
+#include "node/store/memory/memory_rows.h"
 
 enum { FANOUT = 32, HEIGHT_MAX = 32 };
 

@@ -1,6 +1,6 @@
 #include <assert.h>
 
-#include "node/store/lmdb_store.h"
+#include "node/store/lmdb/lmdb_store.h"
 #include "node/store/near.h"
 
 /* One flush under way, at one table. */

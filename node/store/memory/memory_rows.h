@@ -20,11 +20,11 @@
 
 #include <stdalign.h>
 
-#include "node/store/memory.h"
-#include "node/store/pool.h"
-#include "node/store/ranges.h"
-#include "node/store/row_index.h"
-#include "node/store/row_tree.h"
+#include "node/store/memory/memory.h"
+#include "node/store/memory/pool.h"
+#include "node/store/memory/ranges.h"
+#include "node/store/memory/row_index.h"
+#include "node/store/memory/row_tree.h"
 #include "proto/list.h"
 
 struct memory_version {

@@ -1,6 +1,6 @@
 #include <assert.h>
 
-#include "node/store/memory_rows.h"
+#include "node/store/memory/memory_rows.h"
 #include "node/store/table_place.h"
 #include "proto/limits.h"
 

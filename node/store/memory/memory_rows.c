@@ -1,4 +1,4 @@
-#include "node/store/memory_rows.h"
+#include "node/store/memory/memory_rows.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "node/store/ranges.h"
+#include "node/store/memory/ranges.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "node/store/lmdb_store.h"
+#include "node/store/lmdb/lmdb_store.h"
 
 enum {
     BLOCK_BYTES = 256 << 10,

@@ -1,4 +1,4 @@
-#include "node/store/pool.h"
+#include "node/store/memory/pool.h"
 
 #include <stdalign.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "node/store/memory_rows.h"
+#include "node/store/memory/memory_rows.h"
 #include "proto/array.h"
 
 static enum pawl_error miss(struct memory_reader *reader, const struct memory_missing *missing)

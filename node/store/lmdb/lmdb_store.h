@@ -8,7 +8,7 @@
 #include <lmdb.h>
 #include <pthread.h>
 
-#include "node/store/rows_lmdb.h"
+#include "node/store/lmdb/rows_lmdb.h"
 #include "node/store/scrub.h"
 
 enum { LMDB_STATE_TABLE = 0xff }; /* in the digests of marks, sums and the format */
