@@ -22,7 +22,7 @@ find_program(AWK awk REQUIRED)
 set(pawl_h ${CMAKE_CURRENT_BINARY_DIR}/installed/pawl.h)
 add_custom_command(OUTPUT ${pawl_h}
   COMMAND ${AWK} -f client/pawl_h.awk client/pawl.h > ${pawl_h}
-  DEPENDS pawl_h.awk pawl.h ../proto/pawl_error.h ../proto/errors.def
+  DEPENDS pawl_h.awk pawl.h ../proto/base/pawl_error.h ../proto/base/errors.def
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} VERBATIM)
 add_custom_target(pawl_header ALL DEPENDS ${pawl_h})
 add_dependencies(pawl_shared pawl_header)

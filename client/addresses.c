@@ -4,9 +4,9 @@
 
 #include "client/backoff.h"
 #include "client/state.h"
-#include "proto/address.h"
-#include "proto/text_place.h"
-#include "proto/utf8.h"
+#include "proto/base/text_place.h"
+#include "proto/base/utf8.h"
+#include "proto/messages/address.h"
 
 enum { BACKOFF_MS_MIN = 20 };
 

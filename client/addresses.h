@@ -4,7 +4,7 @@
 #define PAWL_CLIENT_ADDRESSES_H
 
 #include "client/core.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum { ADDRESSES_MAX = 32 };
 

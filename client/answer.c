@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 void answer_set(struct pawl_answer *answer, enum pawl_error error, struct bytes detail,
                 struct bytes value, uint64_t index)

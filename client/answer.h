@@ -3,7 +3,7 @@
 #define PAWL_CLIENT_ANSWER_H
 
 #include "client/pawl.h"
-#include "proto/arena.h"
+#include "proto/base/arena.h"
 
 struct pawl_answer {
     enum pawl_error error;

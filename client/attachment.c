@@ -5,7 +5,7 @@
 #include "client/backoff.h"
 #include "client/mutant.h"
 #include "client/state.h"
-#include "proto/random.h"
+#include "proto/base/random.h"
 
 enum {
     RETRY_MS_MIN = 20,

@@ -1,6 +1,6 @@
 #include "client/backoff.h"
 
-#include "proto/random.h"
+#include "proto/base/random.h"
 
 uint64_t backoff_ms(uint64_t *random, uint64_t base_ms, uint32_t count, uint64_t max_ms)
 {

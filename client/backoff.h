@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 /* After `count` earlier failures: base_ms << count, at most max_ms, less a random part of up to a
- * half. random: the state of proto/random.h. */
+ * half. random: the state of proto/base/random.h. */
 uint64_t backoff_ms(uint64_t *random, uint64_t base_ms, uint32_t count, uint64_t max_ms);
 
 #endif

@@ -2,7 +2,7 @@
 #include "client/options.h"
 #include "client/published.h"
 #include "client/question.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 /* What it gives in JSON, as values. */
 struct batch_values {

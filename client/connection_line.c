@@ -3,7 +3,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
-#include "proto/address.h"
+#include "proto/messages/address.h"
 
 static const struct bytes scheme = BYTES_INITIAL("pawl://");
 

@@ -10,7 +10,7 @@
 #define PAWL_CLIENT_CONNECTION_LINE_H
 
 #include "client/addresses.h"
-#include "proto/key_text.h"
+#include "proto/messages/key_text.h"
 
 enum {
     CONNECTION_NODES_BYTES = ADDRESSES_MAX * (NAME_BYTES_MAX + 1),

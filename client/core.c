@@ -6,7 +6,7 @@
 #include "client/mutant.h"
 #include "client/sending.h"
 #include "client/state.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 
 static struct label label_of(struct bytes given)
 {

@@ -23,7 +23,7 @@
 #ifndef PAWL_CLIENT_CORE_H
 #define PAWL_CLIENT_CORE_H
 
-#include "proto/client_messages.h"
+#include "proto/messages/client_messages.h"
 
 struct client_core;
 

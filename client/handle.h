@@ -13,7 +13,7 @@
 #include "client/answer.h"
 #include "client/core.h"
 #include "client/ids.h"
-#include "proto/list.h"
+#include "proto/base/list.h"
 #include "wire/wire.h"
 
 /* Something to do on the library's thread, once. Embedded in what it is about. */

@@ -3,8 +3,8 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "proto/array.h"
-#include "proto/limits.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
 
 void held_done(struct held *held)
 {

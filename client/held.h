@@ -8,7 +8,7 @@
 #ifndef PAWL_CLIENT_HELD_H
 #define PAWL_CLIENT_HELD_H
 
-#include "proto/client_messages.h"
+#include "proto/messages/client_messages.h"
 
 struct held {
     struct msg_fence *memory;

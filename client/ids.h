@@ -8,7 +8,7 @@
 #ifndef PAWL_CLIENT_IDS_H
 #define PAWL_CLIENT_IDS_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct ids {
     struct id128 drawn[256];

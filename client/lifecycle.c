@@ -6,7 +6,7 @@
 #include <time.h>
 
 #include "client/pool.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "wire/deadline.h"
 
 /* For the cluster to take what could not be finished, and the goodbye. */

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "client/state.h"
-#include "proto/random.h"
+#include "proto/base/random.h"
 
 enum {
     LINKS_WANTED = 2,

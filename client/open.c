@@ -10,8 +10,8 @@
 #include "client/access.h"
 #include "client/options.h"
 #include "client/pool.h"
-#include "proto/limits.h"
-#include "proto/utf8.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
 
 enum { TIMEOUT_MS_DEFAULT = 30000 };
 

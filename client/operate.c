@@ -2,9 +2,9 @@
  * may do what. */
 #include "client/options.h"
 #include "client/question.h"
-#include "proto/address.h"
-#include "proto/json.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/messages/address.h"
+#include "proto/text/json.h"
 
 /* schedules */
 

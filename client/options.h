@@ -5,7 +5,7 @@
 
 #include <stddef.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Copy what is given, of the caller's size, over the defaults in options, of this library's size
  * size. given NULL: the defaults stay. PAWL_E_INVALID: the size was not set. PAWL_E_UNSUPPORTED: it

@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 void outbox_done(struct outbox *outbox)
 {

@@ -28,7 +28,7 @@
 extern "C" {
 #endif
 
-#include "proto/pawl_error.h"
+#include "proto/base/pawl_error.h"
 
 struct pawl;
 struct pawl_answer;

@@ -1,7 +1,7 @@
 #include "client/published.h"
 
-#include "proto/json.h"
-#include "proto/value.h"
+#include "proto/text/json.h"
+#include "proto/value/value.h"
 
 /* The attributes that an event has so far. */
 struct draft {

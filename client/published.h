@@ -3,8 +3,8 @@
 #define PAWL_CLIENT_PUBLISHED_H
 
 #include "client/pawl.h"
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 /* What is given by itself comes over what event_json has. PAWL_E_INVALID, and diag says why. */
 MUST_USE enum pawl_error published_pack(const struct pawl_publish *publish, struct buffer *event,

@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum {
     REQUESTS_MAX = 1 << 16, /* unanswered; a correlation carries the slot in 16 bits */

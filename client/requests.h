@@ -8,7 +8,7 @@
 #define PAWL_CLIENT_REQUESTS_H
 
 #include "client/core.h"
-#include "proto/list.h"
+#include "proto/base/list.h"
 
 enum request_place {
     REQUESTS_WAITING, /* to be sent under the attachment */

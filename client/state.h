@@ -20,7 +20,7 @@ struct client_core {
     struct id128 cluster; /* learnt; none: any */
     struct label name, version, host;
     uint32_t pid;
-    uint64_t random; /* the state of proto/random.h */
+    uint64_t random; /* the state of proto/base/random.h */
     uint64_t now_ms;
     uint32_t heartbeat_ms;
     /* Links and attachment are as they should be, and need no look before settled_until_ms. */

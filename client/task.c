@@ -5,9 +5,9 @@
 
 #include "client/options.h"
 #include "client/task.h"
-#include "proto/json.h"
-#include "proto/limits.h"
-#include "proto/utf8.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 
 static void report_answered(struct pawl *pawl, struct call *call, struct pawl_answer *answer);
 

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "client/options.h"
-#include "proto/limits.h"
-#include "proto/utf8.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
 
 enum {
     CONCURRENCY_DEFAULT = 16,

@@ -9,7 +9,7 @@
 #define PAWL_CLIENT_WORKER_H
 
 #include "client/handle.h"
-#include "proto/list.h"
+#include "proto/base/list.h"
 
 struct handler {
     char *type;

@@ -34,7 +34,7 @@ endif()
 
 # pawl_room(NAME FOLDERS ... SOURCES ... ROOMS ... LIBRARIES ...): one static library per module,
 # built from every C file in FOLDERS (default: the current folder) except a program's main file,
-# and from SOURCES. Headers are named from the top of the tree ("proto/bytes.h").
+# and from SOURCES. Headers are named from the top of the tree ("proto/base/bytes.h").
 function(pawl_room name)
   cmake_parse_arguments(ROOM "" "" "FOLDERS;SOURCES;ROOMS;LIBRARIES" ${ARGN})
   if(NOT ROOM_FOLDERS)

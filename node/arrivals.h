@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 struct arrivals {
     struct arrival {

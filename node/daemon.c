@@ -23,7 +23,7 @@
 #include "node/stopping.h"
 #include "node/system.h"
 #include "node/verdicts.h"
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 enum { TURN_INPUTS_MAX = 512, TURN_BYTES_MAX = 512 << 10 };
 

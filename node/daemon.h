@@ -7,8 +7,8 @@
 #ifndef PAWL_NODE_DAEMON_H
 #define PAWL_NODE_DAEMON_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 struct daemon_options {
     const char *data_path;

@@ -13,7 +13,7 @@
 #include "node/settings.h"
 #include "node/system.h"
 #include "node/trial.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 enum { EXIT_USAGE = 2 };
 

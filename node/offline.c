@@ -13,8 +13,8 @@
 #include "node/soundness.h"
 #include "node/storage.h"
 #include "node/takeover.h"
-#include "proto/key_text.h"
-#include "proto/value.h"
+#include "proto/messages/key_text.h"
+#include "proto/value/value.h"
 
 enum { PATH_BYTES = 4096 };
 

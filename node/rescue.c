@@ -12,8 +12,8 @@
 #include "node/store/rows_sum.h"
 #include "node/store/walk.h"
 #include "node/takeover.h"
-#include "proto/utf8.h"
-#include "proto/value.h"
+#include "proto/base/utf8.h"
+#include "proto/value/value.h"
 
 enum { PATH_BYTES = 4096, TEXT_BYTES = 512 };
 

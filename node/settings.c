@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "proto/json.h"
-#include "proto/suggestion.h"
-#include "proto/utf8.h"
-#include "proto/yaml.h"
+#include "proto/base/suggestion.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
+#include "proto/text/yaml.h"
 
 enum { FILE_BYTES_MAX = 64 << 10, HELP_COLUMN = 22 };
 

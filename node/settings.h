@@ -8,7 +8,7 @@
 #define PAWL_NODE_SETTINGS_H
 
 #include "node/daemon.h"
-#include "proto/arena.h"
+#include "proto/base/arena.h"
 
 enum setting_kind { SETTING_TEXT, SETTING_ADDRESS, SETTING_REACHED, SETTING_FLAG };
 

@@ -5,7 +5,7 @@
 #include <poll.h>
 
 #include "node/replica/ports.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 #include "wire/wire.h"
 
 /* Before all else. PAWL_E_INTERNAL: there are no random numbers. */

@@ -10,7 +10,7 @@
 #include "node/running.h"
 #include "node/soundness.h"
 #include "node/system.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 enum {
     PATH_BYTES = 4096,

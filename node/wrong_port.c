@@ -1,7 +1,7 @@
 #include "node/wrong_port.h"
 
-#include "proto/client_messages.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/peer_messages.h"
 
 static void answer(struct wire *wire, const struct wire_event *event, uint8_t type,
                    const struct schema *schema, const void *message)

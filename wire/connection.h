@@ -19,7 +19,7 @@
 #include <nng/nng.h>
 #include <stdatomic.h>
 
-#include "proto/list.h"
+#include "proto/base/list.h"
 #include "wire/block.h"
 #include "wire/events.h"
 #include "wire/greeter.h"

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "proto/address.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/messages/address.h"
 
 struct dial {
     struct reap_item reap_item;

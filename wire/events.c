@@ -1,6 +1,6 @@
 #include "wire/events.h"
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 struct wire_event *events_add(struct events *events, enum wire_event_kind kind, uint64_t connection,
                               uint64_t tag)

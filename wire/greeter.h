@@ -10,7 +10,7 @@
 #include <pthread.h>
 #include <stdbool.h>
 
-#include "proto/list.h"
+#include "proto/base/list.h"
 
 /* Embedded in who is greeted. */
 struct greeting {

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
-#include "proto/address.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/messages/address.h"
 #include "wire/dial.h"
 
 enum {

@@ -10,7 +10,7 @@
 
 #include <pthread.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct connection;
 

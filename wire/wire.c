@@ -6,9 +6,9 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "proto/address.h"
-#include "proto/array.h"
-#include "proto/limits.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
+#include "proto/messages/address.h"
 #include "wire/connection.h"
 #include "wire/dial.h"
 #include "wire/listener.h"

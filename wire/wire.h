@@ -16,8 +16,8 @@
 #ifndef PAWL_WIRE_WIRE_H
 #define PAWL_WIRE_WIRE_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 #include "wire/noise/records.h"
 
 enum { FRAME_HEAD_BYTES = 8 };

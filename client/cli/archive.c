@@ -9,8 +9,8 @@
 
 #include "client/cli/archive_file.h"
 #include "client/cli/history.h"
-#include "proto/array.h"
-#include "proto/json.h"
+#include "proto/base/array.h"
+#include "proto/text/json.h"
 
 enum {
     PAGE_RUNS = 100,

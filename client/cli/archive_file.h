@@ -3,8 +3,8 @@
 #ifndef PAWL_CLI_ARCHIVE_FILE_H
 #define PAWL_CLI_ARCHIVE_FILE_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 enum { ARCHIVE_NAME_BYTES = 80 };
 

@@ -7,11 +7,11 @@
 #include <string.h>
 
 #include "client/cli/command.h"
-#include "proto/client_messages.h"
-#include "proto/suggestion.h"
-#include "proto/text_place.h"
-#include "proto/utf8.h"
-#include "proto/value.h"
+#include "proto/base/suggestion.h"
+#include "proto/base/text_place.h"
+#include "proto/base/utf8.h"
+#include "proto/messages/client_messages.h"
+#include "proto/value/value.h"
 
 const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_CONTEXT] = {"context", 'c', KIND_TEXT, 0, "NAME",

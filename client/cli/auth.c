@@ -6,8 +6,8 @@
 
 #include "client/cli/context_files.h"
 #include "client/cli/credential.h"
-#include "proto/rights.h"
-#include "proto/value.h"
+#include "proto/messages/rights.h"
+#include "proto/value/value.h"
 
 /* ---- create ---- */
 

@@ -11,7 +11,7 @@
 
 #include "client/cli/pawld.h"
 #include "client/cli/session.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 enum { PATH_BYTES = 4096, TRIES_MAX = 5, PAUSE_MS = 200, PATIENCE_S = 10 };
 

@@ -5,8 +5,8 @@
 
 #include "client/cli/json_given.h"
 #include "client/cli/session.h"
-#include "proto/limits.h"
-#include "proto/value.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
 
 static uint64_t number_of(struct bytes map, const char *key)
 {

@@ -3,7 +3,7 @@
 
 #include "client/cli/lint.h"
 #include "client/cli/print.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "workflow/definition/chart.h"
 #include "workflow/definition/definition.h"
 

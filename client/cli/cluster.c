@@ -7,8 +7,8 @@
 #include "client/cli/credential.h"
 #include "client/cli/report.h"
 #include "client/cli/session.h"
-#include "proto/limits.h"
-#include "proto/value.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
 
 /* ---- one node ---- */
 

@@ -6,7 +6,7 @@
 
 #include "client/cli/context_files.h"
 #include "client/cli/print.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 static enum exit_code fail(const struct arguments *arguments, enum pawl_error error,
                            const struct pawl_diag *diag)

@@ -5,9 +5,9 @@
 #include "client/cli/history.h"
 #include "client/cli/json_given.h"
 #include "client/cli/target.h"
-#include "proto/json.h"
-#include "proto/limits.h"
-#include "proto/value.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
+#include "proto/value/value.h"
 
 static int64_t number_of(struct bytes answer, const char *key)
 {

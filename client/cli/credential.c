@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "client/cli/context_files.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 static void key_draw(struct new_credential *credential)
 {

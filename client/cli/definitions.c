@@ -5,8 +5,8 @@
 #include "client/cli/lint.h"
 #include "client/cli/session.h"
 #include "client/cli/text_file.h"
-#include "proto/limits.h"
-#include "proto/value.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
 #include "workflow/definition/definition.h"
 #include "workflow/tasks/kinds.h"
 

@@ -21,9 +21,9 @@
 #include "client/cli/pawld.h"
 #include "client/cli/session.h"
 #include "client/cli/sibling.h"
-#include "proto/join_token.h"
-#include "proto/utf8.h"
-#include "proto/value.h"
+#include "proto/base/utf8.h"
+#include "proto/messages/join_token.h"
+#include "proto/value/value.h"
 
 enum { PATIENCE_MS = 30 * 1000, LOOK_MS = 5, AGAIN_MS = 1000 };
 

@@ -11,7 +11,7 @@
 #define PAWL_CLI_DEV_PLACE_H
 
 #include "client/access.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum { DEV_PATH_BYTES = 1024 };
 

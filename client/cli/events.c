@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "client/cli/session.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 enum { PLACE_BYTES = 128 };
 

@@ -6,8 +6,8 @@
 
 #include "client/cli/session.h"
 #include "client/cli/text_file.h"
-#include "proto/json.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
 #include "workflow/expression/expression.h"
 
 /* An expression with all that it may name. */

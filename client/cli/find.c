@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "client/cli/session.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 enum { LIMIT_DEFAULT = 50, NEXT_BYTES = 64 };
 

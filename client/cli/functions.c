@@ -5,9 +5,9 @@
 
 #include "client/cli/program.h"
 #include "client/cli/sibling.h"
-#include "proto/json.h"
-#include "proto/limits.h"
-#include "proto/yaml.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
+#include "proto/text/yaml.h"
 #include "workflow/definition/node.h"
 #include "workflow/tasks/kinds.h"
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/definition/node.h"
 
 static struct bytes at(struct bytes map, const char *key)

@@ -3,7 +3,7 @@
 #ifndef PAWL_CLI_GLANCE_H
 #define PAWL_CLI_GLANCE_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 /* Each may be without bytes: it is not known. */
 struct glance_sources {

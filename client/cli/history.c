@@ -9,7 +9,7 @@
 
 #include "client/cli/history.h"
 #include "client/cli/target.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 enum { FOLLOW_MS = 500 };
 

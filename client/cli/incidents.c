@@ -9,9 +9,9 @@
 #include "client/cli/ending.h"
 #include "client/cli/json_given.h"
 #include "client/cli/session.h"
-#include "proto/array.h"
-#include "proto/limits.h"
-#include "proto/value.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
 
 static void causes_print(struct bytes answer)
 {

@@ -1,8 +1,8 @@
 #include "client/cli/json_given.h"
 
 #include "client/cli/text_file.h"
-#include "proto/json.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
 
 enum pawl_error json_given_read(const char *option, const char *given, struct buffer *value,
                                 struct pawl_diag *diag)

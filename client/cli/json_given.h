@@ -3,8 +3,8 @@
 #define PAWL_CLI_JSON_GIVEN_H
 
 #include "client/cli/arguments.h"
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 /* option: its name, for what is wrong. Appends the value. */
 MUST_USE enum pawl_error json_given_read(const char *option, const char *given,

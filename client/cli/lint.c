@@ -6,8 +6,8 @@
 #include "client/cli/functions.h"
 #include "client/cli/print.h"
 #include "client/cli/text_file.h"
-#include "proto/limits.h"
-#include "proto/value.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
 
 static const char *severity(const struct finding *finding)
 {

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sysexits.h>
 
-#include "proto/json.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 
 const struct outcome_code outcome_codes[] = {
     {EX_USAGE, "EX_USAGE", "configuration", true},

@@ -9,7 +9,7 @@
 
 #include "client/cli/print.h"
 #include "client/cli/sibling.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 const char pawld_missing[] = "pawld is not installed here: install it, or put its folder into PATH";
 

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "proto/json.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 
 bool wants_json(const struct arguments *arguments)
 {

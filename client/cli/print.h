@@ -6,7 +6,7 @@
 
 #include "client/cli/command.h"
 #include "client/pawl.h"
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 bool wants_json(const struct arguments *arguments);
 

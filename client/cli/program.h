@@ -9,8 +9,8 @@
 #define PAWL_CLI_PROGRAM_H
 
 #include "client/cli/ending.h"
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 enum { LATE_OUTPUT_MS = 250, ERRORS_BYTES_KEPT = 8192 };
 

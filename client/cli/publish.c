@@ -5,7 +5,7 @@
 #include "client/cli/json_given.h"
 #include "client/cli/session.h"
 #include "client/cli/target.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 static void told(struct bytes answer)
 {

@@ -4,7 +4,7 @@
 #include "client/cli/credential.h"
 #include "client/cli/session.h"
 #include "client/cli/settings.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/definition/node.h"
 
 enum { TEXT_BYTES = 64 };

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/limits.h"
-#include "proto/utf8.h"
-#include "proto/value.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/value/value.h"
 
 enum {
     LEVEL_ENTRIES = 1000, /* who is no further behind can take over at once */

@@ -6,7 +6,7 @@
 #ifndef PAWL_CLI_REPORT_H
 #define PAWL_CLI_REPORT_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 /* Append the report to out. statuses: answers to STATUS, one a node, in any order; at least one.
  *

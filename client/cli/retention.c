@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "client/cli/session.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 static const struct unit {
     const char *name;

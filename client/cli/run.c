@@ -7,8 +7,8 @@
 #include "client/cli/program.h"
 #include "client/cli/serving.h"
 #include "client/cli/step_program.h"
-#include "proto/arena.h"
-#include "proto/limits.h"
+#include "proto/base/arena.h"
+#include "proto/base/limits.h"
 
 struct runner {
     char *const *words;

@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "client/cli/session.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 static void schedules_print(struct bytes answer)
 {

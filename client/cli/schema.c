@@ -2,8 +2,8 @@
 #include <stdio.h>
 
 #include "client/cli/print.h"
-#include "proto/json.h"
-#include "proto/yaml.h"
+#include "proto/text/json.h"
+#include "proto/text/yaml.h"
 
 extern const uint8_t definition_schema[]; /* definition.schema.yaml, which the build packs */
 extern const size_t definition_schema_size;

@@ -5,7 +5,7 @@
 #ifndef PAWL_CLI_SCREEN_H
 #define PAWL_CLI_SCREEN_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 /* Standard output is a terminal that can do more than take lines. */
 bool screen_is_there(void);

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 /* ---- words become a map ---- */
 

@@ -2,8 +2,8 @@
 #ifndef PAWL_CLI_SETTINGS_H
 #define PAWL_CLI_SETTINGS_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 /* Append the map that they build. A value is JSON if it can be, and else a text. PAWL_E_INVALID:
  * one has no value, or two set the same. */

@@ -4,7 +4,7 @@
 
 #include "client/cli/program.h"
 #include "client/cli/running.h"
-#include "proto/arena.h"
+#include "proto/base/arena.h"
 
 /* What is inherited, and PAWL_TYPE and so on of the task; NULL: no memory. */
 char **step_environment(const struct pawl_task *task, char *const *inherited, struct arena *arena);

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/text_place.h"
+#include "proto/base/text_place.h"
 
 const char *path_name(const char *path)
 {

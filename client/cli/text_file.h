@@ -2,8 +2,8 @@
 #ifndef PAWL_CLI_TEXT_FILE_H
 #define PAWL_CLI_TEXT_FILE_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 /* The text of a file, or of standard input for "-", with a NUL behind it. It is UTF-8 and has no
  * byte order mark. */

@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 #include "client/cli/credential.h"
-#include "proto/join_token.h"
-#include "proto/value.h"
+#include "proto/messages/join_token.h"
+#include "proto/value/value.h"
 
 enum { LIFE_MS = 3600 * 1000 };
 

@@ -7,7 +7,7 @@
 #include "client/cli/ending.h"
 #include "client/cli/glance.h"
 #include "client/cli/screen.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 enum { EVERY_MS = 1000 };
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 /* A look at a run that has not ended: the first one soon, since most end at once or wait long. */
 enum { FIRST_LOOK_MS = 2000, LOOK_MS = 10000, LOOK_TIMEOUT_MS = 5000 };

@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "client/cli/target.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "workflow/definition/node.h"
 
 static void workers_print(struct bytes answer)

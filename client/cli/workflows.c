@@ -4,9 +4,9 @@
 #include "client/cli/json_given.h"
 #include "client/cli/target.h"
 #include "client/cli/wait.h"
-#include "proto/json.h"
-#include "proto/limits.h"
-#include "proto/value.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
+#include "proto/value/value.h"
 
 static void started_print(struct session *session, FILE *file)
 {

@@ -5,8 +5,8 @@
 #include "client/connect/content.h"
 #include "client/connect/exchange.h"
 #include "client/connect/kept.h"
-#include "proto/json.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 
 enum {
     EARLY_MS = 30 * 1000,     /* a token is not used in its last moments */

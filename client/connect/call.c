@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 
 static enum pawl_error note(struct call *call, const char *type, const char *format,
                             va_list arguments) __attribute__((format(printf, 3, 0)));

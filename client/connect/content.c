@@ -2,8 +2,8 @@
 
 #include <strings.h>
 
-#include "proto/json.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 
 /* Without its parameters. */
 static struct bytes bare(struct bytes type)

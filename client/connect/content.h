@@ -2,8 +2,8 @@
 #ifndef PAWL_CONNECT_CONTENT_H
 #define PAWL_CONNECT_CONTENT_H
 
-#include "proto/arena.h"
-#include "proto/value.h"
+#include "proto/base/arena.h"
+#include "proto/value/value.h"
 
 #define CONTENT_FORM "application/x-www-form-urlencoded"
 

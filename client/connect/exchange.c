@@ -7,9 +7,9 @@
 #include <strings.h>
 
 #include "client/connect/content.h"
-#include "proto/array.h"
-#include "proto/limits.h"
-#include "proto/utf8.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
 
 enum {
     CONNECT_MS = 10 * 1000,

@@ -5,7 +5,7 @@
 #include "client/connect/authenticate.h"
 #include "client/connect/exchange.h"
 #include "client/connect/kept.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 static bool input_read(struct buffer *input)
 {

@@ -3,7 +3,7 @@
 #include "client/connect/authenticate.h"
 #include "client/connect/content.h"
 #include "client/connect/exchange.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 
 /* ---- what comes of an answer ---- */
 

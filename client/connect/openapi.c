@@ -5,10 +5,10 @@
 #include "client/connect/kept.h"
 #include "client/connect/operation.h"
 #include "client/connect/resource.h"
-#include "proto/json.h"
-#include "proto/limits.h"
-#include "proto/utf8.h"
-#include "proto/yaml.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
+#include "proto/text/yaml.h"
 
 #define KEY(text)  BYTES_LITERAL(text)
 #define TEXT(text) (int)utf8_cut(text, 200).size, (const char *)(text).data

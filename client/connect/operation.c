@@ -3,8 +3,8 @@
 #include <ctype.h>
 
 #include "client/connect/content.h"
-#include "proto/suggestion.h"
-#include "proto/utf8.h"
+#include "proto/base/suggestion.h"
+#include "proto/base/utf8.h"
 
 #define KEY(text)  BYTES_LITERAL(text)
 #define TEXT(text) (int)utf8_cut(text, 200).size, (const char *)(text).data

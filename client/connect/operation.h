@@ -11,8 +11,8 @@
 #ifndef PAWL_CONNECT_OPERATION_H
 #define PAWL_CONNECT_OPERATION_H
 
-#include "proto/error.h"
-#include "proto/value.h"
+#include "proto/base/error.h"
+#include "proto/value/value.h"
 
 /* Append it. uri: where the document came from, for servers that it names relative to itself.
  * PAWL_E_NOT_FOUND: it has no such operation; PAWL_E_INVALID: it cannot be read. */

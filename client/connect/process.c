@@ -6,10 +6,10 @@
 #include "client/cli/outcome.h"
 #include "client/cli/step_program.h"
 #include "client/connect/resource.h"
-#include "proto/array.h"
-#include "proto/json.h"
-#include "proto/limits.h"
-#include "proto/utf8.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 
 #define KEY(text) BYTES_LITERAL(text)
 

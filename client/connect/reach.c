@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct network {
     const char *address;

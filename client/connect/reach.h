@@ -9,8 +9,8 @@
 
 #include <sys/socket.h>
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 enum { REACH_WIDTH = 16 }; /* of an address: IPv4 as ::ffff:a.b.c.d */
 

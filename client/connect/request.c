@@ -5,10 +5,10 @@
 #include <strings.h>
 
 #include "client/connect/content.h"
-#include "proto/array.h"
-#include "proto/json.h"
-#include "proto/limits.h"
-#include "proto/utf8.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 
 #define TEXT(bytes) (int)utf8_cut(bytes, 200).size, (const char *)(bytes).data
 

@@ -2,7 +2,7 @@
 
 #include "client/connect/authenticate.h"
 #include "client/connect/exchange.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 enum pawl_error resource_fetch(struct call *call, struct bytes resource, struct bytes *content_out,
                                const char **uri_out)

@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "proto/array.h"
-#include "proto/json.h"
-#include "proto/limits.h"
-#include "proto/utf8.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 
 /* One step's arguments being filled. */
 struct filling {

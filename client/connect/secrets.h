@@ -8,8 +8,8 @@
 #ifndef PAWL_CONNECT_SECRETS_H
 #define PAWL_CONNECT_SECRETS_H
 
-#include "proto/arena.h"
-#include "proto/error.h"
+#include "proto/base/arena.h"
+#include "proto/base/error.h"
 
 /* "PAWL_SECRET_STOCK_KEY" is that of stock-key. */
 #define SECRET_VARIABLE "PAWL_SECRET_"

@@ -14,8 +14,8 @@
 #ifndef PAWL_NODE_BACKUP_BLOCK_H
 #define PAWL_NODE_BACKUP_BLOCK_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 enum block_kind {
     BLOCK_HEAD = 1,    /* backup_head; the first */

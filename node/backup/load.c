@@ -3,7 +3,7 @@
 #include "node/backup/block.h"
 #include "node/store/net_change.h"
 #include "node/store/rows_sum.h"
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 struct load {
     const struct rows_port *rows; /* NULL: none */

@@ -1,8 +1,8 @@
 #include "node/backup/messages.h"
 
-#include "proto/client_messages.h"
-#include "proto/key_text.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/key_text.h"
 
 static const struct field head_fields[] = {
     FIELD(struct backup_head, format, 1, FIELD_U32, .is_required = true, .meaning = "of the file"),

@@ -3,7 +3,7 @@
 #define PAWL_NODE_BACKUP_MESSAGES_H
 
 #include "node/store/walk.h"
-#include "proto/codec.h"
+#include "proto/codec/codec.h"
 
 enum { BACKUP_FORMAT = 1 };
 

@@ -7,8 +7,8 @@
 #ifndef PAWL_NODE_CLUSTER_DATA_DIR_H
 #define PAWL_NODE_CLUSTER_DATA_DIR_H
 
-#include "proto/arena.h"
-#include "proto/error.h"
+#include "proto/base/arena.h"
+#include "proto/base/error.h"
 
 /* In the directory of a node that runs: where programs of its own machine and user connect. */
 #define SOCKET_NAME "pawl.sock"

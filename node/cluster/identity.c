@@ -2,9 +2,9 @@
 
 #include <sodium.h>
 
-#include "proto/json.h"
-#include "proto/key_text.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/key_text.h"
+#include "proto/messages/peer_messages.h"
+#include "proto/text/json.h"
 
 static const char file_name[] = "identity.json";
 enum { CHECK_BYTES = 16, CHECK_TEXT_BYTES = 2 * CHECK_BYTES + 1 };

@@ -11,8 +11,8 @@
 #define PAWL_NODE_CLUSTER_IDENTITY_H
 
 #include "node/cluster/data_dir.h"
-#include "proto/client_messages.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/messages/client_messages.h"
 #include "wire/wire.h"
 
 struct identity {

@@ -10,9 +10,9 @@
 #ifndef PAWL_NODE_CLUSTER_JOINING_H
 #define PAWL_NODE_CLUSTER_JOINING_H
 
-#include "proto/error.h"
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
+#include "proto/base/error.h"
+#include "proto/base/limits.h"
+#include "proto/messages/peer_messages.h"
 
 enum { JOINING_ADDRESSES_MAX = 2 * MEMBERS_MAX };
 

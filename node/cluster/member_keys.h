@@ -3,8 +3,8 @@
 #ifndef PAWL_NODE_CLUSTER_MEMBER_KEYS_H
 #define PAWL_NODE_CLUSTER_MEMBER_KEYS_H
 
-#include "proto/client_messages.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/messages/client_messages.h"
 #include "wire/wire.h"
 
 struct member_keys {

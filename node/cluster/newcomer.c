@@ -5,9 +5,9 @@
 
 #include "node/cluster/joining.h"
 #include "node/host/say.h"
-#include "proto/array.h"
-#include "proto/join_token.h"
-#include "proto/peer_messages.h"
+#include "proto/base/array.h"
+#include "proto/messages/join_token.h"
+#include "proto/messages/peer_messages.h"
 
 enum {
     DIAL_TIMEOUT_MS = 2000,

@@ -3,8 +3,8 @@
 #ifndef PAWL_NODE_CLUSTER_PEER_H
 #define PAWL_NODE_CLUSTER_PEER_H
 
-#include "proto/bytes.h"
-#include "proto/limits.h"
+#include "proto/base/bytes.h"
+#include "proto/base/limits.h"
 #include "wire/wire.h"
 
 struct place {

@@ -22,9 +22,9 @@
 #ifndef PAWL_NODE_CLUSTER_PEERS_H
 #define PAWL_NODE_CLUSTER_PEERS_H
 
-#include "proto/client_messages.h"
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
+#include "proto/base/limits.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "wire/wire.h"
 
 struct peers;

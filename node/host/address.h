@@ -4,7 +4,7 @@
 
 #include <netdb.h>
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 /* Of a "host:port", for streams; flags are those of getaddrinfo. For freeaddrinfo; NULL: there is
  * none. Blocks on the system's resolver. */

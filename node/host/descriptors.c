@@ -2,7 +2,7 @@
 
 #include <sys/resource.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum { USUAL_DESCRIPTORS = 1024 }; /* when the system does not say */
 

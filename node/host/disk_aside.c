@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 enum { NAME_BYTES = 256 };
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 #define ROOT "/usr/share/zoneinfo"
 enum { ROOT_BYTES = sizeof ROOT, RULE_BYTES_MAX = 128 };

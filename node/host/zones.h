@@ -2,8 +2,8 @@
 #ifndef PAWL_NODE_HOST_ZONES_H
 #define PAWL_NODE_HOST_ZONES_H
 
-#include "proto/arena.h"
-#include "proto/zones.h"
+#include "proto/base/arena.h"
+#include "proto/base/zones.h"
 
 /* Each with its rule for now and later, in the arena; none where there are none. */
 struct zones zones_load(struct arena *arena);

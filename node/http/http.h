@@ -10,7 +10,7 @@
 #define PAWL_NODE_HTTP_HTTP_H
 
 #include "node/http/report.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct http;
 

@@ -3,7 +3,7 @@
 #ifndef PAWL_NODE_HTTP_REPORT_H
 #define PAWL_NODE_HTTP_REPORT_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 enum { REPORT_CHECKS_MAX = 8, REPORT_PROBLEM_BYTES = 256 };
 

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "proto/large_pages.h"
+#include "proto/base/large_pages.h"
 
 static size_t block_bytes(const struct disk_port *disk)
 {

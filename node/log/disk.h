@@ -3,8 +3,8 @@
 #ifndef PAWL_NODE_LOG_DISK_H
 #define PAWL_NODE_LOG_DISK_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 /* A directory of files, under the real log code. Blocks; one thread at a time. Names have no
  * slashes. Every call returns 0 or an errno value; a failed call may have had any part of its

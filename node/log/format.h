@@ -8,8 +8,8 @@
 #ifndef PAWL_NODE_LOG_FORMAT_H
 #define PAWL_NODE_LOG_FORMAT_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 #define WAL_VERSION             1
 #define WAL_SECTOR_BYTES        512  /* what a power cut keeps or loses whole */

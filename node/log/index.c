@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 static_assert(sizeof(struct wal_place) == 16, "the index is kept compact");
 

@@ -8,8 +8,8 @@
 #ifndef PAWL_NODE_LOG_INDEX_H
 #define PAWL_NODE_LOG_INDEX_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 #define WAL_PLACE_PENDING UINT32_MAX /* not written yet: offset is the one in the group */
 

@@ -3,7 +3,7 @@
 
 #include "node/log/internal.h"
 #include "node/log/mutant.h"
-#include "proto/random.h"
+#include "proto/base/random.h"
 
 static enum pawl_error options_check(const struct wal_options *options, struct pawl_diag *diag)
 {

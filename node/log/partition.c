@@ -5,7 +5,7 @@
 
 #include "node/log/mutant.h"
 #include "node/log/wal.h"
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 /* No log gets there; what claims to be there is not one of ours, and sums could overflow. */
 #define INDEX_MAX (UINT64_MAX / 2)

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "node/log/mutant.h"
-#include "proto/array.h"
-#include "proto/large_pages.h"
+#include "proto/base/array.h"
+#include "proto/base/large_pages.h"
 
 #define FRESH_NAME "fresh"
 

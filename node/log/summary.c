@@ -8,7 +8,7 @@
 #include "node/log/mutant.h"
 #include "node/log/segment.h"
 #include "node/log/wal.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 /* Source: docs/log-format.md, "Summary". */
 enum { CHECKED_OFFSET = 16, HEADER_BYTES = 48, ITEM_BYTES = 32, ENTRY_BYTES = 4 };

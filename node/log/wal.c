@@ -3,8 +3,8 @@
 #include "node/log/crc32c.h"
 #include "node/log/internal.h"
 #include "node/log/mutant.h"
-#include "proto/limits.h"
-#include "proto/random.h"
+#include "proto/base/limits.h"
+#include "proto/base/random.h"
 
 enum { PREPARE_BYTES_MIN = 64 << 10, SLICES_PER_SEGMENT = 16, BLOCK_BYTES = 4096 };
 

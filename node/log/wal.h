@@ -14,7 +14,7 @@
 #define PAWL_NODE_LOG_WAL_H
 
 #include "node/log/disk.h"
-#include "proto/arena.h"
+#include "proto/base/arena.h"
 
 struct wal_options {
     struct disk_port disk;

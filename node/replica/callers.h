@@ -10,7 +10,7 @@
 #define PAWL_NODE_REPLICA_CALLERS_H
 
 #include "node/replica/connections.h"
-#include "proto/credential.h"
+#include "proto/messages/credential.h"
 
 struct partition;
 

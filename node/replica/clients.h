@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct replica;
 

@@ -24,7 +24,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 #define CLOCK_JUMP_US     ((uint64_t)5 * 1000 * 1000)
 #define CLOCK_OFF_US      ((uint64_t)1000 * 1000)

@@ -22,8 +22,8 @@
 #include "node/replica/timers.h"
 #include "node/replica/window.h"
 #include "node/replica/withdrawn.h"
-#include "proto/array.h"
-#include "proto/random.h"
+#include "proto/base/array.h"
+#include "proto/base/random.h"
 
 enum {
     DISPATCHES_PER_TURN = 64,

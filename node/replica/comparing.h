@@ -12,7 +12,7 @@
 #define PAWL_NODE_REPLICA_COMPARING_H
 
 #include "node/store/rows_sum.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 struct partition;
 

@@ -9,9 +9,9 @@
 #ifndef PAWL_NODE_REPLICA_CONFIGURATION_H
 #define PAWL_NODE_REPLICA_CONFIGURATION_H
 
-#include "proto/client_messages.h"
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
+#include "proto/base/limits.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "raft/raft.h"
 
 struct configuration {

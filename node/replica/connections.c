@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "node/replica/partition.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 
 struct client_connection *connection_find(const struct replica *replica, uint64_t number)
 {

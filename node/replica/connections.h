@@ -4,8 +4,8 @@
 #define PAWL_NODE_REPLICA_CONNECTIONS_H
 
 #include "node/replica/id_map.h"
-#include "proto/client_messages.h"
-#include "proto/list.h"
+#include "proto/base/list.h"
+#include "proto/messages/client_messages.h"
 
 struct credential_row;
 struct reading;

@@ -2,7 +2,7 @@
  *
  * 1. Committed rows come with the entries that are applied. What a leader has decided lies over
  *    them until it is applied, and goes with the role.
- * 2. An entry that changes a credential begins with that row (proto/credential.h), so that no
+ * 2. An entry that changes a credential begins with that row (proto/messages/credential.h), so that no
  *    other one needs a look.
  * 3. One that has expired by the cluster's clock is not known any more.
  */
@@ -10,10 +10,10 @@
 #define PAWL_NODE_REPLICA_CREDENTIALS_H
 
 #include "node/replica/id_map.h"
-#include "proto/credential.h"
-#include "proto/limits.h"
-#include "proto/list.h"
-#include "proto/rows.h"
+#include "proto/base/limits.h"
+#include "proto/base/list.h"
+#include "proto/messages/credential.h"
+#include "proto/messages/rows.h"
 
 struct partition;
 struct replica_restored;

@@ -14,7 +14,7 @@
 
 #include <stdbool.h>
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct entry_chunk;
 

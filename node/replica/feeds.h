@@ -10,7 +10,7 @@
 #define PAWL_NODE_REPLICA_FEEDS_H
 
 #include "node/replica/jobs.h"
-#include "proto/list.h"
+#include "proto/base/list.h"
 
 struct partition;
 struct reading;

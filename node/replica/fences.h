@@ -2,7 +2,7 @@
 #ifndef PAWL_NODE_REPLICA_FENCES_H
 #define PAWL_NODE_REPLICA_FENCES_H
 
-#include "proto/client_messages.h"
+#include "proto/messages/client_messages.h"
 
 /* In ascending order. */
 struct fences {

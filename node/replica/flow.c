@@ -1,6 +1,6 @@
 #include "node/replica/flow.h"
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 /* A message, and as much that has been read and not given way yet. */
 #define INFLOW_BYTES_MAX (2 * FRAME_BYTES_MAX + PIECE_BYTES_MAX)

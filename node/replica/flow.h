@@ -16,7 +16,7 @@
 #ifndef PAWL_NODE_REPLICA_FLOW_H
 #define PAWL_NODE_REPLICA_FLOW_H
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 #define FLOW_DELAY_US ((uint64_t)30 * 1000)
 #define FLOW_RETRY_US ((uint64_t)1000 * 1000)

@@ -11,7 +11,7 @@
 #define PAWL_NODE_REPLICA_FLOWS_H
 
 #include "node/replica/flow.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 struct partition;
 

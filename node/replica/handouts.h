@@ -9,7 +9,7 @@
 #include "node/replica/fences.h"
 #include "node/replica/sessions.h"
 #include "node/store/memory/memory.h"
-#include "proto/list.h"
+#include "proto/base/list.h"
 #include "workflow/engine.h"
 
 struct resend {

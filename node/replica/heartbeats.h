@@ -6,7 +6,7 @@
 #define PAWL_NODE_REPLICA_HEARTBEATS_H
 
 #include "node/replica/connections.h"
-#include "proto/list.h"
+#include "proto/base/list.h"
 
 struct partition;
 

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "proto/random.h"
+#include "proto/base/random.h"
 
 static size_t slot_of(const struct id_map *map, struct id128 key)
 {

@@ -6,7 +6,7 @@
 #ifndef PAWL_NODE_REPLICA_ID_MAP_H
 #define PAWL_NODE_REPLICA_ID_MAP_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct id_map {
     struct id_map_slot {

@@ -7,8 +7,8 @@
 #include "node/replica/mutant.h"
 #include "node/replica/page_jobs.h"
 #include "node/store/table_place.h"
-#include "proto/array.h"
-#include "proto/limits.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
 
 enum {
     LOAD_ROWS_MAX = 512,

@@ -15,7 +15,7 @@
 #include "node/store/memory/memory.h"
 #include "node/store/net_change.h"
 #include "node/store/walk.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "raft/raft.h"
 #include "workflow/engine.h"
 

@@ -8,7 +8,7 @@
 #define PAWL_NODE_REPLICA_LEASES_H
 
 #include "node/replica/connections.h"
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct partition;
 

@@ -9,9 +9,9 @@
 #define PAWL_NODE_REPLICA_MEMBERS_H
 
 #include "node/replica/configuration.h"
-#include "proto/client_messages.h"
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
+#include "proto/base/limits.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/peer_messages.h"
 
 struct partition;
 

@@ -7,8 +7,8 @@
 #include "node/replica/partition.h"
 #include "node/replica/tally.h"
 #include "node/replica/window.h"
-#include "proto/json.h"
-#include "proto/value.h"
+#include "proto/text/json.h"
+#include "proto/value/value.h"
 
 /* ---- what there is ---- */
 
@@ -195,7 +195,7 @@ static void write_refusals(const char *name, const struct partition *partition, 
 {
     static const enum pawl_error errors[] = {
 #define PAWL_ERROR(error, number, http, outcome, retryable, text) PAWL_E_##error,
-#include "proto/errors.def"
+#include "proto/base/errors.def"
 #undef PAWL_ERROR
     };
     for (size_t i = 0; i < sizeof errors / sizeof errors[0]; i++) {

@@ -2,7 +2,7 @@
 #ifndef PAWL_NODE_REPLICA_METRICS_H
 #define PAWL_NODE_REPLICA_METRICS_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct replica;
 

@@ -1,7 +1,7 @@
 #include "node/replica/origin.h"
 
 #include "node/replica/mutant.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum {
     TERMS_BETWEEN = 1 << 20, /* more than the old cluster can have had since */

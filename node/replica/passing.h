@@ -11,7 +11,7 @@
 #define PAWL_NODE_REPLICA_PASSING_H
 
 #include "node/replica/connections.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* The greeting of a client goes to the node that it names, and so does all that follows.
  * PAWL_E_NOT_FOUND, PAWL_E_BUSY, PAWL_E_INVALID: it does not, and why. */

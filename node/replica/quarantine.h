@@ -9,7 +9,7 @@
 #ifndef PAWL_NODE_REPLICA_QUARANTINE_H
 #define PAWL_NODE_REPLICA_QUARANTINE_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct partition;
 

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 
 #include "node/replica/partition.h"
-#include "proto/limits.h"
-#include "proto/utf8.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
 
 enum { PAST_MAX = 256 };
 

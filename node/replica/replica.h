@@ -12,8 +12,8 @@
 
 #include "node/replica/jobs.h"
 #include "node/replica/ports.h"
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
+#include "proto/base/limits.h"
+#include "proto/messages/peer_messages.h"
 
 struct replica;
 

@@ -2,8 +2,8 @@
 #include "node/replica/configuration.h"
 #include "node/replica/mutant.h"
 #include "node/replica/replica.h"
-#include "proto/credential.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/messages/credential.h"
 
 /* Without the row that says who belongs, a node believes in those who did at first, and would lead
  * with a quorum that is none. So the rows of this small table are counted. */

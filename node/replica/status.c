@@ -8,7 +8,7 @@
 #include "node/replica/role.h"
 #include "node/replica/timekeeper.h"
 #include "node/replica/window.h"
-#include "proto/key_text.h"
+#include "proto/messages/key_text.h"
 
 const char *replica_role_name(enum raft_role role)
 {

@@ -2,7 +2,7 @@
 #ifndef PAWL_NODE_REPLICA_STATUS_H
 #define PAWL_NODE_REPLICA_STATUS_H
 
-#include "proto/arena.h"
+#include "proto/base/arena.h"
 
 struct replica;
 

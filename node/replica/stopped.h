@@ -8,7 +8,7 @@
 #ifndef PAWL_NODE_REPLICA_STOPPED_H
 #define PAWL_NODE_REPLICA_STOPPED_H
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "raft/raft.h"
 
 struct partition;

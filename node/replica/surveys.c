@@ -5,7 +5,7 @@
 #include "node/replica/members.h"
 #include "node/replica/partition.h"
 #include "node/replica/status.h"
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 enum {
     PATIENCE_US = 1000 * 1000,

@@ -9,8 +9,8 @@
 #define PAWL_NODE_REPLICA_SURVEYS_H
 
 #include "node/replica/connections.h"
-#include "proto/arena.h"
-#include "proto/limits.h"
+#include "proto/base/arena.h"
+#include "proto/base/limits.h"
 
 struct partition;
 

@@ -4,7 +4,7 @@
 
 #include "node/replica/partition.h"
 #include "node/store/place_hash.h"
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 void tally_init(struct partition *partition, uint64_t map_seed)
 {

@@ -5,7 +5,7 @@
 #define PAWL_NODE_REPLICA_TIMEKEEPER_H
 
 #include "node/replica/cluster_clock.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 struct partition;
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "node/store/place_hash.h"
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 enum { SPARE_KEYS_MAX = 1024 };
 

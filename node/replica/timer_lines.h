@@ -7,7 +7,7 @@
 #define PAWL_NODE_REPLICA_TIMER_LINES_H
 
 #include "node/replica/id_map.h"
-#include "proto/list.h"
+#include "proto/base/list.h"
 #include "workflow/engine.h"
 
 struct timer_key {

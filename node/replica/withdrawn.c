@@ -7,7 +7,7 @@
 #include "node/replica/partition.h"
 #include "node/replica/role.h"
 #include "node/replica/window.h"
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 /* False: no memory. */
 static bool withdrawn_add(struct partition *partition, struct client_session *session,

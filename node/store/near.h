@@ -4,7 +4,7 @@
 #ifndef PAWL_NODE_STORE_NEAR_H
 #define PAWL_NODE_STORE_NEAR_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 /* The first bytes_max of them. Always part of its caller: a call has no effect that a compiler
  * knows of, and would be left out. */

@@ -5,7 +5,7 @@
 #include "node/store/near.h"
 #include "node/store/place_hash.h"
 #include "node/store/table_place.h"
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 /* A key's first bytes, as numbers that sort as the bytes do, zeros behind its end. Most keys are no
  * longer, so that neither a search nor sorting needs the key itself. */

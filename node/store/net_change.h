@@ -11,7 +11,7 @@
 #ifndef PAWL_NODE_STORE_NET_CHANGE_H
 #define PAWL_NODE_STORE_NET_CHANGE_H
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 struct written_row;
 struct ranked_row;

@@ -4,7 +4,7 @@
 #ifndef PAWL_NODE_STORE_PLACE_HASH_H
 #define PAWL_NODE_STORE_PLACE_HASH_H
 
-#include "proto/rows.h"
+#include "proto/messages/rows.h"
 
 static inline uint64_t place_hash_mix(uint64_t hash, uint64_t word)
 {

@@ -9,8 +9,8 @@
 #ifndef PAWL_NODE_STORE_ROWS_PORT_H
 #define PAWL_NODE_STORE_ROWS_PORT_H
 
-#include "proto/arena.h"
-#include "proto/rows.h"
+#include "proto/base/arena.h"
+#include "proto/messages/rows.h"
 
 /* The point up to which the store has everything. */
 struct rows_mark {

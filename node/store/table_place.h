@@ -5,7 +5,7 @@
 #ifndef PAWL_NODE_STORE_TABLE_PLACE_H
 #define PAWL_NODE_STORE_TABLE_PLACE_H
 
-#include "proto/rows.h"
+#include "proto/messages/rows.h"
 
 enum table_place {
     PLACE_STORE,    /* only in the store: no decision reads it */

@@ -1,7 +1,7 @@
 #include "node/store/walk.h"
 
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
+#include "proto/base/limits.h"
+#include "proto/messages/peer_messages.h"
 
 enum { BATCH = 256 };
 

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "tests/bench/cluster_client.h"
 
 enum {

@@ -11,7 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 enum {
     CONNECTIONS_MAX = 8,

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "tests/sim/must.h"
 
 enum { BODIES_BYTES_MAX = 1 << 28, TOKEN_KINDS = 8 };

@@ -22,7 +22,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "wire/wire.h"
 
 enum {

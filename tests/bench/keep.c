@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "tests/bench/fill.h"
 #include "tests/bench/load.h"
 

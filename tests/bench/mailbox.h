@@ -2,7 +2,7 @@
 #ifndef PAWL_BENCH_MAILBOX_H
 #define PAWL_BENCH_MAILBOX_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct mail {
     uint64_t source; /* connection, or node */

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "tests/bench/load.h"
 
 enum { SAMPLES_MAX = 1 << 20, TICK_US = 500, SHOWS_PER_S = 100, LISTS_PER_S = 20, LIST_ROWS = 50 };

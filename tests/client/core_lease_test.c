@@ -1,5 +1,5 @@
 /* The client core: under what lease steps begin, and what was withdrawn. */
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "tests/client/core_rig.h"
 
 /* The lease of steps that wait: from when was sent what the leader has answered. */

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "tests/client/core_rig.h"
 
 static void test_new_bad_node_lists_are_refused(void **state)

@@ -9,9 +9,9 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "proto/client_messages.h"
-#include "proto/key_text.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/key_text.h"
 #include "wire/wire.h"
 
 enum { SESSIONS = 64, TERM = 3 };

@@ -9,7 +9,7 @@
 
 #include "client/cli/glance.h"
 #include "client/cli/screen.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 static struct bytes read(const char *text, struct buffer *out)
 {

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "client/held.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum { NUMBERS = 600, ROUNDS = 60000 };
 

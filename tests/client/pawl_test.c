@@ -19,7 +19,7 @@
 
 #include "client/pawl.h"
 #include "fake_node.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 struct bed {
     struct fake_node *node;

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "client/cli/report.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 enum { NODES_MAX = 5, TEXT_BYTES = 4096 };
 

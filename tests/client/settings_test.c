@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "client/cli/settings.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 enum { WORDS_MAX = 8 };
 

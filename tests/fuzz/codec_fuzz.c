@@ -2,7 +2,7 @@
  * mean the same. */
 #include <assert.h>
 
-#include "proto/codec.h"
+#include "proto/codec/codec.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

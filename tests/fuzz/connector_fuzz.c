@@ -4,7 +4,7 @@
 
 #include "client/connect/operation.h"
 #include "client/connect/secrets.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,8 +1,8 @@
 /* Any text as an expression, on a fixed document: it compiles or not, and gives a value. */
 #include <assert.h>
 
-#include "proto/json.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
 #include "workflow/expression/expression.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -1,7 +1,7 @@
 /* Any text as a query: it is refused with a word on why, or wants a run or does not. */
 #include <assert.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "workflow/filter/filter.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -1,7 +1,7 @@
 /* Any text: what json_read accepts is a value, and its text reads back as an equal one. */
 #include <assert.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -2,7 +2,7 @@
  * same. */
 #include <assert.h>
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -2,7 +2,7 @@
  * spent than there is. */
 #include <assert.h>
 
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 #include "workflow/regex/regex.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

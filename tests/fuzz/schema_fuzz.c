@@ -2,8 +2,8 @@
  * fits, does not, or takes more than there is. */
 #include <assert.h>
 
-#include "proto/json.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
 #include "workflow/schema/schema.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

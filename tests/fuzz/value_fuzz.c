@@ -1,9 +1,9 @@
 /* Any bytes: the cursor stays inside, and what value_check accepts every reader of values takes. */
 #include <assert.h>
 
-#include "proto/json.h"
-#include "proto/utf8.h"
-#include "proto/value.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
+#include "proto/value/value.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -2,8 +2,8 @@
  * the same value as YAML. */
 #include <assert.h>
 
-#include "proto/json.h"
-#include "proto/yaml.h"
+#include "proto/text/json.h"
+#include "proto/text/yaml.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -11,7 +11,7 @@
 
 #include "node/replica/metrics.h"
 #include "node/settings.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 static void print(struct buffer *out, const char *format, ...)
     __attribute__((format(printf, 2, 3)));

@@ -65,6 +65,6 @@ class Earlier:
 
 
 def level_of(source):
-    """That of a release (proto/peer_messages.h)."""
+    """That of a release (proto/messages/peer_messages.h)."""
     with open(os.path.join(source, 'proto', 'peer_messages.h')) as file:
         return int(re.search(r'RELEASE_LEVEL = (\d+)', file.read())[1])

@@ -28,7 +28,7 @@ def _join(test, node, member, **named):
 
 
 def _at(token, address):
-    """The same token, for who shall ask there alone (proto/join_token.c)."""
+    """The same token, for who shall ask there alone (proto/messages/join_token.c)."""
     text = token.removeprefix('pawl1')
     content = base64.urlsafe_b64decode(text + '=' * (-len(text) % 4))[:64] + address.encode()
     content += hashlib.blake2b(content, digest_size=16).digest()[:4]

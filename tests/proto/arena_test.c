@@ -1,4 +1,4 @@
-#include "proto/arena.h"
+#include "proto/base/arena.h"
 
 #include <setjmp.h>
 #include <stdalign.h>
@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 

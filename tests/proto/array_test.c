@@ -1,4 +1,4 @@
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,11 +1,11 @@
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 

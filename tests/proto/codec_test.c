@@ -1,4 +1,4 @@
-#include "proto/codec.h"
+#include "proto/codec/codec.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -7,8 +7,8 @@
 #include <cmocka.h>
 #include <msgpack.h>
 
-#include "proto/codec_loops.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/codec/codec_loops.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define ROW(text)       BYTES_INITIAL(text)

@@ -5,8 +5,8 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
+#include "proto/base/limits.h"
+#include "proto/messages/peer_messages.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define ROW(text)       BYTES_INITIAL(text)

@@ -1,4 +1,4 @@
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "proto/utf8.h"
-#include "proto/value.h"
+#include "proto/base/utf8.h"
+#include "proto/value/value.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -49,7 +49,7 @@ static void test_error_numbers_that_shipped_keep_their_meaning(void **state)
 
 static const enum pawl_error all[] = {
 #define PAWL_ERROR(name, number, http, outcome, retryable, text) PAWL_E_##name,
-#include "proto/errors.def"
+#include "proto/base/errors.def"
 #undef PAWL_ERROR
 };
 

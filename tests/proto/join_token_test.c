@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "proto/join_token.h"
+#include "proto/messages/join_token.h"
 
 static struct buffer written(struct bytes addresses)
 {

@@ -1,4 +1,4 @@
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 #include <float.h>
 #include <locale.h>
@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 

@@ -12,7 +12,7 @@
 #include <errno.h>
 #include <sys/mman.h>
 
-#include "proto/large_pages.h"
+#include "proto/base/large_pages.h"
 
 int __real_madvise(void *begin, size_t size, int advice);
 int __wrap_madvise(void *begin, size_t size, int advice);

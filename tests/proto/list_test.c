@@ -1,4 +1,4 @@
-#include "proto/list.h"
+#include "proto/base/list.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "proto/random.h"
+#include "proto/base/random.h"
 
 struct item {
     int number;

@@ -5,9 +5,9 @@
 
 #include <cmocka.h>
 
-#include "proto/client_messages.h"
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
+#include "proto/base/limits.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/peer_messages.h"
 
 static const struct schema *const *const catalogues[] = {client_schemas, peer_schemas};
 

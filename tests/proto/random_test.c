@@ -1,4 +1,4 @@
-#include "proto/random.h"
+#include "proto/base/random.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "proto/rights.h"
+#include "proto/messages/rights.h"
 
 static struct list parsed(const char *text, const char *namespace_name, struct arena *arena)
 {

@@ -1,4 +1,4 @@
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 #include <math.h>
 #include <setjmp.h>
@@ -9,9 +9,9 @@
 #include <cmocka.h>
 #include <msgpack.h>
 
-#include "proto/json.h"
-#include "proto/limits.h"
-#include "proto/utf8.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 

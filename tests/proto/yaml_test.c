@@ -1,4 +1,4 @@
-#include "proto/yaml.h"
+#include "proto/text/yaml.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 

@@ -9,7 +9,7 @@
 #ifndef PAWL_SIM_BATCHING_H
 #define PAWL_SIM_BATCHING_H
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 struct sim;
 

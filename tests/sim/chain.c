@@ -6,7 +6,7 @@
 #include "node/replica/configuration.h"
 #include "node/store/net_change.h"
 #include "node/store/rows_sum.h"
-#include "proto/credential.h"
+#include "proto/messages/credential.h"
 #include "raft/raft.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"

@@ -2,7 +2,7 @@
 #ifndef PAWL_SIM_DEFINITIONS_H
 #define PAWL_SIM_DEFINITIONS_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 #define SIM_NAMESPACE "sim"
 

@@ -9,7 +9,7 @@
 #ifndef PAWL_SIM_EVENTS_H
 #define PAWL_SIM_EVENTS_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 enum sim_event_kind {
     EVENT_NODE_BOOT,   /* target: node */

@@ -8,7 +8,7 @@
 #ifndef PAWL_SIM_HEARING_H
 #define PAWL_SIM_HEARING_H
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 struct sim;
 

@@ -3,7 +3,7 @@
 #ifndef PAWL_SIM_INCIDENTS_H
 #define PAWL_SIM_INCIDENTS_H
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "tests/sim/ledger.h"
 #include "workflow/rows/state.h"
 

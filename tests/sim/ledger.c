@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "tests/sim/definitions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/reads.h"

@@ -2,7 +2,7 @@
 
 #include <assert.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "tests/sim/definitions.h"
 
 static const char *const limited_types[LIMITED_TYPES] = {"a.one",    "a.two",  "a.three",

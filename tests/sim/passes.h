@@ -10,7 +10,7 @@
 #define PAWL_SIM_PASSES_H
 
 #include "client/core.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 struct sim;
 

@@ -19,8 +19,8 @@
 #ifndef PAWL_SIM_PROMISES_H
 #define PAWL_SIM_PROMISES_H
 
-#include "proto/client_messages.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/peer_messages.h"
 
 struct sim;
 

@@ -2,7 +2,7 @@
 
 #include <assert.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "tests/sim/definitions.h"
 #include "tests/sim/sim.h"
 #include "workflow/rows/quota.h"

@@ -7,7 +7,7 @@
 #ifndef PAWL_SIM_QUOTAS_H
 #define PAWL_SIM_QUOTAS_H
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 struct sim;
 

@@ -1,6 +1,6 @@
 #include "tests/sim/random.h"
 
-#include "proto/random.h"
+#include "proto/base/random.h"
 
 static uint64_t rotate(uint64_t word, int bits)
 {

@@ -9,7 +9,7 @@
 #ifndef PAWL_SIM_RANDOM_H
 #define PAWL_SIM_RANDOM_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct random {
     uint64_t state[4];

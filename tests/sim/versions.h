@@ -4,7 +4,7 @@
 #ifndef PAWL_SIM_VERSIONS_H
 #define PAWL_SIM_VERSIONS_H
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 struct sim;
 

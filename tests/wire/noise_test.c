@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "node/host/records_openssl.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 enum { MESSAGES = 3, TEXT_BYTES = 256 };
 

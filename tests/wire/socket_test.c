@@ -13,7 +13,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "wire/wire.h"
 
 enum { TURNS_MAX = 2000, POLL_MS = 5, DIAL_MS = 2000 };

@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "proto/random.h"
+#include "proto/base/random.h"
 
 struct author {
     struct buffer *out;

@@ -2,7 +2,7 @@
 #ifndef TESTS_WORKFLOW_AUTHOR_H
 #define TESTS_WORKFLOW_AUTHOR_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 enum { AUTHOR_TYPES = 4 };  /* step types "t0" to "t3", their undos "u0" to "u3", and "shell" */
 enum { AUTHOR_EVENTS = 3 }; /* types of events "e0" to "e2" */

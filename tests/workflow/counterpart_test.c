@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/definition/counterpart.h"
 #include "workflow/tasks/kinds.h"
 

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "world.h"
 
 struct play {

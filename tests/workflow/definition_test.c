@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
-#include "proto/yaml.h"
+#include "proto/base/limits.h"
+#include "proto/text/yaml.h"
 #include "workflow/definition/finding.h"
 #include "workflow/definition/task.h"
 #include "workflow/tasks/kinds.h"

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/definition/definition.h"
 #include "workflow/definition/difference.h"
 #include "workflow/tasks/kinds.h"

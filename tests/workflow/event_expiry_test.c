@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "workflow/rows/topic.h"
 #include "world.h"
 

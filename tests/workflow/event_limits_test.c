@@ -9,8 +9,8 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
-#include "proto/value.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
 #include "workflow/rows/topic.h"
 #include "world.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "film_show.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/query/why.h"
 
 enum { WORDS_MAX = 24 };

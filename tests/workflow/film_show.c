@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 uint64_t millis(const struct film *film, uint64_t us)
 {

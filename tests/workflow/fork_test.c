@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
+#include "proto/base/limits.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/rows/past.h"
 #include "world.h"
 

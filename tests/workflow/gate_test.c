@@ -6,7 +6,7 @@
 /* cmocka needs those before it */
 #include <cmocka.h>
 
-#include "proto/random.h"
+#include "proto/base/random.h"
 #include "workflow/gate/gate.h"
 
 #define SECOND ((uint64_t)1000000)

@@ -8,9 +8,9 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
-#include "proto/value.h"
+#include "proto/base/limits.h"
+#include "proto/messages/peer_messages.h"
+#include "proto/value/value.h"
 #include "world.h"
 
 #define HEAD "document: { dsl: '1.0.3', namespace: test, name: one, version: '1.0.0' }\ndo: "

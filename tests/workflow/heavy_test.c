@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
-#include "proto/peer_messages.h"
+#include "proto/base/limits.h"
+#include "proto/messages/peer_messages.h"
 #include "world.h"
 
 #define HEAD        "document: { dsl: '1.0.3', namespace: test, name: one, version: '1.0.0' }\n"

@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/definition/definition.h"
 #include "workflow/definition/problem.h"
 #include "workflow/tasks/kinds.h"

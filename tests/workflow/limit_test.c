@@ -6,7 +6,7 @@
 /* cmocka needs those before it */
 #include <cmocka.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/definition/limit.h"
 
 static struct arena arena;

@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 #include "workflow/definition/duration.h"
 #include "workflow/definition/problem.h"
 #include "workflow/definition/time.h"

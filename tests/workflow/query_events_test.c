@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "world.h"
 
 static const struct id128 here = {{1}}, before = {{2}}, stranger = {{3}};

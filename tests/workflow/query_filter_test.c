@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
 #include "workflow/filter/filter.h"
 
 #define NOW_US (UINT64_C(1798675200) * 1000000) /* 2026-12-31T00:00:00Z */

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "world.h"
 
 enum { RUNS = 240 };

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "world.h"
 
 #define HEAD "document: { dsl: '1.0.3', namespace: test, name: one, version: '1.0.0' }\ndo: "

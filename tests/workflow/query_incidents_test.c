@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "tests/workflow/world.h"
 
 /* Incident 1 of a run of its own, which has that name. */

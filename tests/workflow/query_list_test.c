@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "proto/client_messages.h"
+#include "proto/messages/client_messages.h"
 #include "workflow/engine.h"
 #include "workflow/rows/state.h"
 

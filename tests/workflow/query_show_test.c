@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "world.h"
 
 enum { STEPS = 230, SHOWN = 200 };

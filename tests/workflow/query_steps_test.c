@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/engine.h"
 #include "workflow/rows/state.h"
 

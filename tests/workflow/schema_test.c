@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/json.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
 #include "workflow/schema/schema.h"
 
 enum { GROUPS_REFUSED = 19 }; /* for references between documents, and unevaluated members */

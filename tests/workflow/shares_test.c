@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/random.h"
+#include "proto/base/random.h"
 #include "world.h"
 
 enum { KINDS = 4, PLACES_MAX = 6, SEEDS = 12, STEPS = 1500, STEP_US_MAX = 200000 };

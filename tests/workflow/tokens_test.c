@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "workflow/definition/compile.h"
 #include "workflow/run/cache.h"
 #include "workflow/run/run.h"

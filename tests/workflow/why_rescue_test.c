@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 #include "workflow/query/why.h"
 #include "world.h"
 

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "proto/peer_messages.h"
-#include "proto/random.h"
-#include "proto/zones.h"
+#include "proto/base/random.h"
+#include "proto/base/zones.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/rows/find.h"
 
 static struct zone_name zone_names[] = {

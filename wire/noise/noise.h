@@ -13,8 +13,8 @@
 #ifndef PAWL_WIRE_NOISE_NOISE_H
 #define PAWL_WIRE_NOISE_NOISE_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 enum {
     NOISE_KEY_BYTES = 32,

@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_ATTRIBUTE_H
 #define PAWL_WORKFLOW_DEFINITION_ATTRIBUTE_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 enum { ATTRIBUTE_NAME_BYTES_MAX = 64 };
 

@@ -3,7 +3,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_BUNDLE_H
 #define PAWL_WORKFLOW_DEFINITION_BUNDLE_H
 
-#include "proto/yaml.h"
+#include "proto/text/yaml.h"
 
 /* functions: a map; value: a document, which becomes another one, with its places. *begin_out and
  * *end_out: where in it they stand. PAWL_E_NO_MEMORY. */

@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 #include "workflow/definition/counterpart.h"
 #include "workflow/definition/node.h"
 

@@ -7,7 +7,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_CHART_H
 #define PAWL_WORKFLOW_DEFINITION_CHART_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct definition;
 

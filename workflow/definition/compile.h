@@ -7,9 +7,9 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_COMPILE_H
 #define PAWL_WORKFLOW_DEFINITION_COMPILE_H
 
-#include "proto/limits.h"
-#include "proto/utf8.h"
-#include "proto/yaml.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/yaml.h"
 #include "workflow/definition/finding.h"
 #include "workflow/definition/node.h"
 #include "workflow/definition/task.h"

@@ -1,6 +1,6 @@
 #include "workflow/definition/connector.h"
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/secret.h"
 #include "workflow/definition/shape.h"

@@ -10,8 +10,8 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_DEFINITION_H
 #define PAWL_WORKFLOW_DEFINITION_DEFINITION_H
 
-#include "proto/arena.h"
-#include "proto/value.h"
+#include "proto/base/arena.h"
+#include "proto/value/value.h"
 
 struct definition;
 struct findings;

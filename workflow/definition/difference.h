@@ -3,8 +3,8 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_DIFFERENCE_H
 #define PAWL_WORKFLOW_DEFINITION_DIFFERENCE_H
 
-#include "proto/arena.h"
-#include "proto/error.h"
+#include "proto/base/arena.h"
+#include "proto/base/error.h"
 
 struct definition;
 

@@ -1,6 +1,6 @@
 #include "workflow/definition/document.h"
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/attribute.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/connector.h"

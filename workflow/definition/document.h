@@ -2,8 +2,8 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_DOCUMENT_H
 #define PAWL_WORKFLOW_DEFINITION_DOCUMENT_H
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 struct compile;
 

@@ -7,7 +7,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_DURATION_H
 #define PAWL_WORKFLOW_DEFINITION_DURATION_H
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 #define DURATION_US_MAX ((uint64_t)100 * 366 * 86400 * 1000000)
 

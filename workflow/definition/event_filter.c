@@ -1,6 +1,6 @@
 #include "workflow/definition/event_filter.h"
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/definition/compile.h"
 
 struct filter_reader {

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 struct finding *finding_new(struct findings *findings, enum pawl_error error)
 {

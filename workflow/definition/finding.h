@@ -6,9 +6,9 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_FINDING_H
 #define PAWL_WORKFLOW_DEFINITION_FINDING_H
 
-#include "proto/arena.h"
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/arena.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 struct finding {
     enum pawl_error error; /* PAWL_OK: a warning, of what is allowed and probably not meant */

@@ -3,7 +3,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_FLOW_H
 #define PAWL_WORKFLOW_DEFINITION_FLOW_H
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 struct compile;
 

@@ -11,7 +11,7 @@
  */
 #include "workflow/definition/function.h"
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/connector.h"
 #include "workflow/definition/elsewhere.h"

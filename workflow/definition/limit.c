@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "proto/json.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
+#include "proto/text/json.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/duration.h"
 #include "workflow/definition/problem.h"

@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/definition/compile.h"
 
 /* The function from elsewhere that the node is in; empty: it is in none. */

@@ -1,7 +1,7 @@
 #include "workflow/definition/priority.h"
 
-#include "proto/client_messages.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/node.h"
 
 bool priority_read(struct bytes value, uint8_t *priority_out)

@@ -8,9 +8,9 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_PROBLEM_H
 #define PAWL_WORKFLOW_DEFINITION_PROBLEM_H
 
-#include "proto/arena.h"
-#include "proto/suggestion.h"
-#include "proto/value.h"
+#include "proto/base/arena.h"
+#include "proto/base/suggestion.h"
+#include "proto/value/value.h"
 
 enum problem_kind {
     PROBLEM_CONFIGURATION,

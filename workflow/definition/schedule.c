@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 
 #define LATE_US      ((uint64_t)60000000) /* if nothing else is said */

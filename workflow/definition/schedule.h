@@ -3,7 +3,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_SCHEDULE_H
 #define PAWL_WORKFLOW_DEFINITION_SCHEDULE_H
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 #include "workflow/definition/cron.h"
 #include "workflow/definition/event_strategy.h"
 

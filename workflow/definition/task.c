@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/schema/schema.h"
 

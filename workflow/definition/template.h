@@ -7,8 +7,8 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_TEMPLATE_H
 #define PAWL_WORKFLOW_DEFINITION_TEMPLATE_H
 
-#include "proto/arena.h"
-#include "proto/value.h"
+#include "proto/base/arena.h"
+#include "proto/value/value.h"
 #include "workflow/expression/expression.h"
 
 struct compile;

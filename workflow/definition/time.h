@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_TIME_H
 #define PAWL_WORKFLOW_DEFINITION_TIME_H
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 /* "2026-11-23T14:05:06.789Z" and a NUL. Years past 9999 are written as the last moment of 9999.
  * Outside of its file for tests. */

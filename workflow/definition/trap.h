@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_TRAP_H
 #define PAWL_WORKFLOW_DEFINITION_TRAP_H
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct compile;
 

@@ -1,6 +1,6 @@
 #include "workflow/definition/uri.h"
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/definition/compile.h"
 
 bool uri_has_scheme(struct bytes uri)

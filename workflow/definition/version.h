@@ -3,7 +3,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_VERSION_H
 #define PAWL_WORKFLOW_DEFINITION_VERSION_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 bool version_is_valid(struct bytes text);
 /* Of a valid one: not a pre-release such as 2.0.0-rc.1. */

@@ -6,7 +6,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_ZONE_H
 #define PAWL_WORKFLOW_DEFINITION_ZONE_H
 
-#include "proto/zones.h"
+#include "proto/base/zones.h"
 
 /* A moment of each year, by the clock on the wall. */
 struct zone_change {

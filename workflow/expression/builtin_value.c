@@ -1,5 +1,5 @@
 /* Values of any type: their type, length and text, and errors. */
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/expression/builtin.h"
 #include "workflow/expression/failure.h"
 #include "workflow/expression/number.h"

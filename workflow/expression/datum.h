@@ -12,8 +12,8 @@
 #ifndef PAWL_WORKFLOW_EXPRESSION_DATUM_H
 #define PAWL_WORKFLOW_EXPRESSION_DATUM_H
 
-#include "proto/limits.h"
-#include "proto/value.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
 
 struct work;
 

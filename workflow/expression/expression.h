@@ -10,8 +10,8 @@
 #ifndef PAWL_WORKFLOW_EXPRESSION_EXPRESSION_H
 #define PAWL_WORKFLOW_EXPRESSION_EXPRESSION_H
 
-#include "proto/arena.h"
-#include "proto/value.h"
+#include "proto/base/arena.h"
+#include "proto/value/value.h"
 
 struct expression;
 
@@ -37,7 +37,7 @@ uint64_t expression_slots_used(const struct expression *expression);
 struct bytes expression_text(const struct expression *expression);
 struct bytes expression_slot_name(const struct expression *expression, uint32_t slot);
 
-/* Nodes below this level (proto/peer_messages.h) could not compile it. */
+/* Nodes below this level (proto/messages/peer_messages.h) could not compile it. */
 uint32_t expression_level(const struct expression *expression);
 
 struct expression_context {

@@ -1,7 +1,7 @@
 /* Formats: @csv and the others, alone and around the parts of a string. */
 #include <math.h>
 
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 #include "workflow/expression/builtin.h"
 #include "workflow/expression/failure.h"
 #include "workflow/expression/number.h"

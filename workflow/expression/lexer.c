@@ -1,7 +1,7 @@
 #include "workflow/expression/lexer.h"
 
-#include "proto/utf8.h"
-#include "proto/value.h"
+#include "proto/base/utf8.h"
+#include "proto/value/value.h"
 
 static bool is_digit(uint8_t byte)
 {

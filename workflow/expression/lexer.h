@@ -6,9 +6,9 @@
 #ifndef PAWL_WORKFLOW_EXPRESSION_LEXER_H
 #define PAWL_WORKFLOW_EXPRESSION_LEXER_H
 
-#include "proto/arena.h"
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/arena.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 enum token_kind {
     TOKEN_END,

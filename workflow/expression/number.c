@@ -2,7 +2,7 @@
 
 #include <math.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 __extension__ typedef __int128 wide;
 

@@ -7,7 +7,7 @@
 #ifndef PAWL_WORKFLOW_EXPRESSION_NUMBER_H
 #define PAWL_WORKFLOW_EXPRESSION_NUMBER_H
 
-#include "proto/arena.h"
+#include "proto/base/arena.h"
 #include "workflow/expression/datum.h"
 
 struct datum number_of_real(double real);

@@ -1,6 +1,6 @@
 #include "workflow/expression/parser.h"
 
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 
 struct node *parser_fail(struct parser *parser, const char *message)
 {

@@ -1,6 +1,6 @@
 #include "workflow/expression/text.h"
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 enum { BRIEF_BYTES_MAX = 14, BRIEF_BYTES_KEPT = 11 };
 

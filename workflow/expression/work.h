@@ -10,7 +10,7 @@
 #ifndef PAWL_WORKFLOW_EXPRESSION_WORK_H
 #define PAWL_WORKFLOW_EXPRESSION_WORK_H
 
-#include "proto/arena.h"
+#include "proto/base/arena.h"
 #include "workflow/expression/datum.h"
 
 enum {

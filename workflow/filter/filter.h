@@ -12,8 +12,8 @@
 #ifndef PAWL_WORKFLOW_FILTER_FILTER_H
 #define PAWL_WORKFLOW_FILTER_FILTER_H
 
-#include "proto/arena.h"
-#include "proto/value.h"
+#include "proto/base/arena.h"
+#include "proto/value/value.h"
 #include "workflow/rows/state.h"
 
 enum filter_kind {

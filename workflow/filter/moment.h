@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_FILTER_MOMENT_H
 #define PAWL_WORKFLOW_FILTER_MOMENT_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 /* 2026-12-31, 2026-12-31T23:59, 2026-12-31T23:59:59.123Z, in UTC; microseconds since 1970. False:
  * it is none. */

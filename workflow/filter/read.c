@@ -7,10 +7,10 @@
  */
 #include <stdio.h>
 
-#include "proto/number.h"
-#include "proto/suggestion.h"
-#include "proto/text_place.h"
-#include "proto/utf8.h"
+#include "proto/base/suggestion.h"
+#include "proto/base/text_place.h"
+#include "proto/base/utf8.h"
+#include "proto/value/number.h"
 #include "workflow/definition/attribute.h"
 #include "workflow/filter/filter.h"
 #include "workflow/filter/moment.h"

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "proto/suggestion.h"
+#include "proto/base/suggestion.h"
 
 /* A run that runs is called so while only a moment in time, or an event, moves it on. */
 static const char called_waiting[] = "waiting";

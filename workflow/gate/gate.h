@@ -11,7 +11,7 @@
 #ifndef PAWL_WORKFLOW_GATE_GATE_H
 #define PAWL_WORKFLOW_GATE_GATE_H
 
-#include "proto/codec.h"
+#include "proto/codec/codec.h"
 
 struct breaker_rule {
     uint32_t failures; /* so many within the window open it; 0: there is no such number */

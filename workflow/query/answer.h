@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_QUERY_ANSWER_H
 #define PAWL_WORKFLOW_QUERY_ANSWER_H
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "workflow/filter/status.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/state.h"

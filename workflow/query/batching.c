@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/query/candidates.h"
 #include "workflow/rows/find.h"
 

@@ -4,7 +4,7 @@
 #ifndef PAWL_WORKFLOW_QUERY_BATCHING_H
 #define PAWL_WORKFLOW_QUERY_BATCHING_H
 
-#include "proto/arena.h"
+#include "proto/base/arena.h"
 #include "workflow/rows/batch.h"
 
 /* The steps of about a second, of all batches that go on: struct batch_step, in the order of their

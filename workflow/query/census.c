@@ -1,6 +1,6 @@
 #include "workflow/query/census.h"
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 enum { PAGE = 64 };
 

@@ -13,8 +13,8 @@
 
 #include <stdio.h>
 
-#include "proto/array.h"
-#include "proto/suggestion.h"
+#include "proto/base/array.h"
+#include "proto/base/suggestion.h"
 #include "workflow/query/answer.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/cache.h"

@@ -2,8 +2,8 @@
 #ifndef PAWL_WORKFLOW_QUERY_EVENTS_H
 #define PAWL_WORKFLOW_QUERY_EVENTS_H
 
-#include "proto/client_messages.h"
-#include "proto/rows.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/rows.h"
 
 struct engine;
 

@@ -2,7 +2,7 @@
  * nothing of it has to be in memory to be deleted. */
 #include "workflow/query/expired.h"
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/rows/attribute.h"
 
 struct sweep {

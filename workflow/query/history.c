@@ -7,7 +7,7 @@
 
 #include "workflow/query/answer.h"
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 /* Of one page. */
 enum { EVENTS_MAX = 10000 };

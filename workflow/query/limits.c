@@ -2,7 +2,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 #include "workflow/definition/time.h"
 #include "workflow/gate/gate.h"
 #include "workflow/query/answer.h"

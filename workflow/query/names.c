@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "proto/suggestion.h"
+#include "proto/base/suggestion.h"
 #include "workflow/rows/attribute.h"
 
 enum { NAMES_MAX = 256 }; /* looked at for one that is near */

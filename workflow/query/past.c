@@ -3,8 +3,8 @@
  * step is told too: nobody can count on it any more. */
 #include "workflow/query/answer.h"
 
-#include "proto/array.h"
-#include "proto/suggestion.h"
+#include "proto/base/array.h"
+#include "proto/base/suggestion.h"
 #include "workflow/definition/node.h"
 #include "workflow/definition/problem.h"
 #include "workflow/rows/past.h"

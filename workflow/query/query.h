@@ -2,8 +2,8 @@
 #ifndef PAWL_WORKFLOW_QUERY_QUERY_H
 #define PAWL_WORKFLOW_QUERY_QUERY_H
 
-#include "proto/client_messages.h"
-#include "proto/rows.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/rows.h"
 #include "workflow/run/command.h"
 
 /* The namespace that a read may look into; empty: all of them. PAWL_E_INVALID, PAWL_E_NO_MEMORY. */

@@ -4,8 +4,8 @@
 #ifndef PAWL_WORKFLOW_QUERY_SOURCE_H
 #define PAWL_WORKFLOW_QUERY_SOURCE_H
 
-#include "proto/arena.h"
-#include "proto/rows.h"
+#include "proto/base/arena.h"
+#include "proto/messages/rows.h"
 
 enum source_kind {
     SOURCE_RUNS = 1, /* all of them */

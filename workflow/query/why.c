@@ -1,9 +1,9 @@
 /* What the rows of a run say of why it stands still. */
 #include "workflow/query/why.h"
 
-#include "proto/array.h"
-#include "proto/json.h"
-#include "proto/utf8.h"
+#include "proto/base/array.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
 #include "workflow/definition/kind.h"
 #include "workflow/definition/problem.h"
 #include "workflow/definition/task.h"

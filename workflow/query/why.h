@@ -4,7 +4,7 @@
 #ifndef PAWL_WORKFLOW_QUERY_WHY_H
 #define PAWL_WORKFLOW_QUERY_WHY_H
 
-#include "proto/codec.h"
+#include "proto/codec/codec.h"
 #include "workflow/query/workers.h"
 
 enum wait_cause {

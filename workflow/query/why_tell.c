@@ -4,7 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 #include "workflow/definition/connector.h"
 #include "workflow/definition/time.h"
 

@@ -2,8 +2,8 @@
 #ifndef PAWL_WORKFLOW_QUERY_WORKERS_H
 #define PAWL_WORKFLOW_QUERY_WORKERS_H
 
-#include "proto/codec.h"
-#include "proto/value.h"
+#include "proto/codec/codec.h"
+#include "proto/value/value.h"
 
 struct worker_seen {
     struct id128 session;

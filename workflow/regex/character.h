@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_REGEX_CHARACTER_H
 #define PAWL_WORKFLOW_REGEX_CHARACTER_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 enum character_class {
     CHARACTER_NO_CLASS = -1,

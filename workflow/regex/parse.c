@@ -1,4 +1,4 @@
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "workflow/regex/brackets.h"
 #include "workflow/regex/pattern.h"
 

@@ -1,6 +1,6 @@
 #include "workflow/regex/regex.h"
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "workflow/regex/program.h"
 
 enum pawl_error regex_compile(struct bytes pattern, uint32_t options, struct regex_budget *budget,

@@ -8,8 +8,8 @@
 #ifndef PAWL_WORKFLOW_REGEX_REGEX_H
 #define PAWL_WORKFLOW_REGEX_REGEX_H
 
-#include "proto/arena.h"
-#include "proto/error.h"
+#include "proto/base/arena.h"
+#include "proto/base/error.h"
 
 enum regex_option {
     REGEX_IGNORES_CASE = 1,

@@ -11,9 +11,9 @@
 #ifndef PAWL_WORKFLOW_ROWS_ATTRIBUTE_H
 #define PAWL_WORKFLOW_ROWS_ATTRIBUTE_H
 
-#include "proto/arena.h"
-#include "proto/rows.h"
-#include "proto/value.h"
+#include "proto/base/arena.h"
+#include "proto/messages/rows.h"
+#include "proto/value/value.h"
 #include "workflow/rows/run_status.h"
 
 enum { ATTRIBUTE_TERM_BYTES = 64 };

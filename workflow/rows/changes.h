@@ -7,8 +7,8 @@
 #ifndef PAWL_WORKFLOW_ROWS_CHANGES_H
 #define PAWL_WORKFLOW_ROWS_CHANGES_H
 
-#include "proto/codec.h"
-#include "proto/rows.h"
+#include "proto/codec/codec.h"
+#include "proto/messages/rows.h"
 
 struct change {
     struct row_write write;

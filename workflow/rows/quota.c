@@ -1,6 +1,6 @@
 #include "workflow/rows/quota.h"
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 static const struct field rule_fields[] = {
     FIELD(struct quota_rule, open_count, 1, FIELD_U64),

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 static void row_done(struct shelf_row *row)
 {

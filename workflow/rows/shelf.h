@@ -3,7 +3,7 @@
 #ifndef PAWL_WORKFLOW_ROWS_SHELF_H
 #define PAWL_WORKFLOW_ROWS_SHELF_H
 
-#include "proto/rows.h"
+#include "proto/messages/rows.h"
 
 struct shelf_row {
     uint8_t table;

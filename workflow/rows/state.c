@@ -2,7 +2,7 @@
 
 #include <assert.h>
 
-#include "proto/codec_loops.h"
+#include "proto/codec/codec_loops.h"
 
 /* A fence among the fields around it, with four keys: most rows of a step have two. */
 #define FENCE(structure, member, key)                                                              \

@@ -9,9 +9,9 @@
 #ifndef PAWL_WORKFLOW_ROWS_STATE_H
 #define PAWL_WORKFLOW_ROWS_STATE_H
 
-#include "proto/client_messages.h"
-#include "proto/credential.h"
-#include "proto/rows.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/credential.h"
+#include "proto/messages/rows.h"
 #include "workflow/rows/run_status.h"
 #include "workflow/rows/topic.h"
 

@@ -11,8 +11,8 @@
 #ifndef PAWL_WORKFLOW_ROWS_TOPIC_H
 #define PAWL_WORKFLOW_ROWS_TOPIC_H
 
-#include "proto/codec.h"
-#include "proto/rows.h"
+#include "proto/codec/codec.h"
+#include "proto/messages/rows.h"
 
 struct event_number {
     uint64_t index;   /* of the log; 0: before every event */

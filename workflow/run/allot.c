@@ -1,6 +1,6 @@
 /* CMD_QUOTA: an administrator says what a namespace may use. CMD_CENSUS: what its older runs use is
  * added, range by range (rows/quota.h). */
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/limit.h"
 #include "workflow/run/audit.h"

@@ -1,7 +1,7 @@
 #include "workflow/run/attributes.h"
 
-#include "proto/peer_messages.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/attribute.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/run/decision.h"

@@ -18,7 +18,7 @@
  */
 #include "workflow/run/child.h"
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/document.h"
 #include "workflow/definition/node.h"
 #include "workflow/definition/version.h"

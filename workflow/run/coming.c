@@ -1,6 +1,6 @@
 #include "workflow/run/coming.h"
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/run/listening.h"
 #include "workflow/run/timer_rows.h"
 #include "workflow/run/topics.h"

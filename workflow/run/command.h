@@ -2,9 +2,9 @@
 #ifndef PAWL_WORKFLOW_RUN_COMMAND_H
 #define PAWL_WORKFLOW_RUN_COMMAND_H
 
-#include "proto/client_messages.h"
-#include "proto/credential.h"
-#include "proto/rows.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/credential.h"
+#include "proto/messages/rows.h"
 #include "workflow/rows/batch.h"
 #include "workflow/rows/expired.h"
 #include "workflow/rows/quota.h"

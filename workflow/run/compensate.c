@@ -9,7 +9,7 @@
  */
 #include "workflow/run/compensate.h"
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/ending.h"
 #include "workflow/run/fault.h"

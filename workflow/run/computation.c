@@ -1,6 +1,6 @@
 #include "workflow/run/computation.h"
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "workflow/definition/definition.h"
 #include "workflow/expression/expression.h"
 #include "workflow/rows/state.h"

@@ -12,8 +12,8 @@
 #ifndef PAWL_WORKFLOW_RUN_COMPUTATION_H
 #define PAWL_WORKFLOW_RUN_COMPUTATION_H
 
-#include "proto/arena.h"
-#include "proto/error.h"
+#include "proto/base/arena.h"
+#include "proto/base/error.h"
 
 struct definition;
 struct task_kind;

@@ -2,7 +2,7 @@
  * to one credential at a time. What has expired is deleted when the next one is made. */
 #include "workflow/run/credential.h"
 
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 #include "workflow/definition/time.h"
 #include "workflow/run/audit.h"
 #include "workflow/run/commands.h"

@@ -9,7 +9,7 @@
 #ifndef PAWL_WORKFLOW_RUN_DECIDE_H
 #define PAWL_WORKFLOW_RUN_DECIDE_H
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "workflow/definition/problem.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/state.h"

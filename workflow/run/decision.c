@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
-#include "proto/array.h"
-#include "proto/random.h"
-#include "proto/utf8.h"
+#include "proto/base/array.h"
+#include "proto/base/random.h"
+#include "proto/base/utf8.h"
 
 enum pawl_error wf_scratch_take(struct decide *decide, size_t begin, struct bytes *bytes_out)
 {

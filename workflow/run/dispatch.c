@@ -14,8 +14,8 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "proto/array.h"
-#include "proto/list.h"
+#include "proto/base/array.h"
+#include "proto/base/list.h"
 #include "workflow/run/mutant.h"
 
 enum { OWED_AFTER = 16 }; /* steps in each slot: dispatch.h, 5 */

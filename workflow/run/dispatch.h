@@ -18,9 +18,9 @@
 #ifndef PAWL_WORKFLOW_RUN_DISPATCH_H
 #define PAWL_WORKFLOW_RUN_DISPATCH_H
 
-#include "proto/arena.h"
-#include "proto/error.h"
-#include "proto/limits.h"
+#include "proto/base/arena.h"
+#include "proto/base/error.h"
+#include "proto/base/limits.h"
 
 enum { STEP_TYPE_NAME_BYTES_MAX = 2 * NAME_BYTES_MAX + 1 };
 

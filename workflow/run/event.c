@@ -1,6 +1,6 @@
 #include "workflow/run/event.h"
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/definition/node.h"
 #include "workflow/definition/time.h"
 #include "workflow/rows/find.h"

@@ -9,7 +9,7 @@
  */
 #include "workflow/run/journal.h"
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/run/decision.h"
 
 /* What an event takes beside its texts. */

@@ -1,6 +1,6 @@
 #include "workflow/run/limit.h"
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/evaluate.h"
 #include "workflow/run/queue.h"
 #include "workflow/run/timer_rows.h"

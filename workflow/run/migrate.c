@@ -9,7 +9,7 @@
  * the child that had it has work that is not undone.
  * 4. Work keeps its idempotency key (name.c).
  */
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/definition/node.h"
 #include "workflow/run/child.h"
 #include "workflow/run/control.h"

@@ -1,7 +1,7 @@
 #include "workflow/run/priority.h"
 
-#include "proto/peer_messages.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/priority.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/evaluate.h"

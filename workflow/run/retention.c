@@ -1,6 +1,6 @@
 #include "workflow/run/retention.h"
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 /* A definition's own rule, or that of all others; NULL: there is none. */
 static const struct retention_rule *rule_of(const struct retention_row *row,

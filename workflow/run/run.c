@@ -1,6 +1,6 @@
 #include "workflow/run/run.h"
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/attributes.h"
 #include "workflow/run/cache.h"

@@ -8,7 +8,7 @@
  */
 #include "workflow/run/schedule.h"
 
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 #include "workflow/definition/time.h"
 #include "workflow/run/audit.h"
 #include "workflow/run/cache.h"

@@ -1,7 +1,7 @@
 /* Starting a run: its id, what becomes of an earlier run of the same workflow id, and the first
  * tasks. */
 #include "workflow/run/start.h"
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 #include "workflow/definition/version.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"

@@ -9,7 +9,7 @@
  */
 #include "workflow/run/step.h"
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/run/child.h"
 #include "workflow/run/correction.h"
 #include "workflow/run/decision.h"

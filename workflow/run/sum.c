@@ -1,6 +1,6 @@
 #include "workflow/run/sum.h"
 
-#include "proto/value.h"
+#include "proto/value/value.h"
 
 static uint64_t mix(uint64_t sum, uint64_t word)
 {

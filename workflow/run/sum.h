@@ -3,7 +3,7 @@
 #ifndef PAWL_WORKFLOW_RUN_SUM_H
 #define PAWL_WORKFLOW_RUN_SUM_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 /* Of what `sum` is of, and then the part. */
 uint64_t wf_sum(uint64_t sum, struct bytes part);

@@ -1,6 +1,6 @@
 /* CMD_LIMIT: a person says what limits the steps of a type. What waits goes on by the new rules at
  * once; steps that were out before a type had any limit do not count. */
-#include "proto/utf8.h"
+#include "proto/base/utf8.h"
 #include "workflow/definition/limit.h"
 #include "workflow/run/audit.h"
 #include "workflow/run/commands.h"

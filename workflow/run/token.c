@@ -2,7 +2,7 @@
 
 #include <assert.h>
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/listening.h"
 #include "workflow/run/run.h"

@@ -1,6 +1,6 @@
 #include "workflow/run/undo.h"
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/evaluate.h"
 #include "workflow/run/fault.h"

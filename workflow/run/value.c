@@ -1,6 +1,6 @@
 #include "workflow/run/value.h"
 
-#include "proto/array.h"
+#include "proto/base/array.h"
 #include "workflow/run/decision.h"
 
 #define VALUE_INLINED_BYTES_MAX 1024 /* of a value in a header */

@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_SCHEMA_HOLD_H
 #define PAWL_WORKFLOW_SCHEMA_HOLD_H
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 #include "workflow/expression/work.h"
 #include "workflow/schema/schema.h"
 

@@ -9,8 +9,8 @@
 #ifndef PAWL_WORKFLOW_SCHEMA_SCHEMA_H
 #define PAWL_WORKFLOW_SCHEMA_SCHEMA_H
 
-#include "proto/arena.h"
-#include "proto/value.h"
+#include "proto/base/arena.h"
+#include "proto/value/value.h"
 
 /* What may be spent, and where memory comes from; fuel is counted down, in expressions' units. */
 struct schema_means {

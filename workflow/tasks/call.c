@@ -1,7 +1,7 @@
 /* call: a step that a worker carries out, or the task of a function; and how to undo it. */
 #include <assert.h>
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/function.h"
 #include "workflow/definition/priority.h"

@@ -2,7 +2,7 @@
  *
  * The id that it gets by itself names the visit of the task, like the idempotency key of a step: a
  * retry that repeats the task publishes nothing again. */
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/evaluate.h"

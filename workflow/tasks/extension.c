@@ -10,7 +10,7 @@
  */
 #include <assert.h>
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/run/advance.h"
 #include "workflow/run/evaluate.h"

@@ -9,7 +9,7 @@
  * of competing ones only the winner's counts.
  * 4. An error that leaves a branch is one of the fork, and ends the others.
  */
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/run/decision.h"
 #include "workflow/run/evaluate.h"

@@ -1,7 +1,7 @@
 /* run: workflow: another workflow, as a step of this one or beside it. */
 #include <assert.h>
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/document.h"
 #include "workflow/definition/version.h"

@@ -7,7 +7,7 @@
  * 4. `consume.for` is the time limit of that step alone, so it cuts no round short.
  * 5. Its id is made like the key of its step, but of its own visit, which no message changes.
  */
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/run/advance.h"
 #include "workflow/run/decision.h"

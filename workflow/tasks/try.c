@@ -1,7 +1,7 @@
 /* try: a list of tasks whose faults its catch retries, handles or passes over. */
 #include <assert.h>
 
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/run/advance.h"
 #include "workflow/run/decision.h"

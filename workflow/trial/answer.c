@@ -1,7 +1,7 @@
 #include "workflow/trial/answer.h"
 
-#include "proto/array.h"
-#include "proto/json.h"
+#include "proto/base/array.h"
+#include "proto/text/json.h"
 #include "workflow/definition/node.h"
 #include "workflow/definition/task.h"
 

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/duration.h"
 #include "workflow/definition/problem.h"

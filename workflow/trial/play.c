@@ -8,8 +8,8 @@
 
 #include <stdio.h>
 
-#include "proto/array.h"
-#include "proto/peer_messages.h"
+#include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/node.h"
 #include "workflow/definition/task.h"
 #include "workflow/engine.h"

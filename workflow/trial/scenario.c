@@ -1,6 +1,6 @@
 #include "workflow/trial/scenario.h"
 
-#include "proto/yaml.h"
+#include "proto/text/yaml.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/duration.h"
 

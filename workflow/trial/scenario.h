@@ -8,7 +8,7 @@
 #ifndef PAWL_WORKFLOW_TRIAL_SCENARIO_H
 #define PAWL_WORKFLOW_TRIAL_SCENARIO_H
 
-#include "proto/client_messages.h"
+#include "proto/messages/client_messages.h"
 #include "workflow/definition/finding.h"
 #include "workflow/definition/template.h"
 

@@ -5,7 +5,7 @@
 
 #include "node/store/memory/memory_rows.h"
 #include "node/store/table_place.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 static bool is_in_order(enum row_table table)
 {

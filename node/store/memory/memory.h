@@ -21,8 +21,8 @@
 #ifndef PAWL_NODE_STORE_MEMORY_H
 #define PAWL_NODE_STORE_MEMORY_H
 
-#include "proto/arena.h"
-#include "proto/rows.h"
+#include "proto/base/arena.h"
+#include "proto/messages/rows.h"
 
 struct memory;
 

@@ -2,7 +2,7 @@
 
 #include "node/store/memory/memory_rows.h"
 #include "node/store/table_place.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 struct totals {
     size_t row_count, version_count, listed_count, used_count, dirty_count;

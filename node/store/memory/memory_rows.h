@@ -25,7 +25,7 @@
 #include "node/store/memory/ranges.h"
 #include "node/store/memory/row_index.h"
 #include "node/store/memory/row_tree.h"
-#include "proto/list.h"
+#include "proto/base/list.h"
 
 struct memory_version {
     LIST_LINK(struct memory_version) link;

@@ -1,5 +1,5 @@
 #include "node/store/memory/memory_rows.h"
-#include "proto/array.h"
+#include "proto/base/array.h"
 
 static enum pawl_error miss(struct memory_reader *reader, const struct memory_missing *missing)
 {

@@ -3,8 +3,8 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "proto/array.h"
-#include "proto/rows.h"
+#include "proto/base/array.h"
+#include "proto/messages/rows.h"
 
 /* Room for any key of a row and a zero after it, so that a bound moves without an allocation. */
 enum { BOUND_BYTES = ROW_KEY_BYTES_MAX + 1 };

@@ -8,7 +8,7 @@
 #ifndef PAWL_NODE_STORE_RANGES_H
 #define PAWL_NODE_STORE_RANGES_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct range {
     struct bytes begin, end; /* the list's own copies */

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "node/store/memory/memory_rows.h"
-#include "proto/large_pages.h"
+#include "proto/base/large_pages.h"
 
 static size_t home_of(const struct row_index *index, uint64_t hash)
 {

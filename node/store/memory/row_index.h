@@ -7,7 +7,7 @@
 #ifndef PAWL_NODE_STORE_ROW_INDEX_H
 #define PAWL_NODE_STORE_ROW_INDEX_H
 
-#include "proto/rows.h"
+#include "proto/messages/rows.h"
 
 struct memory_row;
 

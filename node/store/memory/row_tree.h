@@ -8,7 +8,7 @@
 #ifndef PAWL_NODE_STORE_ROW_TREE_H
 #define PAWL_NODE_STORE_ROW_TREE_H
 
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 struct memory_row;
 struct tree_node;

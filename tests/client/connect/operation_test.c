@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 static enum pawl_error find(const char *document, const char *id, char text[1000],
                             struct pawl_diag *diag)

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "client/connect/content.h"
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 static enum pawl_error read_text(struct call *call, const char *arguments, struct request *request)
 {

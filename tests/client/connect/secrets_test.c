@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
+#include "proto/text/json.h"
 
 /* What arguments become, as JSON; NULL: an error, in error_out. */
 static char *filled(const char *arguments, enum pawl_error *error_out, struct pawl_diag *diag)

@@ -13,7 +13,7 @@
 #include "node/store/net_change.h"
 #include "node/store/rows_map.h"
 #include "node/store/rows_sum.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 enum { KEYS = 41, ENTRIES_MAX = 4000, VALUE_BYTES = 300 };
 

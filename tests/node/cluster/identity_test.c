@@ -11,8 +11,8 @@
 #include <cmocka.h>
 
 #include "node/cluster/identity.h"
-#include "proto/key_text.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/key_text.h"
+#include "proto/messages/peer_messages.h"
 
 struct fixture {
     char path[64];

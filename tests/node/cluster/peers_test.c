@@ -10,7 +10,7 @@
 #include <time.h>
 
 #include "node/cluster/peers.h"
-#include "proto/peer_messages.h"
+#include "proto/messages/peer_messages.h"
 
 enum { TAG_LISTENER = 1, TAG_DIAL = 2, SILENT_COUNT = 200, PATIENCE_S = 30, TICK_US = 10000 };
 

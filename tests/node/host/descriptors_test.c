@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "node/host/descriptors.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 static void test_raise_takes_what_the_system_allows(void **state)
 {

@@ -6,7 +6,7 @@
 
 #include "node/store/memory/memory.h"
 #include "node/store/memory/memory_rows.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum { BIG = 1 << 20 };
 

@@ -18,7 +18,7 @@
 
 #include "node/store/lmdb/rows_lmdb.h"
 #include "node/store/rows_sum.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "tests/node/store/scratch.h"
 
 static const struct rows_sum_key sum_key = {"of one cluster"};

@@ -16,8 +16,8 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
 #include "workflow/expression/expression.h"
 
 enum { PROGRAMS_MAX = 400, PROGRAM_BYTES = 2048, DEPTH_MAX = 4 };

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "proto/json.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
 
 struct bench {
     struct arena code;

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "workflow/expression/expression.h"
 
 /* Each has nearly as many parts as a value may have, or as many bytes. */

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 #include "workflow/regex/regex.h"
 
 enum { STEPS = 1000000 };

@@ -1,0 +1,19 @@
+/* The word that was probably meant. */
+#ifndef PAWL_PROTO_SUGGESTION_H
+#define PAWL_PROTO_SUGGESTION_H
+
+#include "proto/base/bytes.h"
+
+/* Letters to insert, delete or replace to make one word of the other, or a number too large to
+ * matter. */
+size_t word_distance(struct bytes a, struct bytes b);
+
+/* The candidate nearest to a mistyped word as "; did you mean 'x'?", or "". */
+struct suggestion {
+    size_t distance;
+    char text[96];
+};
+void suggestion_begin(struct suggestion *suggestion);
+void suggestion_offer(struct suggestion *suggestion, struct bytes typed, struct bytes candidate);
+
+#endif

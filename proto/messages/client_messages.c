@@ -1,0 +1,590 @@
+#include "proto/messages/client_messages.h"
+
+#include "proto/base/limits.h"
+#include "proto/codec/codec_loops.h"
+#include "proto/messages/join_token.h"
+
+static const struct field fence_fields[] = {
+    FIELD(struct msg_fence, partition, 1, FIELD_U32, .meaning = "partition of the run"),
+    FIELD(struct msg_fence, term, 2, FIELD_U64, .meaning = "term of the deciding leader"),
+    FIELD(struct msg_fence, index, 3, FIELD_U64, .meaning = "log index of the hand-out"),
+    FIELD(struct msg_fence, ordinal, 4, FIELD_U32, .meaning = "of the hand-out in its entry"),
+};
+SCHEMA_LOOPS(fence)
+const struct schema schema_fence = SCHEMA_LOOPED("fence", struct msg_fence, fence);
+
+static const struct field hello_fields[] = {
+    FIELD(struct msg_hello, version_min, 1, FIELD_U32, .is_required = true,
+          .meaning = "oldest protocol version spoken"),
+    FIELD(struct msg_hello, version_max, 2, FIELD_U32, .is_required = true,
+          .meaning = "newest protocol version spoken"),
+    FIELD(struct msg_hello, cluster, 3, FIELD_ID, .meaning = "expected cluster; absent: any"),
+    FIELD(struct msg_hello, session, 4, FIELD_ID, .is_required = true,
+          .meaning = "one life of one client handle"),
+    FIELD(struct msg_hello, name, 5, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of the program, for people"),
+    FIELD(struct msg_hello, node, 6, FIELD_U64,
+          .meaning = "who shall answer, passed on to if need be; absent: who hears it"),
+    FIELD(struct msg_hello, is_passed_on, 7, FIELD_BOOL, .meaning = "by a node, for somebody else"),
+    FIELD(struct msg_hello, caller, 8, FIELD_BINARY, .max = KEY_BYTES,
+          .meaning = "whose key that one has proved to hold; absent: who has the node's socket"),
+};
+const struct schema schema_hello = SCHEMA("hello", struct msg_hello, hello_fields);
+
+static const struct field member_fields[] = {
+    FIELD(struct msg_member, node, 1, FIELD_U64, .is_required = true, .meaning = "node id"),
+    FIELD(struct msg_member, name, 2, FIELD_STRING, .max = NAME_BYTES_MAX, .meaning = "node name"),
+    FIELD(struct msg_member, peer_address, 3, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "host:port for nodes"),
+    FIELD(struct msg_member, client_address, 4, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "host:port for clients"),
+    FIELD(struct msg_member, data, 5, FIELD_ID, .meaning = "id of its data"),
+    FIELD(struct msg_member, votes, 6, FIELD_U8,
+          .meaning = "1: among the voters; 2: among those before, while they change; 0: a learner"),
+    FIELD(struct msg_member, replaces, 7, FIELD_U64,
+          .meaning = "node id of the member whose place it takes"),
+    FIELD(struct msg_member, key, 8, FIELD_BINARY, .max = KEY_BYTES,
+          .meaning = "open half of its node's key"),
+};
+const struct schema schema_member = SCHEMA("member", struct msg_member, member_fields);
+
+static const struct field welcome_fields[] = {
+    FIELD(struct msg_welcome, version, 1, FIELD_U32, .meaning = "protocol version chosen"),
+    FIELD(struct msg_welcome, cluster, 2, FIELD_ID, .meaning = "absent: not bootstrapped"),
+    FIELD(struct msg_welcome, node, 3, FIELD_U64, .meaning = "node id; 0: not bootstrapped"),
+    FIELD(struct msg_welcome, name, 4, FIELD_STRING, .max = NAME_BYTES_MAX, .meaning = "node name"),
+    FIELD(struct msg_welcome, heartbeat_ms, 5, FIELD_U32,
+          .meaning = "send a heartbeat this often while attached"),
+    FIELD(struct msg_welcome, backoff_ms_max, 6, FIELD_U32,
+          .meaning = "longest pause between two dials"),
+    FIELD(struct msg_welcome, members, 7, FIELD_MESSAGE, .is_list = true, .max = MEMBERS_MAX,
+          .schema = &schema_member, .meaning = "all nodes of the cluster"),
+    FIELD(struct msg_welcome, error, 8, FIELD_U32, .meaning = "the connection is refused"),
+    FIELD(struct msg_welcome, detail, 9, FIELD_STRING, .meaning = "why, for people"),
+};
+const struct schema schema_welcome = SCHEMA("welcome", struct msg_welcome, welcome_fields);
+
+static const struct field leader_fields[] = {
+    FIELD(struct msg_leader, partition, 1, FIELD_U32, .meaning = "which partition"),
+    FIELD(struct msg_leader, term, 2, FIELD_U64, .meaning = "the higher term wins"),
+    FIELD(struct msg_leader, node, 3, FIELD_U64, .meaning = "0: nobody known"),
+    FIELD(struct msg_leader, client_address, 4, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "host:port"),
+    FIELD(struct msg_leader, members, 5, FIELD_MESSAGE, .is_list = true, .max = MEMBERS_MAX,
+          .schema = &schema_member, .meaning = "all nodes of the cluster, if that is new"),
+    FIELD(struct msg_leader, members_index, 6, FIELD_U64, .meaning = "as of this log entry"),
+};
+const struct schema schema_leader = SCHEMA("leader", struct msg_leader, leader_fields);
+
+static const struct field attach_fields[] = {
+    FIELD(struct msg_attach, partition, 1, FIELD_U32, .meaning = "which partition"),
+    FIELD(struct msg_attach, term, 2, FIELD_U64, .is_required = true,
+          .meaning = "the leader's term"),
+    FIELD(struct msg_attach, attachment, 3, FIELD_U64, .is_required = true,
+          .meaning = "rises with every attach of the session"),
+    FIELD(struct msg_attach, session, 4, FIELD_ID, .is_required = true,
+          .meaning = "one life of one client handle"),
+    FIELD(struct msg_attach, credit, 5, FIELD_U32, .meaning = "steps it takes at once"),
+    FIELD(struct msg_attach, types, 6, FIELD_STRING, .is_list = true, .max = SESSION_TYPES_MAX,
+          .meaning = "step types it serves"),
+    FIELD(struct msg_attach, held, 7, FIELD_MESSAGE, .is_list = true, .max = SESSION_HELD_MAX,
+          .schema = &schema_fence, .meaning = "received, report not yet acknowledged"),
+    FIELD(struct msg_attach, namespace_name, 8, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "whose steps it serves; empty: default"),
+    FIELD(struct msg_attach, program, 9, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of a worker, for people, like the next four"),
+    FIELD(struct msg_attach, version, 10, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of the program"),
+    FIELD(struct msg_attach, host, 11, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "where it runs"),
+    FIELD(struct msg_attach, pid, 12, FIELD_U32, .meaning = "its process there"),
+    FIELD(struct msg_attach, serving_ms, 13, FIELD_U64,
+          .meaning = "for how long it has been a worker"),
+};
+const struct schema schema_attach = SCHEMA("attach", struct msg_attach, attach_fields);
+
+static const struct field attached_fields[] = {
+    FIELD(struct msg_attached, partition, 1, FIELD_U32, .meaning = "which partition"),
+    FIELD(struct msg_attached, term, 2, FIELD_U64, .meaning = "the leader's term"),
+    FIELD(struct msg_attached, attachment, 3, FIELD_U64, .meaning = "of the attach it answers"),
+    FIELD(struct msg_attached, error, 4, FIELD_U32, .meaning = "0: attached"),
+    FIELD(struct msg_attached, clock_ms, 5, FIELD_U64, .meaning = "the cluster's clock"),
+    FIELD(struct msg_attached, withdrawn, 6, FIELD_MESSAGE, .is_list = true,
+          .max = SESSION_HELD_MAX, .schema = &schema_fence,
+          .meaning = "held by the session, and out no more"),
+    FIELD(struct msg_attached, monotonic_ms, 7, FIELD_U64,
+          .meaning = "the leader's monotonic clock"),
+    FIELD(struct msg_attached, detail, 8, FIELD_STRING, .meaning = "for people"),
+};
+const struct schema schema_attached = SCHEMA("attached", struct msg_attached, attached_fields);
+
+static const struct field request_fields[] = {
+    FIELD(struct msg_request, correlation, 1, FIELD_U64, .is_required = true,
+          .meaning = "the response echoes it"),
+    FIELD(struct msg_request, partition, 2, FIELD_U32, .meaning = "which partition"),
+    FIELD(struct msg_request, term, 3, FIELD_U64, .meaning = "of the attachment"),
+    FIELD(struct msg_request, attachment, 4, FIELD_U64, .meaning = "0: none"),
+    FIELD(struct msg_request, request, 5, FIELD_ID, .meaning = "kept over retries"),
+    FIELD(struct msg_request, kind, 6, FIELD_U8, .is_required = true, .meaning = "which request"),
+    FIELD(struct msg_request, body, 7, FIELD_BINARY, .meaning = "the message of that kind"),
+};
+SCHEMA_LOOPS(request)
+const struct schema schema_request = SCHEMA_LOOPED("request", struct msg_request, request);
+
+static const struct field response_fields[] = {
+    FIELD(struct msg_response, correlation, 1, FIELD_U64, .is_required = true,
+          .meaning = "of the request"),
+    FIELD(struct msg_response, error, 2, FIELD_U32, .meaning = "0: success"),
+    FIELD(struct msg_response, detail, 3, FIELD_STRING, .meaning = "for people"),
+    FIELD(struct msg_response, answer, 4, FIELD_VALUE, .meaning = "a map"),
+    FIELD(struct msg_response, index, 5, FIELD_U64,
+          .meaning = "the answer is as of this log index"),
+};
+SCHEMA_LOOPS(response)
+const struct schema schema_response = SCHEMA_LOOPED("response", struct msg_response, response);
+
+static const struct field start_fields[] = {
+    FIELD(struct msg_start, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_start, definition, 2, FIELD_STRING, .is_required = true, .max = NAME_BYTES_MAX,
+          .meaning = "name of the definition"),
+    FIELD(struct msg_start, version, 3, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: the newest"),
+    FIELD(struct msg_start, workflow_id, 4, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: the request id"),
+    FIELD(struct msg_start, input, 5, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "empty: null"),
+    FIELD(struct msg_start, on_conflict, 6, FIELD_U8,
+          .meaning = "when the workflow id runs: 0 fail, 1 use existing, 2 terminate it"),
+    FIELD(struct msg_start, on_reuse, 7, FIELD_U8,
+          .meaning = "when the workflow id has ended: 0 allow, 1 if failed, 2 reject"),
+    FIELD(struct msg_start, attributes, 8, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "a map of texts, numbers and truths by which it is found; empty: none"),
+    FIELD(struct msg_start, priority, 9, FIELD_U8,
+          .meaning = "1 (first) to 5; 0: as its definition says"),
+};
+SCHEMA_LOOPS(start)
+const struct schema schema_start = SCHEMA_LOOPED("start", struct msg_start, start);
+
+static const struct field fault_fields[] = {
+    FIELD(struct msg_fault, type, 1, FIELD_STRING, .max = 512,
+          .meaning = "URI, or last segment of a standard one"),
+    FIELD(struct msg_fault, status, 2, FIELD_U32, .meaning = "0: the type's own"),
+    FIELD(struct msg_fault, title, 3, FIELD_STRING, .max = 1024, .meaning = "short"),
+    FIELD(struct msg_fault, detail, 4, FIELD_STRING, .max = FAULT_TEXT_BYTES_MAX,
+          .meaning = "long"),
+    FIELD(struct msg_fault, is_final, 5, FIELD_BOOL,
+          .meaning = "no retry, whatever the policy says"),
+    FIELD(struct msg_fault, retry_after_ms, 6, FIELD_U64,
+          .meaning = "least delay before the next attempt"),
+};
+const struct schema schema_fault = SCHEMA("fault", struct msg_fault, fault_fields);
+
+static const struct field report_fields[] = {
+    FIELD(struct msg_report, run, 1, FIELD_ID, .is_required = true, .meaning = "the run"),
+    FIELD(struct msg_report, step, 2, FIELD_U32, .is_required = true,
+          .meaning = "step number in the run"),
+    FIELD(struct msg_report, fence, 3, FIELD_MESSAGE, .is_required = true, .schema = &schema_fence,
+          .meaning = "of the hand-out"),
+    FIELD(struct msg_report, outcome, 4, FIELD_U8, .is_required = true,
+          .meaning = "1 completed, 2 failed, 3 never begun, 4 handed over"),
+    FIELD(struct msg_report, output, 5, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "of a completed step"),
+    FIELD(struct msg_report, fault, 6, FIELD_MESSAGE, .schema = &schema_fault,
+          .meaning = "of a failed step"),
+};
+SCHEMA_LOOPS(report)
+const struct schema schema_report = SCHEMA_LOOPED("report", struct msg_report, report);
+
+static const struct field deploy_fields[] = {
+    FIELD(struct msg_deploy, source, 1, FIELD_STRING, .is_required = true,
+          .max = DEFINITION_BYTES_MAX, .meaning = "YAML or JSON"),
+};
+const struct schema schema_deploy = SCHEMA("deploy", struct msg_deploy, deploy_fields);
+
+static const struct field target_fields[] = {
+    FIELD(struct msg_target, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_target, workflow_id, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "its newest run"),
+    FIELD(struct msg_target, run, 3, FIELD_ID, .meaning = "or exactly this run"),
+    FIELD(struct msg_target, before, 4, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "history: previous of the page behind"),
+    FIELD(struct msg_target, is_told, 5, FIELD_BOOL,
+          .meaning = "result: also when it waits for a person"),
+    FIELD(struct msg_target, after, 6, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "history: next of the page before"),
+};
+SCHEMA_LOOPS(target)
+const struct schema schema_target = SCHEMA_LOOPED("target", struct msg_target, target);
+
+static const struct field control_fields[] = {
+    FIELD(struct msg_control, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_control, workflow_id, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "its newest run"),
+    FIELD(struct msg_control, run, 3, FIELD_ID, .meaning = "or exactly this run"),
+    FIELD(struct msg_control, act, 4, FIELD_U8, .is_required = true,
+          .meaning = "1 cancel, 2 terminate, 3 pause, 4 resume, 5 retry, 6 skip, 7 delete, 8 set, "
+                     "9 move, 10 migrate, 11 fork, 20 give up"),
+    FIELD(struct msg_control, task, 5, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
+          .meaning =
+              "retry, skip, set: name or pointer; empty: all, or the only one; move: where to; "
+              "fork: from which step, or its number"),
+    FIELD(struct msg_control, output, 6, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "skip: in place of the task's"),
+    FIELD(struct msg_control, reason, 7, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
+          .meaning = "for the history"),
+    FIELD(struct msg_control, by, 8, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "who asks, as the caller tells it"),
+    FIELD(struct msg_control, is_dry_run, 9, FIELD_BOOL, .meaning = "change nothing"),
+    FIELD(struct msg_control, incident, 10, FIELD_U32,
+          .meaning = "only what this one stops; 0: whatever"),
+    FIELD(struct msg_control, variables, 11, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "set: $context; an object is laid over the one that is there"),
+    FIELD(struct msg_control, input, 12, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning =
+              "set: what the task at hand works on, likewise; move, fork: what the other one does"),
+    FIELD(struct msg_control, version, 13, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "migrate, fork: the version under which it goes on"),
+    FIELD(struct msg_control, map, 14, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning =
+              "migrate, fork: {task: task there}, by name or pointer; the others keep their names"),
+    FIELD(struct msg_control, new_id, 15, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "fork: workflow id of the new run; empty: the same"),
+    FIELD(struct msg_control, seen, 16, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "delete: only if its history still ends there; empty: wherever"),
+};
+const struct schema schema_control = SCHEMA("control", struct msg_control, control_fields);
+
+static const struct field publish_fields[] = {
+    FIELD(struct msg_publish, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_publish, event, 2, FIELD_VALUE, .is_required = true, .max = VALUE_BYTES_MAX,
+          .meaning = "attributes and data as CloudEvents 1.0 has them; at least a type"),
+    FIELD(struct msg_publish, keep_ms, 3, FIELD_U64,
+          .meaning = "for whoever comes to listen later; 0: an hour"),
+    FIELD(struct msg_publish, by, 4, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "who sends it, as the caller tells it"),
+    FIELD(struct msg_publish, is_for_run, 5, FIELD_BOOL,
+          .meaning = "for one run alone, which the next two name"),
+    FIELD(struct msg_publish, workflow_id, 6, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "its newest run"),
+    FIELD(struct msg_publish, run, 7, FIELD_ID, .meaning = "this one"),
+};
+const struct schema schema_publish = SCHEMA("publish", struct msg_publish, publish_fields);
+
+static const struct field retention_fields[] = {
+    FIELD(struct msg_retention, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default; of RETENTION: all"),
+    FIELD(struct msg_retention, definition, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: all that have no rule of their own"),
+    FIELD(struct msg_retention, keep_s, 3, FIELD_U64, .meaning = "seconds; 0: for ever"),
+    FIELD(struct msg_retention, is_removed, 4, FIELD_BOOL, .meaning = "there is no such rule"),
+};
+const struct schema schema_retention = SCHEMA("retention", struct msg_retention, retention_fields);
+
+static const struct field schedule_fields[] = {
+    FIELD(struct msg_schedule, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_schedule, definition, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "whose schedule it is"),
+    FIELD(struct msg_schedule, act, 3, FIELD_U8,
+          .meaning = "1 pause, 2 resume, 3 trigger, 4 backfill"),
+    FIELD(struct msg_schedule, from_us, 4, FIELD_U64, .meaning = "backfill: microseconds of 1970"),
+    FIELD(struct msg_schedule, until_us, 5, FIELD_U64, .meaning = "likewise, not included"),
+};
+const struct schema schema_schedule = SCHEMA("schedule", struct msg_schedule, schedule_fields);
+
+static const struct field limit_act_fields[] = {
+    FIELD(struct msg_limit, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_limit, type, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of the steps"),
+    FIELD(struct msg_limit, act, 3, FIELD_U8, .meaning = "1 set, 2 remove, 3 pause, 4 resume"),
+    FIELD(struct msg_limit, document, 4, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "set: all that limits them"),
+    FIELD(struct msg_limit, key, 5, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
+          .meaning = "pause, resume: only steps of this key; empty: all"),
+};
+const struct schema schema_limit_act = SCHEMA("limit-act", struct msg_limit, limit_act_fields);
+
+static const struct field quota_fields[] = {
+    FIELD(struct msg_quota, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_quota, document, 2, FIELD_VALUE, .max = CONTROL_TEXT_BYTES_MAX,
+          .meaning = "all that it may use; absent: it has no quota any more"),
+};
+const struct schema schema_quota = SCHEMA("quota", struct msg_quota, quota_fields);
+
+static const struct field batch_fields[] = {
+    FIELD(struct msg_batch, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default; of BATCHES: all"),
+    FIELD(struct msg_batch, act, 2, FIELD_U8, .meaning = "1 begin, 2 pause, 3 resume, 4 stop"),
+    FIELD(struct msg_batch, batch, 3, FIELD_ID, .meaning = "which one; of begin none"),
+    FIELD(struct msg_batch, query, 4, FIELD_STRING, .max = QUERY_BYTES_MAX,
+          .meaning = "begin: of which runs, as FIND has it"),
+    FIELD(struct msg_batch, control, 5, FIELD_MESSAGE, .schema = &schema_control,
+          .meaning = "begin: what each of them is asked; it names none"),
+    FIELD(struct msg_batch, event, 6, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "begin: what each of them is sent instead, as PUBLISH has it"),
+    FIELD(struct msg_batch, rate, 7, FIELD_U32,
+          .meaning = "begin: at most so many runs in the time of the next; 0: 100"),
+    FIELD(struct msg_batch, rate_s, 8, FIELD_U32, .meaning = "seconds; 0: one"),
+};
+const struct schema schema_batch = SCHEMA("batch", struct msg_batch, batch_fields);
+
+static const struct field list_fields[] = {
+    FIELD(struct msg_list, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: all"),
+    FIELD(struct msg_list, definition, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: all"),
+    FIELD(struct msg_list, status, 3, FIELD_STRING, .max = NAME_BYTES_MAX, .meaning = "empty: all"),
+    FIELD(struct msg_list, limit, 4, FIELD_U32, .meaning = "0: 50; at most 1000"),
+    FIELD(struct msg_list, after, 5, FIELD_BINARY, .max = 512,
+          .meaning = "next of the page before"),
+    FIELD(struct msg_list, query, 6, FIELD_STRING, .max = QUERY_BYTES_MAX,
+          .meaning = "of FIND: which ones; empty: all"),
+    FIELD(struct msg_list, is_count, 7, FIELD_BOOL, .meaning = "of FIND: only how many"),
+    FIELD(struct msg_list, asked_us, 8, FIELD_U64,
+          .meaning = "of FIND: the moment that `2h ago` counts from"),
+};
+const struct schema schema_list = SCHEMA("list", struct msg_list, list_fields);
+
+static const struct field incidents_fields[] = {
+    FIELD(struct msg_incidents, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: all"),
+    FIELD(struct msg_incidents, cause, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "one by one; empty: a line for each cause"),
+    FIELD(struct msg_incidents, limit, 3, FIELD_U32, .meaning = "0: 50; at most 1000"),
+    FIELD(struct msg_incidents, after, 4, FIELD_BINARY, .max = 512,
+          .meaning = "next of the page before"),
+};
+const struct schema schema_incidents = SCHEMA("incidents", struct msg_incidents, incidents_fields);
+
+static const struct field events_fields[] = {
+    FIELD(struct msg_events, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: all"),
+    FIELD(struct msg_events, definition, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: all"),
+    FIELD(struct msg_events, types, 3, FIELD_STRING, .max = QUERY_BYTES_MAX,
+          .meaning = "names, a comma between two; empty: all"),
+    FIELD(struct msg_events, after, 4, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "next of the page before, an index, or now"),
+    FIELD(struct msg_events, wait_ms, 5, FIELD_U32,
+          .meaning = "without any, the answer waits so long for the first"),
+};
+const struct schema schema_events = SCHEMA("events", struct msg_events, events_fields);
+
+static const struct field workers_fields[] = {
+    FIELD(struct msg_workers, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: all"),
+    FIELD(struct msg_workers, worker, 2, FIELD_STRING, .max = WORKER_TEXT_BYTES_MAX,
+          .meaning = "its session, program, host or host:pid; empty: all"),
+    FIELD(struct msg_workers, is_over, 3, FIELD_BOOL,
+          .meaning = "drain: they are handed steps again"),
+};
+const struct schema schema_workers = SCHEMA("workers", struct msg_workers, workers_fields);
+
+static const struct field definition_fields[] = {
+    FIELD(struct msg_definition, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_definition, name, 2, FIELD_STRING, .is_required = true, .max = NAME_BYTES_MAX,
+          .meaning = "of the definition"),
+    FIELD(struct msg_definition, version, 3, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: the newest"),
+};
+const struct schema schema_definition =
+    SCHEMA("definition", struct msg_definition, definition_fields);
+
+static const struct field init_fields[] = {
+    FIELD(struct msg_init, voters, 2, FIELD_U32, .meaning = "that the cluster is to have; 0: 3"),
+};
+const struct schema schema_init = SCHEMA("init", struct msg_init, init_fields);
+
+static const struct field join_at_fields[] = {
+    FIELD(struct msg_join_at, token, 1, FIELD_STRING, .is_required = true,
+          .max = JOIN_TOKEN_BYTES_MAX, .meaning = "a join token"),
+};
+const struct schema schema_join_at = SCHEMA("join-at", struct msg_join_at, join_at_fields);
+
+static const struct field members_fields[] = {
+    FIELD(struct msg_members, remove, 1, FIELD_STRING, .is_list = true, .max = MEMBERS_MAX,
+          .meaning = "names of nodes that are to leave"),
+    FIELD(struct msg_members, voters, 2, FIELD_U32,
+          .meaning = "that the cluster is to have; 0: as many as before"),
+};
+const struct schema schema_members = SCHEMA("members", struct msg_members, members_fields);
+
+static const struct field transfer_fields[] = {
+    FIELD(struct msg_transfer, node, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "name or id of the node that is to lead; empty: who would be the best?"),
+};
+const struct schema schema_transfer = SCHEMA("transfer", struct msg_transfer, transfer_fields);
+
+static const struct field status_fields[] = {
+    FIELD(struct msg_status, is_of_all, 1, FIELD_BOOL, .meaning = "of the other nodes, too"),
+};
+const struct schema schema_status = SCHEMA("status", struct msg_status, status_fields);
+
+static const struct field drain_fields[] = {
+    FIELD(struct msg_drain, node, 1, FIELD_U64, .is_required = true,
+          .meaning = "id of the node that is meant"),
+    FIELD(struct msg_drain, is_over, 2, FIELD_BOOL, .meaning = "it may lead again"),
+};
+const struct schema schema_drain = SCHEMA("drain", struct msg_drain, drain_fields);
+
+static const struct field compact_fields[] = {
+    FIELD(struct msg_compact, node, 1, FIELD_U64, .is_required = true,
+          .meaning = "id of the node that is meant"),
+};
+const struct schema schema_compact = SCHEMA("compact", struct msg_compact, compact_fields);
+
+static const struct field backup_fields[] = {
+    FIELD(struct msg_backup, place, 1, FIELD_BINARY, .max = 1024,
+          .meaning = "as it came with the piece before; empty: the first piece"),
+};
+const struct schema schema_backup = SCHEMA("backup", struct msg_backup, backup_fields);
+
+static const struct field credential_fields[] = {
+    FIELD(struct msg_credential, name, 1, FIELD_STRING, .is_required = true, .max = NAME_BYTES_MAX,
+          .meaning = "for people; no other one has it"),
+    FIELD(struct msg_credential, key, 2, FIELD_BINARY, .is_required = true, .max = KEY_BYTES,
+          .meaning = "its open half"),
+    FIELD(struct msg_credential, kind, 3, FIELD_U8, .is_required = true,
+          .meaning = "1 person, 2 service, 3 worker, 4 join token"),
+    FIELD(struct msg_credential, rights, 4, FIELD_MESSAGE, .is_list = true, .max = RIGHTS_MAX,
+          .schema = &schema_right, .meaning = "what its holder may do"),
+    FIELD(struct msg_credential, life_ms, 5, FIELD_U64, .meaning = "0: until it is deleted"),
+    FIELD(struct msg_credential, nodes, 6, FIELD_STRING, .is_list = true, .max = MEMBERS_MAX,
+          .meaning = "join token: names of the nodes that it lets in, again and again"),
+};
+const struct schema schema_credential =
+    SCHEMA("credential", struct msg_credential, credential_fields);
+
+static const struct field revoke_fields[] = {
+    FIELD(struct msg_revoke, name, 1, FIELD_STRING, .is_required = true, .max = NAME_BYTES_MAX,
+          .meaning = "of the credential"),
+};
+const struct schema schema_revoke = SCHEMA("revoke", struct msg_revoke, revoke_fields);
+
+static const struct field handout_fields[] = {
+    FIELD(struct msg_handout, fence, 1, FIELD_MESSAGE, .is_required = true, .schema = &schema_fence,
+          .meaning = "of this hand-out"),
+    FIELD(struct msg_handout, run, 2, FIELD_ID, .is_required = true, .meaning = "the run"),
+    FIELD(struct msg_handout, step, 3, FIELD_U32, .is_required = true,
+          .meaning = "step number in the run"),
+    FIELD(struct msg_handout, attempt, 4, FIELD_U32, .meaning = "from 1"),
+    FIELD(struct msg_handout, type, 5, FIELD_STRING, .is_required = true, .max = NAME_BYTES_MAX,
+          .meaning = "step type"),
+    FIELD(struct msg_handout, namespace_name, 6, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of the run"),
+    FIELD(struct msg_handout, workflow_id, 7, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of the run"),
+    FIELD(struct msg_handout, idempotency_key, 8, FIELD_STRING, .max = 256,
+          .meaning = "the same over all attempts"),
+    FIELD(struct msg_handout, input, 9, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "arguments"),
+    FIELD(struct msg_handout, deadline_ms, 10, FIELD_U64, .meaning = "cluster clock; 0: none"),
+    FIELD(struct msg_handout, is_at_most_once, 11, FIELD_BOOL, .meaning = "never handed out again"),
+};
+SCHEMA_LOOPS(handout)
+const struct schema schema_handout = SCHEMA_LOOPED("handout", struct msg_handout, handout);
+
+static const struct field handouts_fields[] = {
+    FIELD(struct msg_handouts, partition, 1, FIELD_U32, .meaning = "which partition"),
+    FIELD(struct msg_handouts, term, 2, FIELD_U64, .is_required = true,
+          .meaning = "of the attachment"),
+    FIELD(struct msg_handouts, attachment, 3, FIELD_U64, .is_required = true,
+          .meaning = "taken only under the newest"),
+    FIELD(struct msg_handouts, handouts, 4, FIELD_MESSAGE, .is_list = true,
+          .max = SESSION_CREDIT_MAX, .schema = &schema_handout, .meaning = "steps to run"),
+    FIELD(struct msg_handouts, clock_ms, 5, FIELD_U64,
+          .meaning = "the cluster's clock when they were recorded; 0: sent again"),
+    FIELD(struct msg_handouts, monotonic_ms, 6, FIELD_U64,
+          .meaning = "the leader's monotonic clock then"),
+};
+SCHEMA_LOOPS(handouts)
+const struct schema schema_handouts = SCHEMA_LOOPED("handouts", struct msg_handouts, handouts);
+
+static const struct field withdrawn_fields[] = {
+    FIELD(struct msg_withdrawn, partition, 1, FIELD_U32, .meaning = "which partition"),
+    FIELD(struct msg_withdrawn, term, 2, FIELD_U64, .is_required = true,
+          .meaning = "of the attachment"),
+    FIELD(struct msg_withdrawn, attachment, 3, FIELD_U64, .is_required = true,
+          .meaning = "the newest"),
+    FIELD(struct msg_withdrawn, fences, 4, FIELD_MESSAGE, .is_list = true, .max = SESSION_HELD_MAX,
+          .schema = &schema_fence, .meaning = "hand-outs that ended without a report"),
+};
+const struct schema schema_withdrawn = SCHEMA("withdrawn", struct msg_withdrawn, withdrawn_fields);
+
+static const struct field heartbeat_fields[] = {
+    FIELD(struct msg_heartbeat, partition, 1, FIELD_U32, .meaning = "which partition"),
+    FIELD(struct msg_heartbeat, term, 2, FIELD_U64, .is_required = true,
+          .meaning = "of the attachment"),
+    FIELD(struct msg_heartbeat, attachment, 3, FIELD_U64, .is_required = true,
+          .meaning = "the newest"),
+    FIELD(struct msg_heartbeat, sent_ms, 4, FIELD_U64,
+          .meaning = "on the session's clock; the answer repeats it"),
+    FIELD(struct msg_heartbeat, clock_ms, 5, FIELD_U64,
+          .meaning = "in the answer: the cluster's clock"),
+    FIELD(struct msg_heartbeat, monotonic_ms, 6, FIELD_U64,
+          .meaning = "in the answer: the leader's monotonic clock"),
+};
+const struct schema schema_heartbeat = SCHEMA("heartbeat", struct msg_heartbeat, heartbeat_fields);
+
+static const struct field goodbye_fields[] = {
+    FIELD(struct msg_goodbye, session, 1, FIELD_ID, .is_required = true,
+          .meaning = "gone for good"),
+    FIELD(struct msg_goodbye, begun, 2, FIELD_MESSAGE, .is_list = true, .max = SESSION_HELD_MAX,
+          .schema = &schema_fence, .meaning = "hand-outs that may have begun"),
+    FIELD(struct msg_goodbye, is_begun_known, 3, FIELD_BOOL,
+          .meaning = "those are all: no other one has begun, or ever will"),
+};
+const struct schema schema_goodbye = SCHEMA("goodbye", struct msg_goodbye, goodbye_fields);
+
+const struct schema *const client_schemas[] = {
+    &schema_fence,
+    &schema_hello,
+    &schema_workers,
+    &schema_incidents,
+    &schema_events,
+    &schema_member,
+    &schema_welcome,
+    &schema_leader,
+    &schema_attach,
+    &schema_attached,
+    &schema_request,
+    &schema_response,
+    &schema_start,
+    &schema_fault,
+    &schema_report,
+    &schema_deploy,
+    &schema_target,
+    &schema_list,
+    &schema_definition,
+    &schema_init,
+    &schema_join_at,
+    &schema_members,
+    &schema_transfer,
+    &schema_drain,
+    &schema_backup,
+    &schema_handout,
+    &schema_handouts,
+    &schema_withdrawn,
+    &schema_heartbeat,
+    &schema_goodbye,
+    &schema_control,
+    &schema_retention,
+    &schema_right,
+    &schema_credential,
+    &schema_revoke,
+    &schema_compact,
+    &schema_status,
+    &schema_publish,
+    &schema_schedule,
+    &schema_limit_act,
+    &schema_batch,
+    &schema_quota,
+    NULL,
+};

@@ -1,0 +1,33 @@
+#include "proto/messages/credential.h"
+
+#include <sodium.h>
+
+static const struct field credential_row_fields[] = {
+    FIELD(struct credential_row, name, 1, FIELD_STRING),
+    FIELD(struct credential_row, kind, 2, FIELD_U8),
+    FIELD(struct credential_row, rights, 3, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_right),
+    FIELD(struct credential_row, created_us, 4, FIELD_U64),
+    FIELD(struct credential_row, expires_us, 5, FIELD_U64),
+    FIELD(struct credential_row, created_by, 6, FIELD_STRING),
+    FIELD(struct credential_row, nodes, 7, FIELD_STRING, .is_list = true),
+    FIELD(struct credential_row, joined, 8, FIELD_ID),
+};
+const struct schema schema_credential_row =
+    SCHEMA("credential-row", struct credential_row, credential_row_fields);
+
+struct id128 credential_session(const uint8_t key[KEY_BYTES], struct id128 drawn)
+{
+    struct id128 session;
+    (void)crypto_generichash(session.byte, sizeof session.byte, drawn.byte, sizeof drawn.byte, key,
+                             KEY_BYTES);
+    return session;
+}
+
+struct id128 cluster_session(struct id128 cluster, struct id128 session)
+{
+    struct id128 renamed;
+    (void)crypto_generichash(renamed.byte, sizeof renamed.byte, session.byte, sizeof session.byte,
+                             cluster.byte, sizeof cluster.byte);
+    return renamed;
+}

@@ -1,0 +1,40 @@
+/* A credential, as a row holds it under the open half of its key: whose it is, and what he may do
+ * who proves to hold the secret half. No node ever sees that one.
+ *
+ * Each node has all of these rows in memory (node/replica/credentials.h). An entry that changes one
+ * begins with it.
+ */
+#ifndef PAWL_PROTO_CREDENTIAL_H
+#define PAWL_PROTO_CREDENTIAL_H
+
+#include "proto/base/limits.h"
+#include "proto/messages/key_text.h"
+#include "proto/messages/rights.h"
+
+enum credential_kind {
+    CREDENTIAL_PERSON = 1,
+    CREDENTIAL_SERVICE,
+    CREDENTIAL_WORKER,
+    CREDENTIAL_TOKEN, /* lets nodes join */
+};
+
+struct credential_row {
+    struct bytes name;
+    uint8_t kind;       /* enum credential_kind; 0: not a row, but somebody on a node itself */
+    struct list rights; /* struct right */
+    uint64_t created_us;
+    uint64_t expires_us;     /* by the cluster's clock; 0: it is valid until it is deleted */
+    struct bytes created_by; /* name of a credential */
+    struct list nodes; /* struct bytes: of a token, the names of nodes that it lets in; none: one */
+    struct id128 joined; /* ... of whatever name: this was its data. None: nobody has come yet */
+};
+
+extern const struct schema schema_credential_row;
+
+/* What the session that a client has drawn is called in rows: of another key it is another one. */
+struct id128 credential_session(const uint8_t key[KEY_BYTES], struct id128 drawn);
+/* ... and what that one is called in a cluster that was made of another one's rows: none of those
+ * that were open there. */
+struct id128 cluster_session(struct id128 cluster, struct id128 session);
+
+#endif

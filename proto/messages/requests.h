@@ -1,0 +1,91 @@
+/* Every request that a client sends to a node, once. A place that must know of a new one and does
+ * not fails to compile.
+ *
+ * X(WAY, NAME, number, schema of its body, ID, VERB)
+ * 1. A number is never used again or given another meaning.
+ * 2. WAY: how a node takes it; one list each.
+ * 3. ID: drawn by the client and kept when it asks again, so that it takes effect once. TIMED
+ *    rises with time; RANDOM serves where order is of no use; NONE: asking again is harmless.
+ * 4. VERB: the right that it needs (rights.h). NONE: to be known is enough.
+ */
+#ifndef PAWL_PROTO_REQUESTS_H
+#define PAWL_PROTO_REQUESTS_H
+
+#include "proto/messages/rights.h"
+
+/* The leader decides them: an entry of the log. */
+#define REQUESTS_DECIDED(X)                                                                        \
+    X(DECIDED, START, 1, &schema_start, TIMED, START)        /* {run, workflowId, existing} */     \
+    X(DECIDED, REPORT, 2, &schema_report, RANDOM, SERVE)     /* {} */                              \
+    X(DECIDED, DEPLOY, 3, &schema_deploy, TIMED, DEPLOY)     /* {namespace, name, version, ..} */  \
+    X(DECIDED, CONTROL, 20, &schema_control, TIMED, CONTROL) /* {run, workflowId, status, ..} */   \
+    X(DECIDED, CREDENTIAL, 21, &schema_credential, TIMED, ADMIN) /* {name, expiresAt} */           \
+    X(DECIDED, REVOKE, 22, &schema_revoke, TIMED, ADMIN)         /* {name} */                      \
+    X(DECIDED, RETENTION_SET, 30, &schema_retention, TIMED,                                        \
+      CONTROL)                                                 /* {namespace, rules[], ..} */      \
+    X(DECIDED, PUBLISH, 52, &schema_publish, TIMED, SIGNAL)    /* {id, source, known, ..} */       \
+    X(DECIDED, SCHEDULE, 60, &schema_schedule, TIMED, CONTROL) /* the schedule */                  \
+    X(DECIDED, LIMIT, 62, &schema_limit_act, TIMED, CONTROL)   /* what limits the type */          \
+    X(DECIDED, BATCH, 70, &schema_batch, TIMED, CONTROL)       /* the batch */                     \
+    X(DECIDED, QUOTA, 80, &schema_quota, TIMED, ADMIN)         /* the quota */
+
+/* The leader answers them, as of an index of the log. */
+#define REQUESTS_READ(X)                                                                           \
+    X(READ, SHOW, 4, &schema_target, NONE, READ)          /* the instance */                       \
+    X(READ, LIST, 5, &schema_list, NONE, READ)            /* {instances[], next} */                \
+    X(READ, HISTORY, 6, &schema_target, NONE, READ)       /* {events[], previous}, newest first */ \
+    X(READ, RESULT, 7, &schema_target, NONE, READ)        /* when the instance has ended */        \
+    X(READ, DEFINITION_LIST, 8, &schema_list, NONE, READ) /* {definitions[]} */                    \
+    X(READ, DEFINITION_SHOW, 9, &schema_definition, NONE, READ) /* the definition */               \
+    X(READ, BACKUP, 16, &schema_backup, NONE, ADMIN)            /* {data, place, isOver, index} */ \
+    X(READ, CREDENTIAL_LIST, 23, &schema_list, NONE, ADMIN)     /* {credentials[], next} */        \
+    X(READ, AUDIT, 24, &schema_list, NONE, ADMIN)               /* {acts[], next}, newest first */ \
+    X(READ, WHOAMI, 25, NULL, NONE, NONE)                       /* who asks, as a credential */    \
+    X(READ, RETENTION, 31, &schema_retention, NONE, READ) /* {namespace, rules[], inForce} */      \
+    X(READ, SCHEDULE_LIST, 61, &schema_list, NONE, READ)  /* {schedules[], areMore} */             \
+    X(READ, LIMIT_LIST, 63, &schema_list, NONE, READ)     /* {limits[], areMore} */                \
+    X(READ, BATCHES, 71, &schema_batch, NONE, READ)       /* {batches[]}, newest first */          \
+    X(READ, QUOTAS, 81, &schema_list, NONE, READ)         /* {quotas[], areMore} */                \
+    X(READ, WHY, 40, &schema_target, NONE, READ)          /* {says, waits[], ..} */                \
+    X(READ, WORKERS, 41, &schema_workers, NONE, READ)     /* {workers[]} */                        \
+    X(READ, INCIDENTS, 43, &schema_incidents, NONE, READ) /* {incidents[], next} */                \
+    X(READ, WORKER_DRAIN, 42, &schema_workers, NONE,                                               \
+      CONTROL)                                  /* the same, of those that it meant */             \
+    X(READ, FIND, 45, &schema_list, NONE, READ) /* {instances[], next, ..} or {count, next, ..} */ \
+    X(READ, STEPS, 46, &schema_list, NONE, READ)    /* {steps[], areMore}: a line for each type */ \
+    X(READ, EVENTS, 50, &schema_events, NONE, READ) /* {events[], next, ..}, oldest first */
+
+/* Any node takes them, without an attachment; INIT and JOIN one that has no cluster, DRAIN and
+ * COMPACT the one that they name. */
+#define REQUESTS_OF_NODE(X)                                                                        \
+    X(OF_NODE, STATUS, 10, &schema_status, NONE, NONE) /* the node, or {statuses[]} of all */      \
+    X(OF_NODE, INIT, 11, &schema_init, TIMED, LOCAL)   /* {cluster, members[]} */                  \
+    X(OF_NODE, JOIN, 12, &schema_join_at, NONE, LOCAL) /* {cluster, node, existing} */             \
+    X(OF_NODE, DRAIN, 18, &schema_drain, NONE, ADMIN)  /* {node, name, drained} */                 \
+    X(OF_NODE, COMPACT, 32, &schema_compact, NONE,                                                 \
+      ADMIN) /* {node, name, storeBytes, storeUsedBytes} */
+
+/* The leader takes them: who belongs to the cluster, and who leads it. */
+#define REQUESTS_OF_CLUSTER(X)                                                                     \
+    X(OF_CLUSTER, MEMBERS, 13, &schema_members, TIMED, ADMIN)  /* {members[], votersWanted} */     \
+    X(OF_CLUSTER, TRANSFER, 17, &schema_transfer, NONE, ADMIN) /* {leader, node, term} */
+
+#define REQUESTS(X) REQUESTS_DECIDED(X) REQUESTS_READ(X) REQUESTS_OF_NODE(X) REQUESTS_OF_CLUSTER(X)
+
+#define REQUEST_KIND(way, name, number, schema, id, verb) REQUEST_##name = (number),
+enum request_kind { REQUESTS(REQUEST_KIND) };
+
+/* For a switch over all kinds: a list with which it has nothing to do. */
+#define REQUEST_CASE(way, name, number, schema, id, verb) case REQUEST_##name:
+
+struct request_rule {
+    enum request_way { WAY_NONE, WAY_DECIDED, WAY_READ, WAY_OF_NODE, WAY_OF_CLUSTER } way;
+    enum request_id { ID_NONE, ID_TIMED, ID_RANDOM } id;
+    uint8_t verb;                /* enum verb */
+    const struct schema *schema; /* NULL: it has no body */
+};
+
+/* Of any number from the wire; where there is no such request, its way is WAY_NONE. */
+const struct request_rule *request_rule(uint8_t kind);
+
+#endif
