@@ -10,7 +10,7 @@
 
 #include "node/cluster/identity.h"
 #include "node/host/disk_aside.h"
-#include "node/replica/configuration.h"
+#include "node/replica/membership/configuration.h"
 #include "node/replica/replica.h"
 #include "node/store/lmdb/rows_lmdb.h"
 #include "node/store/net_change.h"

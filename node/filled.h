@@ -10,7 +10,7 @@
 
 #include "node/cluster/identity.h"
 #include "node/log/wal.h"
-#include "node/replica/ports.h"
+#include "node/replica/base/ports.h"
 #include "node/store/lmdb/rows_lmdb.h"
 
 struct filled_place {
@@ -26,7 +26,7 @@ MUST_USE enum pawl_error filling_open(const struct filled_place *place,
 /* It was closed, and has everything. PAWL_E_IO. */
 MUST_USE enum pawl_error filling_done(const struct filled_place *place, struct pawl_diag *diag);
 
-/* The one that grows while a node runs (node/replica/filling.h); zeroed but for its place. */
+/* The one that grows while a node runs (node/replica/consensus/filling.h); zeroed but for its place. */
 struct filling_store {
     struct filled_place place;
     struct rows_lmdb *store; /* NULL: it is not open */

@@ -1,7 +1,7 @@
 #include "node/health.h"
 
 #include "node/host/usage.h"
-#include "node/replica/metrics.h"
+#include "node/replica/admin/metrics.h"
 
 static struct bytes problem_if(bool is_so, const char *problem)
 {

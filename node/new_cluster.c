@@ -7,7 +7,7 @@
 
 #include "node/filled.h"
 #include "node/host/remove_tree.h"
-#include "node/replica/origin.h"
+#include "node/replica/membership/origin.h"
 #include "node/storage.h"
 #include "node/store/rows_sum.h"
 #include "node/system.h"

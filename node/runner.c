@@ -9,8 +9,8 @@
 
 #include "node/host/crash.h"
 #include "node/host/say.h"
-#include "node/replica/log_queue.h"
-#include "node/replica/page_jobs.h"
+#include "node/replica/io/log_queue.h"
+#include "node/replica/io/page_jobs.h"
 
 enum { FULL_WAIT_MS = 200, EXIT_DISK_FAILED = 70 };
 

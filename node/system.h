@@ -4,7 +4,7 @@
 
 #include <poll.h>
 
-#include "node/replica/ports.h"
+#include "node/replica/base/ports.h"
 #include "proto/base/error.h"
 #include "wire/wire.h"
 

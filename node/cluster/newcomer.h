@@ -11,7 +11,7 @@
 #define PAWL_NODE_CLUSTER_NEWCOMER_H
 
 #include "node/cluster/identity.h"
-#include "node/replica/ports.h"
+#include "node/replica/base/ports.h"
 #include "wire/wire.h"
 
 struct newcomer;

@@ -3,9 +3,9 @@
 
 #include <assert.h>
 
-#include "node/replica/entry_cache.h"
-#include "node/replica/partition.h"
-#include "node/replica/window.h"
+#include "node/replica/base/entry_cache.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/consensus/window.h"
 
 struct view replica_committed_view(struct replica *replica, struct memory_reader *reader)
 {

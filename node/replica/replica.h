@@ -10,8 +10,8 @@
 #ifndef PAWL_NODE_REPLICA_REPLICA_H
 #define PAWL_NODE_REPLICA_REPLICA_H
 
-#include "node/replica/jobs.h"
-#include "node/replica/ports.h"
+#include "node/replica/base/ports.h"
+#include "node/replica/io/jobs.h"
 #include "proto/base/limits.h"
 #include "proto/messages/peer_messages.h"
 

@@ -96,7 +96,7 @@ struct msg_raft {
     uint32_t level;  /* what the sender's release understands */
 };
 
-/* A piece of a row of messages, and the answer to it (node/replica/flow.h). */
+/* A piece of a row of messages, and the answer to it (node/replica/consensus/flow.h). */
 struct msg_piece {
     uint32_t partition;
     uint64_t flow;

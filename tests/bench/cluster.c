@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/replica/log_queue.h"
+#include "node/replica/io/log_queue.h"
 #include "tests/bench/cluster_client.h"
 #include "tests/sim/must.h"
 

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/metrics.h"
+#include "node/replica/admin/metrics.h"
 #include "node/settings.h"
 #include "proto/text/json.h"
 
@@ -140,7 +140,7 @@ static void test_pages_metrics_page_is_current(void **state)
                  "Workflows and steps are\ncounted by the node that decided: add up all nodes. "
                  "Only the leader knows sessions and workers. What\nwaits, is out or is set "
                  "stands in every node's store. This page is made from\n"
-                 "`node/replica/metrics.def`.\n");
+                 "`node/replica/admin/metrics.def`.\n");
     for (size_t i = 0; (about = metric_about(i)) != NULL; i++) {
         if (about->group != NULL)
             print(&page, "\n## %s\n\n| metric | type | labels | |\n|---|---|---|---|\n",

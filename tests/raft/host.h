@@ -6,7 +6,7 @@
  * 3. Entries carry a payload that the core never sees, so that two logs can be told apart. That of
  *    a configuration names it; entry.configuration is what it says.
  * 4. A snapshot is no more than the configuration as of its index. It takes its place while the
- *    node is down, as in node/replica/restore.c.
+ *    node is down, as in node/replica/consensus/restore.c.
  */
 #ifndef TESTS_RAFT_HOST_H
 #define TESTS_RAFT_HOST_H

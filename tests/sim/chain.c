@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "node/replica/configuration.h"
+#include "node/replica/membership/configuration.h"
 #include "node/store/net_change.h"
 #include "node/store/rows_sum.h"
 #include "proto/messages/credential.h"

@@ -90,7 +90,7 @@ static inline uint64_t chain_leader_of(const struct chain *chain, uint64_t term)
 bool chain_is_configuration(const struct chain *chain, uint64_t index, uint64_t term);
 /* What an entry says, until the next one is read. */
 struct entry chain_read(struct chain *chain, uint64_t index);
-/* What rows call a client's session (node/replica/callers.h). */
+/* What rows call a client's session (node/replica/sessions/callers.h). */
 struct id128 chain_session(const struct chain *chain, struct id128 session);
 /* The rows as of an index; first <= index <= last. */
 struct rows_snapshot *chain_snapshot(const struct chain *chain, uint64_t index);

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "node/replica/partition.h"
+#include "node/replica/base/partition.h"
 #include "tests/sim/sim.h"
 
 #define SECONDS(n) ((uint64_t)(n)*1000000)

@@ -3,7 +3,7 @@
 #ifndef PAWL_SIM_HOST_CLOCK_H
 #define PAWL_SIM_HOST_CLOCK_H
 
-#include "node/replica/ports.h"
+#include "node/replica/base/ports.h"
 #include "tests/sim/events.h"
 
 /* True time zero on a wall clock that is right. */

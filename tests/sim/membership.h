@@ -8,7 +8,7 @@
 #ifndef PAWL_SIM_MEMBERSHIP_H
 #define PAWL_SIM_MEMBERSHIP_H
 
-#include "node/replica/configuration.h"
+#include "node/replica/membership/configuration.h"
 #include "tests/sim/plan.h"
 
 struct sim;

@@ -6,7 +6,7 @@
 #ifdef PAWL_MUTANTS
 #include "client/mutant.h"
 #include "node/log/mutant.h"
-#include "node/replica/mutant.h"
+#include "node/replica/base/mutant.h"
 #include "raft/mutant.h"
 #include "workflow/run/mutant.h"
 

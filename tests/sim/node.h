@@ -10,7 +10,7 @@
 #ifndef PAWL_SIM_NODE_H
 #define PAWL_SIM_NODE_H
 
-#include "node/replica/log_queue.h"
+#include "node/replica/io/log_queue.h"
 #include "node/replica/replica.h"
 #include "node/store/rows_map.h"
 #include "tests/sim/disk.h"

@@ -5,7 +5,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "node/replica/origin.h"
+#include "node/replica/membership/origin.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 

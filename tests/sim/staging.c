@@ -2,7 +2,7 @@
 
 #include <assert.h>
 
-#include "node/replica/page_jobs.h"
+#include "node/replica/io/page_jobs.h"
 #include "tests/sim/rot.h"
 #include "tests/sim/sim.h"
 

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/mutant.h"
+#include "node/replica/base/mutant.h"
 #include "tests/node/replica/single.h"
 
 static const char definition[] =

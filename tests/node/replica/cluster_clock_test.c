@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/cluster_clock.h"
+#include "node/replica/membership/cluster_clock.h"
 
 enum { SECOND = 1000000 };
 static const uint64_t long_us = UINT64_MAX / 4;

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/partition.h"
+#include "node/replica/base/partition.h"
 #include "tests/node/replica/single.h"
 
 static const char definition[] =

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/configuration.h"
+#include "node/replica/membership/configuration.h"
 
 enum { NOW = 0, LONG = MEMBER_GONE_MS + 1 };
 

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "node/replica/entry_cache.h"
-#include "node/replica/id_map.h"
+#include "node/replica/base/entry_cache.h"
+#include "node/replica/base/id_map.h"
 #include "raft/raft.h"
 
 /* Its payload is full of its term. */

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/flow.h"
+#include "node/replica/consensus/flow.h"
 
 enum {
     WINDOW_BYTES = 8 << 10,

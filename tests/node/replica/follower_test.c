@@ -9,8 +9,8 @@
 
 #include <cmocka.h>
 
-#include "node/replica/configuration.h"
-#include "node/replica/partition.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/membership/configuration.h"
 #include "node/store/rows_map.h"
 #include "raft/raft.h"
 

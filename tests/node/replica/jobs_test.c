@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/jobs.h"
+#include "node/replica/io/jobs.h"
 #include "node/store/rows_map.h"
 
 static void assert_readers_end(const struct rows_port *rows, enum pawl_error error)

@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
-#include "node/replica/pages.h"
-#include "node/replica/partition.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/consensus/pages.h"
 #include "node/store/rows_lost.h"
 #include "tests/node/replica/single.h"
 

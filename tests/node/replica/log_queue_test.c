@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/log_queue.h"
+#include "node/replica/io/log_queue.h"
 #include "tests/sim/disk.h"
 
 enum { SEGMENT_BYTES = 64 << 10, PAYLOAD_BYTES = 1000 };

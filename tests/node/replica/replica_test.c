@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/connections.h"
+#include "node/replica/sessions/connections.h"
 #include "tests/node/replica/single.h"
 #include "workflow/rows/state.h"
 

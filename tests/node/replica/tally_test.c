@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "node/replica/metrics.h"
-#include "node/replica/partition.h"
+#include "node/replica/admin/metrics.h"
+#include "node/replica/base/partition.h"
 
 static int make(void **state)
 {

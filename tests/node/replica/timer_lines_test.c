@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/timer_lines.h"
+#include "node/replica/requests/timer_lines.h"
 
 static void add(struct timer_lines *lines, const char *name, uint64_t due_us)
 {

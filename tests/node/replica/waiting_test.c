@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/replica/waiting.h"
+#include "node/replica/io/waiting.h"
 
 static struct waiting *add(struct waiting_list *list, uint64_t correlation)
 {

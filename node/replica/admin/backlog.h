@@ -1,0 +1,24 @@
+/* Queues and gates, for those who watch: while there are any, the leader has a reader look at them
+ * in the store every few seconds. So neither a step nor whoever asks for metrics pays for it.
+ */
+#ifndef PAWL_NODE_REPLICA_BACKLOG_H
+#define PAWL_NODE_REPLICA_BACKLOG_H
+
+#include "node/replica/io/jobs.h"
+
+struct partition;
+
+struct backlog {
+    bool is_under_way; /* the reader looks */
+    struct job *seen;  /* by it, last; NULL: nothing */
+    uint64_t due_us;   /* when it looks again */
+};
+
+/* The reader is back. */
+void backlog_seen(struct partition *partition, struct job *job_take);
+void backlog_due(struct partition *partition);
+uint64_t backlog_deadline_us(const struct partition *partition);
+/* Forget what was seen. */
+void backlog_done(struct partition *partition);
+
+#endif

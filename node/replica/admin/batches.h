@@ -1,0 +1,28 @@
+/* Batches go on: what a person asks of many runs (workflow/run/batch_step.c). A reader finds in the
+ * store to which runs they come in the next second; each is decided when it is its turn, like
+ * everything else, and is one entry. Whoever leads next reads how far they have come.
+ */
+#ifndef PAWL_NODE_REPLICA_BATCHES_H
+#define PAWL_NODE_REPLICA_BATCHES_H
+
+#include "node/replica/io/jobs.h"
+
+struct partition;
+
+struct batches {
+    bool is_under_way;  /* the reader looks */
+    struct job *found;  /* it has, and brought steps; NULL: there are none */
+    size_t taken_count; /* of them */
+    uint64_t due_us;    /* when it looks again, if it has found nothing */
+    uint64_t
+        wanted_index; /* it looks once the store has this entry: the last step is up to there */
+};
+
+/* The reader is back. */
+void batches_found(struct partition *partition, struct job *job_take);
+/* Decide the steps whose time has come, and look for more. */
+void batches_due(struct partition *partition);
+uint64_t batches_deadline_us(const struct partition *partition);
+void batches_done(struct partition *partition);
+
+#endif

@@ -1,0 +1,339 @@
+#include "node/replica/admin/changes.h"
+
+#include <stdio.h>
+
+#include "node/replica/admin/acts.h"
+#include "node/replica/admin/transfer.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/consensus/consensus.h"
+#include "node/replica/consensus/role.h"
+#include "node/replica/membership/configuration.h"
+#include "node/replica/membership/members.h"
+#include "node/replica/sessions/callers.h"
+
+static const struct bytes nothing;
+
+/* ---- what is known of the members ---- */
+
+static void look(const struct partition *partition, struct member_seen seen_out[MEMBERS_MAX])
+{
+    const struct members *members = &partition->members;
+    const uint64_t now_ms = replica_now_ms(partition->replica);
+    for (size_t i = 0; i < members->count; i++) {
+        const uint64_t node = members->at[i].who.node;
+        struct raft_progress progress;
+        seen_out[i] = (struct member_seen){.silent_ms = 0, .is_level = true};
+        if (node != partition->replica->options.node &&
+            raft_progress_of(partition->raft, node, &progress))
+            seen_out[i] = (struct member_seen){.silent_ms = now_ms - progress.last_heard_ms,
+                                               .is_level = progress.is_caught_up};
+    }
+}
+
+/* Nothing is under way, and this node may begin something. */
+static bool is_settled(const struct partition *partition)
+{
+    const struct raft *raft = partition->raft;
+    return partition->role.kind == RAFT_LEADER && partition->role.is_active &&
+           raft_configuration(raft)->index <= raft_commit_index(raft) &&
+           raft_configuration(raft)->configuration.old_voter_count == 0;
+}
+
+static enum pawl_error propose(struct partition *partition, struct configuration *next)
+{
+    const struct entropy_port *entropy = &partition->replica->options.entropy;
+    do
+        entropy->fill(entropy->self, &next->number, sizeof next->number);
+    while (next->number == 0);
+    return consensus_change(partition, next) == RAFT_OK ? PAWL_OK : PAWL_E_BUSY;
+}
+
+/* ---- answers ---- */
+
+static void refuse_join(struct partition *partition, uint64_t connection, enum pawl_error error,
+                        const char *detail)
+{
+    const struct msg_member *leader = members_find(partition, partition->role.leader);
+    struct bytes contact = leader != NULL ? leader->client_address : nothing;
+    const struct msg_joined joined = {
+        .error = (uint32_t)error,
+        .detail = bytes_string(detail),
+        .contacts = {.elements = &contact, .count = error == PAWL_E_NOT_LEADER && leader != NULL}};
+    connection_send(partition->replica, connection, FRAME_PEER_JOINED, &schema_joined, &joined);
+}
+
+static void answer_join(struct partition *partition, const struct change_asked *asked)
+{
+    const struct members *members = &partition->members;
+    const struct msg_member *self = members_find(partition, partition->replica->options.node);
+    struct bytes contacts[MEMBERS_MAX];
+    size_t count = 0;
+    if (self != NULL)
+        contacts[count++] = self->peer_address;
+    for (size_t i = 0; i < members->count; i++)
+        if (&members->at[i].who != self && members->at[i].who.node != asked->node)
+            contacts[count++] = members->at[i].who.peer_address;
+    const struct replica_options *options = &partition->replica->options;
+    const struct msg_joined joined = {
+        .cluster = options->cluster,
+        .cluster_key = bytes_of(options->cluster_key.secret, sizeof options->cluster_key.secret),
+        .node = asked->node,
+        .contacts = {.elements = contacts, .count = count}};
+    connection_send(partition->replica, asked->origin.connection, FRAME_PEER_JOINED, &schema_joined,
+                    &joined);
+}
+
+static void answer_person(struct partition *partition, const struct change_asked *asked)
+{
+    const struct configuration *now = &partition->members.latest.is;
+    struct buffer answer = {0};
+    pack_map(&answer, 2);
+    pack_pair_unsigned(&answer, "votersWanted", now->voters_wanted);
+    pack_text(&answer, "members");
+    pack_array(&answer, (uint32_t)now->member_count);
+    for (size_t i = 0; i < now->member_count; i++) {
+        pack_map(&answer, 3);
+        pack_pair_unsigned(&answer, "node", now->members[i].node);
+        pack_pair_string(&answer, "name", now->members[i].name);
+        pack_text(&answer, "role");
+        pack_text(&answer, configuration_role(now, i));
+    }
+    connection_respond(partition->replica, asked->origin, PAWL_OK, nothing, buffer_bytes(&answer),
+                       raft_commit_index(partition->raft));
+    buffer_done(&answer);
+}
+
+static void answer(struct partition *partition, const struct change_asked *asked)
+{
+    if (asked->node != 0)
+        answer_join(partition, asked);
+    else
+        answer_person(partition, asked);
+}
+
+static void answer_later(struct partition *partition, struct origin origin, uint64_t node)
+{
+    partition->changes.asked[partition->changes.asked_count++] =
+        (struct change_asked){.origin = origin, .node = node};
+}
+
+void changes_fail_all(struct partition *partition)
+{
+    struct changes *changes = &partition->changes;
+    for (size_t i = 0; i < changes->asked_count; i++) {
+        const struct change_asked *asked = &changes->asked[i];
+        if (asked->node != 0)
+            refuse_join(partition, asked->origin.connection, PAWL_E_NO_LEADER, "");
+        else
+            connection_respond(partition->replica, asked->origin, PAWL_E_UNKNOWN_OUTCOME, nothing,
+                               nothing, 0);
+    }
+    changes->asked_count = 0;
+}
+
+/* ---- joining ---- */
+
+static bool is_named(const struct list *names, struct bytes name)
+{
+    const struct bytes *at = names->elements;
+    for (size_t i = 0; i < names->count; i++)
+        if (bytes_equal(at[i], name))
+            return true;
+    return false;
+}
+
+static bool is_for_one(const struct credential_row *by)
+{
+    return by->kind == CREDENTIAL_TOKEN && by->nodes.count == 0;
+}
+
+/* A token lets in nodes of its names, or a single one: from the same data it may be asked again. */
+static enum pawl_error token_check(struct partition *partition, const struct msg_join *join,
+                                   struct origin origin, struct pawl_diag *diag)
+{
+    const struct bytes none = {NULL, 0};
+    struct client_connection *connection = connection_find(partition->replica, origin.connection);
+    if (connection == NULL)
+        return PAWL_E_UNAUTHENTICATED;
+    const struct credential_row *by = caller_credential(partition, connection);
+    TRY(caller_permit(by, VERB_JOIN, none, none, diag));
+    if (by->nodes.count > 0 && !is_named(&by->nodes, join->name))
+        return diag_fail(diag, PAWL_E_FORBIDDEN, "this token is not for a node called \"%.*s\"",
+                         (int)join->name.size, (const char *)join->name.data);
+    if (is_for_one(by) && !id128_is_none(by->joined) && !id128_equal(by->joined, join->data))
+        return diag_fail(diag, PAWL_E_FORBIDDEN,
+                         "this token has let another node in already; make one for each: pawl "
+                         "cluster token create");
+    return PAWL_OK;
+}
+
+/* The token is this node's before the node is a member. False: that waits for rows; asked again it
+ * is there. */
+static bool redeem(struct partition *partition, const struct msg_join *join, struct origin origin)
+{
+    struct client_connection *connection = connection_find(partition->replica, origin.connection);
+    const struct credential_row *by = caller_credential(partition, connection);
+    return (is_for_one(by) && id128_equal(by->joined, join->data)) ||
+           act_note_joined(partition, origin, join->data, join->name);
+}
+
+/* PAWL_OK: it is a member by the newest configuration. */
+static enum pawl_error let_in(struct partition *partition, const struct msg_join *join,
+                              struct origin origin, uint64_t *node_out, struct pawl_diag *diag)
+{
+    struct member_seen seen[MEMBERS_MAX];
+    struct configuration next = partition->members.latest.is;
+    if (partition->role.kind != RAFT_LEADER)
+        return PAWL_E_NOT_LEADER;
+    TRY(token_check(partition, join, origin, diag));
+    for (size_t i = 0; i < next.member_count; i++)
+        if (id128_equal(next.members[i].data, join->data) && !id128_is_none(join->data)) {
+            *node_out = next.members[i].node;
+            return PAWL_OK;
+        }
+    if (!is_settled(partition) || partition->changes.asked_count == CHANGES_ASKED_MAX)
+        return PAWL_E_BUSY;
+    if (join->level < next.level)
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "the nodes of this cluster run a newer release than this one; start that "
+                         "release here");
+    if (join->level == 0 && raft_first_index(partition->raft) > 1)
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "this node's release cannot be filled with what is gone from the "
+                         "cluster's log; start the newer release here");
+    look(partition, seen);
+    TRY(configuration_join(&next, join, seen, node_out, diag));
+    if (!redeem(partition, join, origin))
+        return PAWL_E_BUSY;
+    return propose(partition, &next);
+}
+
+void changes_join(struct partition *partition, struct bytes body, uint64_t connection)
+{
+    const struct origin origin = {.connection = connection};
+    struct msg_join join;
+    struct pawl_diag diag = {.text = ""};
+    uint64_t node = 0;
+    enum pawl_error error =
+        codec_decode(&schema_join, body, &partition->replica->turn_arena, &join, NULL);
+    if (error == PAWL_OK)
+        error = let_in(partition, &join, origin, &node, &diag);
+    if (error != PAWL_OK)
+        refuse_join(partition, connection, error, diag.text);
+    else if (partition->changes.asked_count < CHANGES_ASKED_MAX)
+        answer_later(partition, origin, node);
+}
+
+void changes_hello(struct partition *partition, struct bytes body, uint64_t from)
+{
+    struct msg_peer_hello hello;
+    struct configuration next = partition->members.latest.is;
+    if (!is_settled(partition) ||
+        codec_decode(&schema_peer_hello, body, &partition->replica->turn_arena, &hello, NULL) !=
+            PAWL_OK ||
+        !configuration_move(&next, from, hello.peer_address, hello.client_address))
+        return;
+    (void)propose(partition, &next); /* else the next hello says it again */
+}
+
+/* ---- what a person asks for ---- */
+
+/* False: not all of it is on record. */
+static bool note_change(struct partition *partition, struct origin origin,
+                        const struct msg_members *members)
+{
+    const struct bytes *names = members->remove.elements;
+    char text[64];
+    for (size_t i = 0; i < members->remove.count; i++)
+        if (!act_note(partition, origin, "node-removed", names[i]))
+            return false;
+    snprintf(text, sizeof text, "%u", (unsigned)members->voters);
+    return members->voters == 0 || act_note(partition, origin, "voters-wanted", bytes_string(text));
+}
+
+/* A leader that is to leave hands over first, and the next one is asked again. */
+static enum pawl_error change(struct partition *partition, const struct msg_request *request,
+                              struct origin origin, struct pawl_diag *diag)
+{
+    struct member_seen seen[MEMBERS_MAX];
+    struct configuration next = partition->members.latest.is;
+    struct msg_members members;
+    TRY(codec_decode(&schema_members, request->body, &partition->replica->turn_arena, &members,
+                     diag));
+    if (!id128_equal(next.change, request->request)) { /* else it is asked again */
+        if (!is_settled(partition))
+            return PAWL_E_BUSY;
+        look(partition, seen);
+        TRY(configuration_change(&next, &members, seen, diag));
+        if (!configuration_votes(&next, partition->replica->options.node))
+            return transfer_within(partition, &next, origin, diag);
+        next.change = request->request;
+        if (!note_change(partition, origin, &members))
+            return PAWL_E_BUSY;
+        TRY(propose(partition, &next));
+    }
+    answer_later(partition, origin, 0);
+    return PAWL_OK;
+}
+
+void changes_take(struct partition *partition, const struct msg_request *request,
+                  struct origin origin)
+{
+    struct pawl_diag diag = {.text = ""};
+    enum pawl_error error = PAWL_E_BUSY;
+    if (id128_is_none(request->request))
+        error = PAWL_E_INVALID;
+    else if (partition->changes.asked_count < CHANGES_ASKED_MAX)
+        error = change(partition, request, origin, &diag);
+    if (error != PAWL_OK)
+        connection_respond(partition->replica, origin, error, bytes_string(diag.text), nothing, 0);
+}
+
+/* ---- what happens by itself ---- */
+
+/* This leader is reached elsewhere than where its members look for it. */
+static bool is_astray(const struct partition *partition)
+{
+    const struct replica_options *options = &partition->replica->options;
+    const struct msg_member *self = members_find(partition, options->node);
+    return self != NULL && options->peer_address.size > 0 &&
+           (!bytes_equal(self->peer_address, options->peer_address) ||
+            !bytes_equal(self->client_address, options->client_address));
+}
+
+/* Those with whom the cluster began know each other from the beginning, not from its log. Who has
+ * lost everything hears of them by an entry alone: without one it would never vote again, nor tell
+ * a client who leads. */
+static bool is_missed(const struct partition *partition)
+{
+    const struct members *members = &partition->members;
+    struct raft_progress progress;
+    for (size_t i = 0; i < members->count && members->latest.is.index == 0; i++)
+        if (raft_progress_of(partition->raft, members->at[i].who.node, &progress) &&
+            progress.is_withheld)
+            return true;
+    return false;
+}
+
+void changes_due(struct partition *partition)
+{
+    const struct configuration *latest = &partition->members.latest.is;
+    struct member_seen seen[MEMBERS_MAX];
+    if (!is_settled(partition))
+        return;
+    for (size_t i = 0; i < partition->changes.asked_count; i++)
+        answer(partition, &partition->changes.asked[i]);
+    partition->changes.asked_count = 0;
+    const struct replica_options *options = &partition->replica->options;
+    const uint32_t level = members_level(partition);
+    const bool is_other = level > latest->level || is_astray(partition) || is_missed(partition);
+    if (configuration_voter_count(latest) == latest->member_count && !is_other)
+        return;
+    struct configuration next = *latest;
+    if (level > next.level)
+        next.level = level;
+    (void)configuration_move(&next, options->node, options->peer_address, options->client_address);
+    look(partition, seen);
+    if (configuration_promote(&next, seen) || is_other)
+        (void)propose(partition, &next); /* else the next turn tries it */
+}

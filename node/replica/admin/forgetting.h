@@ -1,0 +1,32 @@
+/* What has ended is forgotten when its time is over (workflow/run/forget.c). A reader finds it in
+ * the store, piece by piece; each piece is decided like everything else, and is one entry.
+ * On the same round it looks at the quotas, and counts for a new one (workflow/rows/quota.h).
+ */
+#ifndef PAWL_NODE_REPLICA_FORGETTING_H
+#define PAWL_NODE_REPLICA_FORGETTING_H
+
+#include "node/replica/io/jobs.h"
+
+struct partition;
+
+struct forgetting {
+    bool is_under_way;     /* the reader looks */
+    struct job *found;     /* it has; NULL: nothing is to be decided */
+    struct job *last;      /* what it found before; NULL: it has never looked */
+    struct buffer after;   /* where it goes on; empty: from the earliest due */
+    uint64_t due_us;       /* when it looks again */
+    uint64_t looked_index; /* the last entry when it last looked: earlier pieces are up to there */
+    uint64_t broken_count; /* runs that were passed over, at each try */
+};
+
+/* The reader is back. */
+void forgetting_found(struct partition *partition, struct job *job_take);
+/* Decide on what was found, and look for more. */
+void forgetting_due(struct partition *partition);
+uint64_t forgetting_deadline_us(const struct partition *partition);
+/* struct named_quota, as the reader saw them last; none unless this node leads. Until its next
+ * turn. */
+struct list forgetting_quotas(const struct partition *partition);
+void forgetting_done(struct partition *partition);
+
+#endif

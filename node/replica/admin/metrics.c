@@ -1,0 +1,366 @@
+#include "node/replica/admin/metrics.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "node/replica/base/partition.h"
+#include "node/replica/base/tally.h"
+#include "node/replica/consensus/window.h"
+#include "node/replica/membership/members.h"
+#include "proto/text/json.h"
+#include "proto/value/value.h"
+
+/* ---- what there is ---- */
+
+#define GAUGE   "gauge"
+#define COUNTER "counter"
+
+#define GROUP(title)                            {.group = title},
+#define METRIC(name, type, help, value)         {NULL, "pawl_" #name, type, "", help},
+#define NODE(name, type, help, value)           {NULL, "pawl_" #name, type, "", help},
+#define TIMES(name, help, histogram)            {NULL, "pawl_" #name, "histogram", "", help},
+#define FAMILY(name, type, labels, help, write) {NULL, "pawl_" #name, type, labels, help},
+static const struct metric_about table[] = {
+#include "node/replica/admin/metrics.def"
+};
+#undef GROUP
+#undef METRIC
+#undef NODE
+#undef TIMES
+#undef FAMILY
+
+const struct metric_about *metric_about(size_t number)
+{
+    return number < sizeof table / sizeof table[0] ? &table[number] : NULL;
+}
+
+/* ---- lines ---- */
+
+static void print(struct buffer *out, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+static void print(struct buffer *out, const char *format, ...)
+{
+    char text[512];
+    va_list arguments;
+    va_start(arguments, format);
+    const int size = vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    buffer_append(out, text, size < (int)sizeof text ? (size_t)size : sizeof text - 1);
+}
+
+static void print_head(struct buffer *out, const char *name, const char *type, const char *help)
+{
+    print(out, "# HELP pawl_%s %s\n# TYPE pawl_%s %s\n", name, help, name, type);
+}
+
+static void print_value(struct buffer *out, double value)
+{
+    char number[32];
+    json_format_float(value, number);
+    print(out, " %s\n", number);
+}
+
+/* A label's value: strangers choose some of them. */
+static void print_quoted(struct buffer *out, struct bytes text)
+{
+    buffer_append(out, "\"", 1);
+    for (size_t i = 0; i < text.size; i++) {
+        const uint8_t byte = text.data[i];
+        if (byte == '"' || byte == '\\')
+            buffer_append(out, "\\", 1);
+        if (byte == '\n')
+            buffer_append(out, "\\n", 2);
+        else
+            buffer_append(out, &byte, 1);
+    }
+    buffer_append(out, "\"", 1);
+}
+
+/* ---- by labels ---- */
+
+struct label_of_event {
+    enum event_kind kind;
+    const char *label;
+};
+
+static void write_workflows(const char *name, const struct partition *partition, struct buffer *out)
+{
+    static const struct label_of_event events[] = {
+        {EV_WORKFLOW_STARTED, "started"},       {EV_WORKFLOW_COMPLETED, "completed"},
+        {EV_WORKFLOW_FAULTED, "faulted"},       {EV_WORKFLOW_CANCELLED, "cancelled"},
+        {EV_WORKFLOW_TERMINATED, "terminated"},
+    };
+    for (size_t i = 0; i < sizeof events / sizeof events[0]; i++) {
+        print(out, "pawl_%s{event=\"%s\"}", name, events[i].label);
+        print_value(out, (double)partition->tally.events[events[i].kind]);
+    }
+}
+
+static void print_step_type(const struct step_type *type, struct buffer *out)
+{
+    const uint8_t *end = type->name_bytes > 0 ? memchr(type->name, '\0', type->name_bytes) : NULL;
+    const size_t size = end != NULL ? (size_t)(end - type->name) : 0;
+    print(out, "{namespace=");
+    print_quoted(out, bytes_of(type->name, size));
+    print(out, ",type=");
+    if (end != NULL)
+        print_quoted(out, bytes_of(end + 1, type->name_bytes - size - 1));
+    else
+        print(out, "\"other\"");
+}
+
+static void write_steps(const char *name, const struct partition *partition, struct buffer *out)
+{
+    static const struct label_of_event events[] = {
+        {EV_STEP_SCHEDULED, "scheduled"}, {EV_STEP_HANDED_OUT, "handed_out"},
+        {EV_STEP_COMPLETED, "completed"}, {EV_STEP_FAILED, "failed"},
+        {EV_STEP_ABANDONED, "abandoned"}, {EV_LEASE_LOST, "lease_lost"},
+        {EV_STEP_RETURNED, "returned"},   {EV_STEP_HANDED_OVER, "handed_over"},
+    };
+    for (size_t i = 0; i < partition->tally.types.count; i++) {
+        const struct step_type *type = &partition->tally.types.at[i];
+        for (size_t k = 0; k < sizeof events / sizeof events[0]; k++) {
+            if (type->events[events[k].kind] == 0)
+                continue;
+            print(out, "pawl_%s", name);
+            print_step_type(type, out);
+            print(out, ",event=\"%s\"}", events[k].label);
+            print_value(out, (double)type->events[events[k].kind]);
+        }
+    }
+}
+
+/* One field of each line of a list that the backlog has: a number, or a text as the label `by`. */
+static void write_types(const char *name, struct bytes lines, const char *field, struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(lines);
+    struct value_head head;
+    struct bytes line;
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    for (uint32_t i = 0; i < head.count && value_take(&cursor, &line) == PAWL_OK; i++) {
+        const struct bytes by = value_map_string(line, bytes_string(field));
+        int64_t number = 1;
+        if (by.size == 0 && !value_integer(value_map_part(line, bytes_string(field)), &number))
+            continue;
+        print(out, "pawl_%s{namespace=", name);
+        print_quoted(out, value_map_string(line, BYTES_LITERAL("namespace")));
+        print(out, ",type=");
+        print_quoted(out, value_map_string(line, BYTES_LITERAL("type")));
+        if (by.size > 0)
+            print(out, ",by=\"%.*s\"", (int)by.size, (const char *)by.data);
+        print(out, "}");
+        print_value(out, (double)number);
+    }
+}
+
+static struct bytes queues_of(const struct partition *partition)
+{
+    const struct job *seen = partition->backlog.seen;
+    return value_map_part(seen != NULL ? seen->backlog.steps : value_empty_map,
+                          BYTES_LITERAL("steps"));
+}
+
+static struct bytes gates_of(const struct partition *partition)
+{
+    const struct job *seen = partition->backlog.seen;
+    return value_map_part(seen != NULL ? seen->backlog.limits : value_empty_map,
+                          BYTES_LITERAL("limits"));
+}
+
+static void write_queue_steps(const char *name, const struct partition *partition,
+                              struct buffer *out)
+{
+    write_types(name, queues_of(partition), "waiting", out);
+}
+
+static void write_queue_age(const char *name, const struct partition *partition, struct buffer *out)
+{
+    write_types(name, queues_of(partition), "seconds", out);
+}
+
+static void write_gate_running(const char *name, const struct partition *partition,
+                               struct buffer *out)
+{
+    write_types(name, gates_of(partition), "running", out);
+}
+
+static void write_gate_shut(const char *name, const struct partition *partition, struct buffer *out)
+{
+    write_types(name, gates_of(partition), "heldBy", out);
+}
+
+static void write_refusals(const char *name, const struct partition *partition, struct buffer *out)
+{
+    static const enum pawl_error errors[] = {
+#define PAWL_ERROR(error, number, http, outcome, retryable, text) PAWL_E_##error,
+#include "proto/base/errors.def"
+#undef PAWL_ERROR
+    };
+    for (size_t i = 0; i < sizeof errors / sizeof errors[0]; i++) {
+        if (partition->tally.refusals[errors[i]] == 0)
+            continue;
+        print(out, "pawl_%s{error=\"%s\"}", name, pawl_error_name(errors[i]));
+        print_value(out, (double)partition->tally.refusals[errors[i]]);
+    }
+}
+
+/* Of each other member that this leader writes to. */
+static void write_peers(const char *name, const struct partition *partition, struct buffer *out,
+                        double value_of(const struct partition *partition,
+                                        const struct raft_progress *progress))
+{
+    for (size_t i = 0; i < partition->members.count; i++) {
+        const struct msg_member *member = &partition->members.at[i].who;
+        struct raft_progress progress;
+        if (member->node == partition->replica->options.node ||
+            !raft_progress_of(partition->raft, member->node, &progress))
+            continue;
+        char number[24]; /* names of people may be the same */
+        snprintf(number, sizeof number, "%llu", (unsigned long long)member->node);
+        print(out, "pawl_%s{peer=\"%s\"}", name, number);
+        print_value(out, value_of(partition, &progress));
+    }
+}
+
+static double lag_of(const struct partition *partition, const struct raft_progress *progress)
+{
+    return (double)(raft_last_index(partition->raft) - progress->match_index);
+}
+
+static double silence_of(const struct partition *partition, const struct raft_progress *progress)
+{
+    return (double)(replica_now_ms(partition->replica) - progress->last_heard_ms) / 1e3;
+}
+
+static void write_peer_lag(const char *name, const struct partition *partition, struct buffer *out)
+{
+    write_peers(name, partition, out, lag_of);
+}
+
+static void write_peer_silence(const char *name, const struct partition *partition,
+                               struct buffer *out)
+{
+    write_peers(name, partition, out, silence_of);
+}
+
+/* part: NULL: of the quota as a whole. */
+static void print_quota(const char *name, const struct named_quota *quota, const char *part,
+                        double value, struct buffer *out)
+{
+    print(out, "pawl_%s{namespace=", name);
+    print_quoted(out, quota->namespace_name);
+    if (part != NULL)
+        print(out, ",quota=\"%s\"", part);
+    print(out, "}");
+    print_value(out, value);
+}
+
+static void write_quotas_used(const char *name, const struct partition *partition,
+                              struct buffer *out)
+{
+    const struct list found = forgetting_quotas(partition);
+    const struct named_quota *quotas = found.elements;
+    for (size_t i = 0; i < found.count; i++) {
+        print_quota(name, &quotas[i], "open", (double)quotas[i].row.used.open_count, out);
+        print_quota(name, &quotas[i], "stored", (double)quotas[i].row.used.stored_bytes, out);
+    }
+}
+
+static void write_quotas_allowed(const char *name, const struct partition *partition,
+                                 struct buffer *out)
+{
+    const struct list found = forgetting_quotas(partition);
+    const struct named_quota *quotas = found.elements;
+    for (size_t i = 0; i < found.count; i++) {
+        const struct quota_rule *rule = &quotas[i].row.rule;
+        if (rule->open_count > 0)
+            print_quota(name, &quotas[i], "open", (double)rule->open_count, out);
+        if (rule->stored_bytes > 0)
+            print_quota(name, &quotas[i], "stored", (double)rule->stored_bytes, out);
+    }
+}
+
+static void write_quotas_missed(const char *name, const struct partition *partition,
+                                struct buffer *out)
+{
+    const struct list found = forgetting_quotas(partition);
+    const struct named_quota *quotas = found.elements;
+    for (size_t i = 0; i < found.count; i++)
+        print_quota(name, &quotas[i], NULL, (double)quotas[i].row.missed_count, out);
+}
+
+static void write_version(const char *name, const struct partition *partition, struct buffer *out)
+{
+    print(out, "pawl_%s{version=", name);
+    print_quoted(out, partition->replica->options.version);
+    print(out, "} 1\n");
+}
+
+static void write_times(const char *name, const struct histogram *histogram, struct buffer *out)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < HISTOGRAM_BUCKETS; i++) {
+        count += histogram->counts[i];
+        print(out, "pawl_%s_bucket{le=\"%.6f\"} %llu\n", name,
+              (double)((uint64_t)1 << (i + HISTOGRAM_LEAST_BITS)) / 1e6, (unsigned long long)count);
+    }
+    count += histogram->counts[HISTOGRAM_BUCKETS];
+    print(out, "pawl_%s_bucket{le=\"+Inf\"} %llu\npawl_%s_count %llu\npawl_%s_sum", name,
+          (unsigned long long)count, name, (unsigned long long)count, name);
+    print_value(out, (double)histogram->sum_us / 1e6);
+}
+
+static size_t rows_bytes(const struct partition *partition)
+{
+    const struct memory_figures figures = memory_figures(partition->memory);
+    return partition->cache.bytes + figures.clean_bytes + figures.dirty_bytes;
+}
+
+/* ---- all of them ---- */
+
+#define PRINT(name, type, help, value)                                                             \
+    print_head(out, #name, type, help);                                                            \
+    print(out, "pawl_" #name);                                                                     \
+    print_value(out, (double)(value));
+
+static void write_node(const struct node_figures *node, struct buffer *out)
+{
+#define GROUP(title)
+#define METRIC(name, type, help, value)
+#define TIMES(name, help, histogram)
+#define FAMILY(name, type, labels, help, write)
+#define NODE(name, type, help, value) PRINT(name, type, help, value)
+#include "node/replica/admin/metrics.def"
+#undef METRIC
+#undef TIMES
+#undef FAMILY
+#undef NODE
+}
+
+static void write_partition(const struct partition *partition, struct buffer *out)
+{
+#define METRIC(name, type, help, value) PRINT(name, type, help, value)
+#define TIMES(name, help, histogram)                                                               \
+    print_head(out, #name, "histogram", help);                                                     \
+    write_times(#name, &partition->tally.histogram, out);
+#define FAMILY(name, type, labels, help, write)                                                    \
+    print_head(out, #name, type, help);                                                            \
+    write(#name, partition, out);
+#define NODE(name, type, help, value)
+#include "node/replica/admin/metrics.def"
+#undef GROUP
+#undef METRIC
+#undef TIMES
+#undef FAMILY
+#undef NODE
+}
+
+void metrics_write(const struct node_figures *node, const struct replica *replica,
+                   struct buffer *out)
+{
+    write_node(node, out);
+    if (replica != NULL)
+        write_partition(&replica->partition, out);
+}

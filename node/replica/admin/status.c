@@ -1,0 +1,229 @@
+#include "node/replica/admin/status.h"
+
+#include <stdio.h>
+
+#include "node/replica/base/partition.h"
+#include "node/replica/consensus/role.h"
+#include "node/replica/consensus/window.h"
+#include "node/replica/membership/fitness.h"
+#include "node/replica/membership/members.h"
+#include "node/replica/membership/timekeeper.h"
+#include "proto/messages/key_text.h"
+
+const char *replica_role_name(enum raft_role role)
+{
+    switch (role) {
+    case RAFT_FOLLOWER:
+        return "follower";
+    case RAFT_PRE_CANDIDATE:
+        return "pre-candidate";
+    case RAFT_CANDIDATE:
+        return "candidate";
+    case RAFT_LEADER:
+        return "leader";
+    }
+    return "unknown";
+}
+
+struct replica_status replica_status(const struct replica *replica)
+{
+    const struct partition *partition = &replica->partition;
+    return (struct replica_status){.role = partition->role.kind,
+                                   .term = raft_current_term(partition->raft),
+                                   .leader = partition->role.leader,
+                                   .last_index = raft_last_index(partition->raft),
+                                   .commit_index = raft_commit_index(partition->raft),
+                                   .applied_index = partition->window.applied_index,
+                                   .remembered_index = partition->window.remembered_index,
+                                   .stable_index = raft_stable_index(partition->raft),
+                                   .flushed_index = partition->window.flushed_index,
+                                   .clock_us = timekeeper_now_us(partition),
+                                   .clock_off_us = partition->timekeeper.watch.off_us,
+                                   .is_clock_off = partition->timekeeper.watch.is_off,
+                                   .is_active = partition->role.is_active,
+                                   .is_vote_withheld = consensus_lacks_vote(&partition->consensus),
+                                   .is_out_of_space = members_lack_space(partition),
+                                   .is_failed = partition->window.is_failed,
+                                   .is_drained = partition->fitness.is_drained,
+                                   .trouble = fitness_trouble(partition),
+                                   .is_filled = partition->filling.is_done,
+                                   .stopped = bytes_string(partition->stopped.why),
+                                   .quarantined = bytes_string(partition->quarantine.why),
+                                   .disputed = bytes_string(partition->comparing.dispute),
+                                   .session_count = partition->sessions.count,
+                                   .waiting_count = partition->commands.waiting.count,
+                                   .result_count = partition->reads.watching_count,
+                                   .stuck_count = partition->timers.stuck_count,
+                                   .decision_count = partition->commands.decision_count,
+                                   .rejection_count = partition->commands.rejection_count,
+                                   .load_count = partition->loads.count,
+                                   .flush_count = partition->flush.count,
+                                   .sync_count = partition->consensus.sync_count,
+                                   .memory = memory_figures(partition->memory)};
+}
+
+static void put_members(struct buffer *out, const struct replica *replica)
+{
+    const struct partition *partition = &replica->partition;
+    pack_pair_unsigned(out, "votersWanted", partition->members.latest.is.voters_wanted);
+    pack_text(out, "formed");
+    pack_bool(out, partition->members.latest.is.is_formed);
+    pack_text(out, "members");
+    pack_array(out, (uint32_t)partition->members.count);
+    for (size_t i = 0; i < partition->members.count; i++) {
+        const struct msg_member *member = &partition->members.at[i].who;
+        struct raft_progress progress;
+        const bool is_known = raft_progress_of(partition->raft, member->node, &progress);
+        pack_map(out, is_known ? 7 : 5);
+        pack_pair_unsigned(out, "node", member->node);
+        pack_pair_string(out, "name", member->name);
+        pack_pair_string(out, "peerAddress", member->peer_address);
+        pack_pair_string(out, "clientAddress", member->client_address);
+        pack_text(out, "role");
+        pack_text(out, configuration_role(&partition->members.latest.is, i));
+        if (is_known) {
+            pack_pair_unsigned(out, "matchIndex", progress.match_index);
+            pack_pair_unsigned(out, "lastHeardMs",
+                               replica_now_ms(replica) - progress.last_heard_ms);
+        }
+    }
+}
+
+/* This one included. Without a leader they ask each other for votes all the time. */
+static size_t count_answering(const struct partition *partition)
+{
+    enum { ANSWERED_US = 2 * 1000 * 1000 };
+    const struct cluster_clock *clock = &partition->timekeeper.clock;
+    size_t count = 0;
+    for (size_t i = 0; i < clock->wall_count; i++)
+        count += partition->replica->now_us - clock->walls[i].heard_us < ANSWERED_US;
+    return count;
+}
+
+static const char *withheld_because(const struct partition *partition)
+{
+    if (partition->consensus.is_elsewhere)
+        return "; this node's is withheld until all other voters hear it at its new address";
+    return partition->consensus.is_vote_withheld
+               ? "; this node's is withheld until a leader has filled it, and pawl cluster status "
+                 "says whether there can be one"
+               : "";
+}
+
+/* Why a node without a leader has none. */
+static void put_waiting(struct buffer *out, const struct partition *partition)
+{
+    const size_t all = partition->members.count, needed = raft_quorum_least(partition->raft);
+    const size_t answering = count_answering(partition);
+    char text[256];
+    snprintf(text, sizeof text,
+             answering < needed ? "a quorum: %zu of %zu nodes %s, %zu are needed%s"
+                                : "an election: %zu of %zu nodes %s, %zu votes are needed%s",
+             answering, all, answering == 1 ? "answers" : "answer", needed,
+             withheld_because(partition));
+    pack_text(out, "waitingFor");
+    pack_text(out, text);
+}
+
+/* And what its clients know it by. */
+static void put_cluster(struct buffer *out, const struct replica *replica)
+{
+    char text[KEY_TEXT_BYTES];
+    pack_pair_id(out, "cluster", replica->options.cluster);
+    key_format(replica->options.cluster_key.open, text);
+    pack_pair_string(out, "clusterKey", bytes_string(text));
+}
+
+static void put_store(struct buffer *out, const struct partition *partition)
+{
+    const struct compacting *compacting = &partition->compacting;
+    pack_pair_unsigned(out, "storeBytes", compacting->size.file_bytes);
+    pack_pair_unsigned(out, "storeUsedBytes", compacting->size.used_bytes);
+    pack_text(out, "compacting");
+    pack_bool(out, compacting->is_wanted || compacting->is_under_way);
+}
+
+/* Of the whole cluster, as of its last flush; and what this node has decided since it began. */
+static void put_work(struct buffer *out, const struct partition *partition)
+{
+    const uint64_t *rows = partition->flush.row_counts, *events = partition->tally.events;
+    pack_pair_unsigned(out, "stepsWaiting", rows[TABLE_READY]);
+    pack_pair_unsigned(out, "stepsOut", rows[TABLE_HANDOUT]);
+    pack_pair_unsigned(out, "incidentsWaiting", rows[TABLE_STOPPED]);
+    pack_pair_unsigned(out, "stepsCompleted", events[EV_STEP_COMPLETED]);
+    pack_pair_unsigned(out, "workflowsStarted", events[EV_WORKFLOW_STARTED]);
+    pack_pair_unsigned(out, "workflowsEnded",
+                       events[EV_WORKFLOW_COMPLETED] + events[EV_WORKFLOW_FAULTED] +
+                           events[EV_WORKFLOW_TERMINATED] + events[EV_WORKFLOW_CANCELLED]);
+}
+
+struct bytes status_answer(const struct replica *replica, struct arena *arena)
+{
+    const struct partition *partition = &replica->partition;
+    const struct replica_status status = replica_status(replica);
+    struct buffer out = {0};
+    const bool is_stopped = status.stopped.size > 0;
+    const bool is_waiting = status.leader == 0 && !is_stopped;
+    const bool is_quarantined = status.quarantined.size > 0;
+    const bool is_disputed = status.disputed.size > 0;
+    pack_map(&out, 45u + (is_stopped || is_waiting) + is_quarantined + is_disputed +
+                       (status.trouble != NULL));
+    put_cluster(&out, replica);
+    pack_pair_unsigned(&out, "node", replica->options.node);
+    pack_pair_string(&out, "name", replica->options.name);
+    pack_pair_string(&out, "version", replica->options.version);
+    pack_text(&out, "role");
+    pack_text(&out, is_stopped ? "stopped" : replica_role_name(status.role));
+    if (is_stopped)
+        pack_pair_string(&out, "stoppedBecause", status.stopped);
+    if (is_quarantined)
+        pack_pair_string(&out, "quarantinedBecause", status.quarantined);
+    if (is_disputed)
+        pack_pair_string(&out, "rowsDisputed", status.disputed);
+    if (is_waiting)
+        put_waiting(&out, partition);
+    if (status.trouble != NULL)
+        pack_pair_string(&out, "unfitToLead", bytes_string(status.trouble));
+    pack_pair_unsigned(&out, "term", status.term);
+    pack_pair_unsigned(&out, "leader", status.leader);
+    pack_text(&out, "active");
+    pack_bool(&out, status.is_active);
+    pack_pair_unsigned(&out, "lastIndex", status.last_index);
+    pack_pair_unsigned(&out, "commitIndex", status.commit_index);
+    pack_pair_unsigned(&out, "syncedIndex", status.stable_index);
+    pack_pair_unsigned(&out, "flushedIndex", status.flushed_index);
+    pack_pair_unsigned(&out, "cutIndex", partition->flush.cut_index);
+    pack_pair_unsigned(&out, "comparedIndex", partition->comparing.agreed_index);
+    pack_pair_unsigned(&out, "scrubs", partition->scrubbing.round_count);
+    pack_pair_unsigned(&out, "clockUs", status.clock_us);
+    pack_text(&out, "clockOffMs");
+    pack_integer(&out, status.clock_off_us / 1000);
+    pack_text(&out, "clockOff");
+    pack_bool(&out, status.is_clock_off);
+    pack_pair_unsigned(&out, "sessions", status.session_count);
+    pack_pair_unsigned(&out, "resultsWaiting", status.result_count);
+    pack_pair_unsigned(&out, "timersStuck", status.stuck_count);
+    pack_pair_unsigned(&out, "decisions", status.decision_count);
+    pack_pair_unsigned(&out, "refusals", tally_strangers(&partition->tally));
+    pack_pair_unsigned(&out, "logSyncs", status.sync_count);
+    pack_pair_unsigned(&out, "flushes", status.flush_count);
+    pack_pair_unsigned(&out, "loads", status.load_count);
+    pack_text(&out, "outOfSpace");
+    pack_bool(&out, status.is_out_of_space);
+    pack_text(&out, "drained");
+    pack_bool(&out, status.is_drained);
+    pack_text(&out, "voteWithheld");
+    pack_bool(&out, status.is_vote_withheld);
+    pack_pair_unsigned(&out, "memoryBytes",
+                       partition->cache.bytes + status.memory.clean_bytes +
+                           status.memory.dirty_bytes);
+    pack_pair_unsigned(&out, "freeBytes", /* 0: it has not looked yet */
+                       partition->flush.free_bytes != UINT64_MAX ? partition->flush.free_bytes : 0);
+    put_store(&out, partition);
+    put_work(&out, partition);
+    pack_pair_unsigned(&out, "uptimeMs", (replica->now_us - replica->begun_us) / 1000);
+    put_members(&out, replica);
+    const struct bytes answer = arena_copy(arena, buffer_bytes(&out));
+    buffer_done(&out);
+    return answer;
+}

@@ -1,0 +1,140 @@
+/* What the parts of a replica share: each part's own state, defined in its header and assigned by
+ * its file alone, and what is made once. Reading another part's state is free, changing it is that
+ * part's: call it.
+ */
+#ifndef PAWL_NODE_REPLICA_PARTITION_H
+#define PAWL_NODE_REPLICA_PARTITION_H
+
+#include "node/replica/admin/backlog.h"
+#include "node/replica/admin/batches.h"
+#include "node/replica/admin/changes.h"
+#include "node/replica/admin/forgetting.h"
+#include "node/replica/admin/surveys.h"
+#include "node/replica/admin/transfer.h"
+#include "node/replica/base/entry_cache.h"
+#include "node/replica/base/rounds.h"
+#include "node/replica/base/tally.h"
+#include "node/replica/consensus/consensus.h"
+#include "node/replica/consensus/filling.h"
+#include "node/replica/consensus/flows.h"
+#include "node/replica/consensus/role.h"
+#include "node/replica/consensus/stopped.h"
+#include "node/replica/consensus/window.h"
+#include "node/replica/io/loads.h"
+#include "node/replica/maintenance/compacting.h"
+#include "node/replica/maintenance/comparing.h"
+#include "node/replica/maintenance/flush.h"
+#include "node/replica/maintenance/quarantine.h"
+#include "node/replica/maintenance/scrubbing.h"
+#include "node/replica/membership/fitness.h"
+#include "node/replica/membership/held_log.h"
+#include "node/replica/membership/members.h"
+#include "node/replica/membership/timekeeper.h"
+#include "node/replica/replica.h"
+#include "node/replica/requests/commands.h"
+#include "node/replica/requests/computing.h"
+#include "node/replica/requests/feeds.h"
+#include "node/replica/requests/leases.h"
+#include "node/replica/requests/outcomes.h"
+#include "node/replica/requests/reads.h"
+#include "node/replica/requests/timers.h"
+#include "node/replica/sessions/attaching.h"
+#include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/credentials.h"
+#include "node/replica/sessions/handouts.h"
+#include "node/replica/sessions/heartbeats.h"
+#include "node/replica/sessions/registry.h"
+#include "node/replica/sessions/sessions.h"
+#include "node/replica/sessions/withdrawn.h"
+
+struct partition {
+    struct replica *replica;
+    uint32_t number;
+
+    /* Made once, and changed by who is called for it */
+    struct raft *raft;
+    struct engine *engine;
+    struct memory *memory; /* the leader's; empty without the role */
+    struct dispatch *dispatch;
+    struct dispatch *nobody_free; /* no sessions: what is asked while nothing is handed out */
+    struct entry_cache cache;
+
+    /* Raft and what it tells */
+    struct role role;
+    struct rounds rounds;
+    struct consensus consensus;
+    struct flows flows;
+    struct members members;
+    struct changes changes;
+    struct fitness fitness;
+    struct transfer transfer;
+    struct stopped stopped;
+    struct surveys surveys;
+    struct timekeeper timekeeper;
+
+    /* What is committed */
+    struct window window;
+    struct flush flush;
+    struct held_log held_log;
+    struct scrubbing scrubbing;
+    struct compacting compacting;
+    struct comparing comparing;
+    struct quarantine quarantine;
+    struct filling filling;
+
+    /* Sessions of clients */
+    struct credentials credentials;
+    struct sessions sessions;
+    struct registry registry;
+    struct heartbeats heartbeats;
+    struct attaching attaching;
+    struct handouts handouts;
+    struct withdrawn withdrawn;
+    struct leases leases;
+
+    /* What is asked and decided */
+    struct loads loads;
+    struct timers timers;
+    struct commands commands;
+    struct computing computing;
+    struct forgetting forgetting;
+    struct backlog backlog;
+    struct batches batches;
+    struct outcomes outcomes;
+    struct reads reads;
+    struct feeds feeds;
+
+    struct tally tally;
+};
+
+struct replica {
+    struct replica_options options;
+    struct id128 former_clusters[FORMER_CLUSTERS_MAX]; /* whose clients are taken for its own */
+    struct partition partition;
+    struct connections connections;
+    struct arena turn_arena;     /* reset at the end of each turn */
+    struct arena decision_arena; /* reset before each decision */
+    struct arena scratch;        /* reset by whoever uses it */
+    struct buffer frame;         /* the frame being encoded */
+    uint64_t now_us;             /* monotonic, of this turn */
+    uint64_t wall_us;            /* this node's wall clock, of this turn */
+    uint64_t begun_us, last_turn_us;
+    uint64_t seed[2];
+    size_t jobs_out;
+};
+
+static inline uint64_t replica_now_ms(const struct replica *replica)
+{
+    return replica->now_us / 1000;
+}
+
+/* It comes back as an input of a later turn. */
+static inline void partition_submit(struct partition *partition, struct job *job_take)
+{
+    const struct jobs_port *jobs = &partition->replica->options.jobs;
+    partition->replica->jobs_out++;
+    job_take->submitted_us = partition->replica->now_us;
+    jobs->submit(jobs->self, job_take);
+}
+
+#endif

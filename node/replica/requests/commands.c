@@ -1,0 +1,564 @@
+#include "node/replica/requests/commands.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "node/replica/base/entry_cache.h"
+#include "node/replica/base/mutant.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/base/rounds.h"
+#include "node/replica/base/tally.h"
+#include "node/replica/consensus/consensus.h"
+#include "node/replica/consensus/role.h"
+#include "node/replica/consensus/window.h"
+#include "node/replica/io/loads.h"
+#include "node/replica/membership/members.h"
+#include "node/replica/membership/timekeeper.h"
+#include "node/replica/requests/outcomes.h"
+#include "node/replica/requests/pressure.h"
+#include "node/replica/requests/timers.h"
+#include "node/replica/sessions/callers.h"
+#include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/credentials.h"
+#include "node/replica/sessions/sessions.h"
+#include "node/replica/sessions/withdrawn.h"
+#include "proto/base/array.h"
+#include "proto/base/random.h"
+
+enum {
+    DISPATCHES_PER_TURN = 64,
+    DISPATCH_AGAIN_US = 1000000, /* after one that was refused */
+    TURN_US = 20000,
+    CHAIN_US = 2000,
+    TIMERS_PER_LINK = 256,
+    LINKS_PER_TURN = 8,
+    BATCH_MAX = 256,
+};
+
+void commands_init(struct partition *partition, uint64_t map_seed)
+{
+    waiting_init(&partition->commands.waiting, map_seed);
+}
+
+void commands_done(struct partition *partition)
+{
+    free(partition->commands.batch);
+}
+
+/* ---- adopting a decision ---- */
+
+static bool batch_add(struct partition *partition, size_t payload_bytes)
+{
+    struct commands *commands = &partition->commands;
+    if (!ARRAY_RESERVE(&commands->batch, &commands->batch_capacity, commands->batch_count + 1))
+        return false;
+    if (!entry_cache_push(&partition->cache, partition->role.term, RAFT_ENTRY_COMMAND,
+                          payload_bytes))
+        return false;
+    commands->batch[commands->batch_count++] =
+        (struct raft_entry){.bytes = (uint32_t)payload_bytes, .kind = RAFT_ENTRY_COMMAND};
+    return true;
+}
+
+static uint64_t next_index(const struct partition *partition)
+{
+    return raft_last_index(partition->raft) + partition->commands.batch_count + 1;
+}
+
+static void adopt_dispatch(struct partition *partition, const struct decision *decision)
+{
+    for (size_t i = 0; i < decision->release_count; i++) {
+        const struct decision_release *release = &decision->releases[i];
+        if (release->is_withdrawn)
+            withdrawn_keep(partition, release);
+        else
+            dispatch_give_back(partition->dispatch, release->session);
+    }
+    for (size_t i = 0; i < decision->handout_count; i++)
+        dispatch_take(partition->dispatch, decision->handouts[i].session);
+    for (size_t i = 0; i < decision->readied_count; i++) {
+        const struct decision_readied *readied = &decision->readied[i];
+        dispatch_type_waits(partition->dispatch, readied->type, readied->from_us);
+        if (readied->is_ordered)
+            dispatch_know_plain(partition->dispatch, readied->type, false);
+    }
+    dispatch_adopt(&decision->draft);
+}
+
+/* What is decided next is decided by them. */
+static void adopt_credentials(struct partition *partition, const struct decision *decision,
+                              uint64_t index)
+{
+    const uint64_t change_count = partition->credentials.change_count;
+    bool is_adopted =
+        credentials_decided(partition, index, decision->writes, decision->write_count);
+    assert(is_adopted); /* as of its other decisions */
+    if (partition->credentials.change_count != change_count)
+        callers_suspend(partition);
+}
+
+/* The decision becomes an entry of this turn's batch; its payload is in the cache's room. */
+static void adopt(struct partition *partition, const struct decision *decision,
+                  struct outcome *outcome, size_t payload_bytes)
+{
+    const uint64_t index = outcome->index;
+    tally_decided(partition, decision);
+    feeds_decided(partition, decision, index);
+    enum pawl_error error =
+        memory_write(partition->memory, index, decision->writes, decision->write_count);
+    assert(error == PAWL_OK); /* without memory for its own decisions a node cannot go on */
+    bool is_added = batch_add(partition, payload_bytes);
+    assert(is_added);
+    window_decided(partition, index, payload_bytes);
+    timers_decided(partition, decision->writes, decision->write_count);
+    adopt_dispatch(partition, decision);
+    outcomes_add(partition, outcome);
+    adopt_credentials(partition, decision, index);
+    partition->commands.decision_count++;
+}
+
+/* The answer changed nothing: it leaves when what it read is committed and this node is known to
+ * lead still. False: no memory. */
+static bool answer_quietly(struct partition *partition, struct origin origin,
+                           const struct decision *decision)
+{
+    const bool is_mutant = NODE_MUTANT(REJECT_WITHOUT_READ_ROUND);
+    struct outcome *outcome =
+        outcome_new(partition, origin, decision, is_mutant ? 0 : next_index(partition) - 1,
+                    is_mutant ? 0 : rounds_next(partition));
+    if (outcome == NULL)
+        return false;
+    if (!is_mutant)
+        rounds_want(partition);
+    outcomes_add_quiet(partition, outcome);
+    partition->commands.rejection_count++;
+    tally_refused(partition, decision->rejection);
+    return true;
+}
+
+/* ---- deciding one command ---- */
+
+static void respond(struct partition *partition, struct origin origin, enum pawl_error error,
+                    const char *detail)
+{
+    connection_respond(partition->replica, origin, error, bytes_string(detail),
+                       (struct bytes){NULL, 0}, 0);
+}
+
+static bool is_new_work(const struct command *command)
+{
+    return command->kind == CMD_START || command->kind == CMD_DEPLOY ||
+           (command->kind == CMD_PUBLISH && !command->publish.is_for_run);
+}
+
+/* What makes the cluster hold more is refused before what lets it hold less. Only when it is
+ * decided: a request that has taken effect gets its answer, whatever room there is now. */
+static enum pawl_error admit(const struct partition *partition, const struct command *command)
+{
+    if (!is_new_work(command))
+        return PAWL_OK;
+    if (members_lack_space(partition))
+        return PAWL_E_DISK_FULL;
+    return window_unflushed_bytes(partition) > partition->replica->options.window_bytes_busy
+               ? PAWL_E_BUSY
+               : PAWL_OK;
+}
+
+static void random_seed(struct partition *partition, uint64_t seed_out[2])
+{
+    for (int i = 0; i < 2; i++)
+        seed_out[i] = random_next(&partition->replica->seed[i]);
+}
+
+enum decided { DECIDED, NEEDS_MORE };
+
+struct attempt {
+    const struct computation *computed; /* for the command so far */
+    const struct computation *wanted; /* next; NULL: if it needs more, the reader says which rows */
+    struct memory_reader reader;
+};
+
+static const struct credential_row gone;
+
+/* As it is known at this moment, also when the command has waited. */
+static void name_asker(struct partition *partition, struct origin origin,
+                       struct command_context *context)
+{
+    if (origin.connection == 0)
+        return;
+    struct client_connection *connection = connection_find(partition->replica, origin.connection);
+    context->by = connection != NULL ? caller_credential(partition, connection) : &gone;
+    if (connection != NULL)
+        context->by_key = caller_key(connection);
+}
+
+static enum pawl_error ask_engine(struct partition *partition, const struct command *command,
+                                  struct origin origin, struct decision *decision,
+                                  struct attempt *attempt)
+{
+    const struct view view = memory_view(&attempt->reader);
+    struct arena *arena = &partition->replica->decision_arena;
+    struct command_context context = {
+        .now_us = timekeeper_now_us(partition),
+        .partition = partition->number,
+        .term = partition->role.term,
+        .index = next_index(partition),
+        .level = partition->members.latest.is.level,
+        .dispatch = pressure_holds_steps(partition) ? partition->nobody_free : partition->dispatch,
+        .arena = arena,
+        .computed = attempt->computed};
+    if (command->kind == CMD_TIMER_FIRE && timer_key_is_runless(command->timer_key))
+        context.overtaken_us = timers_overtaken_us(partition);
+    arena_reset(arena);
+    random_seed(partition, context.seed);
+    name_asker(partition, origin, &context);
+    return wf_decide(partition->engine, &view, command, &context, decision);
+}
+
+/* The decision's entry, in the cache's room: its size; 0: it writes nothing, or was turned down. */
+static size_t entry_of(struct partition *partition, const struct command *command,
+                       struct decision *decision)
+{
+    if (decision->write_count == 0)
+        return 0;
+    const struct entry entry = {.clock_us = timekeeper_now_us(partition),
+                                .writes = decision->writes,
+                                .write_count = decision->write_count};
+    const size_t bytes = entry_bytes(&entry);
+    enum pawl_error refusal = admit(partition, command);
+    if (refusal == PAWL_OK &&
+        (bytes > ENTRY_BYTES_MAX || decision->write_count > DECISION_WRITES_MAX))
+        refusal = PAWL_E_LIMIT; /* no follower could take it */
+    if (refusal != PAWL_OK) {
+        *decision = (struct decision){.rejection = refusal}; /* nothing remains but why */
+        return 0;
+    }
+    uint8_t *room = entry_cache_room(&partition->cache, bytes);
+    assert(room != NULL); /* without memory for its own decisions a node cannot go on */
+    entry_put(&entry, room);
+    return bytes;
+}
+
+/* What the replica itself wanted was not possible. A batch goes on behind that run, and says so. */
+static void note_refusal(struct partition *partition, const struct command *command,
+                         enum pawl_error error)
+{
+    struct command again = *command;
+    if (command->kind == CMD_TIMER_FIRE)
+        timers_pass_over(partition, command->timer_key);
+    if (command->kind == CMD_DISPATCH)
+        dispatch_type_waits(partition->dispatch, command->type,
+                            timekeeper_now_us(partition) + DISPATCH_AGAIN_US);
+    if (command->kind == CMD_BATCH_STEP && batch_step_is_given_up(&again.batch_step, error))
+        commands_take(partition, &again, (struct origin){0});
+}
+
+/* It could not be decided. Steps that wait to be handed out still do. */
+static void give_up(struct partition *partition, const struct command *command,
+                    struct origin origin, enum pawl_error error)
+{
+    respond(partition, origin, error, NULL);
+    if (command->kind == CMD_DISPATCH)
+        dispatch_type_waits(partition->dispatch, command->type, 0);
+    else if (origin.connection == 0)
+        note_refusal(partition, command, error);
+}
+
+/* False: no memory; nothing happened. */
+static bool conclude(struct partition *partition, const struct command *command,
+                     struct origin origin, struct decision *decision)
+{
+    const size_t payload_bytes = entry_of(partition, command, decision);
+    if (command->kind == CMD_STEP_REPORT)
+        withdrawn_reported(partition, command->session, &command->report.fence);
+    if (payload_bytes == 0 && origin.connection != 0)
+        return answer_quietly(partition, origin, decision);
+    struct outcome *outcome = NULL;
+    if (payload_bytes > 0) {
+        outcome = outcome_new(partition, origin, decision, next_index(partition), 0);
+        if (outcome == NULL)
+            return false;
+    }
+    if (command->kind == CMD_DISPATCH) {
+        dispatch_know_plain(partition->dispatch, command->type, decision->is_plain);
+        if (decision->has_more)
+            dispatch_type_waits(partition->dispatch, command->type, decision->more_us);
+    }
+    if (payload_bytes > 0)
+        adopt(partition, decision, outcome, payload_bytes);
+    else if (decision->rejection != PAWL_OK)
+        note_refusal(partition, command, decision->rejection);
+    return true;
+}
+
+/* Decide once. NEEDS_MORE: the attempt says what; nothing happened. */
+static enum decided decide(struct partition *partition, const struct command *command,
+                           struct origin origin, struct attempt *attempt)
+{
+    struct decision decision;
+    attempt->reader = (struct memory_reader){.memory = partition->memory,
+                                             .level = MEMORY_HEAD,
+                                             .arena = &partition->replica->turn_arena};
+    enum pawl_error error = ask_engine(partition, command, origin, &decision, attempt);
+    attempt->wanted = error == PAWL_OK ? decision.wanted : NULL;
+    if (error == PAWL_E_NOT_LOADED || attempt->wanted != NULL) {
+        assert(attempt->wanted != NULL || attempt->reader.missing_count > 0);
+        return NEEDS_MORE;
+    }
+    if (error == PAWL_OK && !conclude(partition, command, origin, &decision))
+        error = PAWL_E_NO_MEMORY;
+    if (error != PAWL_OK)
+        give_up(partition, command, origin, error);
+    return DECIDED;
+}
+
+/* ---- waiting for rows and computations ---- */
+
+static struct waiting *wait_add(struct partition *partition, const struct command *command,
+                                struct origin origin)
+{
+    struct waiting *waiting = waiting_add(&partition->commands.waiting, command, origin);
+    if (waiting == NULL)
+        give_up(partition, command, origin, PAWL_E_NO_MEMORY);
+    else if (command->kind == CMD_LEASE_LOST)
+        session_loss_waits(partition, command->lease.session, true);
+    return waiting;
+}
+
+static void wait_remove(struct partition *partition, struct waiting *waiting)
+{
+    if (waiting->command.kind == CMD_LEASE_LOST)
+        session_loss_waits(partition, waiting->command.lease.session, false);
+    computing_leave(partition, waiting);
+    waiting_remove(&partition->commands.waiting, waiting);
+}
+
+static enum pawl_error wait_for_rows(struct partition *partition, struct waiting *waiting,
+                                     const struct memory_reader *reader)
+{
+    const uint64_t token = loads_share(partition, reader);
+    return token != 0 && waiting_set_load(&partition->commands.waiting, waiting, token)
+               ? PAWL_OK
+               : PAWL_E_NO_MEMORY;
+}
+
+/* It waits for what the attempt has missed. */
+static void wait_for(struct partition *partition, struct waiting *waiting,
+                     const struct attempt *attempt)
+{
+    const enum pawl_error error = attempt->wanted != NULL
+                                      ? computing_want(partition, waiting, attempt->wanted)
+                                      : wait_for_rows(partition, waiting, &attempt->reader);
+    if (error == PAWL_OK)
+        return;
+    give_up(partition, &waiting->command, waiting->origin, error);
+    wait_remove(partition, waiting);
+}
+
+/* What is left then goes on in the next turn, behind the heartbeats. */
+static bool has_lasted(const struct partition *partition, uint64_t us)
+{
+    const struct replica *replica = partition->replica;
+    const struct clock_port *clock = &replica->options.clock;
+    return clock->monotonic_us(clock->self) - replica->now_us >= us;
+}
+
+void commands_propose(struct partition *partition)
+{
+    struct commands *commands = &partition->commands;
+    const size_t count = commands->batch_count;
+    commands->batch_count = 0;
+    if (count > 0)
+        consensus_propose(partition, commands->batch, count);
+}
+
+void commands_take(struct partition *partition, const struct command *command, struct origin origin)
+{
+    const struct waiting *ahead =
+        waiting_youngest(&partition->commands.waiting, command_subject(command));
+    if (pressure_is_overloaded(partition) ||
+        (ahead != NULL && ahead->is_aside && origin.connection != 0 &&
+         pressure_is_crowded(partition))) {
+        respond(partition, origin, PAWL_E_BUSY, NULL);
+        return;
+    }
+    if (ahead != NULL) {
+        (void)wait_add(partition, command, origin);
+        return;
+    }
+    if (has_lasted(partition, TURN_US) || !role_decides(partition)) {
+        struct waiting *postponed = wait_add(partition, command, origin);
+        if (postponed != NULL)
+            waiting_postpone(&partition->commands.waiting, postponed);
+        return;
+    }
+    struct attempt attempt = {.computed = NULL};
+    if (decide(partition, command, origin, &attempt) == NEEDS_MORE) {
+        struct waiting *waiting = wait_add(partition, command, origin);
+        if (waiting != NULL)
+            wait_for(partition, waiting, &attempt);
+    }
+    if (partition->commands.batch_count >= BATCH_MAX)
+        commands_propose(partition);
+}
+
+bool commands_take_now(struct partition *partition, const struct command *command)
+{
+    const uint64_t decision_count = partition->commands.decision_count;
+    struct attempt attempt = {.computed = NULL};
+    if (!pressure_is_overloaded(partition) && role_decides(partition) &&
+        decide(partition, command, (struct origin){0}, &attempt) == NEEDS_MORE)
+        (void)loads_submit(partition, &attempt.reader);
+    commands_propose(partition);
+    return partition->commands.decision_count > decision_count;
+}
+
+/* Decide what waited. What came under an attachment that is not its session's newest any more is
+ * never decided: the session has asked again, and counts on the answer to that. */
+static void decide_waiting(struct partition *partition)
+{
+    struct waiting *waiting;
+    for (bool is_first = true;
+         (is_first || !has_lasted(partition, TURN_US)) && !pressure_holds_decisions(partition) &&
+         (waiting = waiting_take_awake(&partition->commands.waiting)) != NULL;
+         is_first = false) {
+        struct attempt attempt = {.computed = computing_results(partition, waiting)};
+        const struct command *command = &waiting->command;
+        if (waiting->origin.connection != 0 &&
+            !session_is_newest(partition, command->session, waiting->origin.attachment)) {
+            respond(partition, waiting->origin, PAWL_E_NOT_ATTACHED, NULL);
+            wait_remove(partition, waiting);
+        } else if (decide(partition, command, waiting->origin, &attempt) == NEEDS_MORE) {
+            wait_for(partition, waiting, &attempt);
+        } else {
+            wait_remove(partition, waiting);
+        }
+        if (partition->commands.batch_count >= BATCH_MAX)
+            commands_propose(partition);
+    }
+}
+
+void commands_loaded(struct partition *partition, uint64_t token)
+{
+    (void)waiting_wake(&partition->commands.waiting, token);
+}
+
+void commands_fail_all(struct partition *partition, enum pawl_error error)
+{
+    for (const struct waiting *w = partition->commands.waiting.all.first; w != NULL;
+         w = w->link.next)
+        respond(partition, w->origin, error, NULL);
+    computing_end(partition);
+    waiting_clear(&partition->commands.waiting);
+    timers_end(partition);
+}
+
+/* ---- what is due ---- */
+
+static const struct origin nobody = {0};
+
+/* Those that are due now, as far as their rows are here. False: there is none. */
+static bool fire_due(struct partition *partition)
+{
+    struct timer_key key = {{0}};
+    struct origin origin = nobody;
+    const struct command command = {.kind = CMD_TIMER_FIRE, .timer_key = timer_key_bytes(&key)};
+    int count = 0;
+    timers_gather(partition);
+    for (; count < TIMERS_PER_LINK && (count == 0 || !has_lasted(partition, TURN_US)) &&
+           timers_take(partition, &key, &origin.correlation);
+         count++)
+        commands_take(partition, &command, origin);
+    return count > 0;
+}
+
+/* What runs do to each other is due at once: a short chain of it costs one round of the quorum. */
+static void fire_timers(struct partition *partition)
+{
+    int links = LINKS_PER_TURN;
+    while (fire_due(partition) && --links > 0 && !has_lasted(partition, CHAIN_US))
+        continue;
+}
+
+/* Hand out steps of one type. What it needs may be loading then: until that is decided, the type
+ * counts as one of which nothing waits. */
+static void dispatch_type(struct partition *partition, struct bytes type)
+{
+    const struct command command = {.kind = CMD_DISPATCH, .type = type};
+    struct attempt attempt = {.computed = NULL};
+    if (decide(partition, &command, nobody, &attempt) == DECIDED)
+        return;
+    struct waiting *waiting = wait_add(partition, &command, nobody);
+    if (waiting != NULL)
+        wait_for(partition, waiting, &attempt);
+}
+
+/* Steps that waited for a worker meet credit that has come free. */
+static void dispatch_ready(struct partition *partition)
+{
+    struct bytes type;
+    dispatch_wake(partition->dispatch, timekeeper_now_us(partition));
+    for (int i = 0; i < DISPATCHES_PER_TURN && !pressure_holds_steps(partition) &&
+                    (i == 0 || !has_lasted(partition, TURN_US)) &&
+                    dispatch_offer_take(partition->dispatch, &type);
+         i++) {
+        dispatch_type(partition, type);
+        if (partition->commands.batch_count >= BATCH_MAX)
+            commands_propose(partition);
+    }
+}
+
+/* A jump of the cluster's clock goes on record before anything that it makes due. */
+static void record_jump(struct partition *partition)
+{
+    if (partition->timekeeper.jump_us == 0 || pressure_is_overloaded(partition))
+        return;
+    const struct command command = {.kind = CMD_CLOCK_JUMP,
+                                    .jump_us = timekeeper_take_jump(partition)};
+    commands_take(partition, &command, nobody);
+}
+
+static void end_minute(struct partition *partition)
+{
+    const struct entry entry = {.clock_us = timekeeper_now_us(partition)};
+    const size_t bytes = entry_bytes(&entry);
+    if (entry.clock_us < window_minute_ends_us(partition))
+        return;
+    const uint64_t index = next_index(partition);
+    uint8_t *room = entry_cache_room(&partition->cache, bytes);
+    assert(room != NULL); /* as of its own decisions */
+    entry_put(&entry, room);
+    bool is_added = batch_add(partition, bytes);
+    assert(is_added);
+    window_decided(partition, index, bytes);
+}
+
+void commands_due(struct partition *partition)
+{
+    if (!role_decides(partition))
+        return;
+    decide_waiting(partition);
+    record_jump(partition);
+    fire_timers(partition);
+    dispatch_ready(partition);
+    end_minute(partition);
+}
+
+/* Of what waits for rows, and of timers. */
+static uint64_t work_deadline_us(const struct partition *partition)
+{
+    if (partition->commands.waiting.awake.first != NULL && !pressure_holds_decisions(partition))
+        return partition->replica->now_us;
+    return timers_deadline_us(partition);
+}
+
+uint64_t commands_deadline_us(const struct partition *partition)
+{
+    if (!role_decides(partition))
+        return UINT64_MAX;
+    const uint64_t minute_us = window_minute_ends_us(partition);
+    const uint64_t wake_us = dispatch_wake_us(partition->dispatch);
+    const uint64_t own_us = timekeeper_own_us(partition, minute_us < wake_us ? minute_us : wake_us);
+    const uint64_t work_us = work_deadline_us(partition);
+    return own_us < work_us ? own_us : work_us;
+}

@@ -1,0 +1,187 @@
+#include "node/replica/requests/leases.h"
+
+#include <assert.h>
+
+#include "node/replica/base/mutant.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/consensus/role.h"
+#include "node/replica/consensus/window.h"
+#include "node/replica/io/loads.h"
+#include "node/replica/requests/commands.h"
+#include "node/replica/sessions/attaching.h"
+#include "node/replica/sessions/handouts.h"
+#include "node/replica/sessions/heartbeats.h"
+#include "node/replica/sessions/sessions.h"
+#include "node/replica/sessions/withdrawn.h"
+
+enum { ROWS_PER_SCAN = 128, LOST_PER_TURN = 128, AGAIN_US = 10000 };
+
+/* ---- a term's beginning and end ---- */
+
+void leases_begin(struct partition *partition)
+{
+    buffer_reset(&partition->leases.cursor);
+    dispatch_clear(partition->dispatch);
+    registry_begin(partition);
+}
+
+static void end_session(struct partition *partition, struct client_session *session)
+{
+    attaching_forget(partition, session);
+    withdrawn_forget(partition, session);
+    registry_forget(partition, session);
+    session_free(partition, session);
+}
+
+void leases_end(struct partition *partition)
+{
+    while (partition->sessions.all.first != NULL)
+        end_session(partition, partition->sessions.all.first);
+    registry_end(partition);
+    heartbeats_end(partition);
+    handouts_end(partition);
+    dispatch_clear(partition->dispatch);
+}
+
+/* One recorded hand-out: its session exists, attached or not yet, and has a slot less. However many
+ * sessions there are: a hand-out without one would never be taken back. */
+static void recall(struct partition *partition, struct id128 id)
+{
+    struct client_session *session = session_find(partition, id);
+    if (session == NULL)
+        session = session_new(partition, id);
+    assert(session != NULL); /* without memory for what is out a node cannot lead */
+    if (!dispatch_session_has(partition->dispatch, id) &&
+        dispatch_session_put(partition->dispatch, id, NULL, 0, 0) != PAWL_OK)
+        return; /* its slots are not counted then: it may be offered more than it takes */
+    dispatch_take(partition->dispatch, id);
+}
+
+/* Read on in the table of hand-outs; true: to its end. */
+static bool recall_handouts(struct partition *partition)
+{
+    struct buffer *cursor = &partition->leases.cursor;
+    struct row rows[ROWS_PER_SCAN];
+    size_t count = ROWS_PER_SCAN;
+    while (count == ROWS_PER_SCAN) {
+        struct memory_reader reader = {.memory = partition->memory,
+                                       .level = MEMORY_HEAD,
+                                       .arena = &partition->replica->turn_arena};
+        const struct view view = memory_view(&reader);
+        enum pawl_error error = view.scan(view.self, TABLE_HANDOUT, buffer_bytes(cursor),
+                                          (struct bytes){NULL, 0}, ROWS_PER_SCAN, rows, &count);
+        if (error == PAWL_E_NOT_LOADED)
+            loads_own(partition, LOAD_HANDOUTS, &reader);
+        if (error != PAWL_OK)
+            return false;
+        for (size_t i = 0; i < count; i++) {
+            struct id128 id;
+            struct msg_fence fence;
+            if (handout_key_parse(rows[i].key, &id, &fence))
+                recall(partition, id);
+        }
+        if (count > 0) { /* the next scan begins right after the last key */
+            buffer_reset(cursor);
+            buffer_append(cursor, rows[count - 1].key.data, rows[count - 1].key.size);
+            buffer_append(cursor, "", 1);
+        }
+    }
+    return true;
+}
+
+void leases_activate(struct partition *partition)
+{
+    if (partition->role.is_active || partition->role.kind != RAFT_LEADER)
+        return;
+    window_remember(partition);
+    const bool is_ready = !window_is_remembering(partition) &&
+                          (partition->window.applied_index >= partition->role.noop_index ||
+                           NODE_MUTANT(DECIDE_BEFORE_NOOP));
+    if (!is_ready || !recall_handouts(partition))
+        return;
+    role_activate(partition);
+    const uint64_t expires_us = partition->replica->now_us + sessions_grace_us(partition);
+    for (struct client_session *s = partition->sessions.all.first; s != NULL; s = s->link.next)
+        session_expire_at(partition, s, expires_us);
+}
+
+/* ---- sessions that go ---- */
+
+void leases_goodbye(struct partition *partition, const struct msg_goodbye *goodbye)
+{
+    struct client_session *session = session_find(partition, goodbye->session);
+    if (session == NULL)
+        return;
+    session_expire_at(partition, session, partition->replica->now_us);
+    if (goodbye->is_begun_known && session->begun == NULL)
+        session->begun = fences_copy(&goodbye->begun); /* without memory all may have begun */
+}
+
+/* Take back what a lost session holds; true: nothing is left. */
+static bool take_back(struct partition *partition, const struct client_session *session)
+{
+    struct memory_reader reader = {.memory = partition->memory,
+                                   .level = MEMORY_HEAD,
+                                   .arena = &partition->replica->turn_arena};
+    const struct view view = memory_view(&reader);
+    struct row rows[LOST_PER_TURN];
+    struct msg_fence fences[LOST_PER_TURN];
+    struct id128 id, after = session->id;
+    size_t count, fence_count = 0;
+    for (int i = 15; i >= 0 && ++after.byte[i] == 0; i--)
+        continue;
+    enum pawl_error error = view.scan(view.self, TABLE_HANDOUT, handout_key_prefix(&session->id),
+                                      id128_bytes(&after), LOST_PER_TURN, rows, &count);
+    if (error == PAWL_E_NOT_LOADED)
+        loads_own(partition, LOAD_LOST, &reader);
+    if (error != PAWL_OK)
+        return false;
+    for (size_t i = 0; i < count; i++)
+        if (handout_key_parse(rows[i].key, &id, &fences[fence_count]))
+            fence_count++;
+    for (size_t i = 0; i < fence_count; i++) {
+        const bool is_unbegun = session->begun != NULL && !fences_have(session->begun, &fences[i]);
+        const struct command command = {
+            .kind = CMD_LEASE_LOST,
+            .lease = {.session = session->id, .fence = fences[i], .is_unbegun = is_unbegun}};
+        commands_take(partition, &command, (struct origin){0});
+    }
+    return fence_count == 0;
+}
+
+static void lose(struct partition *partition, struct client_session *session)
+{
+    session_lose(partition, session);
+    attaching_forget(partition, session);
+    if (session->losses_waiting == 0 && take_back(partition, session)) {
+        end_session(partition, session);
+        return;
+    }
+    session_expire_at(partition, session, partition->replica->now_us + AGAIN_US);
+}
+
+/* All are looked at only when one may be due: seldom, since heartbeats put off what is known. */
+void leases_due(struct partition *partition)
+{
+    const uint64_t now_us = partition->replica->now_us;
+    struct client_session *next;
+    if (!role_decides(partition) || !sessions_are_due(partition))
+        return;
+    for (struct client_session *s = partition->sessions.all.first; s != NULL; s = next) {
+        next = s->link.next;
+        if (s->is_lost || s->expires_us <= now_us)
+            lose(partition, s);
+        else
+            session_expire_at(partition, s, s->expires_us);
+    }
+}
+
+uint64_t leases_deadline_us(const struct partition *partition)
+{
+    return role_decides(partition) ? partition->sessions.due_us : UINT64_MAX;
+}
+
+void leases_done(struct partition *partition)
+{
+    buffer_done(&partition->leases.cursor);
+}

@@ -1,0 +1,31 @@
+/* Leases: what is out to a session stays its own until it is gone past its grace. Then each
+ * hand-out is taken back, by a logged command.
+ *
+ * What is out is rows (TABLE_HANDOUT): a new leader finds them before it decides anything, and
+ * gives their sessions time to attach. Leases are soft state of the leader.
+ */
+#ifndef PAWL_NODE_REPLICA_LEASES_H
+#define PAWL_NODE_REPLICA_LEASES_H
+
+#include "node/replica/sessions/connections.h"
+#include "proto/base/bytes.h"
+
+struct partition;
+
+struct leases {
+    struct buffer cursor; /* recorded hand-outs from this key on are still to be found */
+};
+
+void leases_done(struct partition *partition);
+/* This node leads, in a new term. */
+void leases_begin(struct partition *partition);
+/* As soon as what is recorded has been found, this leader is active. */
+void leases_activate(struct partition *partition);
+/* This node does not lead any more: it forgets all sessions. */
+void leases_end(struct partition *partition);
+/* The session leaves by itself: it has no grace. */
+void leases_goodbye(struct partition *partition, const struct msg_goodbye *goodbye);
+void leases_due(struct partition *partition);
+uint64_t leases_deadline_us(const struct partition *partition);
+
+#endif

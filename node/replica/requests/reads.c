@@ -1,0 +1,545 @@
+#include "node/replica/requests/reads.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "node/replica/base/entry_cache.h"
+#include "node/replica/base/mutant.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/base/rounds.h"
+#include "node/replica/consensus/window.h"
+#include "node/replica/io/loads.h"
+#include "node/replica/maintenance/backups.h"
+#include "node/replica/maintenance/flush.h"
+#include "node/replica/membership/timekeeper.h"
+#include "node/replica/sessions/callers.h"
+#include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/registry.h"
+
+/* Answers of one turn; the rest waits for the next, so that heartbeats leave in time. */
+enum { ANSWER_BYTES_PER_TURN = 256 << 10, ANSWER_BYTES_MIN = 512 };
+
+static const struct bytes none = {NULL, 0};
+
+enum pawl_error reads_init(struct partition *partition, uint64_t map_seed)
+{
+    struct reads *reads = &partition->reads;
+    reads->watched_runs.seed = map_seed;
+    reads->closings = calloc(CLOSINGS_MAX, sizeof *reads->closings);
+    return reads->closings != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+void reads_done(struct partition *partition)
+{
+    id_map_done(&partition->reads.watched_runs);
+    free(partition->reads.closings);
+}
+
+static void reading_free(struct partition *partition, struct reading *reading)
+{
+    partition->reads.count--;
+    if (reading->kind == REQUEST_EVENTS)
+        feeds_end(partition, reading);
+    job_free(reading->found);
+    free(reading);
+}
+
+static struct bytes body_of(const struct reading *reading)
+{
+    return bytes_of(reading->body, reading->body_bytes);
+}
+
+static void respond(struct partition *partition, struct reading *reading, enum pawl_error error,
+                    struct bytes detail, struct bytes answer, uint64_t index)
+{
+    connection_respond(partition->replica, reading->origin, error, detail, answer, index);
+    reading_free(partition, reading);
+}
+
+static void refuse(struct partition *partition, struct reading *reading, enum pawl_error error)
+{
+    respond(partition, reading, error, none, none, 0);
+}
+
+void reads_take(struct partition *partition, const struct msg_request *request,
+                struct origin origin)
+{
+    const enum request_kind kind = (enum request_kind)request->kind;
+    const struct bytes body = request->body;
+    const struct reads *reads = &partition->reads;
+    const size_t feed_count = partition->feeds.count;
+    const bool is_full =
+        kind == REQUEST_EVENTS
+            ? feed_count >= FEEDS_MAX
+            : reads->count - reads->watching_count - feed_count >= READS_WAITING_MAX;
+    struct reading *reading = is_full ? NULL : malloc(sizeof *reading + body.size);
+    if (reading == NULL) {
+        connection_respond(partition->replica, origin, is_full ? PAWL_E_BUSY : PAWL_E_NO_MEMORY,
+                           none, none, 0);
+        return;
+    }
+    *reading = (struct reading){.origin = origin,
+                                .kind = kind,
+                                .round = rounds_next(partition),
+                                .request = request->request,
+                                .body_bytes = body.size};
+    if (body.size > 0)
+        memcpy(reading->body, body.data, body.size);
+    reading->is_settled = kind == REQUEST_BACKUP && backups_go_on(body);
+    partition->reads.count++;
+    if (kind == REQUEST_EVENTS)
+        feeds_begin(partition);
+    if (NODE_MUTANT(READ_WITHOUT_ROUND))
+        reading->round = 0;
+    LIST_APPEND(&partition->reads.readings, reading, link);
+    rounds_want(partition);
+}
+
+/* ---- from a snapshot ---- */
+
+static bool is_window_large(const struct partition *partition)
+{
+    return partition->window.bytes > partition->replica->options.query_window_bytes;
+}
+
+static bool is_near_store(const struct partition *partition, const struct reading *reading)
+{
+    const bool can_lie_over = reading->kind != REQUEST_BACKUP && !is_window_large(partition);
+    return reading->is_settled || partition->window.flushed_index >= reading->index ||
+           can_lie_over || NODE_MUTANT(QUERY_BEFORE_FLUSH);
+}
+
+static bool can_query(const struct partition *partition, const struct reading *reading)
+{
+    return partition->reads.query_count < QUERIES_AT_ONCE && is_near_store(partition, reading);
+}
+
+/* The entries that the store does not have, as far as the query sees: they stay in the cache until
+ * the job is back. False: no memory. */
+static bool lend_window(const struct partition *partition, struct job *job,
+                        const struct reading *reading)
+{
+    const uint64_t flushed = partition->window.flushed_index;
+    const bool is_enough = reading->is_settled || reading->index <= flushed ||
+                           (NODE_MUTANT(QUERY_BEFORE_FLUSH) && is_window_large(partition));
+    const size_t count = is_enough ? 0 : (size_t)(reading->index - flushed);
+    job->query.index = reading->index;
+    job->query.hash_seed = partition->replica->seed[1];
+    job->query.payloads = arena_array(&job->arena, count, sizeof *job->query.payloads);
+    if (job->query.payloads == NULL && count > 0)
+        return false;
+    for (size_t i = 0; i < count; i++)
+        job->query.payloads[i] = entry_cache_get(&partition->cache, flushed + 1 + i)->payload;
+    job->query.payload_count = count;
+    return true;
+}
+
+/* Entries that a query reads stay in the cache. */
+static void note_window(struct partition *partition)
+{
+    const struct reads *reads = &partition->reads;
+    uint64_t index = UINT64_MAX;
+    for (size_t i = 0; i < reads->query_count; i++)
+        if (reads->queries[i].window_index < index)
+            index = reads->queries[i].window_index;
+    window_lend(partition, index);
+}
+
+static enum pawl_error prepare_query(struct partition *partition, struct job *job,
+                                     const struct reading *reading)
+{
+    const struct bytes body = body_of(reading);
+    job->query.kind = reading->kind;
+    job->query.cluster = partition->replica->options.cluster;
+    job->query.token = loads_new_token(partition);
+    job->query.body = arena_copy(&job->arena, body);
+    if (job->query.body.size != body.size || !lend_window(partition, job, reading))
+        return PAWL_E_NO_MEMORY;
+    return reading->kind == REQUEST_BACKUP ? backups_prepare(partition, job) : PAWL_OK;
+}
+
+/* The reading goes with it, or is refused. */
+static void submit_query(struct partition *partition, struct reading *reading)
+{
+    struct job *job = job_new(JOB_QUERY, partition->number);
+    const enum pawl_error error =
+        job != NULL ? prepare_query(partition, job, reading) : PAWL_E_NO_MEMORY;
+    if (error != PAWL_OK) {
+        job_free(job);
+        refuse(partition, reading, error);
+        return;
+    }
+    partition->reads.queries[partition->reads.query_count++] = (struct query_out){
+        .token = job->query.token,
+        .reading = reading,
+        .window_index =
+            job->query.payload_count > 0 ? partition->window.flushed_index : UINT64_MAX};
+    note_window(partition);
+    if (reading->kind == REQUEST_BACKUP)
+        backups_submit(partition, job);
+    else
+        partition_submit(partition, job);
+}
+
+static void go_to_snapshot(struct partition *partition, struct reading *reading, uint64_t index)
+{
+    reading->index = index;
+    if (can_query(partition, reading)) {
+        submit_query(partition, reading);
+        return;
+    }
+    LIST_APPEND(&partition->reads.snapshots, reading, link);
+    if (!is_near_store(partition, reading))
+        flush_want(partition, index);
+}
+
+void reads_go_on(struct partition *partition)
+{
+    struct reading_queue *snapshots = &partition->reads.snapshots;
+    struct reading *next;
+    for (struct reading *reading = snapshots->first;
+         reading != NULL && partition->reads.query_count < QUERIES_AT_ONCE; reading = next) {
+        next = reading->link.next;
+        if (!can_query(partition, reading))
+            continue;
+        LIST_REMOVE(snapshots, reading, link);
+        submit_query(partition, reading);
+    }
+}
+
+/* The reader has done it. NULL: the role went meanwhile. */
+static struct reading *take_query(struct partition *partition, uint64_t token)
+{
+    struct reads *reads = &partition->reads;
+    size_t i = 0;
+    while (i < reads->query_count && reads->queries[i].token != token)
+        i++;
+    assert(i < reads->query_count);
+    struct reading *reading = reads->queries[i].reading;
+    reads->queries[i] = reads->queries[--reads->query_count];
+    note_window(partition);
+    return reading;
+}
+
+/* ---- RESULT of a run that still runs waits for its end ---- */
+
+/* Among those of its run and those of its connection. */
+static void watch(struct partition *partition, struct reading *reading, struct id128 run)
+{
+    struct client_connection *connection =
+        connection_find(partition->replica, reading->origin.connection);
+    if (connection == NULL) { /* gone meanwhile */
+        reading_free(partition, reading);
+        return;
+    }
+    struct reading_queue of_run = {.first = id_map_get(&partition->reads.watched_runs, run)};
+    const bool is_full = partition->reads.watching_count >= RESULTS_WAITING_MAX;
+    if (is_full || !id_map_put(&partition->reads.watched_runs, run, reading)) {
+        refuse(partition, reading, is_full ? PAWL_E_BUSY : PAWL_E_NO_MEMORY);
+        return;
+    }
+    reading->run = run;
+    LIST_PREPEND(&of_run, reading, link);
+    LIST_PREPEND(&connection->watching, reading, watch);
+    partition->reads.watching_count++;
+}
+
+/* Only the first of them is known. */
+static void leave_run(struct partition *partition, struct reading *reading)
+{
+    struct reading_queue of_run = {.first =
+                                       id_map_get(&partition->reads.watched_runs, reading->run)};
+    LIST_REMOVE(&of_run, reading, link);
+    if (of_run.first == NULL) {
+        id_map_remove(&partition->reads.watched_runs, reading->run);
+    } else {
+        bool is_put = id_map_put(&partition->reads.watched_runs, reading->run, of_run.first);
+        assert(is_put); /* it replaces */
+    }
+}
+
+static struct reading *take_watching(struct partition *partition,
+                                     struct client_connection *connection)
+{
+    struct reading *reading = connection->watching.first;
+    leave_run(partition, reading);
+    LIST_REMOVE(&connection->watching, reading, watch);
+    partition->reads.watching_count--;
+    return reading;
+}
+
+void reads_connection_closed(struct partition *partition, struct client_connection *connection)
+{
+    while (connection->watching.first != NULL)
+        reading_free(partition, take_watching(partition, connection));
+}
+
+/* ---- answering ---- */
+
+/* The run that the query is about stands in the store as it stands in memory: its rows change only
+ * together with its header, which was got or missed. Behind an id that was missed, a workflow's or
+ * that of the request which serves as one, may be any run. */
+static bool is_run_settled(const struct partition *partition, const struct memory_reader *reader)
+{
+    return reader->missing_count > 0 && reader->missing[0].table != TABLE_WORKFLOW &&
+           reader->missing[0].table != TABLE_REQUEST &&
+           reader->newest_index <= partition->window.flushed_index;
+}
+
+static bool wants_snapshot(enum request_kind kind)
+{
+    return kind == REQUEST_LIST || kind == REQUEST_FIND || kind == REQUEST_HISTORY ||
+           kind == REQUEST_DEFINITION_LIST || kind == REQUEST_WHY || kind == REQUEST_INCIDENTS ||
+           kind == REQUEST_STEPS || kind == REQUEST_SCHEDULE_LIST || kind == REQUEST_LIMIT_LIST ||
+           kind == REQUEST_BATCHES || kind == REQUEST_CREDENTIAL_LIST || kind == REQUEST_AUDIT ||
+           kind == REQUEST_BACKUP || kind == REQUEST_CONTROL || kind == REQUEST_QUOTAS;
+}
+
+/* The bytes of the answer, as far as there was one at once. */
+static size_t answer_from_memory(struct partition *partition, struct reading *reading,
+                                 uint64_t index)
+{
+    struct replica *replica = partition->replica;
+    struct memory_reader reader = {
+        .memory = partition->memory, .level = MEMORY_COMMITTED, .arena = &replica->scratch};
+    const struct view view = memory_view(&reader);
+    struct bytes answer = {NULL, 0};
+    struct pawl_diag diag = {0};
+    struct id128 run = {0};
+    arena_reset(&replica->scratch);
+    enum pawl_error error = wf_query(partition->engine, &view, reading->kind, body_of(reading),
+                                     &replica->scratch, &answer, &run, &diag);
+    reading->is_settled = error == PAWL_E_NOT_LOADED && is_run_settled(partition, &reader);
+    if (error == PAWL_E_NOT_LOADED)
+        go_to_snapshot(partition, reading, index);
+    else if (error == PAWL_E_NOT_READY && reading->kind == REQUEST_RESULT)
+        watch(partition, reading, run);
+    else
+        respond(partition, reading, error, bytes_string(diag.text), answer, index);
+    return answer.size;
+}
+
+/* Whether the run may have ended after `index`: its end was seen since, or more ends than are
+ * remembered. */
+static bool may_have_closed(const struct partition *partition, struct id128 run, uint64_t index)
+{
+    const struct reads *reads = &partition->reads;
+    const size_t kept = reads->closing_count < CLOSINGS_MAX ? reads->closing_count : CLOSINGS_MAX;
+    for (size_t i = 1; i <= kept; i++) {
+        const struct closing *closing = &reads->closings[(reads->closing_count - i) % CLOSINGS_MAX];
+        if (closing->index <= index)
+            return false;
+        if (id128_equal(closing->run, run))
+            return true;
+    }
+    return reads->closing_count > CLOSINGS_MAX;
+}
+
+/* Rows have said what the run waits for; who could do it is known here. */
+static void answer_why(struct partition *partition, struct reading *reading, const struct job *job)
+{
+    struct arena *scratch = &partition->replica->scratch;
+    struct workers_seen workers;
+    struct bytes answer = none;
+    arena_reset(scratch);
+    enum pawl_error error = registry_list(partition, scratch, &workers);
+    if (error == PAWL_OK)
+        error = wf_why_tell(job->query.answer, &workers, timekeeper_now_us(partition), scratch,
+                            &answer);
+    respond(partition, reading, error, none, answer, job->query.index);
+}
+
+/* Who follows what happens waits for it, if he has everything else. */
+static void answer_events(struct partition *partition, struct reading *reading,
+                          const struct job *job)
+{
+    feeds_answered(partition, job);
+    const bool is_idle = job->error == PAWL_OK && job->query.is_idle;
+    if (!is_idle || !feeds_wait(partition, reading, job->query.index))
+        respond(partition, reading, job->error, bytes_string(job->diag.text), job->query.answer,
+                job->query.index);
+}
+
+struct reading *reads_found(struct partition *partition)
+{
+    struct reading_queue *found = &partition->reads.found;
+    struct reading *reading = found->first;
+    if (reading != NULL)
+        LIST_REMOVE(found, reading, link);
+    return reading;
+}
+
+void reads_end(struct partition *partition, struct reading *reading)
+{
+    reading_free(partition, reading);
+}
+
+void reads_queried(struct partition *partition, struct job *job)
+{
+    struct reading *reading = take_query(partition, job->query.token);
+    const bool is_open = job->error == PAWL_E_NOT_READY;
+    if (reading != NULL && reading->kind == REQUEST_CONTROL) {
+        reading->found = job;
+        LIST_APPEND(&partition->reads.found, reading, link);
+        reads_go_on(partition);
+        return;
+    }
+    if (reading != NULL && is_open && reading->kind == REQUEST_RESULT) {
+        reading->is_settled = false;
+        if (may_have_closed(partition, job->query.run, job->query.index))
+            go_to_snapshot(partition, reading, partition->window.applied_index);
+        else
+            watch(partition, reading, job->query.run);
+    } else if (reading != NULL && reading->kind == REQUEST_EVENTS) {
+        answer_events(partition, reading, job);
+    } else if (reading != NULL && job->error == PAWL_OK && reading->kind == REQUEST_WHY) {
+        answer_why(partition, reading, job);
+    } else if (reading != NULL) {
+        respond(partition, reading, job->error, bytes_string(job->diag.text), job->query.answer,
+                job->query.index);
+    }
+    job_free(job);
+    reads_go_on(partition);
+}
+
+bool reads_are_due(const struct partition *partition)
+{
+    const struct reading *first = partition->reads.readings.first;
+    return first != NULL && first->round <= partition->rounds.confirmed &&
+           partition->window.applied_index >= partition->rounds.index &&
+           !window_is_remembering(partition);
+}
+
+/* As of now, when the answer is made: a credential may be gone since the question came. */
+static bool is_refused(struct partition *partition, struct reading *reading,
+                       const struct client_connection *connection)
+{
+    struct pawl_diag diag = {.text = ""};
+    struct arena *scratch = &partition->replica->scratch;
+    arena_reset(scratch);
+    const enum pawl_error error =
+        caller_permit_read(caller_committed(partition, connection), (uint8_t)reading->kind,
+                           body_of(reading), scratch, &diag);
+    if (error != PAWL_OK)
+        respond(partition, reading, error, bytes_string(diag.text), none, 0);
+    return error != PAWL_OK;
+}
+
+static void answer_whoami(struct partition *partition, struct reading *reading,
+                          const struct client_connection *connection)
+{
+    struct arena *scratch = &partition->replica->scratch;
+    struct bytes answer = none;
+    const enum pawl_error error =
+        wf_whoami(partition->engine, caller_committed(partition, connection),
+                  caller_key(connection), scratch, &answer);
+    respond(partition, reading, error, none, answer, partition->window.applied_index);
+}
+
+static void answer_workers(struct partition *partition, struct reading *reading)
+{
+    struct arena *scratch = &partition->replica->scratch;
+    const struct bytes body = body_of(reading);
+    struct pawl_diag diag = {.text = ""};
+    struct bytes answer = none;
+    const enum pawl_error error = reading->kind == REQUEST_WORKER_DRAIN
+                                      ? registry_drain(partition, body, scratch, &answer, &diag)
+                                      : registry_answer(partition, body, scratch, &answer, &diag);
+    respond(partition, reading, error, bytes_string(diag.text), answer,
+            partition->window.applied_index);
+}
+
+static void take_events(struct partition *partition, struct reading *reading)
+{
+    struct pawl_diag diag = {.text = ""};
+    const enum pawl_error error = feeds_take(partition, reading, body_of(reading), &diag);
+    if (error != PAWL_OK)
+        respond(partition, reading, error, bytes_string(diag.text), none, 0);
+}
+
+void reads_follow(struct partition *partition)
+{
+    struct reading *reading;
+    while ((reading = feeds_wake(partition)) != NULL) {
+        reading->round = 0; /* what has happened is committed, and may be read as of now */
+        LIST_PREPEND(&partition->reads.readings, reading, link);
+    }
+    if ((reading = feeds_ask(partition)) != NULL)
+        go_to_snapshot(partition, reading, partition->window.applied_index);
+}
+
+void reads_answer(struct partition *partition)
+{
+    struct reading_queue *readings = &partition->reads.readings;
+    for (size_t bytes = 0; bytes < ANSWER_BYTES_PER_TURN && reads_are_due(partition);
+         bytes += ANSWER_BYTES_MIN) {
+        struct reading *reading = readings->first;
+        LIST_REMOVE(readings, reading, link);
+        const struct client_connection *connection =
+            connection_find(partition->replica, reading->origin.connection);
+        if (connection == NULL)
+            reading_free(partition, reading); /* gone: nobody reads the answer */
+        else if (is_refused(partition, reading, connection))
+            continue;
+        else if (reading->kind == REQUEST_WHOAMI)
+            answer_whoami(partition, reading, connection);
+        else if (reading->kind == REQUEST_WORKERS || reading->kind == REQUEST_WORKER_DRAIN)
+            answer_workers(partition, reading);
+        else if (reading->kind == REQUEST_EVENTS)
+            take_events(partition, reading);
+        else if (wants_snapshot(reading->kind))
+            go_to_snapshot(partition, reading, partition->window.applied_index);
+        else
+            bytes += answer_from_memory(partition, reading, partition->window.applied_index);
+    }
+}
+
+void reads_run_closed(struct partition *partition, struct id128 run, uint64_t index)
+{
+    struct reads *reads = &partition->reads;
+    reads->closings[reads->closing_count++ % CLOSINGS_MAX] =
+        (struct closing){.run = run, .index = index};
+    struct reading *closed = id_map_get(&reads->watched_runs, run);
+    id_map_remove(&reads->watched_runs, run);
+    for (struct reading *r = closed; r != NULL; r = r->link.next) {
+        struct client_connection *connection =
+            connection_find(partition->replica, r->origin.connection);
+        LIST_REMOVE(&connection->watching, r, watch);
+        reads->watching_count--;
+    }
+    while (closed != NULL) {
+        struct reading *reading = closed;
+        closed = reading->link.next;
+        reading->round = 0; /* the end is committed: any round is good enough */
+        LIST_PREPEND(&reads->readings, reading, link);
+    }
+}
+
+static void fail_queue(struct partition *partition, struct reading_queue *queue,
+                       enum pawl_error error)
+{
+    while (queue->first != NULL) {
+        struct reading *reading = queue->first;
+        LIST_REMOVE(queue, reading, link);
+        refuse(partition, reading, error);
+    }
+}
+
+void reads_fail_all(struct partition *partition, enum pawl_error error)
+{
+    struct reads *reads = &partition->reads;
+    fail_queue(partition, &reads->readings, error);
+    fail_queue(partition, &reads->snapshots, error);
+    fail_queue(partition, &reads->found, error);
+    for (struct reading *reading; (reading = feeds_drop(partition)) != NULL;)
+        refuse(partition, reading, error);
+    for (size_t i = 0; i < reads->query_count; i++) {
+        if (reads->queries[i].reading != NULL)
+            refuse(partition, reads->queries[i].reading, error);
+        reads->queries[i].reading = NULL;
+    }
+    for (struct client_connection *c = partition->replica->connections.all.first; c != NULL;
+         c = c->link.next)
+        while (c->watching.first != NULL)
+            refuse(partition, take_watching(partition, c), error);
+}

@@ -1,0 +1,78 @@
+/* Linearizable reads: a round of the leadership confirmed after they arrived, then the committed
+ * rows; what memory does not hold, and what scans, goes to a snapshot of the store, with the
+ * window's entries over it up to what the round promised.
+ */
+#ifndef PAWL_NODE_REPLICA_READS_H
+#define PAWL_NODE_REPLICA_READS_H
+
+#include "node/replica/base/id_map.h"
+#include "node/replica/io/jobs.h"
+#include "node/replica/requests/feeds.h"
+#include "node/replica/sessions/connections.h"
+
+struct partition;
+
+/* No more queries than this are with the reader, and hold a window of their own, at once. */
+enum { QUERIES_AT_ONCE = 4, CLOSINGS_MAX = 4096 };
+
+/* A read until its round is confirmed; then, for RESULT, until its run has ended. */
+struct reading {
+    LIST_LINK(struct reading) link;  /* of its queue, or of those that watch its run */
+    LIST_LINK(struct reading) watch; /* of its connection, while it watches */
+    struct origin origin;
+    enum request_kind kind;
+    uint64_t round;
+    uint64_t index;             /* what must be applied, and seen by a query */
+    bool is_settled;            /* the window has nothing that the query would see */
+    struct id128 run;           /* RESULT: the run it waits for */
+    struct following following; /* EVENTS */
+    struct id128 request;       /* CONTROL: of the command that needs to know this ... */
+    struct job *found;          /* ... and what was found; or NULL */
+    size_t body_bytes;
+    uint8_t body[];
+};
+
+struct reading_queue {
+    struct reading *first, *last;
+};
+
+struct reads {
+    struct reading_queue readings;  /* for their round, oldest first */
+    struct reading_queue snapshots; /* for a flush, or for the reader */
+    struct reading_queue found;     /* for their command to be decided (forks.c) */
+    struct query_out {              /* that the reader has */
+        uint64_t token;             /* of its job */
+        struct reading *reading;    /* NULL: it was given up with the role */
+        uint64_t window_index; /* the job reads entries of the window behind this; UINT64_MAX: none
+                                */
+    } queries[QUERIES_AT_ONCE];
+    size_t query_count;
+    struct id_map watched_runs;   /* run -> the first RESULT that waits for its end */
+    size_t count, watching_count; /* watching ones are counted in both */
+    struct closing {
+        struct id128 run;
+        uint64_t index;
+    } * closings;         /* the last CLOSINGS_MAX runs that ended while this node led; a ring */
+    size_t closing_count; /* ever */
+};
+
+MUST_USE enum pawl_error reads_init(struct partition *partition, uint64_t map_seed);
+void reads_done(struct partition *partition);
+void reads_take(struct partition *partition, const struct msg_request *request,
+                struct origin origin);
+/* A command for which everything has been read; reads_end frees it. NULL: there is none. */
+struct reading *reads_found(struct partition *partition);
+void reads_end(struct partition *partition, struct reading *reading_take);
+/* Answer what is due, as much as one turn may. */
+void reads_answer(struct partition *partition);
+bool reads_are_due(const struct partition *partition);
+/* Go on with those who follow what happens. */
+void reads_follow(struct partition *partition);
+void reads_run_closed(struct partition *partition, struct id128 run, uint64_t index);
+/* Queries that have waited for a flush or for others go to the reader. */
+void reads_go_on(struct partition *partition);
+void reads_queried(struct partition *partition, struct job *job_take);
+void reads_connection_closed(struct partition *partition, struct client_connection *connection);
+void reads_fail_all(struct partition *partition, enum pawl_error error);
+
+#endif

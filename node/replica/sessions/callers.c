@@ -1,0 +1,100 @@
+#include "node/replica/sessions/callers.h"
+
+#include "node/replica/base/mutant.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/sessions/credentials.h"
+#include "node/replica/sessions/sessions.h"
+
+static struct right everything[] = {{.verb = VERB_ADMIN}}; /* nobody changes it */
+static const struct credential_row somebody_here = {.name = BYTES_INITIAL("local"),
+                                                    .rights = {.elements = everything, .count = 1}};
+static const struct credential_row nobody = {0};
+
+const struct credential_row *caller_credential(const struct partition *partition,
+                                               struct client_connection *connection)
+{
+    const uint64_t change_count = partition->credentials.change_count;
+    if (connection->caller.is_local)
+        return &somebody_here;
+    if (connection->credential == NULL || connection->credential_of != change_count) {
+        const struct credential_row *found =
+            credentials_find(partition, connection->caller.key, false);
+        connection->credential = found != NULL ? found : &nobody;
+        connection->credential_of = change_count;
+    }
+    return connection->credential;
+}
+
+const struct credential_row *caller_committed(const struct partition *partition,
+                                              const struct client_connection *connection)
+{
+    if (connection->caller.is_local)
+        return &somebody_here;
+    const struct credential_row *found = credentials_find(partition, connection->caller.key, true);
+    return found != NULL ? found : &nobody;
+}
+
+struct bytes caller_key(const struct client_connection *connection)
+{
+    return bytes_of(connection->caller.key,
+                    connection->caller.is_local ? 0 : sizeof connection->caller.key);
+}
+
+/* Sessions end with their cluster: origin.h. */
+static struct id128 session_here(const struct replica *replica, struct id128 session)
+{
+    const bool has_origin = !id128_is_none(replica->former_clusters[0]);
+    return has_origin && !NODE_MUTANT(SESSION_OUTLIVES)
+               ? cluster_session(replica->options.cluster, session)
+               : session;
+}
+
+struct id128 caller_session(const struct replica *replica,
+                            const struct client_connection *connection, struct id128 drawn)
+{
+    if (connection->caller.is_local || NODE_MUTANT(SESSION_OF_ANYBODY))
+        return session_here(replica, drawn);
+    return session_here(replica, credential_session(connection->caller.key, drawn));
+}
+
+enum pawl_error caller_permit(const struct credential_row *by, enum verb verb,
+                              struct bytes namespace_name, struct bytes type,
+                              struct pawl_diag *diag)
+{
+    if (by->name.size == 0)
+        return diag_fail(diag, PAWL_E_UNAUTHENTICATED, "%s",
+                         pawl_error_text(PAWL_E_UNAUTHENTICATED));
+    if (rights_allow(&by->rights, verb, namespace_name, type))
+        return PAWL_OK;
+    return rights_refuse(by->name, verb, namespace_name, type, diag);
+}
+
+enum pawl_error caller_permit_read(const struct credential_row *by, uint8_t request,
+                                   struct bytes body, struct arena *arena, struct pawl_diag *diag)
+{
+    const enum verb verb = (enum verb)request_rule(request)->verb;
+    const struct bytes none = {NULL, 0};
+    struct bytes namespace_name = none;
+    if (NODE_MUTANT(READ_BY_ANYBODY))
+        return PAWL_OK;
+    if (verb_rule((uint8_t)verb)->scope == IN_NAMESPACE)
+        TRY(wf_query_scope((enum request_kind)request, body, arena, &namespace_name));
+    if (namespace_name.size == 0 && !rights_allow(&by->rights, verb, none, none) &&
+        rights_have(&by->rights, verb))
+        return diag_fail(diag, PAWL_E_FORBIDDEN,
+                         "the credential \"%.*s\" has no right to %s in all namespaces; name one",
+                         (int)by->name.size, (const char *)by->name.data,
+                         verb_rule((uint8_t)verb)->text);
+    return caller_permit(by, verb, namespace_name, none, diag);
+}
+
+void callers_suspend(struct partition *partition)
+{
+    for (struct client_connection *c = partition->replica->connections.all.first; c != NULL;
+         c = c->link.next) {
+        struct client_session *session = session_find(partition, c->session);
+        if (session != NULL && session->connection == c->number &&
+            caller_credential(partition, c)->name.size == 0 && !NODE_MUTANT(REVOKED_WORKS_ON))
+            session_suspend(partition, session);
+    }
+}

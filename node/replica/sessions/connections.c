@@ -1,0 +1,112 @@
+#include "node/replica/sessions/connections.h"
+
+#include <stdlib.h>
+
+#include "node/replica/base/partition.h"
+#include "proto/base/utf8.h"
+
+struct client_connection *connection_find(const struct replica *replica, uint64_t number)
+{
+    return id_map_get(&replica->connections.map, id_of_number(number));
+}
+
+struct client_connection *client_connection_new(struct replica *replica, uint64_t number,
+                                                const struct caller *caller)
+{
+    struct client_connection *connection = calloc(1, sizeof *connection);
+    if (connection == NULL ||
+        !id_map_put(&replica->connections.map, id_of_number(number), connection)) {
+        free(connection);
+        return NULL;
+    }
+    connection->number = number;
+    connection->caller = *caller;
+    LIST_PREPEND(&replica->connections.all, connection, link);
+    return connection;
+}
+
+void client_connection_free(struct replica *replica, struct client_connection *connection)
+{
+    LIST_REMOVE(&replica->connections.all, connection, link);
+    id_map_remove(&replica->connections.map, id_of_number(connection->number));
+    free(connection);
+}
+
+/* ---- frames ---- */
+
+size_t connection_encode(const struct schema *schema, const void *message, struct buffer *out)
+{
+    const size_t before = out->size;
+    codec_encode(schema, message, out);
+    if (out->is_failed) {
+        out->is_failed = false;
+        out->size = before;
+    }
+    return out->size - before;
+}
+
+void connection_send(struct replica *replica, uint64_t connection, uint8_t type,
+                     const struct schema *schema, const void *message)
+{
+    if (connection == 0)
+        return;
+    buffer_reset(&replica->frame);
+    if (connection_encode(schema, message, &replica->frame) > 0)
+        (void)replica->options.links.client_send(replica->options.links.self, connection, type,
+                                                 buffer_bytes(&replica->frame));
+}
+
+/* ---- responses ---- */
+
+static size_t encode_response(struct origin origin, enum pawl_error error, struct bytes detail,
+                              struct bytes answer, uint64_t index, struct buffer *out)
+{
+    if (error != PAWL_OK && (detail.size == 0 || !utf8_is_valid(detail)))
+        detail = bytes_string(pawl_error_text(error));
+    const struct msg_response response = {.correlation = origin.correlation,
+                                          .error = (uint32_t)error,
+                                          .detail =
+                                              error == PAWL_OK ? (struct bytes){NULL, 0} : detail,
+                                          .answer = answer,
+                                          .index = index};
+    return connection_encode(&schema_response, &response, out);
+}
+
+size_t connection_encode_response(struct origin origin, enum pawl_error error, struct bytes detail,
+                                  struct bytes answer, uint64_t index, enum pawl_error otherwise,
+                                  struct buffer *out)
+{
+    const struct bytes none = {NULL, 0};
+    const size_t bytes = encode_response(origin, error, detail, answer, index, out);
+    return bytes > 0 ? bytes
+                     : encode_response(origin, error != PAWL_OK ? error : otherwise, none, none,
+                                       index, out);
+}
+
+void connection_respond_with(struct replica *replica, struct origin origin, struct bytes frame)
+{
+    struct client_connection *connection = connection_find(replica, origin.connection);
+    if (connection == NULL)
+        return; /* the client is gone */
+    connection->unanswered--;
+    if (frame.size > 0) /* else there was no memory for it */
+        (void)replica->options.links.client_send(replica->options.links.self, origin.connection,
+                                                 FRAME_RESPONSE, frame);
+}
+
+void connection_respond(struct replica *replica, struct origin origin, enum pawl_error error,
+                        struct bytes detail, struct bytes answer, uint64_t index)
+{
+    if (origin.connection == 0)
+        return; /* an internal command */
+    tally_refused(&replica->partition, error);
+    buffer_reset(&replica->frame);
+    (void)connection_encode_response(origin, error, detail, answer, index, PAWL_E_LIMIT,
+                                     &replica->frame);
+    connection_respond_with(replica, origin, buffer_bytes(&replica->frame));
+}
+
+void connections_init(struct replica *replica, uint64_t map_seed)
+{
+    replica->connections.map.seed = map_seed;
+}

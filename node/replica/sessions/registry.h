@@ -1,0 +1,52 @@
+/* The registry: which workers there are, what they serve and where, as their leader knows them.
+ *
+ * 1. A worker says who it is whenever it attaches, so a new leader knows all of them in a moment.
+ * 2. Who has served a type that nobody serves any more is known to the leader that saw him, and
+ *    forgotten with its role.
+ * 3. A worker that is drained keeps what it has and is handed nothing new, until that is taken
+ *    back, it is started anew or another node leads.
+ */
+#ifndef PAWL_NODE_REPLICA_REGISTRY_H
+#define PAWL_NODE_REPLICA_REGISTRY_H
+
+#include "node/replica/sessions/sessions.h"
+#include "workflow/engine.h"
+
+struct partition;
+
+/* The last worker that served a type, since it went. */
+struct past {
+    LIST_LINK(struct past) link;
+    struct past_worker worker; /* at_us: monotonic; its texts are behind */
+    uint8_t texts[];
+};
+
+struct registry {
+    LIST_OF(struct past) past; /* newest first */
+    size_t past_count;
+    uint64_t since_us; /* monotonic: this node leads */
+};
+
+/* This node leads, in a new term. */
+void registry_begin(struct partition *partition);
+void registry_end(struct partition *partition);
+/* From now on the session serves what it says there. PAWL_E_INVALID, PAWL_E_LIMIT,
+ * PAWL_E_NO_MEMORY. */
+MUST_USE enum pawl_error registry_serve(struct partition *partition, struct client_session *session,
+                                        const struct msg_attach *attach);
+/* The session ends. */
+void registry_forget(struct partition *partition, struct client_session *session);
+
+/* Everybody, in the arena. PAWL_E_NO_MEMORY. */
+MUST_USE enum pawl_error registry_list(const struct partition *partition, struct arena *arena,
+                                       struct workers_seen *workers_out);
+/* The answer to WORKERS, as a value in the arena. PAWL_E_NOT_FOUND: nobody is meant, says diag. */
+MUST_USE enum pawl_error registry_answer(const struct partition *partition, struct bytes body,
+                                         struct arena *arena, struct bytes *answer_out,
+                                         struct pawl_diag *diag);
+/* The same of WORKER_DRAIN, which is on record by then. */
+MUST_USE enum pawl_error registry_drain(struct partition *partition, struct bytes body,
+                                        struct arena *arena, struct bytes *answer_out,
+                                        struct pawl_diag *diag);
+
+#endif

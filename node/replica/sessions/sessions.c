@@ -1,0 +1,149 @@
+#include "node/replica/sessions/sessions.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "node/replica/base/mutant.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/consensus/role.h"
+
+uint64_t sessions_grace_us(const struct partition *partition)
+{
+    const struct replica_options *options = &partition->replica->options;
+    return (2 * (uint64_t)options->election_timeout_ms_max + RECONNECT_BACKOFF_MS_MAX) * 1000;
+}
+
+struct client_session *session_find(const struct partition *partition, struct id128 id)
+{
+    return id_map_get(&partition->sessions.map, id);
+}
+
+void session_expire_at(struct partition *partition, struct client_session *session,
+                       uint64_t expires_us)
+{
+    session->expires_us = expires_us;
+    if (expires_us < partition->sessions.due_us)
+        partition->sessions.due_us = expires_us;
+}
+
+void session_lease_begin(struct partition *partition, struct client_session *session)
+{
+    session_expire_at(partition, session,
+                      partition->replica->now_us + (uint64_t)SESSION_LEASE_MS * 1000);
+}
+
+struct client_session *session_new(struct partition *partition, struct id128 id)
+{
+    struct client_session *session = calloc(1, sizeof *session);
+    if (session == NULL || !id_map_put(&partition->sessions.map, id, session)) {
+        free(session);
+        return NULL;
+    }
+    session->id = id;
+    session_expire_at(partition, session,
+                      partition->replica->now_us + sessions_grace_us(partition));
+    LIST_APPEND(&partition->sessions.all, session, link);
+    partition->sessions.count++;
+    return session;
+}
+
+void session_free(struct partition *partition, struct client_session *session)
+{
+    LIST_REMOVE(&partition->sessions.all, session, link);
+    partition->sessions.count--;
+    partition->sessions.lost_count -= session->is_lost;
+    id_map_remove(&partition->sessions.map, session->id);
+    dispatch_session_remove(partition->dispatch, session->id);
+    assert(session->attach == NULL && session->withdrawn.at == NULL);
+    free(session->begun);
+    free(session);
+}
+
+bool session_is_newest(const struct partition *partition, struct id128 id, uint64_t attachment)
+{
+    const struct client_session *session = session_find(partition, id);
+    return session != NULL && session->attachment == attachment;
+}
+
+bool session_renew(struct partition *partition, const struct client_connection *connection,
+                   uint64_t term, uint64_t attachment)
+{
+    struct client_session *session = session_find(partition, connection->session);
+    const bool is_attached = partition->role.is_active && term == partition->role.term &&
+                             session != NULL && session->is_attached &&
+                             session->connection == connection->number &&
+                             session->attachment == attachment;
+    if (is_attached)
+        session_lease_begin(partition, session);
+    return is_attached || (NODE_MUTANT(ATTACHMENT_UNCHECKED) && session != NULL);
+}
+
+void session_attaches(struct client_session *session, uint64_t connection, uint64_t attachment)
+{
+    session->connection = connection;
+    session->attachment = attachment;
+    session->is_attached = false;
+}
+
+void session_attached(struct client_session *session)
+{
+    session->is_attached = true;
+}
+
+void session_suspend(struct partition *partition, struct client_session *session)
+{
+    session->is_attached = false;
+    if (dispatch_session_put(partition->dispatch, session->id, NULL, 0, 0) != PAWL_OK)
+        dispatch_session_remove(partition->dispatch, session->id);
+}
+
+void session_detach(struct partition *partition, struct client_session *session)
+{
+    const uint64_t expires_us = partition->replica->now_us + sessions_grace_us(partition);
+    session->connection = 0;
+    if (expires_us < session->expires_us)
+        session_expire_at(partition, session, expires_us);
+    session_suspend(partition, session);
+}
+
+void session_lose(struct partition *partition, struct client_session *session)
+{
+    if (!session->is_lost) {
+        dispatch_session_remove(partition->dispatch, session->id);
+        partition->sessions.lost_count++;
+    }
+    session->is_lost = true;
+    session->is_attached = false;
+}
+
+void session_loss_waits(struct partition *partition, struct id128 id, bool is_waiting)
+{
+    struct client_session *session = session_find(partition, id);
+    assert(session != NULL); /* it stays until everything is taken back */
+    session->losses_waiting += is_waiting ? 1 : -1;
+}
+
+bool sessions_are_due(struct partition *partition)
+{
+    struct sessions *sessions = &partition->sessions;
+    if (sessions->lost_count == 0 && sessions->due_us > partition->replica->now_us)
+        return false;
+    sessions->due_us = UINT64_MAX;
+    return true;
+}
+
+void sessions_extend(struct partition *partition, uint64_t gap_us)
+{
+    for (struct client_session *s = partition->sessions.all.first; s != NULL; s = s->link.next)
+        s->expires_us += gap_us;
+}
+
+void sessions_init(struct partition *partition, uint64_t map_seed)
+{
+    partition->sessions.map.seed = map_seed;
+}
+
+void sessions_done(struct partition *partition)
+{
+    id_map_done(&partition->sessions.map);
+}
