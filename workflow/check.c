@@ -9,7 +9,7 @@
 #include "workflow/rows/changes.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/state.h"
-#include "workflow/run/cache.h"
+#include "workflow/run/eval/cache.h"
 
 struct check {
     struct changes rows;

@@ -2,11 +2,11 @@
 #include <assert.h>
 
 #include "workflow/engine.h"
-#include "workflow/run/cache.h"
-#include "workflow/run/commands.h"
-#include "workflow/run/decision.h"
-#include "workflow/run/heavy.h"
-#include "workflow/run/permit.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/eval/cache.h"
+#include "workflow/run/eval/heavy.h"
 #include "workflow/tasks/kinds.h"
 
 struct engine *engine_new(void)

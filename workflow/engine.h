@@ -22,7 +22,7 @@
 #include "workflow/query/query.h"
 #include "workflow/query/why.h"
 #include "workflow/rows/state.h" /* the events that a decision tells */
-#include "workflow/run/command.h"
+#include "workflow/run/decision/command.h"
 
 struct engine *engine_new(void); /* NULL: no memory */
 

@@ -1,7 +1,7 @@
 /* What rows tell the replica: keys of timers and of hand-outs, and a hand-out rebuilt. */
 #include "workflow/engine.h"
 #include "workflow/rows/find.h"
-#include "workflow/run/step.h"
+#include "workflow/run/execute/step.h"
 
 uint64_t timer_key_due_us(struct bytes key)
 {

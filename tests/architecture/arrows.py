@@ -226,7 +226,7 @@ def check_includes(build, source):
         errors.append(f"only {count} headers were found: this check sees nothing")
     wrong = [judge_include("raft", "proto/value/value.h"), judge_include("wire", "client/core.h"),
              judge_include("workflow", "node/replica/replica.h"),
-             judge_include("workflow/rows", "workflow/run/decide.h"),
+             judge_include("workflow/rows", "workflow/run/decision/decide.h"),
              judge_system_header("workflow", "/usr/include/lmdb.h"),
              judge_system_header("proto", "/usr/include/nng/nng.h"),
              judge_system_header("raft", "/usr/include/time.h")]

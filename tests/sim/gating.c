@@ -1,10 +1,10 @@
 #include "tests/sim/gating.h"
 
 #include "tests/sim/sim.h"
+#include "workflow/dispatch/dispatch.h"
 #include "workflow/gate/gate.h"
 #include "workflow/rows/state.h"
-#include "workflow/run/dispatch.h"
-#include "workflow/run/sum.h"
+#include "workflow/run/decision/sum.h"
 
 typedef unsigned long long ull;
 

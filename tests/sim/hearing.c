@@ -4,7 +4,7 @@
 #include "tests/sim/sim.h"
 #include "workflow/rows/state.h"
 #include "workflow/rows/topic.h"
-#include "workflow/run/sum.h"
+#include "workflow/run/decision/sum.h"
 
 typedef unsigned long long ull;
 

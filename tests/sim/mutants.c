@@ -8,7 +8,7 @@
 #include "node/log/mutant.h"
 #include "node/replica/base/mutant.h"
 #include "raft/mutant.h"
-#include "workflow/run/mutant.h"
+#include "workflow/rows/mutant.h"
 
 static void set_raft(int number)
 {

@@ -50,7 +50,7 @@ LONG_FILES = {
     "tests/sim/disk.c": "one disk, with all that it may do to a program",
     "tests/wire/wire_test.c": SUITE,
     "tests/workflow/film.c": "a table of commands, a function for each",
-    "workflow/run/dispatch.c": "one structure, whose invariants all of its functions keep",
+    "workflow/dispatch/dispatch.c": "one structure, whose invariants all of its functions keep",
 }
 
 # What client programs are given: its functions need no user here.

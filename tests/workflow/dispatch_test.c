@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
-#include "workflow/run/dispatch.h"
+#include "workflow/dispatch/dispatch.h"
 
 static const struct bytes type_a = {(const uint8_t *)"a", 1}, type_b = {(const uint8_t *)"b", 1};
 

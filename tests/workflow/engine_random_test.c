@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "play.h"
-#include "workflow/run/mutant.h"
+#include "workflow/rows/mutant.h"
 
 /* Timers take it to those who listen. */
 static void event_deliver(struct play *play)

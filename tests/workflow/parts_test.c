@@ -13,8 +13,8 @@
 #include "workflow/definition/time.h"
 #include "workflow/definition/version.h"
 #include "workflow/engine.h"
-#include "workflow/run/decision.h"
-#include "workflow/run/retry.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/retry.h"
 
 static void test_duration_that_is_right_is_read_exactly(void **state)
 {

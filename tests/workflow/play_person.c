@@ -5,7 +5,7 @@
 #include "play.h"
 #include "workflow/definition/task.h"
 #include "workflow/rows/changes.h"
-#include "workflow/run/cache.h"
+#include "workflow/run/eval/cache.h"
 
 static void controlled_follow(struct play *play, const struct msg_control *control)
 {

@@ -9,8 +9,8 @@
 
 #include "proto/value/value.h"
 #include "workflow/definition/compile.h"
-#include "workflow/run/cache.h"
-#include "workflow/run/run.h"
+#include "workflow/run/eval/cache.h"
+#include "workflow/run/eval/run.h"
 #include "workflow/tasks/kinds.h"
 #include "world.h"
 

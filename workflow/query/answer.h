@@ -6,7 +6,7 @@
 #include "workflow/filter/status.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/state.h"
-#include "workflow/run/command.h"
+#include "workflow/run/decision/command.h"
 
 struct query {
     struct engine *engine;

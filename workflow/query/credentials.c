@@ -3,7 +3,7 @@
 #include "workflow/query/query.h"
 
 #include "workflow/definition/time.h"
-#include "workflow/run/cache.h"
+#include "workflow/run/eval/cache.h"
 
 enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000 };
 

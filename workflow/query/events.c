@@ -17,7 +17,7 @@
 #include "proto/base/suggestion.h"
 #include "workflow/query/answer.h"
 #include "workflow/rows/find.h"
-#include "workflow/run/cache.h"
+#include "workflow/run/eval/cache.h"
 
 /* Of one page; past any of these it ends with the entry at hand. */
 enum {

@@ -6,7 +6,7 @@
 #include "workflow/definition/time.h"
 #include "workflow/query/answer.h"
 #include "workflow/rows/find.h"
-#include "workflow/run/mutant.h"
+#include "workflow/rows/mutant.h"
 
 enum {
     PAGE_DEFAULT = 50,

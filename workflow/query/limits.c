@@ -4,10 +4,10 @@
 
 #include "proto/base/utf8.h"
 #include "workflow/definition/time.h"
+#include "workflow/dispatch/dispatch.h"
 #include "workflow/gate/gate.h"
 #include "workflow/query/answer.h"
-#include "workflow/run/dispatch.h"
-#include "workflow/run/queue.h"
+#include "workflow/run/throttle/queue.h"
 
 enum {
     LIMITS_MAX = 200,  /* types in one answer */

@@ -4,7 +4,7 @@
 #include "workflow/definition/problem.h"
 #include "workflow/query/answer.h"
 #include "workflow/rows/find.h"
-#include "workflow/run/cache.h"
+#include "workflow/run/eval/cache.h"
 
 static enum pawl_error newest_run(struct query *query, const struct msg_target *target,
                                   struct id128 *id_out)

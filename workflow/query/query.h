@@ -4,7 +4,7 @@
 
 #include "proto/messages/client_messages.h"
 #include "proto/messages/rows.h"
-#include "workflow/run/command.h"
+#include "workflow/run/decision/command.h"
 
 /* The namespace that a read may look into; empty: all of them. PAWL_E_INVALID, PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error wf_query_scope(enum request_kind kind, struct bytes body,

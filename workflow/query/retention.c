@@ -1,5 +1,5 @@
 /* How long runs are kept that have ended: the rules of a namespace, or those of all. */
-#include "workflow/run/retention.h"
+#include "workflow/run/state/retention.h"
 
 #include "workflow/query/answer.h"
 

@@ -1,8 +1,8 @@
 /* Which definitions begin by themselves, and when next. */
 #include "workflow/definition/task.h"
 #include "workflow/query/answer.h"
-#include "workflow/run/cache.h"
-#include "workflow/run/schedule_rows.h"
+#include "workflow/run/eval/cache.h"
+#include "workflow/run/events/schedule_rows.h"
 
 enum { SCHEDULES_MAX = 1000 };
 

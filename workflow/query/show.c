@@ -3,7 +3,7 @@
 
 #include "workflow/definition/task.h"
 #include "workflow/definition/time.h"
-#include "workflow/run/cache.h"
+#include "workflow/run/eval/cache.h"
 
 enum { SHOWN_MAX = 200 }; /* the newest steps, and of what else a run has many */
 /* Past this, compensations are shown without what they will be called with. */

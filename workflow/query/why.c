@@ -9,7 +9,7 @@
 #include "workflow/definition/task.h"
 #include "workflow/query/answer.h"
 #include "workflow/rows/find.h"
-#include "workflow/run/cache.h"
+#include "workflow/run/eval/cache.h"
 
 /* How far back the journal is asked for what rows do not keep: errors, reasons, hours. What has led
  * to a wait is near the end of it, for a run that waits writes little. */

@@ -5,10 +5,10 @@
 #include "workflow/definition/compile.h"
 #include "workflow/definition/function.h"
 #include "workflow/definition/priority.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/priority.h"
-#include "workflow/run/step.h"
-#include "workflow/run/value.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/eval/priority.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/value.h"
 #include "workflow/tasks/kinds.h"
 
 static enum pawl_error call_read(struct compile *compile, struct bytes node, struct task *task)

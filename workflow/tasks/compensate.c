@@ -1,5 +1,5 @@
 /* call: pawl.compensate: undoes what steps have done. */
-#include "workflow/run/compensate.h"
+#include "workflow/run/execute/compensate.h"
 #include <assert.h>
 
 #include "workflow/definition/compile.h"

@@ -1,6 +1,6 @@
 /* do: one task after the other. The workflow itself is such a list too. */
 #include "workflow/definition/compile.h"
-#include "workflow/run/advance.h"
+#include "workflow/run/execute/advance.h"
 
 static enum pawl_error do_read(struct compile *compile, struct bytes node, struct task *task)
 {

@@ -4,14 +4,14 @@
  * retry that repeats the task publishes nothing again. */
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
-#include "workflow/run/decision.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/event.h"
-#include "workflow/run/fault.h"
-#include "workflow/run/journal.h"
-#include "workflow/run/name.h"
-#include "workflow/run/value.h"
-#include "workflow/run/visit.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/events/event.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/name.h"
+#include "workflow/run/state/value.h"
+#include "workflow/run/state/visit.h"
 
 struct emit_spec {
     const struct template *with;

@@ -12,8 +12,8 @@
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
-#include "workflow/run/advance.h"
-#include "workflow/run/evaluate.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/execute/advance.h"
 #include "workflow/tasks/kinds.h"
 
 /* ---- which tasks it extends ---- */

@@ -7,10 +7,10 @@
  * 3. `while` is asked before each round, with its item, and what is not true ends the task.
  */
 #include "workflow/definition/compile.h"
-#include "workflow/run/decision.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/fault.h"
-#include "workflow/run/value.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/value.h"
 
 struct for_spec {
     const struct template *in;

@@ -1,10 +1,10 @@
 #include "workflow/tasks/foreach.h"
 
 #include "workflow/definition/compile.h"
-#include "workflow/run/decision.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/fault.h"
-#include "workflow/run/value.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/value.h"
 
 enum pawl_error foreach_read(struct compile *compile, struct bytes node, const struct task *task,
                              const char *pointer_part, struct foreach_spec *spec)

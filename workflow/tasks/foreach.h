@@ -3,7 +3,7 @@
 #ifndef PAWL_WORKFLOW_TASKS_FOREACH_H
 #define PAWL_WORKFLOW_TASKS_FOREACH_H
 
-#include "workflow/run/run.h"
+#include "workflow/run/eval/run.h"
 
 struct foreach_spec {
     bool is_endless; /* the task: nobody will see what has gathered, so only the newest is kept */

@@ -11,9 +11,9 @@
  */
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
-#include "workflow/run/decision.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/value.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/state/value.h"
 
 /* Of [what it was, [what each branch has made of it]]. What a branch left out of an object stays:
  * another one may count on it. */

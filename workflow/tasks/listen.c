@@ -13,12 +13,12 @@
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
 #include "workflow/definition/event_strategy.h"
-#include "workflow/run/advance.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/event.h"
-#include "workflow/run/listen.h"
-#include "workflow/run/listening.h"
-#include "workflow/run/value.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/events/event.h"
+#include "workflow/run/events/listen.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/state/listening.h"
+#include "workflow/run/state/value.h"
 #include "workflow/tasks/foreach.h"
 
 struct listen_spec {

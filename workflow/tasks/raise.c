@@ -1,7 +1,7 @@
 /* raise: fails with an error of the definition's own. */
 #include "workflow/definition/compile.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/fault.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/state/fault.h"
 
 static enum pawl_error raise_read(struct compile *compile, struct bytes node, struct task *task)
 {

@@ -1,8 +1,8 @@
 /* set: a value put together from expressions. */
 #include "workflow/definition/compile.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/journal.h"
-#include "workflow/run/value.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/state/value.h"
 
 static enum pawl_error set_read(struct compile *compile, struct bytes node, struct task *task)
 {

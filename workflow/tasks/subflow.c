@@ -5,12 +5,12 @@
 #include "workflow/definition/compile.h"
 #include "workflow/definition/document.h"
 #include "workflow/definition/version.h"
-#include "workflow/run/child.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/fault.h"
-#include "workflow/run/journal.h"
-#include "workflow/run/step.h"
-#include "workflow/run/value.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/execute/child.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/value.h"
 #include "workflow/tasks/kinds.h"
 
 struct subflow {

@@ -1,7 +1,7 @@
 /* switch: the first case whose condition holds says where the flow goes on. */
 #include "workflow/definition/compile.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/journal.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/evaluate.h"
 
 struct switch_case {
     struct bytes name;

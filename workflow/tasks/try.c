@@ -3,14 +3,14 @@
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/compile.h"
-#include "workflow/run/advance.h"
-#include "workflow/run/decision.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/journal.h"
-#include "workflow/run/limit.h"
-#include "workflow/run/retry.h"
-#include "workflow/run/timer_rows.h"
-#include "workflow/run/value.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/eval/retry.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/limit.h"
+#include "workflow/run/state/value.h"
 
 static enum pawl_error catch_conditions(struct compile *compile, struct bytes node,
                                         struct catch_spec *spec)

@@ -2,8 +2,8 @@
 #include <assert.h>
 
 #include "workflow/definition/compile.h"
-#include "workflow/run/evaluate.h"
-#include "workflow/run/journal.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/evaluate.h"
 
 static enum pawl_error wait_read(struct compile *compile, struct bytes node, struct task *task)
 {

@@ -1,4 +1,4 @@
-/* Batches go on: what a person asks of many runs (workflow/run/batch_step.c). A reader finds in the
+/* Batches go on: what a person asks of many runs (workflow/run/commands/batch_step.c). A reader finds in the
  * store to which runs they come in the next second; each is decided when it is its turn, like
  * everything else, and is one entry. Whoever leads next reads how far they have come.
  */

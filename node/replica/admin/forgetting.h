@@ -1,4 +1,4 @@
-/* What has ended is forgotten when its time is over (workflow/run/forget.c). A reader finds it in
+/* What has ended is forgotten when its time is over (workflow/run/control/forget.c). A reader finds it in
  * the store, piece by piece; each piece is decided like everything else, and is one entry.
  * On the same round it looks at the quotas, and counts for a new one (workflow/rows/quota.h).
  */

@@ -1,0 +1,2 @@
+pawl_room(dispatch
+  ROOMS rows proto)

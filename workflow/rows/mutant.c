@@ -1,0 +1,5 @@
+#include "workflow/rows/mutant.h"
+
+#ifdef PAWL_MUTANTS
+enum wf_mutant wf_mutant = WF_MUTANT_NONE;
+#endif

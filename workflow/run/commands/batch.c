@@ -1,0 +1,266 @@
+/* CMD_BATCH: a person has many runs asked for something, and has that wait, go on or stop. What
+ * comes to a run is decided by batch_step.c. */
+#include "workflow/run/commands/batch.h"
+
+#include <stdio.h>
+
+#include "workflow/definition/time.h"
+#include "workflow/filter/filter.h"
+#include "workflow/run/decision/audit.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/events/event.h"
+
+enum {
+    KEPT_MAX = 100, /* of one namespace; then the oldest that has ended goes */
+    RATE_USUAL = 100,
+    RATE_S_MAX = 86400,
+    INTERVAL_US_MIN = 100,
+};
+
+/* ---- rows ---- */
+
+enum pawl_error wf_batch_get(struct changes *changes, struct bytes namespace_name, struct id128 id,
+                             struct batch *batch_out)
+{
+    struct batch batch = {.key = key_name(changes->arena, namespace_name, id128_bytes(&id)),
+                          .id = id};
+    if (batch.key.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(changes_get_row(changes, TABLE_BATCH, batch.key, &schema_batch_row, &batch.row));
+    batch.progress = batch.row.end;
+    if (batch.row.end.state == 0)
+        TRY(changes_get_row(changes, TABLE_BATCH_OPEN, batch.key, &schema_batch_progress,
+                            &batch.progress));
+    *batch_out = batch;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_batch_put(struct decide *decide, struct batch *batch)
+{
+    const uint8_t state = batch->progress.state;
+    if (state == BATCH_IS_ON || state == BATCH_IS_PAUSED)
+        return changes_put_row(&decide->changes, TABLE_BATCH_OPEN, batch->key,
+                               &schema_batch_progress, &batch->progress, false);
+    batch->progress.ended_us = decide->context->now_us;
+    batch->row.end = batch->progress;
+    TRY(changes_delete(&decide->changes, TABLE_BATCH_OPEN, batch->key));
+    return changes_put_row(&decide->changes, TABLE_BATCH, batch->key, &schema_batch_row,
+                           &batch->row, false);
+}
+
+/* ---- answers ---- */
+
+/* "100/s", as people give it too. */
+static void rate_pack(struct buffer *out, const struct msg_batch *asked)
+{
+    char text[32];
+    const char unit = asked->rate_s == 60 ? 'm' : asked->rate_s == 3600 ? 'h' : 's';
+    if (asked->rate_s == 1 || unit != 's')
+        snprintf(text, sizeof text, "%u/%c", asked->rate, unit);
+    else
+        snprintf(text, sizeof text, "%u/%us", asked->rate, asked->rate_s);
+    pack_text(out, "rate");
+    pack_text(out, text);
+}
+
+static void refusals_pack(struct buffer *out, const struct list *list)
+{
+    const struct batch_refusal *refusals = list->elements;
+    pack_text(out, "refusals");
+    pack_array(out, (uint32_t)list->count);
+    for (size_t i = 0; i < list->count; i++) {
+        pack_map(out, 3);
+        pack_pair_string(out, "reason",
+                         refusals[i].reason.size > 0 ? refusals[i].reason
+                                                     : BYTES_LITERAL("other reasons"));
+        pack_pair_unsigned(out, "count", refusals[i].count);
+        pack_pair_id(out, "run", refusals[i].run);
+    }
+}
+
+void wf_batch_pack(struct buffer *out, const struct batch *batch)
+{
+    static const char *const states[] = {[BATCH_IS_ON] = "running",
+                                         [BATCH_IS_PAUSED] = "paused",
+                                         [BATCH_IS_STOPPED] = "stopped",
+                                         [BATCH_IS_DONE] = "done"};
+    const struct msg_batch *asked = &batch->row.asked;
+    const struct batch_progress *progress = &batch->progress;
+    pack_pair_id(out, "batch", batch->id);
+    pack_pair_string(out, "namespace", asked->namespace_name);
+    pack_pair_string(out, "verb", bytes_string(batch_verb(asked)));
+    pack_pair_string(out, "query", asked->query);
+    pack_pair_string(out, "version", asked->control.version);
+    rate_pack(out, asked);
+    pack_pair_string(out, "by", asked->control.by);
+    pack_pair_string(out, "reason", asked->control.reason);
+    pack_pair_string(out, "state", bytes_string(states[progress->state]));
+    time_pair_pack(out, "begunAt", batch->row.begun_us);
+    time_pair_pack(out, "endedAt", progress->ended_us);
+    pack_pair_unsigned(out, "done", progress->done_count);
+    pack_pair_unsigned(out, "passed", progress->passed_count);
+    pack_pair_unsigned(out, "refused", progress->refused_count);
+    refusals_pack(out, &progress->refusals);
+    time_pair_pack(out, "nextAt", progress->state == BATCH_IS_ON ? progress->due_us : 0);
+}
+
+static enum pawl_error answer_make(struct decide *decide, const struct batch *batch)
+{
+    const size_t begin = decide->scratch->size;
+    pack_map(decide->scratch, BATCH_PAIRS);
+    wf_batch_pack(decide->scratch, batch);
+    TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
+    return wf_request_answer_keep(decide);
+}
+
+/* ---- beginning ---- */
+
+static enum pawl_error asked_check(struct decide *decide, const struct msg_batch *asked)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    const struct filter *filter;
+    if (batch_verb(asked) == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "many runs can be asked for no such thing");
+    if (asked->query.size == 0)
+        return diag_fail(diag, PAWL_E_INVALID, "a query has to say which runs are meant");
+    if (asked->control.act == CONTROL_MIGRATE && asked->control.version.size == 0)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the version to which the runs are to come is not given");
+    if (asked->rate_s > RATE_S_MAX || batch_interval_us(asked) < INTERVAL_US_MIN)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a batch comes to 10000 runs a second at most, and to one a day at least");
+    return filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag);
+}
+
+/* The same event for all, with the batch's own id if it is given none. */
+static enum pawl_error event_make(struct decide *decide, struct id128 id, struct msg_batch *asked)
+{
+    char text[37];
+    id128_format(id, text);
+    const struct event_defaults defaults = {
+        .id = bytes_of(text, 36),
+        .source = wf_text(decide, "/%.*s", (int)asked->namespace_name.size,
+                          (const char *)asked->namespace_name.data)};
+    if (asked->event.size == 0)
+        return PAWL_OK;
+    TRY(wf_quota_payload(decide, asked->namespace_name, "the signal", asked->event));
+    return wf_event_make(decide, asked->event, &defaults, &asked->event, &decide->decision->diag);
+}
+
+/* There is room for one more. */
+static enum pawl_error room_make(struct decide *decide, struct bytes namespace_name)
+{
+    const struct view *view = decide->changes.view;
+    const struct bytes begin = key_name(decide->arena, namespace_name, bytes_of("", 0));
+    const struct bytes end = key_end(decide->arena, begin);
+    struct row *rows = arena_array(decide->arena, KEPT_MAX, sizeof *rows);
+    size_t count;
+    if (rows == NULL || begin.data == NULL || end.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(view->scan(view->self, TABLE_BATCH, begin, end, KEPT_MAX, rows, &count));
+    if (count < KEPT_MAX)
+        return PAWL_OK;
+    for (size_t i = 0; i < count; i++) {
+        struct bytes open;
+        const struct bytes key = arena_copy(decide->arena, rows[i].key);
+        const enum pawl_error error = changes_get(&decide->changes, TABLE_BATCH_OPEN, key, &open);
+        if (error == PAWL_E_NOT_FOUND)
+            return changes_delete(&decide->changes, TABLE_BATCH, key);
+        TRY(error);
+    }
+    return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                     "%d batches of this namespace have not ended: stop one of them first",
+                     KEPT_MAX);
+}
+
+static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace_name)
+{
+    struct batch batch = {
+        .id = wf_id_make(decide),
+        .row = {.asked = decide->command->batch, .begun_us = decide->context->now_us}};
+    struct msg_batch *asked = &batch.row.asked;
+    asked->namespace_name = asked->control.namespace_name = namespace_name;
+    asked->control.by = wf_asker(decide, asked->control.by);
+    asked->control.run = (struct id128){{0}};
+    asked->control.workflow_id = bytes_of(NULL, 0);
+    asked->control.is_dry_run = false;
+    asked->rate = asked->rate > 0 ? asked->rate : RATE_USUAL;
+    asked->rate_s = asked->rate_s > 0 ? asked->rate_s : 1;
+    TRY(asked_check(decide, asked));
+    TRY(event_make(decide, batch.id, asked));
+    TRY(room_make(decide, namespace_name));
+    batch.key = key_name(decide->arena, namespace_name, id128_bytes(&batch.id));
+    batch.progress = (struct batch_progress){.state = BATCH_IS_ON,
+                                             .next = run_id_bound(batch.row.begun_us, 0xff),
+                                             .due_us = batch.row.begun_us};
+    TRY(changes_put_row(&decide->changes, TABLE_BATCH, batch.key, &schema_batch_row, &batch.row,
+                        true));
+    TRY(wf_batch_put(decide, &batch));
+    TRY(wf_audit(decide, "batch-begun",
+                 wf_text(decide, "%s: %.*s", batch_verb(asked), (int)asked->query.size,
+                         (const char *)asked->query.data)));
+    return answer_make(decide, &batch);
+}
+
+/* ---- what is asked of one that has begun ---- */
+
+static enum pawl_error batch_find(struct decide *decide, struct bytes namespace_name,
+                                  struct batch *batch_out)
+{
+    char id[37];
+    id128_format(decide->command->batch.batch, id);
+    const enum pawl_error error =
+        wf_batch_get(&decide->changes, namespace_name, decide->command->batch.batch, batch_out);
+    if (error == PAWL_E_NOT_FOUND)
+        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
+                         "there is no batch %s in namespace \"%.*s\"", id, (int)namespace_name.size,
+                         (const char *)namespace_name.data);
+    return error;
+}
+
+static enum pawl_error batch_move(struct decide *decide, struct bytes namespace_name)
+{
+    static const struct {
+        uint8_t state;
+        const char *act;
+    } acts[] = {[BATCH_PAUSE] = {BATCH_IS_PAUSED, "batch-paused"},
+                [BATCH_RESUME] = {BATCH_IS_ON, "batch-resumed"},
+                [BATCH_STOP] = {BATCH_IS_STOPPED, "batch-stopped"}};
+    const uint8_t act = decide->command->batch.act;
+    char id[37];
+    struct batch batch;
+    if (act >= sizeof acts / sizeof acts[0] || acts[act].act == NULL)
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                         "a batch can be asked for no such thing");
+    TRY(batch_find(decide, namespace_name, &batch));
+    if (batch.progress.state == acts[act].state)
+        return answer_make(decide, &batch);
+    if (batch.row.end.state != 0)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the batch has ended, and cannot be changed any more");
+    batch.progress.state = acts[act].state;
+    if (act == BATCH_RESUME && batch.progress.due_us < decide->context->now_us)
+        batch.progress.due_us = decide->context->now_us; /* the pause is not made up for */
+    id128_format(batch.id, id);
+    TRY(wf_batch_put(decide, &batch));
+    TRY(wf_audit(decide, acts[act].act, wf_text(decide, "%s", id)));
+    return answer_make(decide, &batch);
+}
+
+enum pawl_error wf_batch(struct decide *decide)
+{
+    const struct msg_batch *asked = &decide->command->batch;
+    const struct bytes namespace_name =
+        asked->namespace_name.size > 0 ? asked->namespace_name : BYTES_LITERAL("default");
+    bool is_answered;
+    TRY(wf_permit(decide, namespace_name));
+    TRY(wf_request_answered(decide, &is_answered));
+    if (is_answered)
+        return PAWL_OK;
+    return asked->act == BATCH_BEGIN ? batch_begin(decide, namespace_name)
+                                     : batch_move(decide, namespace_name);
+}

@@ -1,0 +1,206 @@
+/* CMD_BATCH_STEP: a batch comes to the next run that it means. One decision asks that run, counts
+ * what came of it and moves the batch on: so no run is asked twice, and none is left out, whoever
+ * leads. */
+#include "workflow/filter/filter.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/commands/batch.h"
+#include "workflow/run/control/control.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+
+enum { REASONS_MAX = 10 };              /* that are told apart */
+#define BEHIND_US_MAX (uint64_t)1000000 /* what the rate allowed longer ago is not made up for */
+
+/* The run is still as the query wants it, and not left to its parent. */
+static enum pawl_error is_meant(struct decide *decide, const struct batch *batch,
+                                bool *is_meant_out)
+{
+    const struct batch_step *step = &decide->command->batch_step;
+    const struct filter *filter;
+    struct bytes header;
+    struct run_row row;
+    *is_meant_out = false;
+    TRY(filter_read(batch->row.asked.query, batch->row.begun_us, decide->arena, &filter, NULL));
+    const enum pawl_error error =
+        changes_get(&decide->changes, TABLE_INSTANCE, key_run(decide->arena, step->run), &header);
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK;
+    TRY(error);
+    TRY(run_row_read(header, decide->arena, &row));
+    const struct filtered run = {.row = &row, .attributes = step->attributes};
+    *is_meant_out = row.status != RUN_FORGOTTEN && !step->is_left && filter_wants(filter, &run);
+    return PAWL_OK;
+}
+
+/* An event in a history has its id where a reason would be. That is told behind it: a fork relives
+ * only what stands first in a record. */
+static enum pawl_error run_signal(struct decide *decide)
+{
+    const struct msg_batch *asked = &decide->command->batch;
+    const struct msg_control *control = &asked->control;
+    const struct journal_event sent = {.kind = EV_CONTROLLED,
+                                       .type = bytes_string(batch_verb(asked)),
+                                       .by = control->by,
+                                       .detail = control->reason};
+    struct run run;
+    bool is_known;
+    TRY(wf_run_find(decide, asked->namespace_name, control->workflow_id, control->run, &run));
+    TRY(wf_signal(decide, &run, asked->event, &sent, &is_known));
+    if (is_known)
+        return PAWL_OK;
+    if (control->reason.size > 0)
+        TRY(wf_journal(decide, &run, &sent));
+    return wf_run_finish(decide, &run);
+}
+
+/* The run waits for that child, or has failed while it did. */
+static bool is_at_child(const struct run_row *row, struct id128 child)
+{
+    const struct token_row *tokens = row->tokens.elements;
+    for (size_t i = 0; i < row->tokens.count; i++)
+        if (tokens[i].awaited.is_child && id128_equal(tokens[i].awaited.session, child))
+            return true;
+    return false;
+}
+
+/* It has failed for good: another run goes on with what it has done, or has its workflow id. */
+static enum pawl_error is_replaced(struct decide *decide, struct id128 id,
+                                   const struct run_row *row, bool *is_so_out)
+{
+    struct id128 newest;
+    *is_so_out = false;
+    if (row->status != RUN_FAULTED)
+        return PAWL_OK;
+    const enum pawl_error error =
+        find_workflow(&decide->changes, row->namespace_name, row->workflow_id, &newest);
+    *is_so_out = !id128_is_none(row->heir) || (error == PAWL_OK && !id128_equal(newest, id));
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+/* A child that has failed does not go on where its work was given up, or given to another one. */
+static enum pawl_error run_retry(struct decide *decide)
+{
+    struct run_row row, parent;
+    TRY(find_run(&decide->changes, decide->command->control.run, &row));
+    for (; row.status == RUN_FAULTED && row.parent.depth > 0; row = parent) {
+        const enum pawl_error error = find_run(&decide->changes, row.parent.run, &parent);
+        bool is_given_up = true;
+        if (error != PAWL_E_NOT_FOUND)
+            TRY(error);
+        if (error == PAWL_OK && is_at_child(&parent, row.request))
+            TRY(is_replaced(decide, row.parent.run, &parent, &is_given_up));
+        if (is_given_up)
+            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                             "the workflow that ran it has gone on or ended without it: retry it "
+                             "by itself if its work is still wanted");
+    }
+    return wf_control_once(decide);
+}
+
+/* refusal_out: why it could not be; PAWL_OK: it was. */
+static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
+                               enum pawl_error *refusal_out)
+{
+    const struct msg_batch *asked = &batch->row.asked;
+    const struct batch_step *step = &decide->command->batch_step;
+    struct command command = {.kind = CMD_CONTROL, .control = asked->control};
+    if (step->refusal != PAWL_OK) {
+        *refusal_out = (enum pawl_error)step->refusal;
+        return PAWL_OK;
+    }
+    if (asked->event.size > 0) {
+        command = (struct command){.kind = CMD_BATCH, .batch = *asked};
+        command.batch.control.run = step->run;
+        return wf_decide_if_allowed(decide, &command, run_signal, refusal_out);
+    }
+    command.control.run = step->run;
+    return wf_decide_if_allowed(decide, &command,
+                                command.control.act == CONTROL_RETRY ? run_retry : wf_control_once,
+                                refusal_out);
+}
+
+static struct batch_refusal *refusal_find(const struct list *refusals, struct bytes reason)
+{
+    struct batch_refusal *all = refusals->elements;
+    for (size_t i = 0; i < refusals->count; i++)
+        if (bytes_equal(all[i].reason, reason))
+            return &all[i];
+    return NULL;
+}
+
+static enum pawl_error refusal_count(struct decide *decide, struct batch_progress *progress,
+                                     struct bytes reason)
+{
+    struct list *refusals = &progress->refusals;
+    struct batch_refusal *refusal = refusal_find(refusals, reason);
+    progress->refused_count++;
+    if (refusal == NULL && refusals->count >= REASONS_MAX) {
+        reason = bytes_of(NULL, 0);
+        refusal = refusal_find(refusals, reason);
+    }
+    if (refusal == NULL) {
+        struct batch_refusal *all = arena_array(decide->arena, refusals->count + 1, sizeof *all);
+        if (all == NULL)
+            return PAWL_E_NO_MEMORY;
+        if (refusals->count > 0)
+            memcpy(all, refusals->elements, refusals->count * sizeof *all);
+        refusal = &all[refusals->count];
+        *refusal = (struct batch_refusal){.reason = reason, .run = decide->command->batch_step.run};
+        *refusals = (struct list){all, refusals->count + 1};
+    }
+    refusal->count++;
+    return PAWL_OK;
+}
+
+/* What is said of a refusal is the batch's to tell: the decision itself is none. */
+static struct bytes reason_take(struct decide *decide, enum pawl_error refusal)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    const char *said = diag->text[0] != '\0' ? diag->text : pawl_error_text(refusal);
+    const struct bytes reason = arena_copy(decide->arena, bytes_string(said));
+    *diag = (struct pawl_diag){.text = ""};
+    return reason;
+}
+
+static enum pawl_error run_take(struct decide *decide, struct batch *batch)
+{
+    struct batch_progress *progress = &batch->progress;
+    const uint64_t interval_us = batch_interval_us(&batch->row.asked);
+    const uint64_t behind_us = decide->context->now_us - BEHIND_US_MAX;
+    enum pawl_error refusal;
+    bool is_wanted = true; /* was found so; and what is refused may be past reading */
+    if (decide->command->batch_step.refusal == PAWL_OK)
+        TRY(is_meant(decide, batch, &is_wanted));
+    if (!is_wanted) {
+        progress->passed_count++;
+        return PAWL_OK;
+    }
+    TRY(run_ask(decide, batch, &refusal));
+    progress->due_us = (progress->due_us > behind_us ? progress->due_us : behind_us) + interval_us;
+    if (refusal != PAWL_OK)
+        return refusal_count(decide, progress, reason_take(decide, refusal));
+    progress->done_count++;
+    return PAWL_OK;
+}
+
+/* Whatever was found before the batch moved, or was told to wait, comes to nothing. */
+enum pawl_error wf_batch_step(struct decide *decide)
+{
+    const struct batch_step *step = &decide->command->batch_step;
+    struct batch batch;
+    const enum pawl_error error =
+        wf_batch_get(&decide->changes, step->namespace_name, step->batch, &batch);
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK;
+    TRY(error);
+    if (batch.progress.state != BATCH_IS_ON ||
+        (!id128_equal(batch.progress.next, step->from) && !WF_MUTANT(BATCH_UNGUARDED)))
+        return PAWL_OK;
+    if (!id128_is_none(step->run))
+        TRY(run_take(decide, &batch));
+    batch.progress.next = step->to;
+    if (step->is_last)
+        batch.progress.state = BATCH_IS_DONE;
+    return wf_batch_put(decide, &batch);
+}

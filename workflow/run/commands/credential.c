@@ -1,0 +1,203 @@
+/* CMD_CREDENTIAL and CMD_REVOKE: who may do what, in rows by the open half of a key. A name belongs
+ * to one credential at a time. What has expired is deleted when the next one is made. */
+#include "workflow/run/commands/credential.h"
+
+#include "proto/base/utf8.h"
+#include "workflow/definition/time.h"
+#include "workflow/run/decision/audit.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/request.h"
+
+enum { ROWS_PER_SCAN = 64 };
+
+/* ---- all that there are ---- */
+
+struct found {
+    size_t count;
+    struct bytes key; /* of the one with the wanted name; empty: there is none */
+};
+
+static enum pawl_error look_at(struct decide *decide, const struct row *row, struct bytes name,
+                               bool deletes_expired, struct found *found)
+{
+    struct credential_row credential;
+    const enum pawl_error error =
+        codec_decode(&schema_credential_row, row->value, decide->arena, &credential, NULL);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
+    if (deletes_expired && credential.expires_us != 0 &&
+        credential.expires_us <= decide->context->now_us)
+        return changes_delete(&decide->changes, TABLE_CREDENTIAL,
+                              arena_copy(decide->arena, row->key));
+    found->count++;
+    if (bytes_equal(credential.name, name))
+        found->key = arena_copy(decide->arena, row->key);
+    return PAWL_OK;
+}
+
+static enum pawl_error look_through(struct decide *decide, struct bytes name, bool deletes_expired,
+                                    struct found *found)
+{
+    const struct view *view = decide->changes.view;
+    struct row rows[ROWS_PER_SCAN];
+    struct bytes begin = {NULL, 0};
+    size_t count = ROWS_PER_SCAN;
+    *found = (struct found){0};
+    while (count == ROWS_PER_SCAN) {
+        TRY(view->scan(view->self, TABLE_CREDENTIAL, begin, bytes_of(NULL, 0), ROWS_PER_SCAN, rows,
+                       &count));
+        for (size_t i = 0; i < count; i++)
+            TRY(look_at(decide, &rows[i], name, deletes_expired, found));
+        if (count > 0)
+            begin = key_end(decide->arena, rows[count - 1].key);
+    }
+    return PAWL_OK;
+}
+
+/* ---- making one ---- */
+
+/* As such: an administrator needs no token to let nodes in. */
+static bool has_join(const struct list *rights)
+{
+    const struct right *right = rights->elements;
+    for (size_t i = 0; i < rights->count; i++)
+        if (right[i].verb == VERB_JOIN)
+            return true;
+    return false;
+}
+
+static enum pawl_error credential_check(struct decide *decide)
+{
+    const struct msg_credential *credential = &decide->command->credential;
+    const bool is_token = credential->kind == CREDENTIAL_TOKEN;
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (!utf8_is_name(credential->name))
+        return diag_fail(diag, PAWL_E_INVALID, "a credential's name has 1 to %d bytes of text",
+                         NAME_BYTES_MAX);
+    if (credential->key.size != KEY_BYTES)
+        return diag_fail(diag, PAWL_E_INVALID, "the open half of a key has %d bytes", KEY_BYTES);
+    if (credential->kind < CREDENTIAL_PERSON || credential->kind > CREDENTIAL_TOKEN)
+        return diag_fail(diag, PAWL_E_INVALID, "there is no such kind of credential");
+    TRY(rights_check(&credential->rights, diag));
+    if (is_token != has_join(&credential->rights) || (is_token && credential->rights.count > 1) ||
+        (!is_token && credential->nodes.count > 0))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "nodes join with a token, which is good for nothing else: pawl cluster "
+                         "token create");
+    return PAWL_OK;
+}
+
+static enum pawl_error answer_make(struct decide *decide, const struct credential_row *row)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    pack_map(out, 2);
+    pack_pair_string(out, "name", row->name);
+    pack_text(out, "expiresAt");
+    if (row->expires_us != 0)
+        time_pack(row->expires_us, out);
+    else
+        pack_null(out);
+    return wf_scratch_take(decide, begin, &decide->decision->answer);
+}
+
+static enum pawl_error room_find(struct decide *decide)
+{
+    const struct msg_credential *credential = &decide->command->credential;
+    struct pawl_diag *diag = &decide->decision->diag;
+    struct found found;
+    struct bytes value;
+    TRY(look_through(decide, credential->name, true, &found));
+    if (found.key.size > 0)
+        return diag_fail(diag, PAWL_E_EXISTS, "there is a credential \"%.*s\" already",
+                         (int)credential->name.size, (const char *)credential->name.data);
+    if (found.count >= CREDENTIALS_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "there are %d credentials; delete some first",
+                         CREDENTIALS_MAX);
+    const enum pawl_error error = changes_get(&decide->changes, TABLE_CREDENTIAL,
+                                              arena_copy(decide->arena, credential->key), &value);
+    if (error == PAWL_OK)
+        return diag_fail(diag, PAWL_E_EXISTS, "another credential has this key already");
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+/* Its rights, as they would be given. */
+static struct bytes told(struct decide *decide, const struct msg_credential *credential)
+{
+    const struct right *rights = credential->rights.elements;
+    const size_t begin = decide->scratch->size;
+    struct bytes text = {NULL, 0};
+    buffer_append(decide->scratch, credential->name.data, credential->name.size);
+    for (size_t i = 0; i < credential->rights.count; i++) {
+        buffer_append(decide->scratch, i == 0 ? ": " : ",", i == 0 ? 2 : 1);
+        right_write(&rights[i], decide->scratch);
+    }
+    return wf_scratch_take(decide, begin, &text) == PAWL_OK ? text : credential->name;
+}
+
+enum pawl_error wf_credential(struct decide *decide)
+{
+    const struct msg_credential *given = &decide->command->credential;
+    const uint64_t now_us = decide->context->now_us;
+    const struct credential_row *by = decide->context->by;
+    bool is_done;
+    TRY(credential_check(decide));
+    TRY(wf_request_answered(decide, &is_done));
+    if (is_done)
+        return PAWL_OK;
+    TRY(room_find(decide));
+    const struct credential_row row = {.name = given->name,
+                                       .kind = given->kind,
+                                       .rights = given->rights,
+                                       .created_us = now_us,
+                                       .expires_us =
+                                           given->life_ms == 0 ? 0 : now_us + given->life_ms * 1000,
+                                       .created_by = by != NULL ? by->name : bytes_of(NULL, 0),
+                                       .nodes = given->nodes};
+    TRY(changes_put_row(&decide->changes, TABLE_CREDENTIAL, arena_copy(decide->arena, given->key),
+                        &schema_credential_row, &row, true));
+    TRY(wf_audit(decide, given->kind == CREDENTIAL_TOKEN ? "token-created" : "credential-created",
+                 told(decide, given)));
+    TRY(answer_make(decide, &row));
+    return wf_request_answer_keep(decide);
+}
+
+/* ---- deleting one ---- */
+
+enum pawl_error wf_revoke(struct decide *decide)
+{
+    const struct bytes name = decide->command->revoke.name;
+    struct found found;
+    bool is_done;
+    TRY(wf_request_answered(decide, &is_done));
+    if (is_done)
+        return PAWL_OK;
+    TRY(look_through(decide, name, false, &found));
+    if (found.key.size == 0)
+        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
+                         "there is no credential \"%.*s\"", (int)name.size,
+                         (const char *)name.data);
+    TRY(changes_delete(&decide->changes, TABLE_CREDENTIAL, found.key));
+    TRY(wf_audit(decide, "credential-deleted", name));
+    TRY(answer_make(decide, &(struct credential_row){.name = name}));
+    return wf_request_answer_keep(decide);
+}
+
+/* ---- a token lets a node in ---- */
+
+enum pawl_error wf_token_redeem(struct decide *decide, struct bytes key, struct id128 joined)
+{
+    struct credential_row row;
+    const enum pawl_error error =
+        changes_get_row(&decide->changes, TABLE_CREDENTIAL, arena_copy(decide->arena, key),
+                        &schema_credential_row, &row);
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK;
+    TRY(error);
+    if (row.kind != CREDENTIAL_TOKEN || row.nodes.count > 0 || !id128_is_none(row.joined))
+        return PAWL_OK;
+    row.joined = joined;
+    return changes_put_row(&decide->changes, TABLE_CREDENTIAL, arena_copy(decide->arena, key),
+                           &schema_credential_row, &row, false);
+}

@@ -1,0 +1,208 @@
+/* Deploying a definition. A version never changes once it is there; deploying the same document
+ * again is no change. */
+#include "workflow/run/commands/schedule.h"
+#include "workflow/run/decision/audit.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/eval/heavy.h"
+#include "workflow/run/throttle/declared.h"
+
+#include "workflow/definition/connector.h"
+#include "workflow/definition/limit.h"
+#include "workflow/definition/node.h"
+#include "workflow/definition/version.h"
+
+static void warning_pack(struct buffer *buffer, const struct pawl_diag *diag)
+{
+    pack_map(buffer, 3);
+    pack_text(buffer, "line");
+    pack_integer(buffer, diag->line);
+    pack_text(buffer, "column");
+    pack_integer(buffer, diag->column);
+    pack_text(buffer, "text");
+    pack_text(buffer, diag->text);
+}
+
+static bool is_called_before(const struct definition *definition, uint32_t task)
+{
+    for (uint32_t i = 1; i < task; i++)
+        if (bytes_equal(definition->tasks[i]->call_type, definition->tasks[task]->call_type))
+            return true;
+    return false;
+}
+
+/* Whoever writes `call: http` expects it to be carried out. Workers of one's own may come later. */
+static uint32_t unserved_pack(struct decide *decide, const struct definition *definition,
+                              struct buffer *buffer)
+{
+    const struct bytes space = definition->namespace_name;
+    uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
+    uint32_t count = 0;
+    for (uint32_t i = 1; i < definition->task_count; i++) {
+        const struct bytes type = definition->tasks[i]->call_type;
+        struct pawl_diag diag = {.line = 0};
+        if (!connector_is_named(type) || is_called_before(definition, i) ||
+            dispatch_serves(decide->context->dispatch, step_type_name(space, type, room)))
+            continue;
+        (void)diag_fail(&diag, PAWL_OK, "nobody serves '%.*s' in namespace %.*s yet%s",
+                        (int)type.size, (const char *)type.data, (int)space.size,
+                        (const char *)space.data,
+                        connector_is_served(type) ? "; pawl connect does" : "");
+        warning_pack(buffer, &diag);
+        count++;
+    }
+    return count;
+}
+
+static enum pawl_error dissents_pack(struct decide *decide, const struct definition *definition,
+                                     struct buffer *buffer, uint32_t *count)
+{
+    struct node_pairs pairs = node_pairs_of(limits_declared(definition->value));
+    struct node_pair pair;
+    while (node_pair_next(&pairs, &pair)) {
+        struct pawl_diag dissent;
+        TRY(wf_limits_dissent(decide, definition, pair.key, pair.value, &dissent));
+        if (dissent.text[0] == '\0')
+            continue;
+        warning_pack(buffer, &dissent);
+        ++*count;
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error answer_make(struct decide *decide, const struct definition *definition,
+                                   bool is_existing)
+{
+    struct buffer *buffer = decide->scratch;
+    struct bytes more = {NULL, 0}; /* warnings that only a cluster can give */
+    size_t begin = buffer->size, count;
+    const struct definition_warning *warnings = definition_warnings(definition, &count);
+    uint32_t more_count = unserved_pack(decide, definition, buffer);
+    TRY(dissents_pack(decide, definition, buffer, &more_count));
+    if (more_count > 0)
+        TRY(wf_scratch_take(decide, begin, &more));
+    pack_map(buffer, 5);
+    pack_pair_string(buffer, "namespace", definition->namespace_name);
+    pack_pair_string(buffer, "name", definition->name);
+    pack_pair_string(buffer, "version", definition->version);
+    pack_text(buffer, "existing");
+    pack_bool(buffer, is_existing);
+    pack_text(buffer, "warnings");
+    pack_array(buffer, (uint32_t)count + more_count);
+    for (size_t i = 0; i < count; i++)
+        warning_pack(buffer, &warnings[i].diag);
+    buffer_append(buffer, more.data, more.size);
+    return wf_scratch_take(decide, begin, &decide->decision->answer);
+}
+
+static enum pawl_error definition_put(struct decide *decide, const struct definition *definition)
+{
+    struct definition_row row = {.value = definition->value,
+                                 .deployed_us = decide->context->now_us};
+    TRY(changes_put_row(&decide->changes, TABLE_DEFINITION,
+                        key_definition(decide->arena, definition->namespace_name, definition->name,
+                                       definition->version),
+                        &schema_definition_row, &row, true));
+    const struct bytes what =
+        wf_text(decide, "%.*s/%.*s %.*s", (int)definition->namespace_name.size,
+                (const char *)definition->namespace_name.data, (int)definition->name.size,
+                (const char *)definition->name.data, (int)definition->version.size,
+                (const char *)definition->version.data);
+    struct journal_event event = {.kind = EV_DEFINITION_DEPLOYED, .detail = what};
+    TRY(wf_journal_cluster(decide, &event));
+    return wf_audit(decide, "definition-deployed", what);
+}
+
+/* A release before every pre-release, which nobody gets who does not ask for it. */
+static bool is_newer(struct bytes version, struct bytes latest)
+{
+    const bool is_release = version_is_release(version);
+    if (is_release != version_is_release(latest))
+        return is_release;
+    return version_compare(version, latest) > 0;
+}
+
+/* The newest version is the highest release, whenever it came. */
+static enum pawl_error latest_put(struct decide *decide, const struct definition *definition)
+{
+    struct bytes key = key_name(decide->arena, definition->namespace_name, definition->name);
+    struct bytes latest = {NULL, 0};
+    enum pawl_error error = changes_get(&decide->changes, TABLE_LATEST, key, &latest);
+    if (error == PAWL_OK && !is_newer(definition->version, latest))
+        return PAWL_OK;
+    if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
+        return error;
+    if (version_is_release(definition->version)) {
+        TRY(wf_schedule_adopt(decide, definition));
+        TRY(wf_limits_declare(decide, definition, latest));
+    }
+    struct bytes version = arena_copy(decide->arena, definition->version);
+    if (version.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    return changes_put(&decide->changes, TABLE_LATEST, key, version);
+}
+
+static enum pawl_error deploy_new(struct decide *decide, const struct definition *definition)
+{
+    struct definition_row row;
+    struct bytes key = key_definition(decide->arena, definition->namespace_name, definition->name,
+                                      definition->version);
+    enum pawl_error error =
+        changes_get_row(&decide->changes, TABLE_DEFINITION, key, &schema_definition_row, &row);
+    if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
+        return error;
+    bool is_existing = error == PAWL_OK;
+    if (is_existing && !bytes_equal(row.value, definition->value))
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_EXISTS,
+            "version %.*s of '%.*s' is deployed with another content; raise the version",
+            (int)definition->version.size, (const char *)definition->version.data,
+            (int)definition->name.size, (const char *)definition->name.data);
+    TRY(latest_put(decide, definition));
+    if (!is_existing)
+        TRY(definition_put(decide, definition));
+    TRY(answer_make(decide, definition, is_existing));
+    struct request_row request = {.answer = decide->decision->answer};
+    TRY(wf_request_keep(decide, &request));
+    return wf_request_expire(decide, decide->command->request);
+}
+
+/* What is deployed already may come again, whatever is checked since. Else the text is refused. */
+static enum pawl_error refusal_check(struct decide *decide, const struct computation *read)
+{
+    const struct definition *known = read->definition;
+    struct definition_row row;
+    enum pawl_error error =
+        known != NULL ? wf_permit(decide, known->namespace_name) : PAWL_E_NOT_FOUND;
+    if (error == PAWL_OK)
+        error = changes_get_row(
+            &decide->changes, TABLE_DEFINITION,
+            key_definition(decide->arena, known->namespace_name, known->name, known->version),
+            &schema_definition_row, &row);
+    if (error != PAWL_E_NOT_FOUND && (error != PAWL_OK || bytes_equal(row.value, known->value)))
+        return error;
+    decide->decision->diag = read->diag;
+    return read->error;
+}
+
+/* Whose a text is, nobody knows before it is read: all of them wait as those of one namespace. */
+enum pawl_error wf_deploy(struct decide *decide)
+{
+    const struct computation *read;
+    bool is_answered;
+    TRY(wf_request_answered(decide, &is_answered));
+    if (is_answered)
+        return PAWL_OK;
+    TRY(wf_heavy_compiled(decide, COMPUTE_SOURCE, BYTES_LITERAL(""), decide->command->deploy.source,
+                          &read));
+    if (read->error != PAWL_OK)
+        TRY(refusal_check(decide, read));
+    TRY(wf_permit(decide, read->definition->namespace_name));
+    if (read->definition->level > decide->context->level)
+        return diag_fail(&decide->decision->diag, PAWL_E_VERSION,
+                         "not all nodes run the release that knows this: upgrade them first");
+    return deploy_new(decide, read->definition);
+}

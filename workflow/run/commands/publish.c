@@ -1,0 +1,105 @@
+/* Publishing an event: for all who listen in a namespace, or for one run alone. */
+#include "workflow/run/control/control.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/events/event.h"
+#include "workflow/run/execute/look.h"
+
+static enum pawl_error publish_check(struct decide *decide)
+{
+    const struct msg_publish *publish = &decide->command->publish;
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (publish->is_for_run && id128_is_none(publish->run) && publish->workflow_id.size == 0)
+        return diag_fail(diag, PAWL_E_INVALID, "neither a run nor a workflow id is given");
+    if (publish->keep_ms > EVENT_KEPT_MS_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "an event can be kept for %d days at most",
+                         (int)(EVENT_KEPT_MS_MAX / (24 * 3600 * 1000)));
+    return PAWL_OK;
+}
+
+/* `known`: it had come before, and nothing has happened now. */
+static enum pawl_error answer_make(struct decide *decide, struct bytes event, bool is_known,
+                                   const struct run *run)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    pack_map(out, run != NULL ? 5 : 3);
+    pack_pair_string(out, "id", value_map_string(event, BYTES_LITERAL("id")));
+    pack_pair_string(out, "source", value_map_string(event, BYTES_LITERAL("source")));
+    pack_text(out, "known");
+    pack_bool(out, is_known);
+    if (run != NULL) {
+        pack_pair_id(out, "run", run->id);
+        pack_pair_string(out, "workflowId", run->row.workflow_id);
+    }
+    TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
+    return wf_request_answer_keep(decide);
+}
+
+enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
+                          const struct journal_event *sent, bool *is_known_out)
+{
+    TRY(wf_event_is_had(decide, run, event, is_known_out)); /* also by one that has ended since */
+    if (*is_known_out)
+        return PAWL_OK;
+    if (!run_status_is_open(run->row.status))
+        return wf_refuse_ended(decide, run);
+    TRY(wf_run_define(decide, run));
+    return wf_event_receive(decide, run, event, sent, is_known_out);
+}
+
+static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_name,
+                                  struct bytes event)
+{
+    const struct msg_publish *publish = &decide->command->publish;
+    const struct journal_event sent = {.by = wf_asker(decide, publish->by),
+                                       .session = decide->command->session};
+    struct run run;
+    bool is_known;
+    TRY(wf_run_find(decide, namespace_name, publish->workflow_id, publish->run, &run));
+    TRY(wf_signal(decide, &run, event, &sent, &is_known));
+    if (!is_known)
+        TRY(wf_quota_payload(decide, namespace_name, "the signal", publish->event));
+    TRY(answer_make(decide, event, is_known, &run));
+    return is_known ? PAWL_OK : wf_run_finish(decide, &run);
+}
+
+/* The namespace is the source of what names none. */
+static enum pawl_error event_take(struct decide *decide, struct bytes namespace_name,
+                                  struct bytes *event_out)
+{
+    char id[37];
+    id128_format(decide->command->request, id);
+    const struct event_defaults defaults = {
+        .id = bytes_of(id, 36),
+        .source =
+            wf_text(decide, "/%.*s", (int)namespace_name.size, (const char *)namespace_name.data)};
+    return wf_event_make(decide, decide->command->publish.event, &defaults, event_out,
+                         &decide->decision->diag);
+}
+
+enum pawl_error wf_publish(struct decide *decide)
+{
+    const struct msg_publish *publish = &decide->command->publish;
+    const uint64_t keep_ms = publish->keep_ms > 0 ? publish->keep_ms : EVENT_KEPT_MS;
+    const struct bytes namespace_name =
+        publish->namespace_name.size > 0 ? publish->namespace_name : BYTES_LITERAL("default");
+    struct bytes event;
+    bool is_answered, is_known;
+    TRY(publish_check(decide));
+    TRY(wf_permit(decide, namespace_name));
+    TRY(wf_request_answered(decide, &is_answered));
+    if (is_answered)
+        return PAWL_OK;
+    TRY(event_take(decide, namespace_name, &event));
+    if (publish->is_for_run)
+        return run_signal(decide, namespace_name, event);
+    TRY(wf_event_publish(decide, namespace_name, event, keep_ms * 1000, &is_known,
+                         &decide->decision->diag));
+    if (!is_known)
+        TRY(wf_quota_payload(decide, namespace_name, "the event", publish->event));
+    return answer_make(decide, event, is_known, NULL);
+}

@@ -1,0 +1,93 @@
+/* Rules for how long runs are kept that have ended. A run finds them when it ends; those that had
+ * ended before are found beside the loop, and come here in pieces. */
+#include "workflow/run/decision/audit.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/state/retention.h"
+
+enum {
+    RULES_MAX = 256, /* of one namespace */
+    KEEP_S_MIN = 10, /* whoever waits for a result can ask for it */
+};
+#define KEEP_S_MAX ((uint64_t)100 * 366 * 86400)
+
+static enum pawl_error wanted_check(struct decide *decide)
+{
+    const struct msg_retention *wanted = &decide->command->retention;
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (wanted->keep_s != 0 && (wanted->keep_s < KEEP_S_MIN || wanted->keep_s > KEEP_S_MAX))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "what has ended is kept for ten seconds at least, and for a hundred years "
+                         "at most, or for ever");
+    return PAWL_OK;
+}
+
+/* The rules with the one that is wanted, in its place or behind the others. */
+static enum pawl_error rules_make(struct decide *decide, const struct list *before,
+                                  struct list *rules_out)
+{
+    const struct msg_retention *wanted = &decide->command->retention;
+    const struct retention_rule *old = before->elements;
+    struct retention_rule *rules = arena_array(decide->arena, before->count + 1, sizeof *rules);
+    size_t count = 0;
+    if (rules == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < before->count; i++)
+        if (!bytes_equal(old[i].definition, wanted->definition))
+            rules[count++] = old[i];
+    if (!wanted->is_removed)
+        rules[count++] = (struct retention_rule){.definition = wanted->definition,
+                                                 .keep_us = wanted->keep_s * 1000000};
+    if (count > RULES_MAX)
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "a namespace can have at most %d rules", RULES_MAX);
+    *rules_out = (struct list){rules, count};
+    return PAWL_OK;
+}
+
+enum pawl_error wf_retain(struct decide *decide)
+{
+    struct retention_row row;
+    struct bytes namespace_name = decide->command->retention.namespace_name;
+    bool is_answered;
+    if (namespace_name.size == 0)
+        namespace_name = BYTES_LITERAL("default");
+    TRY(wf_permit(decide, namespace_name));
+    TRY(wanted_check(decide));
+    TRY(wf_request_answered(decide, &is_answered));
+    if (is_answered)
+        return PAWL_OK; /* others may have changed the rules since */
+    TRY(wf_retention_get(decide, namespace_name, &row));
+    TRY(rules_make(decide, &row.rules, &row.rules));
+    TRY(wf_audit(decide, "retention-changed", namespace_name));
+    row.set_us = decide->context->now_us;
+    row.seen = (struct id128){{0}};
+    row.is_in_force = false;
+    const size_t begin = decide->scratch->size;
+    wf_retention_pack(decide->scratch, namespace_name, &row);
+    TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
+    TRY(changes_put_row(&decide->changes, TABLE_RETENTION,
+                        arena_copy(decide->arena, namespace_name), &schema_retention_row, &row,
+                        false));
+    return wf_request_answer_keep(decide);
+}
+
+enum pawl_error wf_retain_ended(struct decide *decide)
+{
+    const struct ended *ended = &decide->command->ended;
+    const struct ended_run *runs = ended->runs.elements;
+    struct retention_row row;
+    TRY(wf_retention_get(decide, ended->namespace_name, &row));
+    if (row.set_us != ended->set_us || row.is_in_force)
+        return PAWL_OK; /* other rules apply now, from the first run on */
+    for (size_t i = 0; i < ended->runs.count; i++)
+        TRY(wf_expiry_put(decide, runs[i].run,
+                          wf_retention_ends_us(&row, runs[i].definition, runs[i].ended_us)));
+    row.seen = ended->is_last ? (struct id128){{0}} : ended->seen;
+    row.is_in_force = ended->is_last;
+    return changes_put_row(&decide->changes, TABLE_RETENTION,
+                           arena_copy(decide->arena, ended->namespace_name), &schema_retention_row,
+                           &row, false);
+}

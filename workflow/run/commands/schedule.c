@@ -1,0 +1,398 @@
+/* Runs that begin by themselves, when the schedule of their definition says so.
+ *
+ * 1. A schedule is that of the newest release, and has one row. While releases agree on the
+ * interval it goes on as it was.
+ * 2. Each time, and each event, has a workflow id and a request id of its own: nothing begins twice
+ * for it.
+ * 3. What was missed is counted, and begun only by a backfill.
+ */
+#include "workflow/run/commands/schedule.h"
+
+#include "proto/base/utf8.h"
+#include "workflow/definition/time.h"
+#include "workflow/run/decision/audit.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/decision/sum.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/cache.h"
+#include "workflow/run/events/event.h"
+#include "workflow/run/events/schedule_events.h"
+#include "workflow/run/events/topics.h"
+
+/* One in use: its row, and what its definition says. */
+struct plan {
+    struct schedule_place place;
+    struct schedule_row row;
+    const struct schedule *schedule;
+    struct zone zone;
+};
+
+/* ---- its definition ---- */
+
+/* Of nodes that lead one after the other some may not know the zone: the row does. */
+static enum pawl_error zone_get(struct decide *decide, struct plan *plan)
+{
+    const struct schedule *schedule = plan->schedule;
+    const struct zones *zones = engine_zones(decide->engine);
+    plan->zone = (struct zone){.has_summer = false};
+    if (zones == NULL)
+        return PAWL_OK;
+    if (zone_find(zones, schedule->zone, &plan->zone)) {
+        plan->row.zone = zone_rule(zones, schedule->zone);
+        return PAWL_OK;
+    }
+    if (plan->row.zone.size > 0 && zone_find(NULL, plan->row.zone, &plan->zone))
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                     "there is no time zone '%.*s': it is called as in Europe/Berlin, and the node "
+                     "needs the package tzdata to know it",
+                     (int)schedule->zone.size, (const char *)schedule->zone.data);
+}
+
+/* PAWL_E_NOT_FOUND: it has no schedule. */
+static enum pawl_error plan_get(struct decide *decide, const struct schedule_place *place,
+                                struct plan *plan)
+{
+    const struct definition *definition;
+    plan->place = *place;
+    TRY(wf_schedule_get(decide, place, &plan->row));
+    const struct run_row run = {.namespace_name = place->namespace_name,
+                                .definition = place->name,
+                                .version = plan->row.version};
+    TRY(wf_version_get(decide, &run, &definition));
+    plan->schedule = definition->schedule;
+    if (plan->schedule == NULL)
+        return PAWL_E_CORRUPT;
+    return zone_get(decide, plan);
+}
+
+static uint64_t next_us(const struct plan *plan, uint64_t after_us)
+{
+    const uint64_t next =
+        schedule_next_us(plan->schedule, &plan->zone, plan->row.begun_us, after_us);
+    return next == UINT64_MAX ? 0 : next;
+}
+
+enum pawl_error wf_schedule_adopt(struct decide *decide, const struct definition *definition)
+{
+    const struct schedule *schedule = definition->schedule;
+    const uint64_t now_us = decide->context->now_us;
+    struct plan plan = {.place = {definition->namespace_name, definition->name},
+                        .schedule = schedule};
+    const enum pawl_error error = wf_schedule_get(decide, &plan.place, &plan.row);
+    if (error == PAWL_E_NOT_FOUND)
+        plan.row = (struct schedule_row){.id = wf_id_make(decide)};
+    else
+        TRY(error);
+    TRY(wf_schedule_listen(decide, &plan.place, &plan.row, schedule));
+    if (schedule == NULL) {
+        TRY(wf_schedule_arm(decide, &plan.place, &plan.row, 0));
+        return error == PAWL_E_NOT_FOUND
+                   ? PAWL_OK
+                   : changes_delete(
+                         &decide->changes, TABLE_SCHEDULE,
+                         key_name(decide->arena, plan.place.namespace_name, plan.place.name));
+    }
+    plan.row.zone = bytes_of(NULL, 0); /* of another zone, perhaps */
+    TRY(zone_get(decide, &plan));
+    plan.row.version = definition->version;
+    const bool is_waiting = plan.row.next_us == 0; /* for the end of a run */
+    const bool goes_on = plan.row.begun_us != 0 && plan.row.interval_us == schedule->interval_us &&
+                         schedule->interval_us != 0 &&
+                         (!is_waiting || schedule->kind == SCHEDULE_AFTER);
+    if (!goes_on) {
+        plan.row.begun_us = now_us;
+        plan.row.interval_us = schedule->interval_us;
+        TRY(wf_schedule_arm(decide, &plan.place, &plan.row,
+                            schedule->kind == SCHEDULE_AFTER ? now_us + schedule->interval_us
+                                                             : next_us(&plan, now_us)));
+    }
+    return wf_schedule_put(decide, &plan.place, &plan.row);
+}
+
+/* ---- beginning runs ---- */
+
+/* What a run begins for, and what that makes of it. */
+struct beginning {
+    struct bytes cause; /* of one schedule no two have the same */
+    struct bytes workflow_id, input;
+};
+
+/* refusal_out: why it has not begun, as the diag says. */
+static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
+                                 const struct beginning *beginning, enum pawl_error *refusal_out)
+{
+    const struct command start = {.kind = CMD_START,
+                                  .request = wf_schedule_request(plan->row.id, beginning->cause),
+                                  .is_scheduled = true,
+                                  .start = {.namespace_name = plan->place.namespace_name,
+                                            .definition = plan->place.name,
+                                            .version = plan->row.version,
+                                            .workflow_id = beginning->workflow_id,
+                                            .input = beginning->input}};
+    const size_t change_count = decide->changes.count;
+    TRY(wf_decide_if_allowed(decide, &start, wf_start, refusal_out));
+    if (*refusal_out == PAWL_OK && decide->changes.count == change_count)
+        *refusal_out = diag_fail(&decide->decision->diag, PAWL_E_EXISTS,
+                                 "a run has begun at this very moment: nothing was done");
+    if (*refusal_out != PAWL_OK)
+        return PAWL_OK;
+    const struct bytes run = value_map_string(decide->decision->answer, BYTES_LITERAL("run"));
+    plan->row.started_count++;
+    return id128_parse(run, &plan->row.last_run) ? PAWL_OK : PAWL_E_INTERNAL;
+}
+
+/* Called after the moment that it is for. */
+static enum pawl_error run_begin_at(struct decide *decide, struct plan *plan, uint64_t at_us,
+                                    enum pawl_error *refusal_out)
+{
+    char at[25];
+    uint8_t cause[8];
+    time_format(at_us, at);
+    be64_put(cause, at_us);
+    const struct beginning beginning = {.cause = bytes_of(cause, sizeof cause),
+                                        .workflow_id =
+                                            wf_text(decide, "%.*s@%s", (int)plan->place.name.size,
+                                                    (const char *)plan->place.name.data, at),
+                                        .input = plan->schedule->input};
+    return run_begin(decide, plan, &beginning, refusal_out);
+}
+
+static enum pawl_error missed_count(struct decide *decide, struct plan *plan,
+                                    enum pawl_error refusal)
+{
+    plan->row.missed_count += refusal != PAWL_OK;
+    return refusal == PAWL_E_QUOTA ? wf_quota_miss(decide, plan->place.namespace_name) : PAWL_OK;
+}
+
+/* The time has come. What is due much later than it should be is passed over, at once. */
+static enum pawl_error time_take(struct decide *decide, struct plan *plan, uint64_t due_us)
+{
+    const uint64_t now_us = decide->context->now_us, late_us = plan->schedule->late_us;
+    const uint64_t oldest_us = now_us > late_us ? now_us - late_us : 0;
+    const bool is_after = plan->schedule->kind == SCHEDULE_AFTER;
+    enum pawl_error refusal = PAWL_E_NOT_READY;
+    bool is_open = false;
+    if (plan->schedule->skips)
+        TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
+    if (!plan->row.is_paused && !is_open && (is_after || due_us >= oldest_us))
+        TRY(run_begin_at(decide, plan, due_us, &refusal));
+    TRY(missed_count(decide, plan, refusal));
+    if (!is_after)
+        return wf_schedule_arm(decide, &plan->place, &plan->row,
+                               next_us(plan, due_us > oldest_us ? due_us : oldest_us));
+    /* If it does not run it has ended already, or did not begin. */
+    TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
+    return wf_schedule_arm(decide, &plan->place, &plan->row,
+                           is_open ? 0 : now_us + plan->row.interval_us);
+}
+
+/* ---- events ---- */
+
+/* Called after its event. Somebody else may run under that name, or it may be too long for one:
+ * then the request serves as name. */
+static enum pawl_error run_begin_with(struct decide *decide, struct plan *plan,
+                                      const struct heard *heard, struct bytes input,
+                                      enum pawl_error *refusal_out)
+{
+    const struct id128 owner = wf_event_owner(heard->number, 0);
+    const struct bytes id = value_map_string(heard->event, BYTES_LITERAL("id"));
+    struct beginning beginning = {.cause = id128_bytes(&owner),
+                                  .workflow_id =
+                                      wf_text(decide, "%.*s@%.*s", (int)plan->place.name.size,
+                                              (const char *)plan->place.name.data, (int)id.size,
+                                              (const char *)id.data),
+                                  .input = input};
+    if (!utf8_is_name(beginning.workflow_id))
+        beginning.workflow_id = bytes_of(NULL, 0);
+    TRY(run_begin(decide, plan, &beginning, refusal_out));
+    if (*refusal_out != PAWL_E_EXISTS || beginning.workflow_id.size == 0)
+        return PAWL_OK;
+    beginning.workflow_id = bytes_of(NULL, 0);
+    return run_begin(decide, plan, &beginning, refusal_out);
+}
+
+/* PAWL_E_QUOTA: nothing was done, and the event has time to wait for room. */
+static enum pawl_error event_take(struct decide *decide, struct plan *plan,
+                                  const struct heard *heard, struct gathering *gathering)
+{
+    enum pawl_error refusal = PAWL_E_NOT_READY;
+    bool is_open = false;
+    TRY(wf_schedule_gather(decide, heard, gathering));
+    if (gathering->input.size == 0)
+        return PAWL_OK;
+    if (plan->schedule->skips)
+        TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
+    if (!plan->row.is_paused && !is_open)
+        TRY(run_begin_with(decide, plan, heard, gathering->input, &refusal));
+    if (refusal == PAWL_E_QUOTA)
+        TRY(wf_schedule_gathering_end(decide, plan->place.namespace_name, gathering));
+    if (decide->context->now_us < gathering->until_us)
+        return refusal;
+    TRY(missed_count(decide, plan, refusal));
+    TRY(wf_schedule_gathered(decide, plan->place.namespace_name, gathering));
+    return wf_schedule_put(decide, &plan->place, &plan->row);
+}
+
+/* Its last try is when its time is over. */
+static enum pawl_error hear_later(struct decide *decide, const struct timer_row *timer,
+                                  uint64_t until_us)
+{
+    struct id128 owner;
+    uint64_t due_us;
+    uint32_t number;
+    if (!key_timer_parse(decide->command->timer_key, &due_us, &owner, &number))
+        return PAWL_E_CORRUPT;
+    TRY(wf_quota_wait(decide, timer->errand.namespace_name, until_us, &due_us));
+    return wf_timer_row_put(decide, due_us, owner, number, timer);
+}
+
+enum pawl_error wf_schedule_hear(struct decide *decide, const struct timer_row *timer)
+{
+    const struct schedule_place place = {timer->errand.namespace_name, timer->errand.type};
+    struct gathering gathering = {.count = 0};
+    struct heard heard = {.place = &place};
+    struct plan plan;
+    TRY(wf_event_told(decide, timer->row, &heard.number, &heard.event));
+    const enum pawl_error error = plan_get(decide, &place, &plan);
+    if (error != PAWL_E_NOT_FOUND) /* else a later release has none */
+        TRY(error);
+    if (error == PAWL_OK && plan.schedule->kind == SCHEDULE_ON &&
+        heard.number.index > plan.row.since_index) {
+        heard.id = plan.row.id;
+        heard.schedule = plan.schedule;
+        const enum pawl_error taken = event_take(decide, &plan, &heard, &gathering);
+        if (taken == PAWL_E_QUOTA)
+            return hear_later(decide, timer, gathering.until_us);
+        TRY(taken);
+    }
+    return wf_event_heard(decide, timer->row,
+                          gathering.waits.question != 0 ? &gathering.waits : NULL);
+}
+
+/* ---- backfill ---- */
+
+static enum pawl_error fill_arm(struct decide *decide, const struct plan *plan, uint64_t due_us)
+{
+    const struct timer_row timer = {
+        .kind = TIMER_SCHEDULE,
+        .errand = {.namespace_name = plan->place.namespace_name, .type = plan->place.name}};
+    return changes_put_row(&decide->changes, TABLE_TIMER,
+                           key_timer(decide->arena, due_us, plan->row.id, SCHEDULE_FILL_TIMER),
+                           &schema_timer_row, &timer, false);
+}
+
+/* One run at a time, so that others have their turn. */
+static enum pawl_error fill_on(struct decide *decide, struct plan *plan)
+{
+    const uint64_t at_us = next_us(plan, plan->row.filled_us);
+    enum pawl_error refusal;
+    if (at_us == 0 || at_us >= plan->row.fill_until_us) {
+        plan->row.filled_us = plan->row.fill_until_us = 0;
+        return PAWL_OK;
+    }
+    TRY(run_begin_at(decide, plan, at_us, &refusal));
+    uint64_t due_us = decide->context->now_us + 1;
+    if (refusal == PAWL_E_QUOTA)
+        TRY(wf_quota_wait(decide, plan->place.namespace_name, UINT64_MAX, &due_us));
+    else
+        plan->row.filled_us = at_us;
+    return fill_arm(decide, plan, due_us);
+}
+
+enum pawl_error wf_schedule_due(struct decide *decide, const struct errand *what, uint64_t due_us,
+                                uint32_t number)
+{
+    const struct schedule_place place = {what->namespace_name, what->type};
+    struct plan plan;
+    const enum pawl_error error = plan_get(decide, &place, &plan);
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK; /* a later release has none */
+    TRY(error);
+    if (number == SCHEDULE_TIMER && plan.row.next_us == due_us)
+        TRY(time_take(decide, &plan, due_us));
+    if (number == SCHEDULE_FILL_TIMER)
+        TRY(fill_on(decide, &plan));
+    return wf_schedule_put(decide, &place, &plan.row);
+}
+
+/* ---- what a person asks ---- */
+
+static enum pawl_error fill_begin(struct decide *decide, struct plan *plan)
+{
+    const struct msg_schedule *asked = &decide->command->schedule;
+    if (plan->schedule->kind == SCHEDULE_AFTER || plan->schedule->kind == SCHEDULE_ON)
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_INVALID, "its runs begin %s: there is nothing to fill",
+            plan->schedule->kind == SCHEDULE_ON ? "with events" : "when the one before has ended");
+    if (asked->from_us >= asked->until_us || asked->until_us > decide->context->now_us)
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                         "what is filled lies between two moments of the past");
+    if (plan->row.fill_until_us != 0)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "an earlier backfill has not ended: nothing was done");
+    plan->row.filled_us = asked->from_us - (asked->from_us > 0); /* that moment included */
+    plan->row.fill_until_us = asked->until_us;
+    return fill_arm(decide, plan, decide->context->now_us + 1);
+}
+
+static enum pawl_error act_carry_out(struct decide *decide, struct plan *plan)
+{
+    enum pawl_error refusal;
+    switch ((enum schedule_act)decide->command->schedule.act) {
+    case SCHEDULE_PAUSE:
+        plan->row.filled_us = plan->row.fill_until_us = 0; /* it could not be stopped otherwise */
+        plan->row.is_paused = true;
+        return PAWL_OK;
+    case SCHEDULE_RESUME:
+        plan->row.is_paused = false;
+        return PAWL_OK;
+    case SCHEDULE_TRIGGER:
+        TRY(run_begin_at(decide, plan, decide->begun_us, &refusal));
+        return refusal;
+    case SCHEDULE_BACKFILL:
+        return fill_begin(decide, plan);
+    }
+    return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                     "a schedule can be asked for no such thing");
+}
+
+static const char *act_name(uint8_t act)
+{
+    static const char *const names[] = {[SCHEDULE_PAUSE] = "schedule-paused",
+                                        [SCHEDULE_RESUME] = "schedule-resumed",
+                                        [SCHEDULE_TRIGGER] = "schedule-triggered",
+                                        [SCHEDULE_BACKFILL] = "schedule-backfilled"};
+    return names[act];
+}
+
+enum pawl_error wf_schedule(struct decide *decide)
+{
+    const struct msg_schedule *asked = &decide->command->schedule;
+    struct schedule_place place = {asked->namespace_name, asked->definition};
+    struct plan plan;
+    bool is_answered;
+    if (place.namespace_name.size == 0)
+        place.namespace_name = BYTES_LITERAL("default");
+    TRY(wf_permit(decide, place.namespace_name));
+    TRY(wf_request_answered(decide, &is_answered));
+    if (is_answered)
+        return PAWL_OK;
+    const enum pawl_error error = plan_get(decide, &place, &plan);
+    if (error == PAWL_E_NOT_FOUND)
+        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
+                         "the newest release of '%.*s' has no schedule, or there is none",
+                         (int)place.name.size, (const char *)place.name.data);
+    TRY(error);
+    TRY(act_carry_out(decide, &plan));
+    TRY(wf_schedule_put(decide, &place, &plan.row));
+    TRY(wf_audit(decide, act_name(asked->act), place.name));
+    const size_t begin = decide->scratch->size;
+    wf_schedule_pack(decide->scratch, &place, &plan.row, plan.schedule);
+    TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
+    return wf_request_answer_keep(decide);
+}

@@ -1,0 +1,122 @@
+/* CMD_LIMIT: a person says what limits the steps of a type. What waits goes on by the new rules at
+ * once; steps that were out before a type had any limit do not count. */
+#include "proto/base/utf8.h"
+#include "workflow/definition/limit.h"
+#include "workflow/run/decision/audit.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/throttle/declared.h"
+
+/* ---- what a person asks ---- */
+
+/* What a person has set; what definitions declare holds again, and pauses stay. */
+static enum pawl_error limit_remove(struct decide *decide, struct limit *limit)
+{
+    const struct bytes type = decide->command->limit.type, *paused = limit->paused.elements;
+    struct pawl_diag *diag = &decide->decision->diag;
+    const bool is_paused = limit->whole.is_paused || limit->paused.count > 0;
+    if (limit->is_removed)
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "nothing limits the steps of '%.*s'",
+                         TEXT_OF(type));
+    if (wf_rules_are_of_person(limit))
+        return wf_rules_take_declared(decide, limit);
+    if (limit->by.size > 0)
+        return diag_fail(diag, PAWL_E_CONFLICT,
+                         "the definition '%.*s' declares the limits of '%.*s', and they stay: "
+                         "deploy a release without them, or set others%s",
+                         TEXT_OF(limit->by), TEXT_OF(type),
+                         is_paused ? "; 'pawl limit resume' ends a pause" : "");
+    if (limit->paused.count > 0 && !limit->whole.is_paused)
+        return diag_fail(diag, PAWL_E_CONFLICT,
+                         "'%.*s' has no limits, but its key '%.*s' is paused, and stays so: 'pawl "
+                         "limit resume' with the type and the key ends that",
+                         TEXT_OF(type), TEXT_OF(paused[0]));
+    return diag_fail(diag, PAWL_E_CONFLICT,
+                     "'%.*s' has no limits, but is paused, and stays so: 'pawl limit resume' ends "
+                     "that",
+                     TEXT_OF(type));
+}
+
+static enum pawl_error key_pause(struct decide *decide, struct limit *limit, bool is_paused)
+{
+    const struct bytes named = decide->command->limit.key, *paused = limit->paused.elements;
+    struct bytes *left = arena_array(decide->arena, limit->paused.count + 1, sizeof *left);
+    struct bytes key;
+    size_t count = 0;
+    if (limit->key.size == 0 && (is_paused || limit->paused.count == 0))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the limits of this type know no keys: nothing was done");
+    if (left == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(limit_key_fit(named, decide->arena, &key));
+    for (size_t i = 0; i < limit->paused.count; i++) /* earlier releases kept it as it was named */
+        if (!bytes_equal(paused[i], key) && !bytes_equal(paused[i], named))
+            left[count++] = paused[i];
+    if (is_paused && count == LIMIT_PAUSED_MAX)
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "at most %d keys can be paused at once: nothing was done",
+                         LIMIT_PAUSED_MAX);
+    if (is_paused)
+        left[count++] = key;
+    limit->paused = (struct list){.elements = left, .count = count};
+    return PAWL_OK;
+}
+
+static enum pawl_error act_carry_out(struct decide *decide, struct limit *limit)
+{
+    const struct msg_limit *asked = &decide->command->limit;
+    switch ((enum limit_act)asked->act) {
+    case LIMIT_SET:
+        return wf_rules_take(decide, asked->document.size > 0 ? asked->document : value_empty_map,
+                             limit);
+    case LIMIT_REMOVE:
+        return limit_remove(decide, limit);
+    case LIMIT_PAUSE:
+    case LIMIT_RESUME:
+        if (asked->key.size > 0)
+            return key_pause(decide, limit, asked->act == LIMIT_PAUSE);
+        limit->whole.is_paused = asked->act == LIMIT_PAUSE;
+        return PAWL_OK;
+    }
+    return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                     "limits can be asked for no such thing");
+}
+
+static const char *act_name(uint8_t act)
+{
+    static const char *const names[] = {[LIMIT_SET] = "limit-set",
+                                        [LIMIT_REMOVE] = "limit-removed",
+                                        [LIMIT_PAUSE] = "limit-paused",
+                                        [LIMIT_RESUME] = "limit-resumed"};
+    return names[act];
+}
+
+enum pawl_error wf_throttle(struct decide *decide)
+{
+    const struct msg_limit *asked = &decide->command->limit;
+    const struct bytes namespace_name =
+        asked->namespace_name.size > 0 ? asked->namespace_name : BYTES_LITERAL("default");
+    struct pawl_diag *diag = &decide->decision->diag;
+    uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
+    struct queues queues = {.whole = {.has_row = false}};
+    bool is_answered;
+    TRY(wf_permit(decide, namespace_name));
+    TRY(wf_request_answered(decide, &is_answered));
+    if (is_answered)
+        return PAWL_OK;
+    if (!utf8_is_name(asked->type))
+        return diag_fail(diag, PAWL_E_INVALID, "'%.*s' is no name of a step type",
+                         (int)utf8_cut(asked->type, 80).size, (const char *)asked->type.data);
+    const struct bytes type = step_type_name(namespace_name, asked->type, room);
+    TRY(wf_queues_open(decide, type, &queues));
+    TRY(act_carry_out(decide, &queues.limit));
+    TRY(wf_queues_change(decide, &queues));
+    TRY(wf_audit(decide, act_name(asked->act), asked->type));
+    const size_t begin = decide->scratch->size;
+    pack_map(decide->scratch, LIMIT_PAIRS);
+    wf_limit_pack(decide->scratch, queues.type, &queues.limit);
+    TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
+    return wf_request_answer_keep(decide);
+}

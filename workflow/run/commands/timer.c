@@ -1,0 +1,133 @@
+/* Timers: rows in the order in which they are due. Whoever sets one keeps its due time and number,
+ * and a row that nobody keeps any more means nothing. */
+#include "workflow/run/commands/errand.h"
+#include "workflow/run/commands/schedule.h"
+#include "workflow/run/commands/shed.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/events/event_expiry.h"
+#include "workflow/run/events/topics.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/fire.h"
+#include "workflow/run/execute/limit.h"
+#include "workflow/run/execute/look.h"
+#include "workflow/run/throttle/verdict.h"
+
+/* What the innermost task has waited for. While the run is paused it is only noted. */
+static enum pawl_error token_timer(struct decide *decide, struct run *run, struct token *token)
+{
+    token->row.timer = 0;
+    if (run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON))
+        return PAWL_OK;
+    TRY(wf_token_fire(decide, run, token));
+    return wf_advance(decide, run);
+}
+
+/* is_found_out false: it is none of the token's. What a task may take stands still while its steps
+ * wait behind limits. */
+static enum pawl_error frame_timer(struct decide *decide, struct run *run, struct token *token,
+                                   uint32_t number, bool *is_found_out)
+{
+    for (uint32_t i = 0; i < token->frame_count; i++) {
+        struct task_frame *frame = &token->frames[i];
+        const bool is_attempt = frame->attempt_timer == number;
+        if (!is_attempt && frame->timeout_timer != number)
+            continue;
+        *is_found_out = true;
+        bool stands;
+        TRY(wf_limit_stands(decide, run, token, i, &stands));
+        if (!stands)
+            return wf_limit_fire(decide, run, token, i, is_attempt);
+        *(is_attempt ? &frame->attempt_timer : &frame->timeout_timer) = 0; /* wf_limit_extend */
+        wf_limit_share(run, token, i);
+        return PAWL_OK;
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error run_timer(struct decide *decide, struct run *run, uint32_t number)
+{
+    bool is_found = false;
+    if (number == LISTEN_TIMER_NUMBER)
+        return wf_events_look(decide, run);
+    for (struct token *token = run->tokens; token != NULL && !is_found; token = token->next) {
+        if (token->row.timer == number)
+            return token_timer(decide, run, token);
+        TRY(wf_verdict_slow(decide, run, &token->row.awaited, number, &is_found));
+        if (!is_found)
+            TRY(frame_timer(decide, run, token, number, &is_found));
+    }
+    return PAWL_OK; /* nobody keeps it: obsolete */
+}
+
+static enum pawl_error run_fire(struct decide *decide, struct id128 id, uint32_t number)
+{
+    struct run run;
+    enum pawl_error error = wf_run_load(decide, id, &run);
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK;
+    TRY(error);
+    if (!run_status_is_open(run.row.status))
+        return PAWL_OK;
+    TRY(wf_run_define(decide, &run));
+    TRY(run_timer(decide, &run, number));
+    return wf_run_finish(decide, &run);
+}
+
+/* Its key names no run: an event is on its way or goes, or a breaker is open. */
+static enum pawl_error runless_fire(struct decide *decide, const struct timer_row *row)
+{
+    switch ((enum timer_kind)row->kind) {
+    case TIMER_EVENT:
+        return wf_event_arrive(decide, row);
+    case TIMER_EVENT_EXPIRY:
+        return wf_event_expire(decide, row);
+    case TIMER_TELLING:
+        return wf_event_tell(decide, row);
+    case TIMER_SHED:
+        return wf_shed(decide, row);
+    case TIMER_WAIT:
+    case TIMER_RETRY:
+    case TIMER_TIMEOUT:
+    case TIMER_ATTEMPT:
+    case TIMER_CONTINUE:
+    case TIMER_REQUEST_EXPIRY:
+    case TIMER_ERRAND:
+    case TIMER_SCHEDULE:
+    case TIMER_LISTEN:
+    case TIMER_HEARD:
+        break;
+    }
+    return PAWL_E_CORRUPT;
+}
+
+enum pawl_error wf_timer(struct decide *decide)
+{
+    struct bytes key = decide->command->timer_key;
+    struct timer_row row;
+    struct id128 run;
+    uint64_t due_us;
+    uint32_t number;
+    if (!key_timer_parse(key, &due_us, &run, &number))
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "not the key of a timer");
+    enum pawl_error error =
+        changes_get_row(&decide->changes, TABLE_TIMER, key, &schema_timer_row, &row);
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK; /* it has fired or been cleared */
+    TRY(error);
+    if (due_us > decide->context->now_us && !WF_MUTANT(TIMER_EARLY))
+        return diag_fail(&decide->decision->diag, PAWL_E_NOT_READY, "the timer is not due yet");
+    if (row.kind == TIMER_REQUEST_EXPIRY)
+        return wf_requests_forget(decide, key, due_us);
+    if (row.kind == TIMER_ERRAND)
+        TRY(wf_errand(decide, &row.errand));
+    if (row.kind == TIMER_SCHEDULE)
+        TRY(wf_schedule_due(decide, &row.errand, due_us, number));
+    if (row.kind == TIMER_HEARD)
+        TRY(wf_schedule_hear(decide, &row));
+    TRY(changes_delete(&decide->changes, TABLE_TIMER, arena_copy(decide->arena, key)));
+    if (row.kind == TIMER_ERRAND || row.kind == TIMER_SCHEDULE || row.kind == TIMER_HEARD)
+        return PAWL_OK;
+    return number == REQUEST_TIMER_NUMBER ? runless_fire(decide, &row)
+                                          : run_fire(decide, run, number);
+}

@@ -1,0 +1,131 @@
+#include "workflow/run/control/branch.h"
+
+#include "workflow/run/control/control.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/limit.h"
+#include "workflow/run/state/correction.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/value.h"
+
+/* ---- as a value ---- */
+
+static enum pawl_error branch_pack(struct decide *decide, const struct branch *branch,
+                                   struct bytes *value_out)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    pack_map(out,
+             3u + (branch->version.size > 0) + (branch->map.size > 0) + (branch->input.size > 0));
+    pack_pair_id(out, "from", branch->run);
+    pack_pair_string(out, "workflowId", branch->workflow_id);
+    pack_text(out, "undoes");
+    pack_bool(out, branch->undoes);
+    if (branch->version.size > 0)
+        pack_pair_string(out, "to", branch->version);
+    if (branch->map.size > 0) {
+        pack_text(out, "map");
+        pack_value(out, branch->map);
+    }
+    if (branch->input.size > 0) {
+        pack_text(out, "input");
+        pack_value(out, branch->input);
+    }
+    return wf_scratch_take(decide, begin, value_out);
+}
+
+void wf_branch_read(struct bytes value, struct branch *branch_out)
+{
+    *branch_out =
+        (struct branch){.workflow_id = value_map_string(value, BYTES_LITERAL("workflowId")),
+                        .version = value_map_string(value, BYTES_LITERAL("to")),
+                        .map = value_map_part(value, BYTES_LITERAL("map")),
+                        .input = value_map_part(value, BYTES_LITERAL("input")),
+                        .undoes = value_map_is_true(value, BYTES_LITERAL("undoes"))};
+    (void)id128_parse(value_map_string(value, BYTES_LITERAL("from")), &branch_out->run);
+}
+
+/* ---- going on ---- */
+
+uint32_t wf_task_at(const struct run *run, struct bytes pointer)
+{
+    uint32_t task = run->definition->task_count;
+    while (--task > 0 && !bytes_equal(run->definition->tasks[task]->pointer, pointer))
+        continue;
+    return task;
+}
+
+static enum pawl_error version_take(struct decide *decide, struct run *run,
+                                    const struct branch *branch)
+{
+    const struct command *asked = decide->command;
+    const struct command migrate = {
+        .kind = CMD_CONTROL,
+        .control = {.act = CONTROL_MIGRATE, .version = branch->version, .map = branch->map}};
+    if (branch->version.size == 0)
+        return PAWL_OK;
+    decide->command = &migrate;
+    const enum pawl_error error = wf_migrate(decide, run);
+    decide->command = asked;
+    return error;
+}
+
+/* Its limits begin now, and so do its retries. */
+static enum pawl_error frame_renew(struct decide *decide, struct run *run,
+                                   const struct token *token, struct task_frame *frame)
+{
+    const enum pawl_error error = wf_limits_renew(decide, run, token, frame);
+    frame->forgiven = frame->retries;
+    return error == PAWL_E_EXPRESSION
+               ? wf_refuse_fault(decide, "a time limit of the run cannot begin anew")
+               : error;
+}
+
+static enum pawl_error token_renew(struct decide *decide, struct run *run, struct token *token)
+{
+    for (uint32_t i = 0; i < token->frame_count; i++) {
+        const struct task_frame *shared = wf_frame_shared(run, token, i);
+        const struct task_frame own = token->frames[i];
+        if (shared == NULL) {
+            TRY(frame_renew(decide, run, token, &token->frames[i]));
+            continue;
+        }
+        token->frames[i] = *shared;
+        token->frames[i].branch = own.branch;
+        token->frames[i].context = own.context;
+    }
+    if (token->row.awaited.state == STEP_OUT) /* who had it works for the other run */
+        token->row.awaited.state = STEP_HELD;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct branch *branch,
+                          struct journal_event *event)
+{
+    const uint32_t task = wf_task_at(run, event->task);
+    struct token *token = run->tokens;
+    while (token != NULL && (token->row.state != TOKEN_ENTER || token->row.task != task))
+        token = token->next;
+    if (token == NULL || task == 0)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "what the run did before '%.*s' does not lead there again: an earlier "
+                         "release of pawl did it otherwise; choose an earlier step",
+                         (int)event->task.size, (const char *)event->task.data);
+    TRY(branch_pack(decide, branch, &event->value));
+    TRY(wf_journal(decide, run, event));
+    if (!branch->undoes)
+        TRY(wf_undos_drop(decide, run));
+    TRY(version_take(decide, run, branch));
+    if (branch->input.size > 0) {
+        const struct task_at at = {token->frames, token->frame_count, token->row.task};
+        TRY(wf_correction_replace(decide, run, at, branch->input));
+        TRY(wf_value_add(decide, run, branch->input, &token->row.value));
+    }
+    for (token = run->tokens; token != NULL; token = token->next)
+        TRY(token_renew(decide, run, token));
+    run->row.is_held = true;
+    TRY(wf_unpause(decide, run));
+    return wf_advance(decide, run);
+}

@@ -1,0 +1,25 @@
+/* Where a run leaves the past that it has from another one, and goes on by itself. */
+#ifndef PAWL_WORKFLOW_RUN_BRANCH_H
+#define PAWL_WORKFLOW_RUN_BRANCH_H
+
+#include "workflow/run/eval/run.h"
+
+struct branch {
+    struct id128 run; /* whose past it is */
+    struct bytes workflow_id;
+    struct bytes version, map; /* under which it goes on, as in struct msg_control; or empty */
+    struct bytes input;        /* what the task there begins with; empty: what it had then */
+    bool undoes;               /* what was done in that past is this run's to undo */
+};
+
+/* The task with that pointer; 0: there is none. */
+uint32_t wf_task_at(const struct run *run, struct bytes pointer);
+/* The run has stopped before the task, and goes on there as if everything around it had begun now.
+ * event says so in its history; its value is made of the branch. PAWL_E_CONFLICT: it is not there,
+ * or the other version has no place for it. */
+MUST_USE enum pawl_error wf_branch(struct decide *decide, struct run *run,
+                                   const struct branch *branch, struct journal_event *event);
+/* The same back, of the value of such an event. */
+void wf_branch_read(struct bytes value, struct branch *branch_out);
+
+#endif

@@ -1,0 +1,26 @@
+/* Ending a run from outside: with what it has done undone, or at once. */
+#include "workflow/run/control/control.h"
+#include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/ending.h"
+
+enum pawl_error wf_cancel(struct decide *decide, struct run *run)
+{
+    const struct token *ending = wf_ending_token(run);
+    if (ending != NULL && ending->row.state == TOKEN_STOPPED)
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_CONFLICT,
+            "what the run has done is being undone, and that waits for a person: retry "
+            "tries again, skip goes on without it, terminate leaves it as it is");
+    if (ending != NULL)
+        return wf_unpause(decide, run); /* it ends already */
+    run->row.is_held = false;
+    TRY(wf_run_unwind(decide, run));
+    if (run->undo_count == 0 || WF_MUTANT(CANCEL_FORGETS_TO_UNDO))
+        return wf_run_close(decide, run, RUN_CANCELLED, 0);
+    return wf_compensate_begin(decide, run, run->tokens, run->definition->tasks[0], RUN_CANCELLED);
+}
+
+enum pawl_error wf_terminate(struct decide *decide, struct run *run)
+{
+    return wf_run_close(decide, run, RUN_TERMINATED, 0);
+}

@@ -1,0 +1,347 @@
+/* What a person asks of one run: found, carried out, on the record with who asked and why, and
+ * answered once for a request id. */
+#include "workflow/run/control/control.h"
+
+#include <stdio.h>
+
+#include "workflow/definition/time.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/control/forget.h"
+#include "workflow/run/decision/audit.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/child.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/retention.h"
+
+static const struct act {
+    const char *name;
+    enum pawl_error (*carry_out)(struct decide *decide, struct run *run);
+    uint8_t ends_as; /* enum run_status; 0: the run goes on */
+    enum { FAILED_REFUSED, FAILED_GOES_ON, FAILED_STAYS } when_failed;
+} acts[] = {
+    [CONTROL_CANCEL] = {"cancel", wf_cancel, RUN_CANCELLED, FAILED_GOES_ON},
+    [CONTROL_TERMINATE] = {"terminate", wf_terminate, RUN_TERMINATED, FAILED_REFUSED},
+    [CONTROL_PAUSE] = {"pause", wf_pause, 0, FAILED_REFUSED},
+    [CONTROL_RESUME] = {"resume", wf_unpause, 0, FAILED_REFUSED},
+    [CONTROL_RETRY] = {"retry", wf_retry, 0, FAILED_GOES_ON},
+    [CONTROL_SKIP] = {"skip", wf_skip, 0, FAILED_GOES_ON},
+    [CONTROL_DELETE] = {"delete", NULL, RUN_FORGOTTEN, FAILED_REFUSED},
+    [CONTROL_SET] = {"set", wf_set, 0, FAILED_STAYS},
+    [CONTROL_MOVE] = {"move", wf_move, 0, FAILED_GOES_ON},
+    [CONTROL_MIGRATE] = {"migrate", wf_migrate, 0, FAILED_STAYS},
+    [CONTROL_GIVE_UP] = {"give up", wf_give_up, 0, FAILED_REFUSED},
+};
+
+static enum pawl_error control_check(struct decide *decide)
+{
+    const struct msg_control *control = &decide->command->control;
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (control->act >= sizeof acts / sizeof acts[0] || acts[control->act].name == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "a run can be asked for no such thing");
+    if (id128_is_none(control->run) && control->workflow_id.size == 0)
+        return diag_fail(diag, PAWL_E_INVALID, "neither a run nor a workflow id is given");
+    if (control->act == CONTROL_MIGRATE && control->version.size == 0)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the version to which the run is to come is not given");
+    return PAWL_OK;
+}
+
+static enum pawl_error missed(struct decide *decide, struct bytes workflow_id, struct id128 id)
+{
+    char run[37];
+    id128_format(id, run);
+    if (!id128_is_none(id))
+        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND, "there is no run %s", run);
+    return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND, "there is no workflow \"%.*s\"",
+                     (int)workflow_id.size, (const char *)workflow_id.data);
+}
+
+enum pawl_error wf_run_find(struct decide *decide, struct bytes namespace_name,
+                            struct bytes workflow_id, struct id128 id, struct run *run_out)
+{
+    struct id128 found = id;
+    enum pawl_error error = PAWL_OK;
+    if (namespace_name.size == 0)
+        namespace_name = BYTES_LITERAL("default");
+    if (id128_is_none(id))
+        error = find_workflow(&decide->changes, namespace_name, workflow_id, &found);
+    if (error == PAWL_OK)
+        error = wf_run_load(decide, found, run_out);
+    if (error == PAWL_OK && !bytes_equal(run_out->row.namespace_name, namespace_name))
+        error = PAWL_E_NOT_FOUND;
+    return error == PAWL_E_NOT_FOUND ? missed(decide, workflow_id, id) : error;
+}
+
+/* How many things are left to be undone before the run has ended. */
+static size_t undoing_count(const struct run *run)
+{
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token->row.undoing.is_for_cancel || token->row.undoing.is_for_fault)
+            return run->undo_count;
+    return 0;
+}
+
+/* When the first limit of a task, or of the workflow, ends; 0: there is none. */
+static uint64_t limit_us(const struct run *run)
+{
+    uint64_t first_us = 0;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        for (uint32_t i = 0; i < token->frame_count; i++)
+            if (token->frames[i].timeout_timer != 0 &&
+                (first_us == 0 || token->frames[i].timeout_us < first_us))
+                first_us = token->frames[i].timeout_us;
+    return first_us;
+}
+
+static void setting_pack(struct buffer *out, const char *key, const struct setting *setting)
+{
+    pack_text(out, key);
+    pack_map(out, 2);
+    pack_text(out, "before");
+    pack_value(out, setting->before);
+    pack_text(out, "after");
+    pack_value(out, setting->after);
+}
+
+/* What a person has changed is only shown before it is: the answer is kept. */
+static enum pawl_error answer_make(struct decide *decide, const struct run *run)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    const bool is_shown = decide->command->control.is_dry_run;
+    const bool has_variables = is_shown && run->variables_set.after.size > 0;
+    const bool has_input = is_shown && run->input_set.after.size > 0;
+    const bool has_version = decide->command->control.act == CONTROL_MIGRATE;
+    const bool has_mapping = is_shown && run->mapping.size > 0;
+    const bool has_children = run->told_count > 0;
+    pack_map(out, 5u + has_variables + has_input + has_version + has_mapping + has_children);
+    pack_pair_id(out, "run", run->id);
+    pack_pair_string(out, "workflowId", run->row.workflow_id);
+    pack_text(out, "status");
+    pack_text(out, run_status_name(run->row.status));
+    pack_pair_unsigned(out, "toUndo", undoing_count(run));
+    pack_text(out, "limitAt");
+    if (limit_us(run) != 0)
+        time_pack(limit_us(run), out);
+    else
+        pack_null(out);
+    if (has_children)
+        pack_pair_unsigned(out, "children", run->told_count);
+    if (has_variables)
+        setting_pack(out, "variables", &run->variables_set);
+    if (has_input)
+        setting_pack(out, "input", &run->input_set);
+    if (has_version)
+        pack_pair_string(out, "version", run->row.version);
+    if (has_mapping) {
+        pack_text(out, "tasks");
+        pack_value(out, run->mapping);
+    }
+    return wf_scratch_take(decide, begin, &decide->decision->answer);
+}
+
+enum pawl_error wf_refuse_ended(struct decide *decide, const struct run *run)
+{
+    if (run->row.status == RUN_FAULTED)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the run has failed, and does nothing until a person has it go on");
+    static const char *const how[] = {[RUN_COMPLETED] = "has completed",
+                                      [RUN_TERMINATED] = "was terminated",
+                                      [RUN_CANCELLED] = "was cancelled"};
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the run %s and cannot be changed any more", how[run->row.status]);
+}
+
+/* Its history goes on behind what the asker has seen of it; places are index-ordinal-count. */
+static bool has_gone_on(const struct msg_control *control, const struct run_row *row)
+{
+    char last[48];
+    snprintf(last, sizeof last, "%llu-%u-", (unsigned long long)row->last_index, row->last_ordinal);
+    return control->seen.size > 0 && !bytes_have_prefix(control->seen, bytes_string(last));
+}
+
+/* Its rows go as soon as they are found (query/expired.c). */
+static enum pawl_error run_delete(struct decide *decide, struct run *run)
+{
+    bool is_needed;
+    if (run_status_is_open(run->row.status))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the run has not ended: cancel or terminate it first");
+    if (has_gone_on(&decide->command->control, &run->row))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "more has happened to the run than was seen: it was not deleted");
+    TRY(wf_child_is_needed(decide, &run->row, &is_needed));
+    if (is_needed)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the workflow that ran it may still have it undo what it has done: "
+                         "delete that one first");
+    TRY(wf_audit(decide, "workflow-deleted", run->row.workflow_id)); /* its history goes with it */
+    TRY(wf_run_forget(decide, run->id, &run->row));
+    TRY(wf_header_put(decide, run->id, &run->row, false));
+    return wf_expiry_put(decide, run->id, decide->context->now_us);
+}
+
+bool wf_has_fault(const struct run *run)
+{
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token->row.undoing.is_for_fault)
+            return true;
+    return run->row.status == RUN_FAULTED;
+}
+
+/* A run that has failed goes on, if that comes to anything. */
+static enum pawl_error failed_mend(struct decide *decide, struct run *run, const struct act *act)
+{
+    TRY(wf_run_reopen(decide, run));
+    TRY(act->carry_out(decide, run));
+    for (const struct token *token = run->tokens; token != NULL && run->row.is_held;
+         token = token->next)
+        if (token->may_have_run && token->row.state == TOKEN_STEP)
+            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                             "'%.*s' may run at most once, and may have: skip it first, or have "
+                             "it tried again by its name",
+                             (int)token->row.awaited.pointer.size,
+                             (const char *)token->row.awaited.pointer.data);
+    if (run->row.is_held)
+        TRY(wf_unpause(decide, run));
+    TRY(wf_advance(decide, run));
+    return wf_has_fault(run) ? wf_refuse_fault(decide, "the run would fail again at once")
+                             : PAWL_OK;
+}
+
+/* Else it would have to be helped on again, and again. */
+static enum pawl_error refuse_again(struct decide *decide, const struct run *run)
+{
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "it would stop again at once: %.*s; mend that first, or skip it or give up",
+                     (int)run->stopped_by.size, (const char *)run->stopped_by.data);
+}
+
+/* The data that a person gives is on the record, the incident that is meant, and from which
+ * version the run comes. */
+static enum pawl_error given_pack(struct decide *decide, const struct run *run,
+                                  struct bytes *value_out)
+{
+    const struct msg_control *control = &decide->command->control;
+    const struct {
+        const char *key;
+        struct bytes value;
+    } pairs[] = {
+        {"variables", control->variables}, {"input", control->input}, {"map", control->map}};
+    const bool has_version = control->act == CONTROL_MIGRATE;
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    uint32_t count = (has_version ? 2u : 0u) + (control->incident != 0);
+    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++)
+        count += pairs[i].value.size > 0;
+    if (count == 0)
+        return PAWL_OK;
+    pack_map(out, count);
+    if (has_version) {
+        pack_pair_string(out, "from", run->row.version);
+        pack_pair_string(out, "to", control->version);
+    }
+    if (control->incident != 0)
+        pack_pair_unsigned(out, "incident", control->incident);
+    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
+        if (pairs[i].value.size == 0)
+            continue;
+        pack_text(out, pairs[i].key);
+        pack_value(out, pairs[i].value);
+    }
+    return wf_scratch_take(decide, begin, value_out);
+}
+
+enum pawl_error wf_control_again(struct decide *decide, struct run *run)
+{
+    const struct act *act = &acts[decide->command->control.act];
+    const bool goes_on = run->row.status == RUN_FAULTED && act->when_failed == FAILED_GOES_ON;
+    TRY(goes_on ? failed_mend(decide, run, act) : act->carry_out(decide, run));
+    return wf_advance(decide, run);
+}
+
+uint8_t wf_control_named(struct bytes name)
+{
+    uint8_t act = sizeof acts / sizeof acts[0];
+    while (--act > 0)
+        if (acts[act].carry_out != NULL && bytes_equal(bytes_string(acts[act].name), name))
+            break;
+    return act;
+}
+
+enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
+{
+    const struct msg_control *control = &decide->command->control;
+    const struct act *act = &acts[control->act];
+    struct journal_event event = {.kind = EV_CONTROLLED,
+                                  .task = control->task,
+                                  .type = bytes_string(act->name),
+                                  .by = wf_asker(decide, control->by),
+                                  .session = decide->command->session,
+                                  .detail = control->reason};
+    if (control->act == CONTROL_DELETE)
+        return run_delete(decide, run);
+    const bool has_failed = run->row.status == RUN_FAULTED && run->failed.count > 0;
+    const bool goes_on = run->row.status == RUN_FAULTED && act->when_failed == FAILED_GOES_ON;
+    if (!run_status_is_open(run->row.status) && !goes_on &&
+        !(has_failed && act->when_failed == FAILED_STAYS))
+        return wf_refuse_ended(decide, run);
+    TRY(wf_run_define(decide, run));
+    TRY(wf_quota_given(decide, run->row.namespace_name));
+    const bool had_fault = wf_has_fault(run);
+    TRY(given_pack(decide, run, &event.value));
+    if (goes_on && control->act == CONTROL_CANCEL)
+        TRY(wf_run_rename(decide, run, &event.value));
+    TRY(wf_journal(decide, run, &event));
+    TRY(wf_control_again(decide, run));
+    if (control->act == CONTROL_RETRY && run->stopped_by.size > 0)
+        return refuse_again(decide, run);
+    if (control->act == CONTROL_MIGRATE && wf_has_fault(run) && !had_fault)
+        return wf_refuse_fault(decide, "the run would fail at once under that version");
+    if (goes_on && control->act != CONTROL_CANCEL && run_status_is_open(run->row.status))
+        TRY(wf_quota_reopen(decide, run->row.namespace_name));
+    return wf_run_finish(decide, run);
+}
+
+/* What is asked for is so already. */
+static bool is_so(const struct decide *decide, const struct run *run, const struct act *act)
+{
+    const struct msg_control *control = &decide->command->control;
+    return run->row.status == act->ends_as ||
+           (control->act == CONTROL_MIGRATE && bytes_equal(control->version, run->row.version));
+}
+
+enum pawl_error wf_control_once(struct decide *decide)
+{
+    const struct msg_control *control = &decide->command->control;
+    struct run run;
+    TRY(wf_run_find(decide, control->namespace_name, control->workflow_id, control->run, &run));
+    return is_so(decide, &run, &acts[control->act]) ? PAWL_OK : wf_control_carry_out(decide, &run);
+}
+
+enum pawl_error wf_control(struct decide *decide)
+{
+    const struct msg_control *control = &decide->command->control;
+    struct run run;
+    bool is_answered;
+    TRY(control_check(decide));
+    TRY(wf_permit(decide, control->namespace_name));
+    const struct act *act = &acts[control->act];
+    TRY(wf_request_answered(decide, &is_answered));
+    if (is_answered)
+        return PAWL_OK;
+    TRY(wf_run_find(decide, control->namespace_name, control->workflow_id, control->run, &run));
+    if (!is_so(decide, &run, act)) /* else it is kept all the same: later it may not be so */
+        TRY(wf_control_carry_out(decide, &run));
+    TRY(answer_make(decide, &run));
+    if (!control->is_dry_run)
+        return wf_request_answer_keep(decide);
+    wf_decision_forget(decide);
+    return PAWL_OK;
+}

@@ -1,0 +1,135 @@
+/* Runs that have ended are forgotten: when their time is over, or when a person says so. From then
+ * on nobody sees them. What is left of one that has many rows goes piece by piece. */
+#include "workflow/run/control/forget.h"
+
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/eval/attributes.h"
+#include "workflow/run/eval/run.h"
+#include "workflow/run/execute/child.h"
+#include "workflow/run/state/retention.h"
+
+#define NEEDED_US ((uint64_t)600000000) /* then a run is looked at again that another one needs */
+
+/* A run without a workflow id is named by the request that started it. That one is still answered
+ * for its time, so that nothing is started twice. */
+static enum pawl_error request_unname(struct decide *decide, struct id128 run,
+                                      const struct run_row *row)
+{
+    struct request_row request;
+    const struct bytes key = key_run(decide->arena, row->request);
+    const enum pawl_error error =
+        changes_get_row(&decide->changes, TABLE_REQUEST, key, &schema_request_row, &request);
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK;
+    TRY(error);
+    if (!id128_equal(request.run, run) || request.namespace_name.size == 0)
+        return PAWL_OK;
+    if (decide->context->now_us >= row->ended_us + REQUEST_HORIZON_MS * 1000)
+        return changes_delete(&decide->changes, TABLE_REQUEST, key);
+    request.namespace_name = bytes_of(NULL, 0);
+    TRY(changes_put_row(&decide->changes, TABLE_REQUEST, key, &schema_request_row, &request,
+                        false));
+    return wf_request_expire(decide, row->request);
+}
+
+/* Its workflow id is free again, unless a later run has it. */
+static enum pawl_error name_drop(struct decide *decide, struct id128 run, const struct run_row *row)
+{
+    struct workflow_row workflow;
+    if (row->is_unnamed)
+        return request_unname(decide, run, row);
+    const struct bytes key = key_name(decide->arena, row->namespace_name, row->workflow_id);
+    const enum pawl_error error =
+        changes_get_row(&decide->changes, TABLE_WORKFLOW, key, &schema_workflow_row, &workflow);
+    if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && !id128_equal(workflow.run, run)))
+        return PAWL_OK;
+    TRY(error);
+    return changes_delete(&decide->changes, TABLE_WORKFLOW, key);
+}
+
+enum pawl_error wf_run_forget(struct decide *decide, struct id128 run, struct run_row *row)
+{
+    if (row->status == RUN_FORGOTTEN)
+        return PAWL_OK;
+    TRY(name_drop(decide, run, row));
+    TRY(wf_search_move(decide, run, row->namespace_name, row->status, RUN_FORGOTTEN));
+    TRY(wf_retention_forgot(decide, row->namespace_name, row->last_index));
+    row->status = RUN_FORGOTTEN;
+    row->input = row->result = row->context = 0;
+    row->values = row->tokens = row->undos = (struct list){NULL, 0};
+    return PAWL_OK;
+}
+
+/* All of it goes, or a piece. */
+static enum pawl_error rows_delete(struct decide *decide, const struct expired_run *expired,
+                                   struct run_row *row)
+{
+    const struct expired_row *rows = expired->rows.elements;
+    for (size_t i = 0; i < expired->rows.count; i++)
+        TRY(changes_delete(&decide->changes, (enum row_table)rows[i].table, rows[i].key));
+    if (expired->is_whole) {
+        TRY(wf_quota_count(decide, expired->run, row, 0, false));
+        return changes_delete(&decide->changes, TABLE_INSTANCE,
+                              key_run(decide->arena, expired->run));
+    }
+    row->last_index = expired->left_index;
+    row->last_ordinal = expired->left_ordinal;
+    return wf_header_put(decide, expired->run, row, false);
+}
+
+/* What was read of the run is still all that there is: a late report adds to its journal. */
+static bool is_unchanged(const struct expired_run *expired, const struct run_row *row)
+{
+    return row->last_index == expired->last_index && row->last_ordinal == expired->last_ordinal;
+}
+
+static enum pawl_error expired_decide(struct decide *decide, const struct expired_run *expired)
+{
+    const struct bytes expiry = key_expiry(decide->arena, expired->due_us, expired->run);
+    struct bytes header;
+    struct run_row row;
+    uint64_t until_us = 0;
+    bool is_needed;
+    const enum pawl_error error = changes_get(&decide->changes, TABLE_INSTANCE,
+                                              key_run(decide->arena, expired->run), &header);
+    if (error == PAWL_E_NOT_FOUND)
+        return changes_delete(&decide->changes, TABLE_EXPIRY, expiry);
+    TRY(error);
+    TRY(run_row_read(header, decide->arena, &row));
+    if (run_status_is_open(row.status)) /* that it ends will put it there again */
+        return changes_delete(&decide->changes, TABLE_EXPIRY, expiry);
+    if (row.status != RUN_FORGOTTEN)
+        TRY(wf_kept_until(decide, &row, &until_us));
+    if (row.status != RUN_FORGOTTEN && until_us <= decide->context->now_us) {
+        TRY(wf_child_is_needed(decide, &row, &is_needed));
+        until_us = is_needed ? decide->context->now_us + NEEDED_US : until_us;
+    }
+    if (until_us > decide->context->now_us) { /* the rules have changed since, or so */
+        TRY(changes_delete(&decide->changes, TABLE_EXPIRY, expiry));
+        return wf_expiry_put(decide, expired->run, until_us);
+    }
+    if (!is_unchanged(expired, &row))
+        return PAWL_OK; /* it is read again */
+    TRY(wf_run_forget(decide, expired->run, &row));
+    if (expired->is_whole)
+        TRY(changes_delete(&decide->changes, TABLE_EXPIRY, expiry));
+    return rows_delete(decide, expired, &row);
+}
+
+/* All are looked at, so that what is not in memory is loaded at once. */
+enum pawl_error wf_forget(struct decide *decide)
+{
+    const struct list *runs = &decide->command->expired.runs;
+    const struct expired_run *expired = runs->elements;
+    enum pawl_error result = PAWL_OK;
+    for (size_t i = 0; i < runs->count; i++) {
+        const enum pawl_error error = expired_decide(decide, &expired[i]);
+        if (error != PAWL_E_NOT_LOADED)
+            TRY(error);
+        else
+            result = error;
+    }
+    return result;
+}

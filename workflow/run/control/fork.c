@@ -1,0 +1,260 @@
+/* A fork: a new run goes on from a step of another one, and has the past of that up to there. What
+ * was done before the step counts as done.
+ *
+ * 1. The other run stays as it is. Its workflow id names the new one, if it is free or no other is
+ * given.
+ * 2. What the past has done is undone by one run at most: by the other one if that runs, or another
+ * that ran it may want that; else by the new one, its heir. One that has failed keeps what it has
+ * done behind the step, and can be cancelled for that.
+ * 3. What is done anew is other work: idempotency keys begin with the run.
+ */
+#include "workflow/rows/find.h"
+#include "workflow/run/control/branch.h"
+#include "workflow/run/control/control.h"
+#include "workflow/run/control/replay.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/execute/child.h"
+#include "workflow/run/execute/start.h"
+#include "workflow/run/state/fault.h"
+
+static const struct msg_control *control_of(const struct decide *decide)
+{
+    return &decide->command->control;
+}
+
+static enum pawl_error past_take(struct decide *decide, struct past *past_out)
+{
+    const struct command *command = decide->command;
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (command->past.error != PAWL_OK)
+        return diag_fail(diag, (enum pawl_error)command->past.error, "%.*s",
+                         (int)command->past.detail.size, (const char *)command->past.detail.data);
+    return codec_decode(&schema_past, command->past.found, decide->arena, past_out, diag);
+}
+
+/* ---- what was done, and who undoes it ---- */
+
+static bool is_undoing(const struct run_row *old)
+{
+    const struct token_row *tokens = old->tokens.elements;
+    for (size_t i = 0; i < old->tokens.count; i++)
+        if (tokens[i].undoing.is_on)
+            return true;
+    return false;
+}
+
+static enum pawl_error undone_check(struct decide *decide, const struct past *past,
+                                    const struct run_row *old)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    char heir[37];
+    if (past->undone.size > 0)
+        return diag_fail(diag, PAWL_E_CONFLICT,
+                         "what '%.*s' had done was undone since: choose a step that comes before "
+                         "it, or start a new workflow",
+                         (int)past->undone.size, (const char *)past->undone.data);
+    if (past->last_index != old->last_index || past->last_ordinal != old->last_ordinal)
+        return diag_fail(diag, PAWL_E_BUSY, "the run has gone on meanwhile: ask again");
+    if (is_undoing(old))
+        return diag_fail(diag, PAWL_E_CONFLICT,
+                         "what the run has done is being undone: wait for the end of that");
+    if (id128_is_none(old->heir))
+        return PAWL_OK;
+    id128_format(old->heir, heir);
+    return diag_fail(diag, PAWL_E_CONFLICT,
+                     "run %s goes on with what this one has done, and undoes it if need be: fork "
+                     "that one",
+                     heir);
+}
+
+/* The same among those of the other run; NULL: it is not there. What was done again since has
+ * another number, and under another version tasks have. */
+static struct pending_undo *undo_find(const struct run *run, const struct pending_undo *undo,
+                                      const struct run_row *old)
+{
+    struct pending_undo *undos = old->undos.elements;
+    const bool is_same_version = bytes_equal(run->row.version, old->version);
+    for (size_t i = 0; i < old->undos.count; i++)
+        if (bytes_equal(undos[i].visit, undo->visit) &&
+            (is_same_version ? undos[i].task == undo->task : undos[i].number == undo->number))
+            return &undos[i];
+    return NULL;
+}
+
+/* All or none: where it is not sure which they are, the other run undoes nothing any more. */
+static void inherited_mark(const struct run *run, struct run_row *old)
+{
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (undo_find(run, &run->undos[i], old) == NULL)
+            return;
+    for (size_t i = 0; i < run->undo_count; i++)
+        undo_find(run, &run->undos[i], old)->is_inherited = true;
+}
+
+/* The other run is told who takes over. */
+static enum pawl_error undos_settle(struct decide *decide, const struct run *run,
+                                    const struct past *past, struct run_row *old,
+                                    struct branch *branch)
+{
+    bool is_needed;
+    branch->undoes = true;
+    if (run->undo_count == 0)
+        return PAWL_OK;
+    TRY(undone_check(decide, past, old));
+    TRY(wf_child_is_needed(decide, old, &is_needed));
+    branch->undoes = !is_needed && !run_status_is_open(old->status);
+    if (!branch->undoes)
+        return PAWL_OK;
+    TRY(wf_children_adopt(decide, run));
+    inherited_mark(run, old);
+    old->heir = run->id;
+    return wf_header_put(decide, past->run, old, false);
+}
+
+/* ---- the new run ---- */
+
+/* Without a workflow id of its own the request's serves as one, and so it does here. */
+static struct bytes id_choose(const struct decide *decide, const struct run_row *old)
+{
+    if (control_of(decide)->new_id.size > 0)
+        return control_of(decide)->new_id;
+    return old->is_unnamed ? bytes_of(NULL, 0) : old->workflow_id;
+}
+
+/* Its past has seen a workflow id that it has no more (reopen.c). */
+static enum pawl_error renamed_check(struct decide *decide, struct id128 id,
+                                     const struct run_row *old)
+{
+    struct id128 named;
+    if (!id128_parse(old->workflow_id, &named) || !id128_equal(named, id))
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the run was cancelled after another had taken its workflow id: fork that "
+                     "one, or start a new workflow");
+}
+
+static struct bytes version_first(const struct run_row *old)
+{
+    const struct past_version *past = old->past_versions.elements;
+    return old->past_versions.count > 0 ? past[0].version : old->version;
+}
+
+static enum pawl_error run_new(struct decide *decide, const struct command *start, struct run *run)
+{
+    const struct command *asked = decide->command;
+    struct pawl_diag *diag = &decide->decision->diag;
+    decide->command = start;
+    const enum pawl_error error = wf_run_new(decide, run);
+    decide->command = asked;
+    if (error != PAWL_E_EXISTS)
+        return error;
+    decide->decision->answer = value_null;
+    return diag_fail(diag, error,
+                     "the workflow '%.*s' is running: give the new one an id of its own, or end "
+                     "that one first",
+                     (int)start->start.workflow_id.size,
+                     (const char *)start->start.workflow_id.data);
+}
+
+static enum pawl_error run_fork(struct decide *decide, const struct past *past, struct run_row *old,
+                                struct run *run, bool *undoes_out)
+{
+    const struct msg_control *control = control_of(decide);
+    const struct command start = {.kind = CMD_START,
+                                  .request = decide->command->request,
+                                  .session = decide->command->session,
+                                  .start = {.namespace_name = old->namespace_name,
+                                            .definition = old->definition,
+                                            .version = version_first(old),
+                                            .workflow_id = id_choose(decide, old),
+                                            .priority = old->priority,
+                                            .attributes = past->attributes}};
+    struct branch branch = {
+        .run = past->run,
+        .workflow_id = old->workflow_id,
+        .version = control->version.size > 0 ? control->version : old->version,
+        .map = control->map,
+        .input = control->input,
+    };
+    struct journal_event event = {.kind = EV_CONTROLLED,
+                                  .task = past->task,
+                                  .type = BYTES_LITERAL("fork"),
+                                  .by = wf_asker(decide, control->by),
+                                  .session = decide->command->session,
+                                  .detail = control->reason};
+    TRY(run_new(decide, &start, run));
+    TRY(wf_replay(decide, run, past, old, &start));
+    if (bytes_equal(branch.version, run->row.version))
+        branch.version = bytes_of(NULL, 0);
+    TRY(undos_settle(decide, run, past, old, &branch));
+    *undoes_out = branch.undoes;
+    TRY(wf_branch(decide, run, &branch, &event));
+    return wf_has_fault(run) ? wf_refuse_fault(decide, "the new run would fail at once")
+                             : wf_run_finish(decide, run);
+}
+
+static enum pawl_error answer_make(struct decide *decide, const struct run *run,
+                                   const struct past *past, struct id128 undoer)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    pack_map(out, 7);
+    pack_pair_id(out, "run", run->id);
+    pack_pair_string(out, "workflowId", run->row.workflow_id);
+    pack_text(out, "status");
+    pack_text(out, run_status_name(run->row.status));
+    pack_pair_string(out, "version", run->row.version);
+    pack_pair_id(out, "from", past->run);
+    pack_pair_string(out, "task", past->task);
+    pack_pair_id(out, "undoneBy", undoer);
+    return wf_scratch_take(decide, begin, &decide->decision->answer);
+}
+
+/* All that has happened becomes one entry, which has its limits. */
+static enum pawl_error size_check(struct decide *decide)
+{
+    struct row_write *writes;
+    size_t count;
+    TRY(changes_writes(&decide->changes, &writes, &count));
+    size_t bytes = 0;
+    for (size_t i = 0; i < count; i++)
+        bytes += writes[i].key.size + writes[i].value.size + 16;
+    if (count < DECISION_WRITES_MAX && bytes < ENTRY_BYTES_MAX)
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                     "too much has happened before that step for another run to have it as its "
+                     "past: choose an earlier one, or move the run");
+}
+
+/* The request's answer is kept as long as the run, as that of a start is. */
+enum pawl_error wf_fork(struct decide *decide)
+{
+    struct past past;
+    struct run_row old;
+    struct run run;
+    struct request_row request = {.answer = {NULL, 0}};
+    bool is_answered, undoes;
+    TRY(wf_permit(decide, control_of(decide)->namespace_name));
+    TRY(wf_request_answered(decide, &is_answered));
+    if (is_answered)
+        return PAWL_OK;
+    TRY(past_take(decide, &past));
+    const enum pawl_error error = find_run(&decide->changes, past.run, &old);
+    if (error == PAWL_E_NOT_FOUND)
+        return diag_fail(&decide->decision->diag, error, "the run was deleted meanwhile");
+    TRY(error);
+    TRY(wf_quota_given(decide, old.namespace_name));
+    TRY(renamed_check(decide, past.run, &old));
+    TRY(run_fork(decide, &past, &old, &run, &undoes));
+    TRY(answer_make(decide, &run, &past, undoes ? run.id : past.run));
+    request.answer = decide->decision->answer;
+    TRY(wf_request_keep(decide, &request));
+    TRY(size_check(decide));
+    if (control_of(decide)->is_dry_run)
+        wf_decision_forget(decide);
+    return PAWL_OK;
+}

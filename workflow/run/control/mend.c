@@ -1,0 +1,261 @@
+/* Helping a run on that waits: for a person, for its next attempt, or for a step that nobody will
+ * do. */
+#include "workflow/run/control/control.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/child.h"
+#include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/fire.h"
+#include "workflow/run/execute/raise.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/value.h"
+
+static const struct task *task_at(const struct run *run, const struct token_row *row,
+                                  const struct task_frame *top)
+{
+    const struct task *undone = wf_undo_task(run, row->undoing.undo);
+    if (undone != NULL)
+        return undone;
+    return run->definition->tasks[row->task != 0 || top == NULL ? row->task : top->task];
+}
+
+/* The innermost frame; NULL: the workflow itself could not begin. */
+static const struct task_frame *top_of(const struct token *token)
+{
+    return token->frame_count > 0 ? wf_token_top(token) : NULL;
+}
+
+/* The task that the token waits at. */
+static const struct task *task_of(const struct run *run, const struct token *token)
+{
+    return task_at(run, &token->row, top_of(token));
+}
+
+bool wf_is_meant(const struct decide *decide, const struct run *run, const struct token_row *row,
+                 const struct task_frame *top)
+{
+    const struct bytes wanted = decide->command->control.task;
+    const struct task *task = task_at(run, row, top);
+    return row->state != TOKEN_JOINED && (wanted.size == 0 || bytes_equal(wanted, task->pointer) ||
+                                          bytes_equal(wanted, task->name));
+}
+
+static bool is_meant(const struct decide *decide, const struct run *run, const struct token *token)
+{
+    const uint32_t incident = decide->command->control.incident;
+    return (incident == 0 || token->row.incident == incident || WF_MUTANT(INCIDENT_UNNAMED)) &&
+           wf_is_meant(decide, run, &token->row, top_of(token));
+}
+
+/* The innermost task, a try, has failed and lets a person say what becomes of it. */
+static bool is_asking(const struct token *token)
+{
+    return token->row.state == TOKEN_STOPPED && !token->row.undoing.is_on && token->row.task == 0 &&
+           wf_token_top(token)->phase == PHASE_RETRY;
+}
+
+/* Nothing there, or not any more. */
+static enum pawl_error refuse_nothing(struct decide *decide, const char *what)
+{
+    const uint32_t incident = decide->command->control.incident;
+    if (incident == 0)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT, "%s", what);
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "incident %u of the run waits for nobody: it is resolved, or there is none",
+                     incident);
+}
+
+/* ---- retry ---- */
+
+/* Nobody knows whether it took effect, and it may run at most once. */
+static enum pawl_error refuse_unknown(struct decide *decide, const struct run *run,
+                                      const struct task_frame *frame)
+{
+    struct step_row step;
+    if (frame->retried_step == 0)
+        return PAWL_OK;
+    TRY(wf_step_get(decide, run, frame->retried_step, &step));
+    if (!step.is_at_most_once || step.state != STEP_ABANDONED || !step_was_out(&step))
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "its step may run at most once, and may have taken effect: find out, then "
+                     "skip it with its result, or give up");
+}
+
+/* It begins as if for the first time, but for what it may have done before. */
+static enum pawl_error try_retry(struct decide *decide, const struct run *run, struct token *token)
+{
+    struct task_frame *frame = wf_token_top(token);
+    TRY(refuse_unknown(decide, run, frame));
+    frame->forgiven = ++frame->retries;
+    frame->started_us = decide->begun_us;
+    frame->held_ms = 0;
+    frame->error = 0;
+    token->row.state = TOKEN_RETRY;
+    return PAWL_OK;
+}
+
+static enum pawl_error undo_retry(struct decide *decide, struct run *run, struct token *token)
+{
+    token->row.undoing.retries = 0;
+    token->row.undoing.began_us = decide->context->now_us;
+    return wf_undo_again(decide, run, token);
+}
+
+static enum pawl_error token_retry(struct decide *decide, struct run *run, struct token *token)
+{
+    const bool is_stopped = token->row.state == TOKEN_STOPPED;
+    const bool was_asking = is_asking(token);
+    TRY(wf_incident_resolve(decide, run, token));
+    TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
+    if (token->row.undoing.is_on)
+        return undo_retry(decide, run, token);
+    if (was_asking)
+        TRY(try_retry(decide, run, token));
+    else if (is_stopped) /* before a task */
+        token->row.state = TOKEN_ENTER;
+    return wf_token_fire(decide, run, token);
+}
+
+/* Of a run that has failed. What may run at most once, and may have, has to be named. */
+static enum pawl_error failed_retry(struct decide *decide, struct run *run)
+{
+    const bool is_named = decide->command->control.task.size > 0;
+    bool is_found = false;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const struct task *task = task_of(run, token);
+        if (token->may_have_run && (!is_named || !is_meant(decide, run, token)))
+            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                             "'%.*s' may run at most once, and may have: find out; if it has not, "
+                             "name it to have it tried again, otherwise skip it",
+                             (int)task->name.size, (const char *)task->name.data);
+        is_found |= is_meant(decide, run, token);
+    }
+    if (is_found)
+        return wf_unpause(decide, run);
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT, "the run did not fail there");
+}
+
+enum pawl_error wf_retry(struct decide *decide, struct run *run)
+{
+    size_t count = 0;
+    if (run->is_reopened)
+        return failed_retry(decide, run);
+    for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;
+         token = token->next) {
+        if ((token->row.state != TOKEN_STOPPED && token->row.state != TOKEN_RETRY) ||
+            !is_meant(decide, run, token))
+            continue;
+        TRY(token_retry(decide, run, token));
+        count++;
+    }
+    if (count > 0)
+        return PAWL_OK;
+    return refuse_nothing(decide, run->row.is_held ? "nothing there waits for another attempt; the "
+                                                     "run is paused, and resume lets it go on"
+                                                   : "nothing there waits for another attempt");
+}
+
+/* ---- skip ---- */
+
+/* A child that has ended is not terminated: what it has done is undone with the run. */
+static enum pawl_error former_keep(struct decide *decide, struct run *run,
+                                   const struct token *token, const struct step_row *step)
+{
+    const enum pawl_error error = wf_child_leave(decide, run, token, step);
+    return error == PAWL_E_EXPRESSION
+               ? wf_refuse_fault(decide, "how to undo the step at hand cannot be noted")
+               : error;
+}
+
+/* The step that the token waits for, if any, is not awaited any more. child: who is doing it. */
+static enum pawl_error step_drop(struct decide *decide, struct run *run, struct token *token,
+                                 struct id128 child)
+{
+    struct step_row step = token->row.awaited;
+    if (!step_is_awaited(&step))
+        return PAWL_OK;
+    if (!id128_is_none(child))
+        TRY(wf_child_skip(decide, run, &step));
+    else if (wf_child_is_former(&step))
+        TRY(former_keep(decide, run, token, &step));
+    else
+        TRY(wf_step_withdraw(decide, run, token, &step));
+    step.ready_us = 0;
+    step.state = STEP_ABANDONED;
+    TRY(wf_step_put(decide, run, token, &step));
+    token->row.step = 0;
+    token->row.state = 0;
+    return PAWL_OK;
+}
+
+static enum pawl_error output_take(struct decide *decide, struct run *run,
+                                   const struct token *token, uint32_t *number_out)
+{
+    const struct bytes output = decide->command->control.output;
+    *number_out = wf_token_top(token)->input;
+    return output.size > 0 ? wf_value_add(decide, run, output, number_out) : PAWL_OK;
+}
+
+static enum pawl_error token_skip(struct decide *decide, struct run *run, struct token *token)
+{
+    struct id128 child;
+    TRY(wf_child_at_work(decide, run, &token->row.awaited, &child));
+    const struct journal_event event = {.kind = EV_STEP_SKIPPED,
+                                        .task = task_of(run, token)->pointer,
+                                        .step = token->row.step,
+                                        .session = child,
+                                        .value = decide->command->control.output};
+    const bool was_asking = is_asking(token);
+    uint32_t output;
+    TRY(wf_journal(decide, run, &event));
+    TRY(wf_incident_resolve(decide, run, token));
+    TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
+    TRY(step_drop(decide, run, token, child));
+    if (token->row.undoing.is_on)
+        return wf_undo_skip(decide, run, token);
+    TRY(output_take(decide, run, token, &output));
+    if (was_asking)
+        wf_token_top(token)->phase = PHASE_BODY;
+    wf_token_resume(token, output);
+    token->move.is_settled = true;
+    return PAWL_OK;
+}
+
+/* A try that waits to run again, and a task that has not begun, are not awaited: they can be. */
+static bool can_skip(const struct token *token)
+{
+    return token->row.undoing.is_on || token->row.state == TOKEN_STEP ||
+           token->row.state == TOKEN_WAIT || token->row.state == TOKEN_LISTEN || is_asking(token);
+}
+
+enum pawl_error wf_skip(struct decide *decide, struct run *run)
+{
+    struct token *found = NULL;
+    size_t count = 0;
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        if (can_skip(token) && is_meant(decide, run, token)) {
+            found = token;
+            count++;
+        }
+    if (count == 1)
+        return token_skip(decide, run, found);
+    return refuse_nothing(decide,
+                          count == 0 ? "the run waits for nothing there that could be skipped"
+                                     : "the run waits for several things; say which task is meant");
+}
+
+/* ---- giving up ---- */
+
+enum pawl_error wf_give_up(struct decide *decide, struct run *run)
+{
+    struct token *token = run->tokens;
+    while (token != NULL && (token->row.state != TOKEN_STOPPED || !is_meant(decide, run, token)))
+        token = token->next;
+    if (token == NULL)
+        return refuse_nothing(decide, "no incident stops the run there");
+    return is_asking(token) ? wf_fault_let_go(decide, run, token) : wf_terminate(decide, run);
+}

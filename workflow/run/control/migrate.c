@@ -1,0 +1,593 @@
+/* A run goes on under another version of its definition.
+ *
+ * 1. Wherever it is, and for all that it could still undo, the other version must have a task: the
+ * counterpart (definition/counterpart.h). All that is in the way is told at once, and then nothing
+ * changes.
+ * 2. What has begun goes on as it began: the step that a worker has, a wait until its moment, a
+ * loop over its items, a time limit, what a compensation will be called with.
+ * 3. A call that no worker has begins anew if the other version calls otherwise; but not while
+ * the child that had it has work that is not undone.
+ * 4. Work keeps its idempotency key (name.c).
+ */
+#include "proto/base/array.h"
+#include "workflow/definition/node.h"
+#include "workflow/run/control/control.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/execute/child.h"
+#include "workflow/run/execute/ending.h"
+#include "workflow/run/state/correction.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/name.h"
+#include "workflow/run/state/value.h"
+
+enum {
+    PAST_VERSIONS_MAX = 64, /* of one run, whose header has them */
+    NAMED_MAX = 4,          /* tasks in a sentence */
+};
+
+enum obstacle {
+    IS_MISSING,
+    IS_ELSEWHERE,
+    IS_OTHERWISE,
+    HAS_OTHER_BRANCHES,
+    COMES_AGAIN,
+    IS_PASSED,
+    IS_BEGUN,
+    HAS_CHILD,
+    HAS_EVENTS,
+    HAS_CHOSEN,
+    LACKS_INPUT,
+    HAS_OLD_INPUT,
+    OBSTACLES,
+};
+static const char *const obstacle_texts[OBSTACLES] = {
+    [IS_MISSING] = "not there: map it to what takes its place, or keep it",
+    [IS_ELSEWHERE] = "there in a task that the run is not in: map it to another, or let it end",
+    [IS_OTHERWISE] = "another kind of task there: map it to one of its kind, or let it end",
+    [HAS_OTHER_BRANCHES] = "with other branches there, and these have begun: let it end",
+    [COMES_AGAIN] = "perhaps done, and there still to come: rename it to have it done again",
+    [IS_PASSED] = "still to come, and there passed by now: rename it to leave it out",
+    [IS_BEGUN] = "called otherwise there, and this one has begun: let it end, or skip it",
+    [HAS_CHILD] =
+        "run otherwise there, and has begun: migrate its child and retry, or cancel the child",
+    [HAS_EVENTS] = "waiting for other events there, and has some already: let it end, or skip it",
+    [HAS_CHOSEN] = "has chosen a way on that is not clear there: keep its cases, or move the run",
+    [LACKS_INPUT] = "its input is needed there, and is not kept: give it",
+    [HAS_OLD_INPUT] = "undone there with its input, which lacks what was set: give the right one",
+};
+
+/* Where the run is: a token, or where it has failed. */
+struct place {
+    struct token *token; /* NULL: it has failed */
+    struct token_row *row;
+    struct task_frame *frames;
+    uint32_t frame_count;
+    uint32_t anew;    /* task there that begins in the place of the innermost one; 0: none */
+    uint32_t input;   /* of the innermost one, if it is not at hand; or of that one */
+    uint32_t task;    /* there, that the row names */
+    struct flow flow; /* there, of the innermost one if that is about to be left */
+};
+
+struct migration {
+    struct decide *decide;
+    struct run *run;
+    struct counterparts tasks;
+    struct place *places;
+    size_t place_count;
+    struct met { /* what is in the way */
+        enum obstacle obstacle;
+        uint32_t task;
+    } * met;
+    size_t met_count, met_capacity;
+    bool is_input_taken;
+};
+
+static const struct task *task_from(const struct migration *migration, uint32_t task)
+{
+    return migration->tasks.from->tasks[task];
+}
+
+/* Of a task that has one, or of the workflow. */
+static const struct task *counterpart(const struct migration *migration, uint32_t task)
+{
+    return migration->tasks.to->tasks[migration->tasks.there[task]];
+}
+
+/* ---- what is in the way ---- */
+
+static enum pawl_error meet(struct migration *migration, enum obstacle obstacle, uint32_t task)
+{
+    for (size_t i = 0; i < migration->met_count; i++)
+        if (migration->met[i].obstacle == obstacle && migration->met[i].task == task)
+            return PAWL_OK;
+    if (!ARENA_RESERVE(migration->decide->arena, &migration->met, &migration->met_capacity,
+                       migration->met_count + 1))
+        return PAWL_E_NO_MEMORY;
+    migration->met[migration->met_count++] = (struct met){obstacle, task};
+    return PAWL_OK;
+}
+
+static void say(struct migration *migration, struct bytes text)
+{
+    buffer_append(migration->decide->scratch, text.data, text.size);
+}
+
+/* "/do/0/a, /do/1/b and others (why: what helps)" */
+static void met_tell(struct migration *migration, enum obstacle obstacle, bool is_first)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < migration->met_count; i++) {
+        if (migration->met[i].obstacle != obstacle || count++ >= NAMED_MAX)
+            continue;
+        say(migration, bytes_string(count > 1 ? ", " : is_first ? "" : "; "));
+        say(migration, task_from(migration, migration->met[i].task)->pointer);
+    }
+    if (count > NAMED_MAX)
+        say(migration, BYTES_LITERAL(" and others"));
+    if (count == 0)
+        return;
+    say(migration, BYTES_LITERAL(" ("));
+    say(migration, bytes_string(obstacle_texts[obstacle]));
+    say(migration, BYTES_LITERAL(")"));
+}
+
+static enum pawl_error refuse(struct migration *migration)
+{
+    struct decide *decide = migration->decide;
+    const struct bytes version = migration->tasks.to->version;
+    const size_t begin = decide->scratch->size;
+    struct bytes told;
+    for (int obstacle = 0; obstacle < OBSTACLES; obstacle++)
+        met_tell(migration, (enum obstacle)obstacle, decide->scratch->size == begin);
+    TRY(wf_scratch_take(decide, begin, &told));
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "it cannot go on under version %.*s: %.*s", TEXT_OF(version), (int)told.size,
+                     (const char *)told.data);
+}
+
+/* The run is at the task, or in it. entry_out 0: something is in the way. */
+static enum pawl_error entry_find(struct migration *migration, uint32_t index, uint32_t *entry_out)
+{
+    *entry_out = 0;
+    if (migration->tasks.there[index] == 0)
+        return meet(migration, IS_MISSING, index);
+    *entry_out = counterpart_entry(&migration->tasks, task_from(migration, index));
+    return *entry_out != 0 ? PAWL_OK : meet(migration, IS_ELSEWHERE, index);
+}
+
+/* The run is at the task, and there at the entry. */
+static enum pawl_error order_check(struct migration *migration, uint32_t index, uint32_t entry)
+{
+    for (uint32_t i = 1; i < migration->tasks.from->task_count; i++) {
+        const enum task_order order = counterpart_order(&migration->tasks, index, entry, i);
+        if (order != ORDER_KEPT)
+            TRY(meet(migration, order == ORDER_AGAIN ? COMES_AGAIN : IS_PASSED, i));
+    }
+    return PAWL_OK;
+}
+
+/* ---- the innermost task ---- */
+
+static struct task_frame *top_of(const struct place *place)
+{
+    return &place->frames[place->frame_count - 1];
+}
+
+/* When the run goes on from its failure, another expression says how long the task may take. */
+static bool is_limit_asked(const struct migration *migration, const struct place *place,
+                           uint32_t task)
+{
+    return place->token == NULL && counterpart(migration, task)->timeout.text != NULL &&
+           !limit_is_same(&migration->tasks, task_from(migration, task));
+}
+
+/* What it has begun with, as it is given or known; 0: it is not. */
+static enum pawl_error input_find(struct migration *migration, const struct place *place,
+                                  uint32_t *input_out)
+{
+    struct decide *decide = migration->decide;
+    const struct bytes given = decide->command->control.input;
+    const struct step_row *step = &place->row->awaited;
+    const struct task *task = task_from(migration, top_of(place)->task);
+    *input_out = top_of(place)->raw_input;
+    if (given.size > 0) {
+        const struct task_at at = {place->frames, place->frame_count - 1, task->index};
+        migration->is_input_taken = true;
+        TRY(wf_correction_replace(decide, migration->run, at, given));
+        return wf_value_add(decide, migration->run, given, input_out);
+    }
+    if (*input_out != 0 || step->state == 0 || !call_passes_input(migration->tasks.from, task))
+        return PAWL_OK;
+    *input_out = step->arguments_value;
+    return *input_out != 0 ? PAWL_OK
+                           : wf_value_add(decide, migration->run, step->arguments, input_out);
+}
+
+/* A step that no worker has is the other version's from now on: there it may even be a task of
+ * another kind. */
+static enum pawl_error innermost_check(struct migration *migration, struct place *place,
+                                       uint32_t entry)
+{
+    const struct counterparts *tasks = &migration->tasks;
+    const struct task_frame *frame = top_of(place);
+    const struct task *from = task_from(migration, frame->task);
+    const struct task *to = counterpart(migration, frame->task);
+    const struct step_row *step = &place->row->awaited;
+    const bool is_step = step->state != 0 && !step->is_undo;
+    const bool is_listening = place->row->state == TOKEN_LISTEN && frame->items == 0;
+    const bool is_begun = (!is_step && !is_listening) || step->state == STEP_OUT ||
+                          (step->is_at_most_once && step_was_out(step));
+    if (is_step && !is_begun && place->token != NULL && to->is_at_most_once && step_was_out(step))
+        return meet(migration, IS_BEGUN, frame->task);
+    if (is_begun && entry != to->index)
+        return meet(migration, IS_ELSEWHERE, frame->task);
+    if (is_begun && from->kind != to->kind)
+        return meet(migration, IS_OTHERWISE, frame->task);
+    if (is_step && is_begun && !bytes_equal(from->call_type, to->call_type))
+        return meet(migration, IS_BEGUN, frame->task);
+    if (is_begun && !listen_is_same(tasks, from))
+        return meet(migration, HAS_EVENTS, frame->task);
+    if (!is_begun && (entry != to->index || !listen_is_same(tasks, from) ||
+                      !call_is_same(tasks->from, from, tasks->to, to)))
+        place->anew = entry;
+    bool has_child = false;
+    if (place->anew != 0)
+        TRY(wf_child_has_begun(migration->decide, migration->run, step, &has_child));
+    if (has_child)
+        return meet(migration, HAS_CHILD, frame->task);
+    const bool needs_input = to->keeps_input || is_limit_asked(migration, place, frame->task);
+    const bool is_given = migration->decide->command->control.input.size > 0;
+    const struct token at = {.frames = place->frames, .frame_count = place->frame_count};
+    bool is_set = false, is_stale = false;
+    if (is_step)
+        TRY(wf_correction_check(migration->decide, migration->run, &at, &is_set, &is_stale));
+    is_stale = is_stale && compensation_reads_anew(tasks, from); /* `set` has not seen that one */
+    if (is_stale && !is_given && migration->run->reliving == NULL)
+        return meet(migration, HAS_OLD_INPUT, frame->task);
+    if (place->anew == 0 && (frame->input != 0 || !needs_input) && !(is_stale && is_given))
+        return PAWL_OK;
+    if (is_set && is_given && !is_begun && !step->is_child) /* its arguments are made of that */
+        place->anew = entry;
+    TRY(input_find(migration, place, &place->input));
+    return place->input == 0 ? meet(migration, LACKS_INPUT, frame->task) : PAWL_OK;
+}
+
+/* ---- all that names a task ---- */
+
+/* A task around others that have begun. */
+static enum pawl_error outer_check(struct migration *migration, uint32_t task, uint32_t entry)
+{
+    if (entry != migration->tasks.there[task])
+        return meet(migration, IS_ELSEWHERE, task);
+    if (task_from(migration, task)->kind != counterpart(migration, task)->kind)
+        return meet(migration, IS_OTHERWISE, task);
+    if (!listen_is_same(&migration->tasks, task_from(migration, task)))
+        return meet(migration, HAS_EVENTS, task);
+    return PAWL_OK;
+}
+
+/* Where the task of a frame that is about to be left leads there; NULL: that is not clear. */
+static const struct flow *flow_left(const struct migration *migration, const struct place *place)
+{
+    const struct task_frame *frame = top_of(place);
+    const struct task *to = counterpart(migration, frame->task);
+    const struct flow taken = {(enum flow_kind)place->row->flow, .task = place->row->flow_task};
+    if (to->catch_spec != NULL)
+        return frame->phase == PHASE_CATCH ? task_flow_caught(to) : &to->flow;
+    return counterpart_flow(task_from(migration, frame->task), taken, to);
+}
+
+/* The same of the task that has ended inside an extension, whose `after` runs. */
+static const struct flow *flow_extended(const struct migration *migration,
+                                        const struct task_frame *frame)
+{
+    const struct task *inner = task_from(migration, frame->task)->extension->inner;
+    struct way_on way;
+    return counterpart_flow(inner, task_way(inner, frame->at, &way) ? *way.flow : inner->flow,
+                            counterpart(migration, frame->task));
+}
+
+/* What has ended and is not left yet leads where the other version says. */
+static enum pawl_error flows_check(struct migration *migration, struct place *place)
+{
+    for (uint32_t i = 0; i < place->frame_count; i++) {
+        const struct task_frame *frame = &place->frames[i];
+        if (frame->phase == PHASE_AFTER && flow_extended(migration, frame) == NULL)
+            TRY(meet(migration, HAS_CHOSEN,
+                     task_extended(task_from(migration, frame->task))->index));
+    }
+    if (place->row->state != TOKEN_LEAVE)
+        return PAWL_OK;
+    const struct flow *flow = flow_left(migration, place);
+    if (flow == NULL)
+        return meet(migration, HAS_CHOSEN, top_of(place)->task);
+    place->flow = *flow;
+    return PAWL_OK;
+}
+
+/* Of the task that is next, or else of the innermost one. */
+static enum pawl_error place_order_check(struct migration *migration, const struct place *place)
+{
+    const struct token_row *row = place->row;
+    if (row->task != 0)
+        return order_check(migration, row->task, place->task);
+    if (place->flow.task != 0 && migration->tasks.there[row->flow_task] == place->flow.task)
+        return order_check(migration, row->flow_task, place->flow.task);
+    if (place->frame_count <= 1) /* all is done, or nothing has begun */
+        return PAWL_OK;
+    const uint32_t task = top_of(place)->task;
+    return order_check(migration, task,
+                       place->anew != 0 ? place->anew : migration->tasks.there[task]);
+}
+
+static enum pawl_error place_check(struct migration *migration, struct place *place)
+{
+    const size_t met_count = migration->met_count;
+    const struct token_row *row = place->row;
+    uint32_t entry;
+    for (uint32_t i = 1; i < place->frame_count && migration->met_count == met_count; i++) {
+        const uint32_t task = place->frames[i].task;
+        TRY(entry_find(migration, task, &entry));
+        if (entry != 0 && task_from(migration, task)->kind->has_branches &&
+            !counterpart_has_branches(&migration->tasks, task_from(migration, task)))
+            TRY(meet(migration, HAS_OTHER_BRANCHES, task));
+        else if (entry != 0)
+            TRY(i + 1 == place->frame_count ? innermost_check(migration, place, entry)
+                                            : outer_check(migration, task, entry));
+    }
+    if (migration->met_count > met_count) /* so it is with all that stands inside */
+        return PAWL_OK;
+    TRY(flows_check(migration, place));
+    if (row->task != 0)
+        TRY(entry_find(migration, row->task, &place->task));
+    return migration->met_count == met_count ? place_order_check(migration, place) : PAWL_OK;
+}
+
+static enum pawl_error places_open(struct migration *migration)
+{
+    struct run *run = migration->run;
+    struct token_row *failed = run->failed.elements;
+    size_t count = run->failed.count;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        count++;
+    migration->places = arena_array(migration->decide->arena, count, sizeof *migration->places);
+    if (migration->places == NULL)
+        return PAWL_E_NO_MEMORY;
+    struct place *place = migration->places;
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        *place++ = (struct place){.token = token,
+                                  .row = &token->row,
+                                  .frames = token->frames,
+                                  .frame_count = token->frame_count};
+    for (size_t i = 0; i < run->failed.count; i++)
+        *place++ = (struct place){.row = &failed[i],
+                                  .frames = failed[i].frames.elements,
+                                  .frame_count = (uint32_t)failed[i].frames.count};
+    migration->place_count = count;
+    return PAWL_OK;
+}
+
+static enum pawl_error all_check(struct migration *migration)
+{
+    const struct run *run = migration->run;
+    for (size_t i = 0; i < migration->place_count; i++)
+        TRY(place_check(migration, &migration->places[i]));
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (migration->tasks.there[run->undos[i].task] == 0)
+            TRY(meet(migration, IS_MISSING, run->undos[i].task));
+    if (migration->met_count > 0)
+        return refuse(migration);
+    if (migration->decide->command->control.input.size == 0 || migration->is_input_taken)
+        return PAWL_OK;
+    return diag_fail(&migration->decide->decision->diag, PAWL_E_CONFLICT,
+                     "no task of the run begins anew, and nothing takes the input");
+}
+
+/* ---- what would be ---- */
+
+static void becomes_pack(struct migration *migration, uint32_t task, const char *how)
+{
+    struct buffer *out = migration->decide->scratch;
+    pack_map(out, 3);
+    pack_pair_string(out, "before", task_from(migration, task)->pointer);
+    pack_pair_string(out, "after", counterpart(migration, task)->pointer);
+    pack_text(out, "how");
+    pack_text(out, how);
+}
+
+static bool is_told(const struct run *run, size_t undo)
+{
+    for (size_t i = 0; i < undo; i++)
+        if (run->undos[i].task == run->undos[undo].task)
+            return true;
+    return false;
+}
+
+/* What is at each place of the run, and what it could undo. */
+static enum pawl_error mapping_pack(struct migration *migration)
+{
+    struct run *run = migration->run;
+    struct buffer *out = migration->decide->scratch;
+    const size_t begin = out->size;
+    uint32_t undone_count = 0;
+    for (size_t i = 0; i < run->undo_count; i++)
+        undone_count += !is_told(run, i);
+    pack_array(out, (uint32_t)migration->place_count + undone_count);
+    for (size_t i = 0; i < migration->place_count; i++) {
+        const struct place *place = &migration->places[i];
+        const bool is_ahead = place->row->task != 0 || place->frame_count == 0;
+        becomes_pack(migration, is_ahead ? place->row->task : top_of(place)->task,
+                     is_ahead || place->anew != 0 ? "begins" : "goes on");
+    }
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (!is_told(run, i))
+            becomes_pack(migration, run->undos[i].task, "can be undone");
+    return wf_scratch_take(migration->decide, begin, &run->mapping);
+}
+
+/* ---- the run as the other version has it ---- */
+
+/* What begins anew is given up first, as its own version says. */
+static enum pawl_error place_leave(struct migration *migration, struct place *place)
+{
+    struct decide *decide = migration->decide;
+    place->frame_count--;
+    if (place->token == NULL) {
+        place->row->frames.count--;
+        place->row->awaited = (struct step_row){.state = 0};
+        place->row->step = 0;
+        return PAWL_OK;
+    }
+    const enum pawl_error error = wf_token_interrupt(decide, migration->run, place->token);
+    if (error == PAWL_E_EXPRESSION)
+        return wf_refuse_fault(decide, "how to undo the step at hand cannot be noted");
+    TRY(error);
+    return wf_frame_pop(decide, migration->run, place->token);
+}
+
+static void step_carry(const struct migration *migration, struct step_row *step)
+{
+    const struct task *to = counterpart(migration, step->task);
+    if (step->name.pointer.size == 0)
+        step->name = (struct task_name){step->task, step->pointer};
+    if (step->name.task == to->index && bytes_equal(step->name.pointer, to->pointer))
+        step->name = (struct task_name){.task = 0};
+    step->task = to->index;
+    step->pointer = to->pointer;
+    step->is_at_most_once |= to->is_at_most_once; /* from now on */
+}
+
+static void place_carry(const struct migration *migration, struct place *place)
+{
+    const uint32_t *there = migration->tasks.there;
+    struct token_row *row = place->row;
+    for (uint32_t i = 0; i < place->frame_count; i++) {
+        struct task_frame *frame = &place->frames[i];
+        if (is_limit_asked(migration, place, frame->task))
+            frame->timeout_us = 0;
+        if (frame->phase == PHASE_AFTER)
+            frame->at = task_way_find(counterpart(migration, frame->task)->extension->inner,
+                                      flow_extended(migration, frame));
+        frame->task = there[frame->task];
+    }
+    row->task = place->task;
+    row->flow = (uint8_t)place->flow.kind;
+    row->flow_task = place->flow.task;
+    row->undoing.scope = there[row->undoing.scope];
+    if (row->awaited.state != 0 && !row->awaited.is_undo)
+        step_carry(migration, &row->awaited);
+    if (place->anew == 0 && place->input != 0) {
+        top_of(place)->raw_input = top_of(place)->input = place->input;
+    } else if (place->anew != 0 && place->token != NULL) {
+        wf_token_enter(place->token, place->anew, place->input);
+    } else if (place->anew != 0) {
+        row->state = TOKEN_ENTER;
+        row->task = place->anew;
+        row->value = place->input;
+    }
+}
+
+/* Tokens that are inside of one try wait for one retry. */
+static bool is_carried(const struct migration *migration, size_t end, uint32_t number)
+{
+    for (size_t i = 0; i < end; i++)
+        for (uint32_t k = 0; k < migration->places[i].frame_count; k++)
+            if (migration->places[i].frames[k].retried_step == number)
+                return true;
+    return false;
+}
+
+/* The row of the step whose failure has made a try run again: its call finds it by its task. */
+static enum pawl_error retried_carry(struct migration *migration, uint32_t number)
+{
+    struct changes *changes = &migration->decide->changes;
+    const struct bytes key = key_run_number(migration->decide->arena, migration->run->id, number);
+    struct step_row step;
+    TRY(changes_get_row(changes, TABLE_STEP, key, &schema_step_row, &step));
+    if (step.pointer.size == 0) {
+        step.pointer = task_from(migration, step.task)->pointer;
+        step.type = task_from(migration, step.task)->call_type;
+    }
+    step.task = migration->tasks.there[step.task]; /* 0: no call's any more */
+    return changes_put_row(changes, TABLE_STEP, key, &schema_step_row, &step, false);
+}
+
+static enum pawl_error steps_carry(struct migration *migration)
+{
+    for (size_t i = 0; i < migration->place_count; i++)
+        for (uint32_t k = 0; k < migration->places[i].frame_count; k++) {
+            const uint32_t number = migration->places[i].frames[k].retried_step;
+            if (number != 0 && !is_carried(migration, i, number))
+                TRY(retried_carry(migration, number));
+        }
+    return PAWL_OK;
+}
+
+static enum pawl_error version_change(struct migration *migration)
+{
+    struct decide *decide = migration->decide;
+    struct run_row *row = &migration->run->row;
+    const size_t count = row->past_versions.count;
+    struct past_version *past = arena_room(decide->arena, (count + 1) * sizeof *past);
+    if (count == PAST_VERSIONS_MAX)
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "a run can come to another version %d times at most", PAST_VERSIONS_MAX);
+    if (past == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (count > 0)
+        memcpy(past, row->past_versions.elements, count * sizeof *past);
+    past[count] = (struct past_version){row->version, row->step_last};
+    row->past_versions = (struct list){past, count + 1};
+    row->version = decide->command->control.version;
+    migration->run->definition = migration->tasks.to;
+    return PAWL_OK;
+}
+
+/* What the other version does not have may stand anywhere there. */
+static void scopes_carry(struct migration *migration)
+{
+    struct run_row *row = &migration->run->row;
+    struct undo_scope *scopes = row->undo_scopes.elements;
+    size_t kept = 0;
+    for (size_t i = 0; i < row->undo_scopes.count; i++) {
+        scopes[i].task = migration->tasks.there[scopes[i].task];
+        if (scopes[i].task == 0)
+            row->undo_rounds += scopes[i].rounds;
+        else
+            scopes[kept++] = scopes[i];
+    }
+    row->undo_scopes.count = kept;
+}
+
+static enum pawl_error carry(struct migration *migration)
+{
+    struct run *run = migration->run;
+    for (size_t i = 0; i < migration->place_count; i++)
+        if (migration->places[i].anew != 0)
+            TRY(place_leave(migration, &migration->places[i]));
+    TRY(steps_carry(migration));
+    TRY(version_change(migration));
+    for (size_t i = 0; i < migration->place_count; i++)
+        place_carry(migration, &migration->places[i]);
+    for (size_t i = 0; i < run->undo_count; i++)
+        run->undos[i].task = migration->tasks.there[run->undos[i].task];
+    scopes_carry(migration);
+    return wf_names_carry(migration->decide, run, &migration->tasks);
+}
+
+enum pawl_error wf_migrate(struct decide *decide, struct run *run)
+{
+    const struct msg_control *control = &decide->command->control;
+    struct migration migration = {.decide = decide, .run = run};
+    struct run_row other = run->row;
+    const struct definition *to;
+    other.version = control->version;
+    TRY(wf_version_get(decide, &other, &to));
+    TRY(counterparts_find(run->definition, to, control->map, decide->arena, &migration.tasks,
+                          &decide->decision->diag));
+    TRY(places_open(&migration));
+    TRY(all_check(&migration));
+    if (control->is_dry_run)
+        TRY(mapping_pack(&migration));
+    return carry(&migration);
+}

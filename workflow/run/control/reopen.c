@@ -1,0 +1,205 @@
+/* A run that has failed goes on from there. First it is as one that is paused where it failed; then
+ * what a person has asked for happens to it as to any other.
+ *
+ * 1. What is done is not done again. The step that failed is the same piece of work, under the same
+ * idempotency key, in another attempt.
+ * 2. The tasks around it count as begun now: so do their time limits, and their retries.
+ * 3. The run has its workflow id again, its result is not known any more, and its time to be kept
+ * begins when it ends.
+ * 4. One whose place another has taken can only be cancelled, and undoes what is its own. No two
+ * that run have one workflow id: if its own is taken, its run id serves as one from then on.
+ */
+#include "workflow/rows/find.h"
+#include "workflow/run/control/control.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/events/listen.h"
+#include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/limit.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/fault.h"
+
+static enum pawl_error refuse(struct decide *decide, const struct run *run)
+{
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     run->definition->compensates_on_fault
+                         ? "the run has failed, and what it had done was undone: start it again"
+                         : "the run has failed under an earlier release, which did not keep where: "
+                           "start it again");
+}
+
+/* Something is for this run to undo, and for no other. An heir that has marked nothing as its own
+ * may count on all. */
+static bool has_own_undos(const struct run *run)
+{
+    size_t inherited_count = 0;
+    for (size_t i = 0; i < run->undo_count; i++)
+        inherited_count += run->undos[i].is_inherited;
+    return inherited_count < run->undo_count &&
+           (inherited_count > 0 || id128_is_none(run->row.heir));
+}
+
+static const char *rest_hint(const struct run *run)
+{
+    return has_own_undos(run) ? "; cancel undoes what only this one has done" : "";
+}
+
+/* No other run counts on what this one has, when it goes on. */
+static enum pawl_error heir_settle(struct decide *decide, struct run *run, enum control_act act)
+{
+    char text[37];
+    if (id128_is_none(run->row.heir))
+        return PAWL_OK;
+    id128_format(run->row.heir, text);
+    if (act != CONTROL_CANCEL || !has_own_undos(run))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "run %s goes on with what this one has done, and undoes it if need be%s",
+                         text, rest_hint(run));
+    for (size_t i = run->undo_count; i-- > 0;)
+        if (run->undos[i].is_inherited)
+            TRY(wf_undo_delete(decide, run, run->undos[i].number));
+    return PAWL_OK;
+}
+
+enum pawl_error wf_run_rename(struct decide *decide, struct run *run, struct bytes *value_out)
+{
+    struct id128 newest;
+    char text[37];
+    const enum pawl_error error =
+        find_workflow(&decide->changes, run->row.namespace_name, run->row.workflow_id, &newest);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    if (error == PAWL_E_NOT_FOUND || id128_equal(newest, run->id) || !has_own_undos(run))
+        return PAWL_OK;
+    const size_t begin = decide->scratch->size;
+    pack_map(decide->scratch, 1);
+    pack_pair_string(decide->scratch, "workflowId", run->row.workflow_id);
+    TRY(wf_scratch_take(decide, begin, value_out));
+    id128_format(run->id, text);
+    run->row.workflow_id = arena_copy(decide->arena, bytes_of(text, 36));
+    run->row.is_unnamed = false;
+    return run->row.workflow_id.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+/* Nobody else has taken its workflow id since. */
+static enum pawl_error name_take(struct decide *decide, const struct run *run)
+{
+    struct workflow_row row = {.run = run->id};
+    struct id128 newest;
+    char text[37];
+    const struct bytes name = run->row.workflow_id;
+    const enum pawl_error error =
+        find_workflow(&decide->changes, run->row.namespace_name, name, &newest);
+    if (error == PAWL_E_NOT_FOUND) /* who had was deleted */
+        return changes_put_row(&decide->changes, TABLE_WORKFLOW,
+                               key_name(decide->arena, run->row.namespace_name, name),
+                               &schema_workflow_row, &row, true);
+    TRY(error);
+    if (id128_equal(newest, run->id))
+        return PAWL_OK;
+    id128_format(newest, text);
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the run has failed, and run %s has its workflow id since%s", text,
+                     rest_hint(run));
+}
+
+static enum pawl_error frame_begin(struct decide *decide, struct run *run,
+                                   const struct token *token, struct task_frame *frame)
+{
+    if (frame != token->frames)
+        frame->forgiven = frame->retries;
+    else
+        frame->retries = WF_MUTANT(FAILURE_UNCOUNTED) ? 0 : frame->retries + 1;
+    const enum pawl_error error = wf_limits_renew(decide, run, token, frame);
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+    return decide->command->control.act == CONTROL_CANCEL /* which needs no limits */
+               ? PAWL_OK
+               : wf_refuse_fault(decide, "a time limit of the run cannot begin anew");
+}
+
+/* One that may run at most once is another step from now on, as when its definition has it done
+ * again. */
+static enum pawl_error step_reopen(struct decide *decide, struct run *run, struct token *token)
+{
+    struct step_row *step = &token->row.awaited, over;
+    TRY(changes_get_row(&decide->changes, TABLE_STEP,
+                        key_run_number(decide->arena, run->id, token->row.step), &schema_step_row,
+                        &over));
+    TRY(wf_attempt_keep(decide, run, token->row.step, &over));
+    const bool is_another = step->is_at_most_once && step_was_out(step);
+    token->may_have_run = is_another && over.state == STEP_ABANDONED;
+    step->fence = (struct msg_fence){.index = 0};
+    step->deadline_us = wf_limit_first_us(token);
+    if (!is_another)
+        return PAWL_OK;
+    token->row.step = ++run->row.step_last;
+    step->attempt = 1;
+    step->has_row = false;
+    return PAWL_OK;
+}
+
+static enum pawl_error token_reopen(struct decide *decide, struct run *run, struct token *token)
+{
+    for (uint32_t i = 0; i < token->frame_count; i++) {
+        const struct task_frame *begun = wf_frame_shared(run, token, i);
+        const struct task_frame own = token->frames[i];
+        if (begun == NULL) {
+            TRY(frame_begin(decide, run, token, &token->frames[i]));
+            TRY(wf_listen_again(decide, run, &token->frames[i]));
+            continue;
+        }
+        token->frames[i] = *begun;
+        token->frames[i].branch = own.branch;
+        token->frames[i].context = own.context;
+    }
+    if (token->row.state == TOKEN_STEP)
+        return step_reopen(decide, run, token);
+    if (token->row.state == TOKEN_WAIT && token->row.due_us > decide->context->now_us)
+        return wf_timer_set(decide, run, TIMER_WAIT, token->row.due_us, &token->row.timer);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_run_reopen(struct decide *decide, struct run *run)
+{
+    if (run->failed.count == 0)
+        return refuse(decide, run);
+    TRY(heir_settle(decide, run, (enum control_act)decide->command->control.act));
+    TRY(name_take(decide, run));
+    if (!run->row.is_unnamed)
+        TRY(wf_request_unexpire(decide, run->row.request, run->row.ended_us));
+    run->failed = (struct list){NULL, 0};
+    run->row.status = RUN_PAUSED;
+    run->row.is_held = run->is_reopened = true;
+    run->row.ended_us = 0;
+    run->row.result = 0;
+    TRY(wf_tokens_open(decide, run));
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        TRY(token_reopen(decide, run, token));
+    return PAWL_OK;
+}
+
+enum pawl_error wf_run_recall(struct decide *decide, struct run *run, bool *is_refused_out)
+{
+    struct journal_event event = {.kind = EV_WORKFLOW_RESUMED};
+    const enum pawl_error error = heir_settle(decide, run, CONTROL_CANCEL);
+    *is_refused_out = error == PAWL_E_CONFLICT;
+    if (error != PAWL_OK)
+        return *is_refused_out ? PAWL_OK : error;
+    TRY(wf_run_define(decide, run));
+    run->row.status = RUN_RUNNING;
+    run->row.ended_us = 0;
+    run->row.result = 0;
+    run->tokens = ARENA_NEW(decide->arena, struct token);
+    if (run->tokens == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(wf_run_rename(decide, run, &event.value));
+    TRY(name_take(decide, run));
+    TRY(wf_journal(decide, run, &event));
+    TRY(wf_frame_push(decide, run, run->tokens, 0, run->row.input));
+    TRY(wf_compensate_begin(decide, run, run->tokens, run->definition->tasks[0], RUN_CANCELLED));
+    return wf_run_finish(decide, run);
+}

@@ -1,0 +1,455 @@
+/* Reliving a past: what came from outside comes once more, in the same order and at the same times,
+ * and everything else follows from it as it did then.
+ *
+ * 1. No worker is asked for anything: a step waits for its recorded outcome, and is out in its
+ * state alone.
+ * 2. Between two records the run is as if it had been stored and loaded again.
+ * 3. Whatever a person had it do is done again too, another version and another past included.
+ * 4. The run comes to the history of all that, with the times of then.
+ */
+#include "workflow/run/control/replay.h"
+
+#include "workflow/run/control/branch.h"
+#include "workflow/run/control/control.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/fire.h"
+#include "workflow/run/execute/lease.h"
+#include "workflow/run/execute/look.h"
+#include "workflow/run/execute/report.h"
+#include "workflow/run/execute/start.h"
+#include "workflow/run/execute/step.h"
+
+/* Something that came from outside. */
+struct lived {
+    const struct journal_event *event, *record_end; /* behind it stands what followed */
+    const struct journal_record *record;
+    bool is_first; /* of its record */
+};
+
+struct replay {
+    struct decide *decide;
+    struct run *run;
+    struct lived *lived;
+    size_t count;
+    struct command command;         /* as it may have been then */
+    struct command_context context; /* likewise */
+    struct reliving reliving;
+    size_t branch; /* the next place where the run left a past; count: it comes to none */
+};
+
+static bool is_branch(const struct journal_event *event)
+{
+    return event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("fork"));
+}
+
+/* A record tells of one thing from outside, and of the hand-outs behind it. Whatever else is there
+ * followed from the first. */
+static void record_collect(struct replay *replay, const struct journal_record *record)
+{
+    const struct journal_event *events = record->events.elements;
+    const struct journal_event *end = events + record->events.count;
+    bool is_first = true, is_led = false;
+    for (const struct journal_event *event = events; event < end; event++) {
+        const bool is_handout = event->kind == EV_STEP_HANDED_OUT;
+        if (!event_is_from_outside(event) || (is_led && !is_handout))
+            continue;
+        replay->lived[replay->count++] = (struct lived){event, end, record, is_first};
+        is_first = false;
+        is_led = is_led || !is_handout;
+    }
+}
+
+static enum pawl_error lived_collect(struct replay *replay, const struct past *past)
+{
+    const struct journal_record *records = past->records.elements;
+    size_t count = 0;
+    for (size_t i = 0; i < past->records.count; i++)
+        count += records[i].events.count;
+    replay->lived = arena_array(replay->decide->arena, count, sizeof *replay->lived);
+    if (replay->lived == NULL && count > 0)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < past->records.count; i++)
+        record_collect(replay, &records[i]);
+    return PAWL_OK;
+}
+
+/* ---- steps ---- */
+
+static enum pawl_error otherwise(const struct replay *replay, const struct journal_event *event)
+{
+    return diag_fail(&replay->decide->decision->diag, PAWL_E_CONFLICT,
+                     "what the run did before cannot be gone through again: at '%.*s' an earlier "
+                     "release of pawl did otherwise; choose a step before that one",
+                     (int)event->task.size, (const char *)event->task.data);
+}
+
+/* The token that waits for the step which the event tells of; NULL: none does. */
+static struct token *waiting_for(const struct replay *replay, const struct journal_event *event)
+{
+    struct token *token = wf_step_token(replay->run, event->step);
+    return token != NULL && step_is_awaited(&token->row.awaited) &&
+                   bytes_equal(token->row.awaited.pointer, event->task)
+               ? token
+               : NULL;
+}
+
+/* What was tried again because of it; empty: nothing was, and a failure may have been final. */
+static struct bytes retried_by(const struct lived *lived)
+{
+    for (const struct journal_event *event = lived->event + 1; event < lived->record_end; event++) {
+        if (event->kind == EV_RETRY_SCHEDULED)
+            return event->task;
+        if (event->kind == EV_FAULT_CAUGHT || event->kind == EV_INCIDENT_RAISED)
+            break;
+    }
+    return bytes_of(NULL, 0);
+}
+
+/* What a child had done could be undone, and the run kept how. */
+static bool was_captured(const struct lived *lived)
+{
+    const struct journal_event *event = lived->event + 1;
+    while (event < lived->record_end && event->kind != EV_COMPENSATION_CAPTURED)
+        event++;
+    return event < lived->record_end && bytes_equal(event->task, lived->event->task);
+}
+
+static enum pawl_error report_again(struct replay *replay, const struct lived *lived,
+                                    struct token *token, struct step_row *step)
+{
+    const struct journal_event *event = lived->event;
+    const bool is_failure = event->kind == EV_STEP_FAILED;
+    struct msg_report report = {.run = replay->run->id,
+                                .step = event->step,
+                                .fence = event->fence,
+                                .outcome = is_failure ? REPORT_FAILED : REPORT_COMPLETED};
+    if (is_failure) {
+        struct problem problem;
+        problem_unpack(event->value, &problem);
+        report.fault = (struct msg_fault){.type = problem.type,
+                                          .status = (uint32_t)problem.status,
+                                          .title = problem.title,
+                                          .detail = problem.detail,
+                                          .is_final = retried_by(lived).size == 0};
+    } else {
+        report.output = event->value;
+    }
+    replay->command = (struct command){.kind = CMD_STEP_REPORT,
+                                       .session = event->session,
+                                       .leaves_undos = step->is_child && was_captured(lived),
+                                       .report = report};
+    return wf_report_take(replay->decide, replay->run, token, step);
+}
+
+static enum pawl_error handout_again(struct replay *replay, const struct journal_event *event,
+                                     struct token *token)
+{
+    token->row.awaited.state = STEP_OUT;
+    token->row.awaited.fence = event->fence;
+    token->row.awaited.session = event->session;
+    return wf_journal(replay->decide, replay->run, event);
+}
+
+static enum pawl_error step_again(struct replay *replay, const struct lived *lived)
+{
+    const struct journal_event *event = lived->event;
+    struct decide *decide = replay->decide;
+    struct token *token = waiting_for(replay, event);
+    if (token == NULL) /* a hand-out may have been taken back at once */
+        return event->kind == EV_STEP_HANDED_OUT ? PAWL_OK : otherwise(replay, event);
+    struct step_row step = token->row.awaited;
+    switch (event->kind) {
+    case EV_STEP_HANDED_OUT:
+        return handout_again(replay, event, token);
+    case EV_LEASE_LOST:
+        return wf_step_lost(decide, replay->run, token, &step);
+    case EV_STEP_RETURNED:
+    case EV_STEP_HANDED_OVER:
+        return wf_step_returned(decide, replay->run, token, &step,
+                                event->kind == EV_STEP_HANDED_OVER);
+    default:
+        return report_again(replay, lived, token, &step);
+    }
+}
+
+/* ---- timers ---- */
+
+static enum pawl_error limit_again(struct replay *replay, const struct journal_event *event,
+                                   bool is_attempt)
+{
+    const uint32_t task = wf_task_at(replay->run, event->task);
+    for (struct token *token = replay->run->tokens; token != NULL; token = token->next)
+        for (uint32_t i = 0; i < token->frame_count; i++) {
+            const struct task_frame *frame = &token->frames[i];
+            uint64_t due_us = is_attempt ? frame->attempt_us : frame->timeout_us;
+            uint32_t number = is_attempt ? frame->attempt_timer : frame->timeout_timer;
+            if (frame->task != task || number == 0)
+                continue;
+            TRY(wf_timer_clear(replay->decide, replay->run, &due_us, &number));
+            return wf_limit_fire(replay->decide, replay->run, token, i, is_attempt);
+        }
+    return otherwise(replay, event);
+}
+
+static enum pawl_error breaker_again(struct replay *replay, const struct journal_event *event)
+{
+    for (struct token *token = replay->run->tokens; token != NULL; token = token->next)
+        if (step_is_awaited(&token->row.awaited) &&
+            bytes_equal(token->row.awaited.pointer, event->task))
+            return wf_breaker_fire(replay->decide, replay->run, token);
+    return otherwise(replay, event);
+}
+
+/* The token that waits for a moment in that task; NULL: none does. */
+static struct token *waiting_in(const struct run *run, struct bytes task)
+{
+    struct token *token = run->tokens;
+    while (token != NULL && (!token_row_is_waiting(&token->row) ||
+                             !bytes_equal(wf_run_task(run, wf_token_top(token))->pointer, task)))
+        token = token->next;
+    return token;
+}
+
+static enum pawl_error timer_again(struct replay *replay, const struct journal_event *event)
+{
+    struct decide *decide = replay->decide;
+    struct run *run = replay->run;
+    if (bytes_equal(event->detail, BYTES_LITERAL("timeout")))
+        return limit_again(replay, event, false);
+    if (bytes_equal(event->detail, BYTES_LITERAL("attempt-timeout")))
+        return limit_again(replay, event, true);
+    if (bytes_equal(event->detail, BYTES_LITERAL("breaker-open")))
+        return breaker_again(replay, event);
+    struct token *token = waiting_in(run, event->task);
+    if (token == NULL)
+        return otherwise(replay, event);
+    TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
+    TRY(wf_token_fire(decide, run, token));
+    return wf_advance(decide, run);
+}
+
+/* ---- events ---- */
+
+static enum pawl_error event_again(struct replay *replay, const struct journal_event *event)
+{
+    bool is_known;
+    if (event->kind == EV_EVENT_RECEIVED)
+        return wf_event_receive(replay->decide, replay->run, event->value, event, &is_known);
+    const enum pawl_error error = wf_event_take_again(replay->decide, replay->run, event->value);
+    TRY(error == PAWL_E_CONFLICT ? otherwise(replay, event) : error);
+    return wf_advance(replay->decide, replay->run);
+}
+
+/* ---- people ---- */
+
+static enum pawl_error branch_again(struct replay *replay, const struct journal_event *event)
+{
+    struct journal_event copy = *event;
+    struct branch branch;
+    wf_branch_read(event->value, &branch);
+    return wf_branch(replay->decide, replay->run, &branch, &copy);
+}
+
+/* What a run that is resumed has waited for may have come while it was paused. */
+static enum pawl_error resume_prepare(struct replay *replay, const struct lived *lived)
+{
+    for (const struct journal_event *next = lived->event + 1; next < lived->record_end; next++) {
+        struct token *token =
+            next->kind == EV_TIMER_FIRED ? waiting_in(replay->run, next->task) : NULL;
+        if (token != NULL)
+            TRY(wf_timer_clear(replay->decide, replay->run, &token->row.due_us, &token->row.timer));
+    }
+    return PAWL_OK;
+}
+
+/* Earlier releases did not record which incident was meant, but what came of it tells: the task
+ * that was skipped, the first that was given up, the only one of several that was retried. */
+static struct bytes task_helped(const struct replay *replay, const struct lived *lived, uint8_t act)
+{
+    struct bytes first = {NULL, 0};
+    size_t stopped_count = 0, resolved_count = 0;
+    for (const struct token *token = replay->run->tokens; token != NULL; token = token->next)
+        stopped_count += token->row.state == TOKEN_STOPPED;
+    for (const struct journal_event *next = lived->event + 1; next < lived->record_end; next++) {
+        if (next->kind == EV_STEP_SKIPPED)
+            return next->task;
+        if (next->kind == EV_INCIDENT_RESOLVED && resolved_count++ == 0)
+            first = next->task;
+    }
+    const bool is_one = act == CONTROL_GIVE_UP || (act == CONTROL_RETRY && resolved_count == 1);
+    return is_one && stopped_count > 1 ? first : bytes_of(NULL, 0);
+}
+
+static enum pawl_error control_again(struct replay *replay, const struct lived *lived)
+{
+    const struct journal_event *event = lived->event;
+    struct msg_control control = {.act = wf_control_named(event->type),
+                                  .task = event->task,
+                                  .reason = event->detail,
+                                  .variables =
+                                      value_map_part(event->value, BYTES_LITERAL("variables")),
+                                  .input = value_map_part(event->value, BYTES_LITERAL("input")),
+                                  .map = value_map_part(event->value, BYTES_LITERAL("map"))};
+    struct bytes named;
+    int64_t incident;
+    if (is_branch(event))
+        return branch_again(replay, event);
+    if (control.act == 0)
+        return otherwise(replay, event);
+    control.version = value_map_string(event->value, BYTES_LITERAL("to"));
+    if (value_map_get(event->value, BYTES_LITERAL("incident"), &named) &&
+        value_integer(named, &incident))
+        control.incident = (uint32_t)incident;
+    else if (control.task.size == 0)
+        control.task = task_helped(replay, lived, control.act);
+    for (const struct journal_event *next = event + 1; next < lived->record_end; next++)
+        if (next->kind == EV_STEP_SKIPPED)
+            control.output = next->value;
+    replay->command = (struct command){.kind = CMD_CONTROL, .control = control};
+    TRY(wf_journal(replay->decide, replay->run, event));
+    if (control.act == CONTROL_RESUME)
+        TRY(resume_prepare(replay, lived));
+    return wf_control_again(replay->decide, replay->run);
+}
+
+/* ---- all of it ---- */
+
+static enum pawl_error start_again(struct replay *replay, const struct journal_event *event,
+                                   const struct command *start)
+{
+    replay->command = *start;
+    replay->command.start.input = event->value;
+    TRY(wf_run_enter(replay->decide, replay->run));
+    return wf_advance(replay->decide, replay->run);
+}
+
+static enum pawl_error live(struct replay *replay, const struct lived *lived,
+                            const struct command *start)
+{
+    switch (lived->event->kind) {
+    case EV_WORKFLOW_STARTED:
+        return start_again(replay, lived->event, start);
+    case EV_TIMER_FIRED:
+        return timer_again(replay, lived->event);
+    case EV_CONTROLLED:
+        return control_again(replay, lived);
+    case EV_EVENT_RECEIVED:
+    case EV_EVENT_TAKEN:
+        return event_again(replay, lived->event);
+    default:
+        return step_again(replay, lived);
+    }
+}
+
+/* As if it had been stored and loaded. */
+static enum pawl_error record_begin(struct replay *replay, const struct journal_record *record)
+{
+    struct run *run = replay->run;
+    if (run->row.input != 0) /* it has begun */
+        TRY(wf_run_tell(replay->decide, run));
+    if (replay->decide->arena->used > ARENA_BYTES_MAX / 2)
+        return diag_fail(&replay->decide->decision->diag, PAWL_E_LIMIT,
+                         "what the run did before that step takes too much memory to be gone "
+                         "through again: choose an earlier one, or move the run");
+    replay->context.now_us = record->time_us;
+    replay->decide->begun_us = record->time_us - record->computed_us;
+    replay->decide->arena_begin = replay->decide->arena->used;
+    replay->decide->fault = (struct fault){.step = 0};
+    run->is_reopened = false;
+    run->stopped_by = bytes_of(NULL, 0);
+    run->row.tokens = run->failed;
+    if (run_status_is_open(run->row.status))
+        run->failed = (struct list){NULL, 0};
+    for (struct token *token = run->tokens; token != NULL; token = token->next) {
+        token->over = NULL;
+        token->may_have_run = false;
+    }
+    return PAWL_OK;
+}
+
+/* Only hand-outs come between, and the branch. */
+static bool is_led_last(const struct replay *replay, size_t at)
+{
+    size_t next = at + 1;
+    while (next < replay->branch && replay->lived[next].event->kind == EV_STEP_HANDED_OUT)
+        next++;
+    return next == replay->branch;
+}
+
+/* Who the run was then, and where that ended: at the next branch, or with the past. */
+static void self_find(struct replay *replay, size_t at, const struct past *past,
+                      const struct run_row *old)
+{
+    struct branch branch = {.run = past->run, .workflow_id = old->workflow_id};
+    struct bytes task = past->task;
+    while (replay->branch <= at ||
+           (replay->branch < replay->count && !is_branch(replay->lived[replay->branch].event)))
+        replay->branch++;
+    if (replay->branch < replay->count) {
+        wf_branch_read(replay->lived[replay->branch].event->value, &branch);
+        task = replay->lived[replay->branch].event->task;
+    }
+    const bool is_last = is_led_last(replay, at);
+    const struct journal_record *records = past->records.elements;
+    replay->reliving = (struct reliving){.run = branch.run,
+                                         .workflow_id = branch.workflow_id,
+                                         .started_us = run_id_started_us(branch.run),
+                                         .last_task = is_last ? task : bytes_of(NULL, 0),
+                                         .retried = retried_by(&replay->lived[at]),
+                                         .record = replay->lived[at].record,
+                                         .records_end = records + past->records.count};
+    replay->run->workflow_variable = bytes_of(NULL, 0);
+}
+
+/* The run has stopped where its past ends, and what went on beside that has ended it there. */
+static bool is_overtaken(const struct replay *replay)
+{
+    const uint32_t task = wf_task_at(replay->run, replay->reliving.last_task);
+    for (const struct token *token = replay->run->tokens; token != NULL; token = token->next)
+        if (token->row.state == TOKEN_ENTER && token->row.task == task)
+            return false;
+    return true;
+}
+
+static enum pawl_error relive(struct replay *replay, const struct past *past,
+                              const struct run_row *old, const struct command *start)
+{
+    for (size_t i = 0; i < replay->count; i++) {
+        const struct lived *lived = &replay->lived[i];
+        if (lived->is_first)
+            TRY(record_begin(replay, lived->record));
+        self_find(replay, i, past, old);
+        TRY(live(replay, lived, start));
+        if (replay->reliving.has_come && is_overtaken(replay))
+            return diag_fail(
+                &replay->decide->decision->diag, PAWL_E_CONFLICT,
+                "a branch beside '%.*s' fails or wins at once, and ends it before it "
+                "can begin: choose a step before the branches, or start a new workflow",
+                (int)replay->reliving.last_task.size,
+                (const char *)replay->reliving.last_task.data);
+    }
+    return wf_run_tell(replay->decide, replay->run);
+}
+
+enum pawl_error wf_replay(struct decide *decide, struct run *run, const struct past *past,
+                          const struct run_row *old, const struct command *start)
+{
+    const struct command *asked = decide->command;
+    const struct command_context *now = decide->context;
+    const uint64_t begun_us = decide->begun_us;
+    struct replay replay = {.decide = decide, .run = run, .context = *now};
+    TRY(lived_collect(&replay, past));
+    run->reliving = &replay.reliving;
+    decide->command = &replay.command;
+    decide->context = &replay.context;
+    const enum pawl_error error = relive(&replay, past, old, start);
+    decide->command = asked;
+    decide->context = now;
+    decide->begun_us = begun_us;
+    run->reliving = NULL;
+    run->workflow_variable = run->stopped_by = bytes_of(NULL, 0);
+    decide->decision->closed_count = 0; /* whatever it waited for or came to is over */
+    return error;
+}

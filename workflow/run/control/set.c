@@ -1,0 +1,291 @@
+/* Changing the data of a run: its variables (`$context`), and what the task at hand works on. An
+ * object is laid over the one that is there, key by key; anything else takes its place. */
+#include "workflow/run/control/control.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/events/listen.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/correction.h"
+#include "workflow/run/state/value.h"
+#include "workflow/run/throttle/queue.h"
+
+/* ---- where the run is ---- */
+
+/* Of a run that is open its tokens; of one that has failed such as stand where it did. */
+static enum pawl_error tokens_find(struct decide *decide, const struct run *run,
+                                   struct token **first_out)
+{
+    const struct token_row *failed = run->failed.elements;
+    *first_out = run->tokens;
+    for (size_t i = run->failed.count; i-- > 0;) {
+        struct token *token = ARENA_NEW(decide->arena, struct token);
+        if (token == NULL)
+            return PAWL_E_NO_MEMORY;
+        *token = (struct token){.frames = failed[i].frames.elements,
+                                .frame_count = (uint32_t)failed[i].frames.count,
+                                .next = *first_out};
+        *first_out = token;
+    }
+    return PAWL_OK;
+}
+
+/* ---- what the task at hand works on ---- */
+
+/* Where a token's data is. */
+struct data {
+    struct token *token;
+    struct token_row *row;
+    uint32_t *number;        /* a value of the run; NULL: */
+    struct step_row *step;   /* the arguments of this step; NULL too: */
+    struct undo_row undo;    /* those of this compensation, */
+    struct step_row *undone; /* and of its step, if that waits for a worker */
+};
+
+static enum pawl_error data_find(struct decide *decide, struct run *run, struct token *token,
+                                 struct token_row *row, struct data *data_out)
+{
+    struct data data = {.token = token, .row = row};
+    struct step_row *step = step_is_awaited(&row->awaited) ? &row->awaited : NULL;
+    if (step != NULL && step->state == STEP_OUT)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "a worker has the step that the run waits for, with the old input: wait "
+                         "for its report, or change the variables alone");
+    if (row->undoing.undo != 0) {
+        TRY(wf_undo_get(decide, run, row->undoing.undo, &data.undo));
+        data.undone = step;
+    } else if (step != NULL) {
+        data.step = step;
+    } else {
+        const bool is_waiting = row->state == TOKEN_WAIT || row->state == TOKEN_RETRY ||
+                                row->state == TOKEN_LISTEN ||
+                                (row->state == TOKEN_STOPPED && row->task == 0);
+        data.number = is_waiting ? &wf_token_top(token)->input : &row->value;
+    }
+    *data_out = data;
+    return PAWL_OK;
+}
+
+static enum pawl_error data_get(struct decide *decide, struct run *run, const struct data *data,
+                                struct bytes *value_out)
+{
+    const struct step_row *step = data->step;
+    *value_out = step != NULL ? step->arguments : data->undo.arguments;
+    if (data->number != NULL)
+        return wf_value_get(decide, run, *data->number, value_out);
+    return step != NULL && step->arguments_value != 0
+               ? wf_value_get(decide, run, step->arguments_value, value_out)
+               : PAWL_OK;
+}
+
+static enum pawl_error data_put(struct decide *decide, struct run *run, struct data *data,
+                                struct bytes value)
+{
+    if (data->number == &data->row->value)
+        return wf_value_add(decide, run, value, data->number);
+    if (data->number != NULL)
+        return wf_input_put(decide, run, wf_token_top(data->token), value);
+    if (data->step != NULL)
+        return wf_step_give(decide, run, value, data->step);
+    data->undo.arguments = value;
+    if (data->undone != NULL)
+        TRY(wf_step_give(decide, run, value, data->undone));
+    return wf_undo_put(decide, run, data->row->undoing.undo, &data->undo);
+}
+
+static enum pawl_error data_choose(struct decide *decide, struct run *run, struct token *first,
+                                   struct data *data_out)
+{
+    struct token_row *failed = run->failed.elements;
+    size_t count = 0, i = 0;
+    for (struct token *token = first; token != NULL; token = token->next, i++) {
+        struct token_row *row = i < run->failed.count ? &failed[i] : &token->row;
+        const struct task_frame *top = token->frame_count > 0 ? wf_token_top(token) : NULL;
+        if (wf_is_meant(decide, run, row, top) && count++ == 0)
+            TRY(data_find(decide, run, token, row, data_out));
+    }
+    if (count == 1)
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     count == 0 ? "the run is not at that task"
+                                : "the run is at several tasks; say which one is meant");
+}
+
+/* ---- what else is made of the same data ---- */
+
+/* As far as that can be told before the task has an output. */
+static enum pawl_error undo_reads_input(struct decide *decide, struct run *run,
+                                        const struct token *token, const struct task_frame *frame,
+                                        bool *reads_out)
+{
+    const uint64_t slots = (uint64_t)1 << SLOT_INPUT | (uint64_t)1 << SLOT_TASK;
+    const struct compensation_spec *spec = wf_run_task(run, frame)->compensation;
+    struct bytes with_input, without;
+    struct place place;
+    *reads_out = spec != NULL && spec->with != NULL && spec->with->reads_dot;
+    if (!*reads_out || (spec->with->slots & slots) != 0)
+        return PAWL_OK;
+    TRY(wf_place_of_input(decide, run, token, frame, &place));
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    enum pawl_error error = wf_render(decide, run, &place, spec->with, &with_input);
+    place.dot = value_null;
+    if (error == PAWL_OK)
+        error = wf_render(decide, run, &place, spec->with, &without);
+    *reads_out = error != PAWL_OK || !bytes_equal(with_input, without);
+    return error == PAWL_E_EXPRESSION ? PAWL_OK : error;
+}
+
+/* So many tasks, from the outermost on, keep their input: none must be undone with it. */
+static enum pawl_error undos_check(struct decide *decide, struct run *run,
+                                   const struct token *token, uint32_t count)
+{
+    for (uint32_t i = 0; i < count && run->reliving == NULL; i++) {
+        const struct bytes name = wf_run_task(run, &token->frames[i])->name;
+        bool reads;
+        TRY(undo_reads_input(decide, run, token, &token->frames[i], &reads));
+        if (reads)
+            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                             "'%.*s' would be undone with its old input, which does not have these "
+                             "data as they are: move the run to that task, with the right input",
+                             (int)name.size, (const char *)name.data);
+    }
+    return PAWL_OK;
+}
+
+/* Later attempts and compensations have it too. Before the data is put. */
+static enum pawl_error data_spread(struct decide *decide, struct run *run, const struct data *data,
+                                   struct bytes before, struct bytes given)
+{
+    const struct token *token = data->token;
+    const struct token_row *row = data->row;
+    struct task_at at = {token->frames, token->frame_count, row->task};
+    enum corrected what = CORRECTED_GIVEN;
+    bool is_whole = true;
+    if (row->undoing.undo != 0 || row->state == TOKEN_LEAVE || row->state == TOKEN_RESUME)
+        return PAWL_OK;                /* it is no input of a task */
+    if (data->number != &row->value) { /* it has begun */
+        const struct task *task = wf_run_task(run, wf_token_top(token));
+        at = (struct task_at){token->frames, token->frame_count - 1, task->index};
+        what = task->input_from != NULL ? CORRECTED_INPUT : CORRECTED_GIVEN;
+    }
+    if (data->step != NULL) {
+        what = CORRECTED_ARGUMENTS;
+        TRY(wf_input_follow(decide, run, wf_token_top(token), before, given, &is_whole));
+    }
+    TRY(undos_check(decide, run, token, at.around_count + !is_whole));
+    return is_whole ? wf_correction_note(decide, run, at, what, given)
+                    : wf_correction_keep(decide, run, at, given);
+}
+
+/* ---- what the run waits for ---- */
+
+/* The key that a step has for the limits of its type is made of its arguments. */
+static enum pawl_error queue_follow(struct decide *decide, struct run *run, const struct data *data)
+{
+    struct queues queues;
+    bool is_limited = false;
+    if (data->row->awaited.state == STEP_READY)
+        TRY(wf_queues_of(decide, run, &data->row->awaited, &queues, &is_limited));
+    return is_limited ? wf_step_requeue(decide, run, data->token, &queues) : PAWL_OK;
+}
+
+/* A task that listens, and what it would have expected before the change. */
+struct expecting {
+    const struct token *token;
+    uint32_t depth;
+    struct bytes *before;
+    struct expecting *next;
+};
+
+static enum pawl_error expecting_find(struct decide *decide, struct run *run,
+                                      const struct token *token, struct expecting **first_out)
+{
+    *first_out = NULL;
+    for (struct expecting **last = first_out; token != NULL; token = token->next)
+        for (uint32_t i = 0; i < token->frame_count; i++) {
+            if (token->frames[i].listening.size == 0)
+                continue;
+            if ((*last = ARENA_NEW(decide->arena, struct expecting)) == NULL)
+                return PAWL_E_NO_MEMORY;
+            **last = (struct expecting){.token = token, .depth = i};
+            TRY(wf_listen_expected(decide, run, token, &token->frames[i], &(*last)->before));
+            last = &(*last)->next;
+        }
+    return PAWL_OK;
+}
+
+static enum pawl_error expecting_follow(struct decide *decide, struct run *run,
+                                        const struct expecting *each)
+{
+    for (; each != NULL; each = each->next) {
+        struct task_frame *frame = &each->token->frames[each->depth];
+        const struct task_frame *shared =
+            run->tokens != NULL ? wf_frame_shared(run, each->token, each->depth) : NULL;
+        if (shared != NULL)
+            frame->listening = shared->listening;
+        else
+            TRY(wf_listen_anew(decide, run, each->token, frame, each->before));
+    }
+    return PAWL_OK;
+}
+
+/* ---- both ---- */
+
+static enum pawl_error input_set(struct decide *decide, struct run *run, struct token *first,
+                                 struct bytes given, struct setting *setting)
+{
+    struct data data;
+    TRY(data_choose(decide, run, first, &data));
+    TRY(data_get(decide, run, &data, &setting->before));
+    TRY(wf_lay_over(decide, setting->before, given, &setting->after));
+    TRY(data_spread(decide, run, &data, setting->before, given));
+    TRY(data_put(decide, run, &data, setting->after));
+    return queue_follow(decide, run, &data);
+}
+
+/* Branches that run side by side have variables of their own. */
+static enum pawl_error branches_set(struct decide *decide, struct run *run,
+                                    struct task_frame *frames, size_t count, struct bytes given)
+{
+    for (size_t i = 0; i < count; i++) {
+        struct bytes before, after;
+        if (!wf_run_task(run, &frames[i])->kind->has_branches)
+            continue;
+        TRY(wf_value_get(decide, run, frames[i].context, &before));
+        TRY(wf_lay_over(decide, before, given, &after));
+        TRY(wf_value_add(decide, run, after, &frames[i].context));
+        TRY(wf_value_get(decide, run, frames[i].items, &before));
+        TRY(wf_lay_over(decide, before, given, &after));
+        TRY(wf_value_add(decide, run, after, &frames[i].items));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error variables_set(struct decide *decide, struct run *run, struct bytes given,
+                                     struct setting *setting)
+{
+    const struct token_row *failed = run->failed.elements;
+    TRY(wf_value_get(decide, run, run->row.context, &setting->before));
+    TRY(wf_lay_over(decide, setting->before, given, &setting->after));
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        TRY(branches_set(decide, run, token->frames, token->frame_count, given));
+    for (size_t i = 0; i < run->failed.count; i++)
+        TRY(branches_set(decide, run, failed[i].frames.elements, failed[i].frames.count, given));
+    return wf_value_add(decide, run, setting->after, &run->row.context);
+}
+
+enum pawl_error wf_set(struct decide *decide, struct run *run)
+{
+    const struct msg_control *control = &decide->command->control;
+    struct expecting *expecting;
+    struct token *first;
+    if (control->variables.size == 0 && control->input.size == 0)
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                         "neither variables nor an input are given");
+    TRY(tokens_find(decide, run, &first));
+    TRY(expecting_find(decide, run, first, &expecting));
+    if (control->variables.size > 0)
+        TRY(variables_set(decide, run, control->variables, &run->variables_set));
+    if (control->input.size > 0)
+        TRY(input_set(decide, run, first, control->input, &run->input_set));
+    return expecting_follow(decide, run, expecting);
+}

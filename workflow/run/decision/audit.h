@@ -1,0 +1,11 @@
+/* The audit trail: who has done what to the cluster, the newest AUDIT_ROWS_MAX acts. */
+#ifndef PAWL_WORKFLOW_RUN_AUDIT_H
+#define PAWL_WORKFLOW_RUN_AUDIT_H
+
+#include "workflow/run/decision/decide.h"
+
+/* What this command does is on record, with who asks for it; nothing when it is the replica. */
+MUST_USE enum pawl_error wf_audit(struct decide *decide, const char *act, struct bytes detail);
+MUST_USE enum pawl_error wf_audit_put(struct decide *decide, const struct audit_row *row);
+
+#endif

@@ -1,0 +1,158 @@
+/* What the engine is asked, and what it answers: data alone. engine.h says what holds of it. */
+#ifndef PAWL_WORKFLOW_RUN_COMMAND_H
+#define PAWL_WORKFLOW_RUN_COMMAND_H
+
+#include "proto/messages/client_messages.h"
+#include "proto/messages/credential.h"
+#include "proto/messages/rows.h"
+#include "workflow/dispatch/dispatch.h"
+#include "workflow/rows/batch.h"
+#include "workflow/rows/expired.h"
+#include "workflow/rows/quota.h"
+#include "workflow/rows/state.h"
+#include "workflow/run/eval/computation.h"
+
+struct engine;
+struct zones;
+
+void engine_free(struct engine *engine);
+/* Time zones that schedules can name, beside UTC; they live as long as the engine. One that was
+ * never told of any takes all for UTC: nothing begins by itself where definitions are tried. */
+void engine_know_zones(struct engine *engine, const struct zones *zones);
+/* From now on it does not compile a definition whose row is larger: a decision wants that computed,
+ * and a query ends with PAWL_E_NOT_LOADED. */
+void engine_keep_light(struct engine *engine, size_t row_bytes_max);
+/* The definitions that were compiled for a command are the engine's from now on. */
+void engine_adopt(struct engine *engine, struct computations *computations);
+
+enum command_kind {
+    CMD_START = 1,
+    CMD_STEP_REPORT, /* completed or failed, by the worker that holds it */
+    CMD_DEPLOY,
+    CMD_TIMER_FIRE,   /* internal: a timer is due */
+    CMD_LEASE_LOST,   /* internal: the session of a hand-out is gone */
+    CMD_DISPATCH,     /* internal: hand out ready steps of a type to sessions with credit */
+    CMD_CLOCK_JUMP,   /* internal: put on record that the cluster's clock has jumped forward */
+    CMD_CONTROL,      /* a person asks something of one run */
+    CMD_FORGET,       /* internal: runs whose time is over */
+    CMD_RETAIN,       /* how long runs are kept that have ended */
+    CMD_RETAIN_ENDED, /* internal: the same of those that had ended before */
+    CMD_CREDENTIAL,   /* somebody may do something from now on */
+    CMD_REVOKE,       /* and no longer */
+    CMD_SCHEDULE,     /* what a person asks of a schedule */
+    CMD_ACT,          /* internal: an administrative act that is not a command is put on record */
+    CMD_PUBLISH,      /* an event */
+    CMD_LIMIT,        /* what limits the steps of a type */
+    CMD_BATCH,        /* what a person asks of many runs */
+    CMD_BATCH_STEP,   /* internal: it comes to the next of them */
+    CMD_QUOTA,        /* what a namespace may use */
+    CMD_CENSUS,       /* internal: what some of its runs use that are older than that */
+};
+
+struct command {
+    enum command_kind kind;
+    uint8_t verb;         /* enum verb: that it needs */
+    struct id128 request; /* mutating requests of clients */
+    struct id128 session; /* whose request this is; none: internal */
+    struct {              /* CMD_CONTROL, FORK: what a reader has answered (query/past.c) */
+        uint32_t error;   /* enum pawl_error */
+        struct bytes detail, found;
+    } past;
+    struct parent parent; /* CMD_START, a retry of a child: the run that wants it */
+    bool is_scheduled;    /* CMD_START: nobody asks for it, it is time */
+    bool leaves_undos;    /* CMD_STEP_REPORT, of a child: what it has done can be undone */
+    union {
+        struct msg_start start;
+        struct msg_report report;
+        struct msg_deploy deploy;
+        struct msg_control control;
+        struct msg_credential credential;
+        struct msg_revoke revoke;
+        struct {
+            struct bytes by, key; /* as in struct audit_row */
+            struct bytes act, detail;
+            struct id128 joined; /* the data of a node that the token `key` lets in; or none */
+        } act;
+        struct bytes timer_key; /* key of the row in TABLE_TIMER */
+        struct {
+            struct id128 session;
+            struct msg_fence fence;
+            bool is_unbegun; /* the session said so when it left: nothing is spent */
+        } lease;
+        struct bytes type; /* by dispatch's name */
+        uint64_t jump_us;  /* how far */
+        struct expired expired;
+        struct msg_retention retention;
+        struct msg_publish publish;
+        struct msg_schedule schedule;
+        struct msg_limit limit;
+        struct msg_batch batch;
+        struct batch_step batch_step;
+        struct ended ended;
+        struct msg_quota quota;
+        struct census_range census;
+    };
+};
+
+struct command_context {
+    uint64_t now_us; /* cluster clock, microseconds since 1970 UTC */
+    uint32_t partition;
+    uint64_t term, index; /* of the entry this decision will be */
+    uint32_t level;       /* what every node understands: LEVEL_... of peer_messages.h */
+    uint64_t seed[2];     /* fresh random bits: ids and jitter are drawn from them */
+    const struct dispatch *dispatch;
+    const struct credential_row *by;    /* who asks, as known now; without a name: it is not known.
+                                        NULL: the replica itself */
+    struct bytes by_key;                /* its open half; empty: somebody on a node itself */
+    struct arena *arena;                /* everything the decision points to */
+    const struct computation *computed; /* the first of those for this command; NULL: none */
+    /* For a timer that is runless: when the oldest was due that has not fired yet, because it waits
+     * for a computation or is of another namespace; or 0. */
+    uint64_t overtaken_us;
+};
+
+struct decision_handout {
+    struct id128 session;
+    struct msg_handout handout;
+};
+
+struct decision {
+    /* Not NULL: there is no decision yet. It borrows from rows, the command and the engine. */
+    const struct computation *wanted;
+    enum pawl_error rejection; /* PAWL_OK: accepted, or a repeated answer */
+    struct pawl_diag diag;     /* detail of a rejection */
+    struct bytes answer;       /* value; for the caller */
+    struct row_write *writes;  /* journal rows included; none: a rejection or a repeated answer */
+    size_t write_count;
+    struct decision_handout *handouts; /* to send after commit */
+    size_t handout_count;
+    struct decision_release { /* hand-outs that ended */
+        struct id128 session;
+        struct msg_fence fence;
+        /* Not by its report: it may still run there, and its session is to be told. The slot comes
+         * back when the session says that nothing runs for it any more; otherwise at once. */
+        bool is_withdrawn;
+    } * releases;
+    size_t release_count, withdrawn_count; /* of all, and of those that are so */
+    struct decision_readied {              /* steps that now wait for a worker */
+        struct bytes type;                 /* by dispatch's name */
+        uint64_t from_us;                  /* none of them can be handed out before; 0: now */
+        bool is_ordered; /* by limits or priorities: it is not plain (dispatch.h) */
+    } * readied;
+    size_t readied_count;
+    struct decision_record { /* what it told of a run; the last one first */
+        struct decision_record *next;
+        struct bytes namespace_name;
+        struct list events; /* struct journal_event */
+    } * records;
+    struct id128 *closed; /* runs that ended in this decision, or that it lets wait for a person */
+    size_t closed_count;
+    /* CMD_DISPATCH: more steps of the type may be ready; again, from when on */
+    bool has_more;
+    uint64_t more_us;
+    bool is_plain;       /* the type is (dispatch.h) */
+    size_t opened_count; /* circuit breakers that it has opened */
+    struct dispatch_draft draft;
+};
+
+#endif

@@ -1,0 +1,66 @@
+/* One decision in the making: what it is given, what it has spent and changed, and what it will
+ * tell. Private to the engine.
+ *
+ * 1. A function that meets a fault of the workflow writes it to decide->fault and returns
+ * PAWL_E_EXPRESSION; wf_advance raises it. Any other error ends the decision: NOT_LOADED and
+ * NO_MEMORY leave it without a trace, the rest become a rejection.
+ * 2. Everything points into the command's arena.
+ */
+#ifndef PAWL_WORKFLOW_RUN_DECIDE_H
+#define PAWL_WORKFLOW_RUN_DECIDE_H
+
+#include "proto/base/limits.h"
+#include "workflow/definition/problem.h"
+#include "workflow/rows/changes.h"
+#include "workflow/rows/mutant.h"
+#include "workflow/rows/state.h"
+#include "workflow/run/decision/command.h"
+
+struct fault {
+    struct problem problem;
+    struct bytes value; /* the problem packed; empty until it is raised */
+    bool is_final;
+    uint64_t retry_after_us;
+    uint32_t step; /* whose failure it is; 0: none */
+};
+
+/* Of evaluations that are computed elsewhere: heavy.h. */
+struct heavy {
+    const struct computation *next; /* at hand, and not yet taken */
+    struct computation *wanted;
+    uint32_t ordinal; /* of the newest evaluation, heavy or not */
+    uint32_t count;   /* of those that were taken, like all that follows */
+    uint32_t fuel_spent;
+    uint32_t bytes;
+    const struct shared_operand *shared;
+};
+
+struct decide {
+    struct engine *engine;
+    const struct command *command;
+    const struct command_context *context;
+    struct arena *arena;
+    struct buffer *scratch;
+    struct decision *decision;
+    struct changes changes;
+    uint64_t fuel_spent;
+    uint64_t fuel_end; /* what the task at hand may spend up to */
+    struct heavy heavy;
+    uint64_t begun_us; /* the time, wherever an expression can see it: computation.h */
+    uint64_t random_state;
+    size_t arena_begin;    /* bytes used when the decision began */
+    uint32_t record_count; /* of the journal */
+    uint32_t event_count;  /* that were given a number */
+    uint32_t fence_count;  /* drawn for hand-outs, also those that were taken back */
+    size_t handout_capacity, release_capacity, readied_capacity, closed_capacity;
+    struct bytes unbounded; /* a namespace that was found to have no quota */
+    struct fault fault;
+};
+
+/* What can be left to a later decision is. */
+static inline bool wf_is_spent(const struct decide *decide)
+{
+    return decide->fuel_spent >= DECIDE_FUEL || decide->heavy.count > 0;
+}
+
+#endif

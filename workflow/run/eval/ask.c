@@ -1,0 +1,30 @@
+#include "workflow/run/eval/ask.h"
+
+#include "workflow/run/eval/heavy.h"
+
+enum pawl_error wf_ask(struct decide *decide, const struct expression *expression,
+                       struct asked asked, struct bytes *answer_out, bool *is_given_out)
+{
+    const struct evaluation evaluation = {
+        .namespace_name = asked.namespace_name, .expression = expression, .input = asked.value};
+    const uint64_t fuel = decide->fuel_spent < DECIDE_FUEL ? EXPRESSION_FUEL : QUESTION_FUEL;
+    struct pawl_diag diag;
+    enum pawl_error error = wf_light_get(decide, &evaluation, fuel, answer_out, &diag);
+    if (error == PAWL_E_LIMIT)
+        error = wf_heavy_get(decide, &evaluation, answer_out, &diag);
+    *is_given_out = error == PAWL_OK;
+    return error == PAWL_E_EXPRESSION ? PAWL_OK : error;
+}
+
+enum pawl_error wf_ask_text(struct decide *decide, struct bytes text, struct asked asked,
+                            struct bytes *answer_out, bool *is_given_out)
+{
+    static const struct expression_names nothing = {NULL, 0};
+    const struct expression *expression;
+    *is_given_out = false;
+    const enum pawl_error error =
+        expression_compile(text, &nothing, decide->arena, &expression, NULL);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NO_MEMORY ? error : PAWL_OK;
+    return wf_ask(decide, expression, asked, answer_out, is_given_out);
+}

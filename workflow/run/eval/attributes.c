@@ -1,0 +1,194 @@
+#include "workflow/run/eval/attributes.h"
+
+#include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
+#include "workflow/definition/attribute.h"
+#include "workflow/rows/attribute.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/evaluate.h"
+
+enum {
+    ATTRIBUTES_MAX = 32, /* of one run */
+    ATTRIBUTES_BYTES_MAX = 4096,
+};
+
+static bool is_searched(const struct decide *decide)
+{
+    return decide->context->level >= LEVEL_SEARCH;
+}
+
+/* ---- attributes ---- */
+
+struct pair {
+    struct bytes name;
+    struct value_head value;
+};
+
+struct pairs {
+    struct pair at[ATTRIBUTES_MAX];
+    uint32_t count;
+};
+
+static enum pawl_error pair_add(struct decide *decide, struct pairs *pairs, struct bytes name,
+                                const struct value_head *value)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (!attribute_name_is_valid(name))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "no attribute can be called '%.*s': a name has up to %d letters, digits "
+                         "and '_', '-' or '.', and is no word of queries",
+                         (int)utf8_cut(name, 80).size, (const char *)name.data,
+                         ATTRIBUTE_NAME_BYTES_MAX);
+    if (!attribute_value_is_valid(value))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the attribute '%.*s' is neither a text nor a number, true or false",
+                         (int)name.size, (const char *)name.data);
+    uint32_t at = 0;
+    while (at < pairs->count && !bytes_equal(pairs->at[at].name, name))
+        at++;
+    if (at == ATTRIBUTES_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "a workflow can have at most %d attributes",
+                         ATTRIBUTES_MAX);
+    pairs->at[at] = (struct pair){name, *value};
+    pairs->count += at == pairs->count;
+    return PAWL_OK;
+}
+
+/* What is null is no attribute. */
+static enum pawl_error pairs_add(struct decide *decide, struct pairs *pairs, struct bytes map)
+{
+    struct value_cursor cursor = value_cursor_of(map);
+    struct value_head head, name, value;
+    TRY(value_next(&cursor, &head));
+    if (head.kind != VALUE_MAP)
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "attributes are a map");
+    for (uint32_t i = 0; i < head.count; i++) {
+        struct bytes whole;
+        TRY(value_next(&cursor, &name));
+        TRY(value_take(&cursor, &whole));
+        struct value_cursor scalar = value_cursor_of(whole);
+        TRY(value_next(&scalar, &value));
+        if (value.kind != VALUE_NULL)
+            TRY(pair_add(decide, pairs, name.bytes, &value));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error definition_add(struct decide *decide, struct run *run, struct bytes input,
+                                      struct pairs *pairs)
+{
+    const struct place place = {.token = run->tokens, .dot = input};
+    struct bytes map;
+    if (run->definition->attributes == NULL)
+        return PAWL_OK;
+    const enum pawl_error error = wf_render(decide, run, &place, run->definition->attributes, &map);
+    if (error == PAWL_E_EXPRESSION) {
+        const struct bytes why = utf8_cut(decide->fault.problem.detail, 160);
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                         "the definition finds no attributes in this input: %.*s", (int)why.size,
+                         (const char *)why.data);
+    }
+    TRY(error);
+    return pairs_add(decide, pairs, map);
+}
+
+static void value_pack(struct buffer *out, const struct value_head *value)
+{
+    switch (value->kind) {
+    case VALUE_BOOL:
+        pack_bool(out, value->boolean);
+        return;
+    case VALUE_INTEGER:
+        pack_integer(out, value->integer);
+        return;
+    case VALUE_UNSIGNED:
+        pack_unsigned(out, value->unsigned_integer);
+        return;
+    case VALUE_FLOAT:
+        pack_float(out, value->real);
+        return;
+    case VALUE_STRING:
+        pack_string(out, value->bytes);
+        return;
+    case VALUE_NULL:
+    case VALUE_BINARY:
+    case VALUE_ARRAY:
+    case VALUE_MAP:
+        pack_null(out); /* pair_add has refused it */
+        return;
+    }
+}
+
+static enum pawl_error pairs_write(struct decide *decide, struct run *run,
+                                   const struct pairs *pairs)
+{
+    const size_t begin = decide->scratch->size;
+    struct bytes map;
+    pack_map(decide->scratch, pairs->count);
+    for (uint32_t i = 0; i < pairs->count; i++) {
+        pack_string(decide->scratch, pairs->at[i].name);
+        value_pack(decide->scratch, &pairs->at[i].value);
+        TRY(changes_put_new(&decide->changes, TABLE_SEARCH,
+                            key_search(decide->arena, run->row.namespace_name, pairs->at[i].name,
+                                       &pairs->at[i].value, &run->id),
+                            bytes_of("", 0)));
+    }
+    TRY(wf_scratch_take(decide, begin, &map));
+    if (map.size > ATTRIBUTES_BYTES_MAX)
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "the attributes of a workflow can have at most %d bytes together",
+                         ATTRIBUTES_BYTES_MAX);
+    run->row.has_attributes = true;
+    return changes_put_new(&decide->changes, TABLE_ATTRIBUTES, key_run(decide->arena, run->id),
+                           map);
+}
+
+enum pawl_error wf_attributes_give(struct decide *decide, struct run *run, struct bytes input,
+                                   struct bytes given)
+{
+    struct pairs pairs;
+    pairs.count = 0;
+    if (given.size == 0 && run->definition->attributes == NULL)
+        return PAWL_OK;
+    if (!is_searched(decide)) /* another node, which does not know them, may lead next */
+        return diag_fail(&decide->decision->diag, PAWL_E_VERSION,
+                         "not all nodes know attributes yet: upgrade them first");
+    TRY(definition_add(decide, run, input, &pairs));
+    if (given.size > 0)
+        TRY(pairs_add(decide, &pairs, given));
+    return pairs.count > 0 ? pairs_write(decide, run, &pairs) : PAWL_OK;
+}
+
+/* ---- statuses ---- */
+
+enum pawl_error wf_search_begin(struct decide *decide)
+{
+    struct bytes since;
+    if (!is_searched(decide))
+        return PAWL_OK;
+    const enum pawl_error error =
+        changes_get(&decide->changes, TABLE_META, META_SEARCH_SINCE, &since);
+    if (error != PAWL_E_NOT_FOUND)
+        return error;
+    uint8_t *now = arena_alloc(decide->arena, 8);
+    if (now == NULL)
+        return PAWL_E_NO_MEMORY;
+    be64_put(now, decide->begun_us);
+    return changes_put(&decide->changes, TABLE_META, META_SEARCH_SINCE, bytes_of(now, 8));
+}
+
+enum pawl_error wf_search_move(struct decide *decide, struct id128 run, struct bytes namespace_name,
+                               uint8_t from, uint8_t to)
+{
+    const bool was_found = run_status_is_found(from), is_found = run_status_is_found(to);
+    if (from == to || (!was_found && !is_found) || !is_searched(decide))
+        return PAWL_OK;
+    TRY(wf_search_begin(decide));
+    if (was_found)
+        TRY(changes_delete(&decide->changes, TABLE_SEARCH,
+                           key_search_status(decide->arena, namespace_name, from, run)));
+    if (!is_found)
+        return PAWL_OK;
+    return changes_put(&decide->changes, TABLE_SEARCH,
+                       key_search_status(decide->arena, namespace_name, to, run), bytes_of("", 0));
+}

@@ -1,0 +1,17 @@
+/* What runs are found by (workflow/rows/attribute.h): written with them, by the same entry. */
+#ifndef PAWL_WORKFLOW_RUN_ATTRIBUTES_H
+#define PAWL_WORKFLOW_RUN_ATTRIBUTES_H
+
+#include "workflow/run/eval/run.h"
+
+/* Those that its definition gives a new run for its input, and those of the start, which count
+ * more. PAWL_E_INVALID: they cannot be attributes. */
+MUST_USE enum pawl_error wf_attributes_give(struct decide *decide, struct run *run,
+                                            struct bytes input, struct bytes given);
+/* Runs are found by their status from now on, if they were not before. */
+MUST_USE enum pawl_error wf_search_begin(struct decide *decide);
+/* The run comes from one status to another. */
+MUST_USE enum pawl_error wf_search_move(struct decide *decide, struct id128 run,
+                                        struct bytes namespace_name, uint8_t from, uint8_t to);
+
+#endif

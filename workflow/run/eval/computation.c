@@ -1,0 +1,133 @@
+#include "workflow/run/eval/computation.h"
+
+#include "proto/base/limits.h"
+#include "workflow/definition/definition.h"
+#include "workflow/expression/expression.h"
+#include "workflow/rows/state.h"
+#include "workflow/schema/schema.h"
+
+static enum pawl_error copy(struct arena *arena, struct bytes bytes, struct bytes *copy_out)
+{
+    *copy_out = arena_copy(arena, bytes);
+    return copy_out->size == bytes.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+static bool is_kept(const struct computations *computations, struct bytes operand)
+{
+    if (operand.size < HEAVY_SHARED_BYTES)
+        return false;
+    for (const struct computation *c = computations->first; c != NULL; c = c->next)
+        for (size_t i = 0; i < c->operand_count; i++)
+            if (operand_is_shared(c->operands[i], operand))
+                return true;
+    return false;
+}
+
+enum pawl_error computations_add(struct computations *computations,
+                                 const struct computation *wanted)
+{
+    struct arena *arena = &computations->arena;
+    struct computation *own = ARENA_NEW(arena, struct computation);
+    struct bytes *operands = arena_array(arena, wanted->operand_count, sizeof *operands);
+    if (own == NULL || operands == NULL)
+        return PAWL_E_NO_MEMORY;
+    *own = *wanted;
+    own->operands = operands;
+    TRY(copy(arena, wanted->namespace_name, &own->namespace_name));
+    for (size_t i = 0; i < wanted->operand_count; i++)
+        if (is_kept(computations, wanted->operands[i]))
+            operands[i] = wanted->operands[i];
+        else
+            TRY(copy(arena, wanted->operands[i], &operands[i]));
+    *(computations->last != NULL ? &computations->last->next : &computations->first) = own;
+    computations->last = own;
+    return PAWL_OK;
+}
+
+/* Compiled once more: its definition may leave the engine's cache at any time. */
+static enum pawl_error expression_run(const struct computation *computation,
+                                      const struct schema_means *means, struct bytes *value_out,
+                                      struct pawl_diag *diag)
+{
+    const struct bytes *operands = computation->operands;
+    const char *name[EXPRESSION_SLOTS_MAX];
+    struct bytes variables[EXPRESSION_SLOTS_MAX];
+    struct expression_names names = {name, 0};
+    const struct expression *expression;
+    for (size_t i = OPERAND_VARIABLES; i < computation->operand_count; i += 2) {
+        name[names.count] = arena_string(means->arena, operands[i]);
+        if (name[names.count] == NULL)
+            return PAWL_E_NO_MEMORY;
+        variables[names.count++] = operands[i + 1];
+    }
+    TRY(expression_compile(operands[OPERAND_PROGRAM], &names, means->arena, &expression, diag));
+    const struct expression_context context = {.input = operands[OPERAND_INPUT],
+                                               .variables = variables,
+                                               .now_us = computation->now_us,
+                                               .fuel = means->fuel,
+                                               .arena = means->arena,
+                                               .arena_bytes_max = HEAVY_ARENA_MAX};
+    return expression_evaluate(expression, &context, value_out, NULL, diag);
+}
+
+static enum pawl_error source_run(struct computation *computation)
+{
+    const struct bytes source = computation->operands[OPERAND_PROGRAM];
+    const enum pawl_error error =
+        definition_read(source, computation->kinds, &computation->definition, &computation->diag);
+    if (error == PAWL_E_INVALID &&
+        definition_read_known(source, computation->kinds, &computation->definition) ==
+            PAWL_E_NO_MEMORY)
+        return PAWL_E_NO_MEMORY;
+    return error;
+}
+
+enum pawl_error definition_of_row(struct bytes row, const struct task_kind *const kinds[],
+                                  struct arena *work, struct definition **definition_out,
+                                  struct pawl_diag *diag)
+{
+    struct definition_row decoded;
+    TRY(codec_decode(&schema_definition_row, row, work, &decoded, diag));
+    return definition_load(decoded.value, kinds, definition_out, diag);
+}
+
+static enum pawl_error run(struct computation *computation, const struct schema_means *means,
+                           struct bytes *result_out)
+{
+    const struct bytes *operands = computation->operands;
+    switch (computation->kind) {
+    case COMPUTE_EXPRESSION:
+        return expression_run(computation, means, result_out, &computation->diag);
+    case COMPUTE_SCHEMA:
+        return schema_hold(operands[OPERAND_PROGRAM], operands[OPERAND_INPUT], means,
+                           &computation->diag);
+    case COMPUTE_SOURCE:
+        return source_run(computation);
+    case COMPUTE_ROW:
+        return definition_of_row(operands[OPERAND_PROGRAM], computation->kinds, means->arena,
+                                 &computation->definition, &computation->diag);
+    }
+    return PAWL_E_INTERNAL;
+}
+
+void computations_run(struct computations *computations)
+{
+    struct computation *last = computations->last;
+    struct arena work = {.limit = HEAVY_ARENA_MAX + DEFINITION_COMPILED_MAX};
+    uint64_t fuel = HEAVY_FUEL;
+    const struct schema_means means = {.arena = &work, .fuel = &fuel};
+    struct bytes result = {NULL, 0};
+    last->error = run(last, &means, &result);
+    last->fuel_spent = HEAVY_FUEL - fuel;
+    if (last->error == PAWL_OK)
+        last->error = copy(&computations->arena, result, &last->result);
+    arena_done(&work);
+}
+
+void computations_done(struct computations *computations)
+{
+    for (const struct computation *c = computations->first; c != NULL; c = c->next)
+        definition_free(c->definition);
+    arena_done(&computations->arena);
+    computations->first = computations->last = NULL;
+}

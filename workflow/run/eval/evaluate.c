@@ -1,0 +1,452 @@
+#include "workflow/run/eval/evaluate.h"
+
+#include "proto/text/json.h"
+#include "workflow/definition/duration.h"
+#include "workflow/definition/node.h"
+#include "workflow/definition/time.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/heavy.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/value.h"
+#include "workflow/schema/schema.h"
+
+/* What $task tells of: in what an extension says, the extended task. */
+static const struct task_frame *frame_described(const struct run *run, const struct place *place)
+{
+    for (size_t i = (size_t)(place->frame - place->token->frames) + 1; i-- > 0;) {
+        const struct task_frame *frame = &place->token->frames[i];
+        const bool is_in_lists = frame->phase == PHASE_BEFORE || frame->phase == PHASE_AFTER;
+        if (wf_run_task(run, frame)->extension != NULL && (frame == place->frame || is_in_lists))
+            return frame;
+    }
+    return place->frame;
+}
+
+/* What a task says, in an extension of it, but for what is told of it anyway. */
+static uint32_t task_parts_pack(struct bytes source, struct buffer *out)
+{
+    static const char *const told[] = {"name",  "reference", "definition",
+                                       "input", "startedAt", "output"};
+    struct node_pairs pairs = node_pairs_of(source);
+    struct node_pair pair;
+    uint32_t count = 0;
+    while (node_pair_next(&pairs, &pair)) {
+        size_t i = 0;
+        while (i < sizeof told / sizeof told[0] && !bytes_equal(pair.key, bytes_string(told[i])))
+            i++;
+        if (i < sizeof told / sizeof told[0])
+            continue;
+        pack_string(out, pair.key);
+        pack_value(out, pair.value);
+        count++;
+    }
+    return count;
+}
+
+/* $task, and all that it is made of. It holds a copy of the input, so the expressions of a task
+ * share it. */
+struct task_variable {
+    const struct task *task; /* that of the frame: it may be an extension's */
+    uint64_t started_us;
+    struct bytes input, output;
+    struct bytes value;
+};
+
+static bool is_made_alike(const struct task_variable *a, const struct task_variable *b)
+{
+    return a->task == b->task && a->started_us == b->started_us &&
+           operand_is_shared(a->input, b->input) && operand_is_shared(a->output, b->output);
+}
+
+static enum pawl_error task_variable_make(struct decide *decide, struct task_variable *variable)
+{
+    const struct task *task = task_extended(variable->task);
+    struct buffer *buffer = decide->scratch;
+    size_t begin = buffer->size;
+    struct bytes parts = {NULL, 0};
+    uint32_t part_count = 0;
+    if (variable->task->index != task->index) { /* an extension's */
+        part_count = task_parts_pack(task->source, buffer);
+        TRY(wf_scratch_take(decide, begin, &parts));
+    }
+    pack_map(buffer, part_count + (variable->output.size > 0 ? 6 : 5));
+    pack_value(buffer, parts);
+    pack_pair_string(buffer, "name", task->name);
+    pack_pair_string(buffer, "reference", task->pointer);
+    pack_text(buffer, "definition");
+    pack_value(buffer, task->source);
+    pack_text(buffer, "input");
+    pack_value(buffer, variable->input);
+    pack_text(buffer, "startedAt");
+    time_descriptor_pack(variable->started_us, buffer);
+    if (variable->output.size > 0) {
+        pack_text(buffer, "output");
+        pack_value(buffer, variable->output);
+    }
+    return wf_scratch_take(decide, begin, &variable->value);
+}
+
+static enum pawl_error task_variable(struct decide *decide, struct run *run,
+                                     const struct place *place, struct bytes *out)
+{
+    const struct task_frame *frame = frame_described(run, place);
+    struct task_variable wanted = {
+        .task = wf_run_task(run, frame), .started_us = frame->started_us, .output = place->output};
+    TRY(wf_value_get(decide, run, frame->raw_input, &wanted.input));
+    if (run->task_variable == NULL || !is_made_alike(run->task_variable, &wanted)) {
+        struct task_variable *kept = ARENA_NEW(decide->arena, struct task_variable);
+        if (kept == NULL)
+            return PAWL_E_NO_MEMORY;
+        TRY(task_variable_make(decide, &wanted));
+        *kept = wanted;
+        run->task_variable = kept;
+    }
+    *out = run->task_variable->value;
+    return PAWL_OK;
+}
+
+static enum pawl_error workflow_variable(struct decide *decide, struct run *run, struct bytes *out)
+{
+    const struct reliving now = {
+        .run = run->id, .workflow_id = run->row.workflow_id, .started_us = run->row.started_us};
+    const struct reliving *self = run->reliving != NULL ? run->reliving : &now;
+    char id[37];
+    struct bytes input;
+    *out = run->workflow_variable;
+    if (out->size > 0)
+        return PAWL_OK;
+    id128_format(self->run, id);
+    TRY(wf_value_get(decide, run, run->row.input, &input));
+    struct buffer *buffer = decide->scratch;
+    size_t begin = buffer->size;
+    pack_map(buffer, 5);
+    pack_text(buffer, "id");
+    pack_text(buffer, id);
+    pack_pair_string(buffer, "workflowId", self->workflow_id);
+    pack_text(buffer, "definition");
+    pack_value(buffer, run->definition->value);
+    pack_text(buffer, "input");
+    pack_value(buffer, input);
+    pack_text(buffer, "startedAt");
+    time_descriptor_pack(self->started_us, buffer);
+    TRY(wf_scratch_take(decide, begin, &run->workflow_variable));
+    *out = run->workflow_variable;
+    return PAWL_OK;
+}
+
+static enum pawl_error runtime_variable(struct decide *decide, struct bytes *out)
+{
+    struct buffer *buffer = decide->scratch;
+    size_t begin = buffer->size;
+    pack_map(buffer, 3);
+    pack_text(buffer, "name");
+    pack_text(buffer, "pawl");
+    pack_text(buffer, "version");
+    pack_text(buffer, PAWL_VERSION);
+    pack_text(buffer, "metadata");
+    pack_map(buffer, 0);
+    return wf_scratch_take(decide, begin, out);
+}
+
+/* What the tasks around the place give it, and the error that is being looked at there. */
+static enum pawl_error tasks_variable(struct decide *decide, struct run *run,
+                                      const struct place *place, uint32_t slot, struct bytes *out)
+{
+    if (slot == place->error_slot) {
+        *out = place->error;
+        return PAWL_OK;
+    }
+    bool is_given = false;
+    *out = value_null;
+    for (uint32_t i = 0; i < place->token->frame_count && !is_given; i++) {
+        const struct task_frame *frame = &place->token->frames[i];
+        const struct task_kind *kind = wf_run_task(run, frame)->kind;
+        if (kind->variable != NULL)
+            TRY(kind->variable(decide, run, frame, slot, out, &is_given));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error variable_get(struct decide *decide, struct run *run,
+                                    const struct place *place, uint32_t slot, struct bytes *out)
+{
+    uint32_t number;
+    switch ((enum variable_slot)slot) {
+    case SLOT_CONTEXT:
+        number = *wf_token_context(run, place->token, place->frame);
+        *out = value_empty_map;
+        return number != 0 ? wf_value_get(decide, run, number, out) : PAWL_OK;
+    case SLOT_INPUT:
+        return wf_value_get(decide, run, place->frame->input, out);
+    case SLOT_OUTPUT:
+        *out = place->output.size > 0 ? place->output : value_null;
+        return PAWL_OK;
+    case SLOT_TASK:
+        return task_variable(decide, run, place, out);
+    case SLOT_WORKFLOW:
+        return workflow_variable(decide, run, out);
+    case SLOT_RUNTIME:
+        return runtime_variable(decide, out);
+    case SLOT_TASKS_FIRST:
+        break;
+    }
+    return tasks_variable(decide, run, place, slot, out);
+}
+
+/* What one expression may spend here: many of them in one task share what the task may. */
+static uint64_t fuel_left(const struct decide *decide)
+{
+    const uint64_t left =
+        decide->fuel_end > decide->fuel_spent ? decide->fuel_end - decide->fuel_spent : 0;
+    return left < EXPRESSION_FUEL ? left : EXPRESSION_FUEL;
+}
+
+/* The rest of the arena is for what ends the decision: values, rows and the record. */
+static enum pawl_error memory_check(struct decide *decide)
+{
+    if (decide->arena->used - decide->arena_begin <= ARENA_BYTES_MAX / 2)
+        return PAWL_OK;
+    return wf_fault(decide, PROBLEM_EXPRESSION, "the expressions of a task take too much memory");
+}
+
+static enum pawl_error heavy_get(struct decide *decide, const struct run *run,
+                                 struct evaluation asked, struct bytes *value_out,
+                                 struct pawl_diag *diag)
+{
+    asked.namespace_name = run->row.namespace_name;
+    asked.is_relived = run->reliving != NULL;
+    return wf_heavy_get(decide, &asked, value_out, diag);
+}
+
+static enum pawl_error evaluate(struct decide *decide, struct run *run, const struct place *place,
+                                const struct expression *expression, struct bytes *value_out)
+{
+    struct bytes variables[EXPRESSION_SLOTS_MAX]; /* only those that it names */
+    uint64_t used = expression_slots_used(expression);
+    TRY(memory_check(decide));
+    for (uint32_t slot = 0; used != 0; slot++, used >>= 1)
+        if ((used & 1) != 0)
+            TRY(variable_get(decide, run, place, slot, &variables[slot]));
+    const struct evaluation asked = {
+        .expression = expression, .input = place->dot, .variables = variables};
+    struct pawl_diag diag;
+    struct bytes value;
+    enum pawl_error error = wf_light_get(decide, &asked, fuel_left(decide), &value, &diag);
+    if (error == PAWL_E_LIMIT)
+        error = heavy_get(decide, run, asked, &value, &diag);
+    if (error == PAWL_E_EXPRESSION)
+        return wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text);
+    TRY(error);
+    *value_out = value;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_evaluate_truth(struct decide *decide, struct run *run, const struct place *place,
+                                  const struct expression *expression, bool *truth_out)
+{
+    struct bytes value;
+    struct value_head head;
+    TRY(evaluate(decide, run, place, expression, &value));
+    struct value_cursor cursor = value_cursor_of(value);
+    TRY(value_next(&cursor, &head));
+    *truth_out = head.kind != VALUE_NULL && (head.kind != VALUE_BOOL || head.boolean);
+    return PAWL_OK;
+}
+
+static enum pawl_error render(struct decide *decide, struct run *run, const struct place *place,
+                              const struct template *template, struct buffer *out);
+
+/* Strings go into a text as they are, other values as JSON. For a large one that is work like any
+ * other, and may be heavy. */
+static enum pawl_error text_add(struct decide *decide, struct run *run, struct buffer *text,
+                                struct bytes value)
+{
+    enum { BYTES_FEW = 1024 };
+    struct bytes string;
+    if (value.size > BYTES_FEW && value_kind_of(value) != VALUE_STRING) {
+        const struct place place = {.dot = value};
+        const struct expression *to_json;
+        TRY(expression_compile(BYTES_LITERAL("tojson"), NULL, decide->arena, &to_json, NULL));
+        TRY(evaluate(decide, run, &place, to_json, &value));
+    }
+    if (value_string(value, &string))
+        buffer_append(text, string.data, string.size);
+    else
+        json_write(value, JSON_COMPACT, text);
+    return text->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+/* Before the rest is added to it: what is far too large need not be put together. */
+static enum pawl_error part_check(struct decide *decide, const struct buffer *out, size_t begin)
+{
+    if (out->size - begin <= VALUE_BYTES_MAX)
+        return PAWL_OK;
+    return wf_fault(decide, PROBLEM_EXPRESSION, "a value can have at most %zu bytes",
+                    VALUE_BYTES_MAX);
+}
+
+static enum pawl_error render_text(struct decide *decide, struct run *run,
+                                   const struct place *place, const struct template *template,
+                                   struct buffer *out)
+{
+    size_t begin = out->size;
+    struct bytes value, text;
+    for (size_t i = 0; i < template->count; i++) {
+        const struct template *part = &template->parts[i];
+        if (part->kind == TEMPLATE_VALUE) {
+            buffer_append(out, part->value.data, part->value.size);
+            continue;
+        }
+        TRY(evaluate(decide, run, place, part->expression, &value));
+        TRY(text_add(decide, run, out, value));
+        TRY(part_check(decide, out, begin));
+    }
+    TRY(wf_scratch_take(decide, begin, &text));
+    pack_string(out, text);
+    return PAWL_OK;
+}
+
+static enum pawl_error render_parts(struct decide *decide, struct run *run,
+                                    const struct place *place, const struct template *template,
+                                    struct buffer *out)
+{
+    const size_t begin = out->size;
+    for (size_t i = 0; i < template->count; i++) {
+        if (template->kind == TEMPLATE_MAP)
+            pack_string(out, template->keys[i]);
+        TRY(render(decide, run, place, &template->parts[i], out));
+        TRY(part_check(decide, out, begin));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error render_within(struct decide *decide, struct run *run,
+                                     const struct place *place, const struct template *template,
+                                     struct buffer *out)
+{
+    struct place inner = *place;
+    TRY(wf_render(decide, run, place, &template->parts[0], &inner.dot));
+    return render(decide, run, &inner, &template->parts[1], out);
+}
+
+static enum pawl_error render(struct decide *decide, struct run *run, const struct place *place,
+                              const struct template *template, struct buffer *out)
+{
+    struct bytes value;
+    switch (template->kind) {
+    case TEMPLATE_VALUE:
+        pack_value(out, template->value);
+        return PAWL_OK;
+    case TEMPLATE_EXPRESSION:
+        TRY(evaluate(decide, run, place, template->expression, &value));
+        pack_value(out, value);
+        return PAWL_OK;
+    case TEMPLATE_TEXT:
+        return render_text(decide, run, place, template, out);
+    case TEMPLATE_ARRAY:
+        pack_array(out, (uint32_t) template->count);
+        return render_parts(decide, run, place, template, out);
+    case TEMPLATE_MAP:
+        pack_map(out, (uint32_t) template->count);
+        return render_parts(decide, run, place, template, out);
+    case TEMPLATE_WITHIN:
+        return render_within(decide, run, place, template, out);
+    }
+    return PAWL_E_INTERNAL;
+}
+
+/* Far from every limit of a value: a map or array of a few scalars, put together from values. */
+static bool is_small(struct bytes value)
+{
+    enum { HEADS_FEW = 32 };
+    struct value_cursor cursor = value_cursor_of(value);
+    struct value_head head;
+    for (int count = 0; count < HEADS_FEW && cursor.at != cursor.end; count++)
+        if (value_next(&cursor, &head) != PAWL_OK ||
+            (count > 0 && (head.kind == VALUE_MAP || head.kind == VALUE_ARRAY)))
+            return false;
+    return cursor.at == cursor.end && value.size <= VALUE_BYTES_MAX;
+}
+
+/* The parts of a value fit, their sum may not. */
+static enum pawl_error sum_check(struct decide *decide, struct bytes value)
+{
+    struct pawl_diag diag;
+    enum pawl_error error = value_check(value, NULL, &diag);
+    if (error == PAWL_E_LIMIT || error == PAWL_E_INVALID)
+        return wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text);
+    return error;
+}
+
+enum pawl_error wf_render(struct decide *decide, struct run *run, const struct place *place,
+                          const struct template *template, struct bytes *value_out)
+{
+    if (template->kind == TEMPLATE_VALUE) {
+        *value_out = template->value;
+        return PAWL_OK;
+    }
+    if (template->kind == TEMPLATE_EXPRESSION)
+        return evaluate(decide, run, place, template->expression, value_out);
+    size_t begin = decide->scratch->size;
+    struct bytes value;
+    enum pawl_error error = render(decide, run, place, template, decide->scratch);
+    if (error != PAWL_OK)
+        decide->scratch->size = begin;
+    TRY(error);
+    TRY(wf_scratch_take(decide, begin, &value));
+    decide->fuel_spent += value.size / 64;
+    if (!is_small(value))
+        TRY(sum_check(decide, value));
+    *value_out = value;
+    return PAWL_OK;
+}
+
+static enum pawl_error schema_ask(struct decide *decide, const struct run *run, struct bytes schema,
+                                  struct bytes value, const char *what)
+{
+    struct pawl_diag diag;
+    const uint64_t given = fuel_left(decide);
+    uint64_t fuel = given;
+    const struct schema_means means = {.arena = decide->arena, .fuel = &fuel};
+    TRY(memory_check(decide));
+    enum pawl_error error =
+        wf_heavy_is_next(decide) ? PAWL_E_LIMIT : schema_hold(schema, value, &means, &diag);
+    decide->fuel_spent += given - fuel;
+    if (error == PAWL_E_LIMIT) {
+        const struct evaluation heavy = {.schema = schema, .input = value};
+        error = heavy_get(decide, run, heavy, &value, &diag);
+    }
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+    return wf_fault(decide, PROBLEM_VALIDATION, "the %s does not fit its schema: %s", what,
+                    diag.text);
+}
+
+enum pawl_error wf_schema_hold(struct decide *decide, const struct run *run, struct bytes schema,
+                               struct bytes value, const char *what)
+{
+    return schema.size == 0 ? PAWL_OK : schema_ask(decide, run, schema, value, what);
+}
+
+enum pawl_error wf_duration(struct decide *decide, struct run *run, const struct place *place,
+                            const struct duration *duration, uint64_t *us_out)
+{
+    *us_out = duration->us;
+    if (duration->text == NULL)
+        return PAWL_OK;
+    struct bytes value;
+    const char *problem = "";
+    int64_t us;
+    TRY(wf_render(decide, run, place, duration->text, &value));
+    if (!duration_read(value, &us, &problem))
+        return wf_fault(decide, PROBLEM_EXPRESSION, "the expression gave %s", problem);
+    *us_out = us < 0 ? 0 : (uint64_t)us; /* until a moment that has passed */
+    return PAWL_OK;
+}
+
+enum pawl_error wf_place_of_input(struct decide *decide, struct run *run, const struct token *token,
+                                  const struct task_frame *frame, struct place *place_out)
+{
+    *place_out = (struct place){.token = token, .frame = frame};
+    return wf_value_get(decide, run, frame->input, &place_out->dot);
+}

@@ -1,0 +1,178 @@
+#include "workflow/run/eval/heavy.h"
+
+#include "workflow/run/eval/cache.h"
+
+/* ---- expressions and schemas ---- */
+
+_Static_assert(HEAVIES_FUEL + HEAVY_FUEL <= UINT32_MAX, "struct heavy counts in 32 bits");
+
+/* A large value of the decision, and the copy that a computation has of it. The two were compared
+ * once; the computations that follow have that same copy. */
+struct shared_operand {
+    const struct shared_operand *next;
+    struct bytes seen, kept;
+};
+
+const struct computation *wf_heavy_first(const struct computation *computed)
+{
+    while (computed != NULL && computed->kind != COMPUTE_EXPRESSION &&
+           computed->kind != COMPUTE_SCHEMA)
+        computed = computed->next;
+    return computed;
+}
+
+static struct computation *computation_of(struct decide *decide,
+                                          const struct evaluation *evaluation)
+{
+    const struct expression *expression = evaluation->expression;
+    const uint64_t used = expression != NULL ? expression_slots_used(expression) : 0;
+    struct computation *wanted = ARENA_NEW(decide->arena, struct computation);
+    struct bytes *operands =
+        arena_array(decide->arena, OPERAND_VARIABLES + 2 * EXPRESSION_SLOTS_MAX, sizeof *operands);
+    size_t count = OPERAND_VARIABLES;
+    if (wanted == NULL || operands == NULL)
+        return NULL;
+    operands[OPERAND_PROGRAM] =
+        expression != NULL ? expression_text(expression) : evaluation->schema;
+    operands[OPERAND_INPUT] = evaluation->input;
+    for (uint32_t slot = 0; slot < EXPRESSION_SLOTS_MAX; slot++) {
+        if ((used >> slot & 1) == 0)
+            continue;
+        operands[count++] = expression_slot_name(expression, slot);
+        operands[count++] = evaluation->variables[slot];
+    }
+    *wanted = (struct computation){.namespace_name = evaluation->namespace_name,
+                                   .is_anew = decide->heavy.next != NULL,
+                                   .ordinal = decide->heavy.ordinal,
+                                   .kind = expression != NULL ? COMPUTE_EXPRESSION : COMPUTE_SCHEMA,
+                                   .now_us = decide->begun_us,
+                                   .operands = operands,
+                                   .operand_count = count};
+    return wanted;
+}
+
+/* NULL: no computation that was taken has read this very value. */
+static const struct shared_operand *shared_find(const struct heavy *heavy, struct bytes value)
+{
+    const struct shared_operand *shared = value.size >= HEAVY_SHARED_BYTES ? heavy->shared : NULL;
+    while (shared != NULL && !operand_is_shared(shared->seen, value))
+        shared = shared->next;
+    return shared;
+}
+
+/* Those that are kept already become their copies. The bytes of the others. */
+static size_t operands_share(const struct heavy *heavy, struct computation *wanted)
+{
+    size_t bytes = 0;
+    for (size_t i = 0; i < wanted->operand_count; i++) {
+        const struct shared_operand *shared = shared_find(heavy, wanted->operands[i]);
+        if (shared != NULL)
+            wanted->operands[i] = shared->kept;
+        else
+            bytes += wanted->operands[i].size;
+    }
+    return bytes;
+}
+
+/* Of the computation at hand, which is the wanted one. */
+static enum pawl_error operands_note(struct decide *decide, const struct computation *wanted)
+{
+    struct heavy *heavy = &decide->heavy;
+    for (size_t i = 0; i < wanted->operand_count; i++) {
+        const struct bytes seen = wanted->operands[i], kept = heavy->next->operands[i];
+        if (seen.size < HEAVY_SHARED_BYTES || operand_is_shared(seen, kept))
+            continue;
+        struct shared_operand *shared = ARENA_NEW(decide->arena, struct shared_operand);
+        if (shared == NULL)
+            return PAWL_E_NO_MEMORY;
+        *shared = (struct shared_operand){heavy->shared, seen, kept};
+        heavy->shared = shared;
+    }
+    return PAWL_OK;
+}
+
+static bool is_same(const struct computation *a, const struct computation *b)
+{
+    if (a->ordinal != b->ordinal || a->kind != b->kind || a->now_us != b->now_us ||
+        a->operand_count != b->operand_count)
+        return false;
+    for (size_t i = 0; i < a->operand_count; i++)
+        if (!operand_is_shared(a->operands[i], b->operands[i]) &&
+            !bytes_equal(a->operands[i], b->operands[i]))
+            return false;
+    return true;
+}
+
+/* A past was many decisions: to fail here would make it another one. */
+static enum pawl_error refuse(struct decide *decide, const struct evaluation *evaluation,
+                              struct pawl_diag *diag)
+{
+    if (evaluation->is_relived)
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "what the run computed before that step is too much to be gone through "
+                         "again: choose an earlier one, or move the run");
+    return diag_fail(diag, PAWL_E_EXPRESSION,
+                     "the expressions of the task take more work than those of one task may do");
+}
+
+static enum pawl_error result_take(struct decide *decide, struct bytes *value_out,
+                                   struct pawl_diag *diag)
+{
+    struct heavy *heavy = &decide->heavy;
+    const struct computation *computed = heavy->next;
+    heavy->next = wf_heavy_first(computed->next);
+    heavy->count++;
+    heavy->bytes += (uint32_t)computed->result.size;
+    heavy->fuel_spent += (uint32_t)computed->fuel_spent;
+    if (computed->error == PAWL_E_NO_MEMORY)
+        return computed->error;
+    if (computed->error != PAWL_OK)
+        return diag_fail(diag, PAWL_E_EXPRESSION, "%s", computed->diag.text);
+    *value_out = arena_copy(decide->arena, computed->result);
+    return value_out->size == computed->result.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error wf_heavy_get(struct decide *decide, const struct evaluation *evaluation,
+                             struct bytes *value_out, struct pawl_diag *diag)
+{
+    struct heavy *heavy = &decide->heavy;
+    struct computation *wanted = computation_of(decide, evaluation);
+    if (wanted == NULL)
+        return PAWL_E_NO_MEMORY;
+    const size_t bytes = heavy->bytes + operands_share(heavy, wanted);
+    if (heavy->count >= HEAVIES_MAX || bytes > HEAVIES_BYTES_MAX ||
+        heavy->fuel_spent >= HEAVIES_FUEL)
+        return refuse(decide, evaluation, diag);
+    if (heavy->next == NULL || !is_same(heavy->next, wanted)) {
+        heavy->wanted = wanted;
+        return PAWL_E_NOT_LOADED;
+    }
+    heavy->bytes = (uint32_t)bytes;
+    TRY(operands_note(decide, wanted));
+    return result_take(decide, value_out, diag);
+}
+
+/* ---- definitions ---- */
+
+enum pawl_error wf_heavy_compiled(struct decide *decide, enum computation_kind kind,
+                                  struct bytes namespace_name, struct bytes program,
+                                  const struct computation **computed_out)
+{
+    for (const struct computation *c = decide->context->computed; c != NULL; c = c->next)
+        if (c->kind == kind && bytes_equal(c->operands[OPERAND_PROGRAM], program)) {
+            *computed_out = c;
+            return PAWL_OK;
+        }
+    struct computation *wanted = ARENA_NEW(decide->arena, struct computation);
+    struct bytes *operand = ARENA_NEW(decide->arena, struct bytes);
+    if (wanted == NULL || operand == NULL)
+        return PAWL_E_NO_MEMORY;
+    *operand = program;
+    *wanted = (struct computation){.namespace_name = namespace_name,
+                                   .kind = kind,
+                                   .kinds = engine_kinds(decide->engine),
+                                   .operands = operand,
+                                   .operand_count = 1};
+    decide->heavy.wanted = wanted;
+    return PAWL_E_NOT_LOADED;
+}

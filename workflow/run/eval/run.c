@@ -1,0 +1,246 @@
+#include "workflow/run/eval/run.h"
+
+#include "proto/messages/peer_messages.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/eval/attributes.h"
+#include "workflow/run/eval/cache.h"
+#include "workflow/run/eval/heavy.h"
+#include "workflow/run/state/value.h"
+
+static enum pawl_error token_open(const struct token_row *row, struct token *token)
+{
+    if (row->frames.count > FRAMES_MAX)
+        return PAWL_E_CORRUPT;
+    token->row = *row; /* member by member: a literal would zero all of the row first */
+    token->frames = row->frames.elements;
+    token->frame_capacity = row->frames.count;
+    token->frame_count = (uint32_t)row->frames.count;
+    token->move = (struct move){.kind = MOVE_NONE};
+    token->over = NULL;
+    token->may_have_run = false;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_tokens_open(struct decide *decide, struct run *run)
+{
+    const struct token_row *rows = run->row.tokens.elements;
+    const size_t count = run->row.tokens.count;
+    struct token *tokens = arena_room(decide->arena, count * sizeof *tokens);
+    if (count == 0)
+        return PAWL_E_CORRUPT;
+    if (tokens == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < count; i++) {
+        TRY(token_open(&rows[i], &tokens[i]));
+        tokens[i].next = i + 1 < count ? &tokens[i + 1] : NULL;
+    }
+    run->tokens = tokens;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_run_load(struct decide *decide, struct id128 id, struct run *run_out)
+{
+    struct run run = {.id = id};
+    TRY(find_run(&decide->changes, id, &run.row));
+    run.status_before = run.row.status;
+    TRY(wf_values_open(decide, &run));
+    run.undos = run.row.undos.elements;
+    run.undo_count = run.undo_capacity = run.row.undos.count;
+    if (run_status_is_open(run.row.status))
+        TRY(wf_tokens_open(decide, &run));
+    else
+        run.failed = run.row.tokens;
+    *run_out = run;
+    return PAWL_OK;
+}
+
+static enum pawl_error definition_get(struct decide *decide, const struct run_row *run,
+                                      const struct definition **definition_out)
+{
+    const struct computation *compiled;
+    struct bytes row;
+    TRY(wf_definition_row(&decide->changes, run, &row));
+    const enum pawl_error error = engine_definition(decide->engine, row, decide->arena,
+                                                    definition_out, &decide->decision->diag);
+    if (error != PAWL_E_NOT_LOADED)
+        return error;
+    TRY(wf_heavy_compiled(decide, COMPUTE_ROW, run->namespace_name, row, &compiled));
+    if (compiled->error != PAWL_OK)
+        return diag_fail(&decide->decision->diag, compiled->error, "%s", compiled->diag.text);
+    *definition_out = compiled->definition;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_version_get(struct decide *decide, const struct run_row *row,
+                               const struct definition **definition_out)
+{
+    const enum pawl_error error = definition_get(decide, row, definition_out);
+    if (error != PAWL_E_NOT_FOUND)
+        return error;
+    return diag_fail(&decide->decision->diag, error, "the definition '%.*s' has no version '%.*s'",
+                     (int)row->definition.size, (const char *)row->definition.data,
+                     (int)row->version.size, (const char *)row->version.data);
+}
+
+enum pawl_error wf_run_define(struct decide *decide, struct run *run)
+{
+    TRY(wf_version_get(decide, &run->row, &run->definition));
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        for (uint32_t i = 0; i < token->frame_count; i++)
+            if (token->frames[i].task >= run->definition->task_count)
+                return PAWL_E_CORRUPT;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_run_begin(struct decide *decide, struct run *run)
+{
+    run->is_new = true;
+    run->tokens = ARENA_NEW(decide->arena, struct token);
+    return run->tokens == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+/* Where the run is goes into its header. */
+static enum pawl_error tokens_finish(struct decide *decide, struct run *run)
+{
+    size_t count = 0;
+    run->row.tokens = run->failed;
+    if (!run_status_is_open(run->row.status))
+        return PAWL_OK;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        count++;
+    struct token_row *rows = arena_room(decide->arena, count * sizeof *rows);
+    if (rows == NULL)
+        return PAWL_E_NO_MEMORY;
+    run->row.tokens = (struct list){rows, count};
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        *rows = token->row;
+        rows++->frames = (struct list){token->frames, token->frame_count};
+    }
+    return PAWL_OK;
+}
+
+/* An open run is paused as long as a person has it so, or an incident stops one of its tokens. */
+static enum pawl_error status_settle(struct decide *decide, struct run *run)
+{
+    const bool was_paused = run->row.status == RUN_PAUSED;
+    bool is_paused = run->row.is_held;
+    if (!run_status_is_open(run->row.status))
+        return PAWL_OK;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        is_paused |= token->row.state == TOKEN_STOPPED;
+    run->row.status = is_paused ? RUN_PAUSED : RUN_RUNNING;
+    const struct journal_event event = {.kind = EV_WORKFLOW_RESUMED};
+    return was_paused && !is_paused ? wf_journal(decide, run, &event) : PAWL_OK;
+}
+
+enum pawl_error wf_header_put(struct decide *decide, struct id128 id, const struct run_row *row,
+                              bool is_new)
+{
+    struct run_row stored = *row;
+    if (row->is_unnamed)
+        stored.workflow_id = bytes_of(NULL, 0);
+    const struct bytes header = codec_encode_in(decide->arena, &schema_run_row, &stored);
+    if (header.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(wf_quota_count(decide, id, row, header.size, is_new));
+    return (is_new ? changes_put_new : changes_put)(&decide->changes, TABLE_INSTANCE,
+                                                    key_run(decide->arena, id), header);
+}
+
+enum pawl_error wf_run_tell(struct decide *decide, struct run *run)
+{
+    TRY(status_settle(decide, run));
+    return wf_journal_write(decide, run);
+}
+
+enum pawl_error wf_run_finish(struct decide *decide, struct run *run)
+{
+    TRY(wf_values_finish(decide, run));
+    TRY(status_settle(decide, run));
+    TRY(wf_search_move(decide, run->id, run->row.namespace_name, run->status_before,
+                       run->row.status));
+    TRY(wf_journal_write(decide, run));
+    TRY(tokens_finish(decide, run));
+    run->row.undos = (struct list){run->undos, run->undo_count};
+    return wf_header_put(decide, run->id, &run->row, run->is_new);
+}
+
+static struct bytes listed_key(struct decide *decide, const struct run *run, uint32_t number,
+                               const struct incident_row *incident)
+{
+    const struct incident_place stopped = {
+        .cause = incident_cause(run->row.definition, incident), .run = run->id, .incident = number};
+    return key_stopped(decide->arena, run->row.namespace_name, &stopped);
+}
+
+static enum pawl_error incident_put(struct decide *decide, struct run *run, struct token *token,
+                                    const struct incident_row *incident)
+{
+    const uint32_t number = token->row.incident = ++run->row.incident_last;
+    struct journal_event event = {.kind = EV_INCIDENT_RAISED,
+                                  .task = incident->pointer,
+                                  .step = incident->step,
+                                  .detail = incident->detail};
+    run->stopped_by = incident->detail;
+    TRY(wf_journal(decide, run, &event));
+    if (!WF_MUTANT(INCIDENT_UNTOLD)) /* whoever waits for its result is told */
+        TRY(wf_decision_closed(decide, run->id));
+    if (incident->is_listed)
+        TRY(changes_put_new(&decide->changes, TABLE_STOPPED,
+                            listed_key(decide, run, number, incident), bytes_of(NULL, 0)));
+    return changes_put_row(&decide->changes, TABLE_INCIDENT,
+                           key_run_number(decide->arena, run->id, number), &schema_incident_row,
+                           incident, true);
+}
+
+enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run, struct token *token)
+{
+    struct incident_row incident;
+    const uint32_t number = token->row.incident;
+    const struct bytes key = key_run_number(decide->arena, run->id, number);
+    if (number == 0)
+        return PAWL_OK;
+    token->row.incident = 0;
+    TRY(changes_get_row(&decide->changes, TABLE_INCIDENT, key, &schema_incident_row, &incident));
+    if (incident.is_listed)
+        TRY(changes_delete(&decide->changes, TABLE_STOPPED,
+                           listed_key(decide, run, number, &incident)));
+    incident.resolved_us = decide->context->now_us;
+    const struct journal_event event = {
+        .kind = EV_INCIDENT_RESOLVED, .task = incident.pointer, .step = incident.step};
+    TRY(wf_journal(decide, run, &event));
+    return changes_put_row(&decide->changes, TABLE_INCIDENT, key, &schema_incident_row, &incident,
+                           false);
+}
+
+/* The timeouts around what waits for a person no longer count, for nobody inside. */
+static enum pawl_error timeouts_stop(struct decide *decide, struct run *run, struct token *token)
+{
+    for (uint32_t i = 0; i < token->frame_count; i++)
+        TRY(wf_frame_timers_clear(decide, run, &token->frames[i]));
+    for (struct token *other = run->tokens; other != NULL; other = other->next)
+        for (uint32_t i = wf_frames_shared(token, other); i-- > 0;) {
+            other->frames[i].timeout_us = other->frames[i].attempt_us = 0;
+            other->frames[i].timeout_timer = other->frames[i].attempt_timer = 0;
+        }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_run_pause(struct decide *decide, struct run *run, struct token *token,
+                             const char *kind, struct bytes pointer, struct bytes detail)
+{
+    struct incident_row incident = {.kind = bytes_string(kind),
+                                    .pointer = pointer,
+                                    .detail = detail,
+                                    .raised_us = decide->context->now_us,
+                                    .step = token->row.step,
+                                    .is_listed = decide->context->level >= LEVEL_INCIDENTS};
+    TRY(timeouts_stop(decide, run, token));
+    TRY(incident_put(decide, run, token, &incident));
+    wf_token_wait(token, TOKEN_STOPPED);
+    struct journal_event event = {.kind = EV_WORKFLOW_PAUSED, .task = pointer, .detail = detail};
+    return wf_journal(decide, run, &event);
+}

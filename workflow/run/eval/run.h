@@ -1,0 +1,88 @@
+/* A run while it is being decided: its header, where it is, its values and what has happened to it.
+ *
+ * 1. A run has one token or several. Who acts on a run says for which of them; a timer, a step and
+ * a value find the token that waits for them or names them.
+ * 2. A value is known by its number in the run; only values that something still names when the
+ * decision ends are written.
+ */
+#ifndef PAWL_WORKFLOW_RUN_RUN_H
+#define PAWL_WORKFLOW_RUN_RUN_H
+
+#include "workflow/run/decision/decide.h"
+#include "workflow/run/state/token.h"
+
+/* What a person has changed. */
+struct setting {
+    struct bytes before, after; /* after empty: nothing */
+};
+
+/* A run that relives the past of another one (replay.c). */
+struct reliving {
+    struct id128 run; /* whose it is: what expressions saw they see again */
+    struct bytes workflow_id;
+    uint64_t started_us;
+    struct bytes last_task; /* pointer: it stops before this one; empty: it goes on */
+    struct bytes retried;   /* pointer: this one is tried again; empty: none */
+    const struct journal_record *record, *records_end; /* the one at hand, and those to come */
+    bool has_come;                                     /* to the last task */
+};
+
+struct run {
+    struct id128 id;
+    struct run_row row;
+    uint8_t status_before;               /* as its row has it; 0: it has none yet */
+    struct token *tokens;                /* the first; none once the run has ended */
+    struct list failed;                  /* struct token_row: where it has, if that is all */
+    const struct definition *definition; /* NULL until wf_run_define */
+    struct slot *slots;                  /* values: value.h */
+    size_t slot_count, slot_capacity;
+    struct pending_undo *undos;
+    size_t undo_count, undo_capacity;
+    struct journal_event *events; /* what happened to it in this decision */
+    size_t event_count, event_capacity, event_bytes;
+    struct bytes workflow_variable;            /* $workflow, once something has named it */
+    const struct task_variable *task_variable; /* $task, as it was named last; NULL: it was not */
+    struct bytes stopped_by;                   /* what the newest incident of this decision says */
+    struct setting variables_set, input_set;
+    struct bytes mapping;      /* its tasks under another version, as a value; empty: nobody asks */
+    struct reliving *reliving; /* NULL: what happens to it happens now */
+    bool is_new;
+    bool is_reopened;     /* it had failed before this decision */
+    bool is_terminated;   /* now: nothing is to be undone */
+    bool has_lost_tokens; /* this decision has ended some beside another one */
+    uint32_t told_count;  /* children that this decision ends with it */
+};
+
+static inline const struct task *wf_run_task(const struct run *run, const struct task_frame *frame)
+{
+    return run->definition->tasks[frame->task];
+}
+
+/* PAWL_E_NOT_FOUND, PAWL_E_NOT_LOADED, PAWL_E_CORRUPT. */
+MUST_USE enum pawl_error wf_run_load(struct decide *decide, struct id128 id, struct run *run_out);
+/* The version of a definition that a header names. PAWL_E_NOT_FOUND: there is none, and the detail
+ * says so. */
+MUST_USE enum pawl_error wf_version_get(struct decide *decide, const struct run_row *row,
+                                        const struct definition **definition_out);
+/* The run as it is loaded, with its definition. */
+MUST_USE enum pawl_error wf_run_define(struct decide *decide, struct run *run);
+/* Its tokens, from its header. */
+MUST_USE enum pawl_error wf_tokens_open(struct decide *decide, struct run *run);
+/* A new run, with one token that has not begun. */
+MUST_USE enum pawl_error wf_run_begin(struct decide *decide, struct run *run);
+/* Write what the decision changed of the run: values that are still named, and the header. */
+MUST_USE enum pawl_error wf_run_finish(struct decide *decide, struct run *run);
+/* What happened to it is told, and more is to come in the same decision. */
+MUST_USE enum pawl_error wf_run_tell(struct decide *decide, struct run *run);
+/* The header alone, as it is. */
+MUST_USE enum pawl_error wf_header_put(struct decide *decide, struct id128 id,
+                                       const struct run_row *row, bool is_new);
+/* An incident stops the token until a person has resolved it; the timeouts around it count no more.
+ * Other tokens go on. */
+MUST_USE enum pawl_error wf_run_pause(struct decide *decide, struct run *run, struct token *token,
+                                      const char *kind, struct bytes pointer, struct bytes detail);
+/* What stopped the token, if anything did, does no more. */
+MUST_USE enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run,
+                                             struct token *token);
+
+#endif

@@ -1,0 +1,183 @@
+#include "workflow/run/eval/undo.h"
+
+#include "proto/base/array.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/name.h"
+#include "workflow/run/state/visit.h"
+
+static void undo_forget(struct run *run, uint32_t number)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (run->undos[i].number != number)
+            run->undos[kept++] = run->undos[i];
+    run->undo_count = kept;
+}
+
+enum pawl_error wf_undo_delete(struct decide *decide, struct run *run, uint32_t number)
+{
+    undo_forget(run, number);
+    return changes_delete(&decide->changes, TABLE_COMPENSATION,
+                          key_run_number(decide->arena, run->id, number));
+}
+
+const struct task *wf_undo_task(const struct run *run, uint32_t number)
+{
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (run->undos[i].number == number)
+            return run->definition->tasks[run->undos[i].task];
+    return NULL;
+}
+
+enum pawl_error wf_undo_get(struct decide *decide, const struct run *run, uint32_t number,
+                            struct undo_row *undo_out)
+{
+    return changes_get_row(&decide->changes, TABLE_COMPENSATION,
+                           key_run_number(decide->arena, run->id, number), &schema_undo_row,
+                           undo_out);
+}
+
+enum pawl_error wf_undo_put(struct decide *decide, const struct run *run, uint32_t number,
+                            const struct undo_row *undo)
+{
+    return changes_put_row(&decide->changes, TABLE_COMPENSATION,
+                           key_run_number(decide->arena, run->id, number), &schema_undo_row, undo,
+                           false);
+}
+
+/* Only a try that has been retried can have seen the same visit of the task before, and the
+ * outermost of them has seen the most; or the task began anew under another version. */
+static bool is_retried(const struct run *run, const struct token *token, uint32_t *mark_out)
+{
+    bool is_found = run->row.past_versions.count > 0;
+    *mark_out = 0;
+    for (uint32_t i = 0; i < token->frame_count && (!is_found || WF_MUTANT(UNDO_DOUBLED)); i++) {
+        if (token->frames[i].retries == 0)
+            continue;
+        *mark_out = token->frames[i].undo_mark;
+        is_found = true;
+    }
+    return is_found;
+}
+
+static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, struct token *token,
+                                       const struct undo_row *fresh)
+{
+    uint32_t mark;
+    if (!is_retried(run, token, &mark))
+        return PAWL_OK;
+    for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > mark;) {
+        const struct pending_undo pending = run->undos[i];
+        if (pending.task == fresh->task && bytes_equal(pending.visit, fresh->visit))
+            return wf_undo_delete(decide, run, pending.number);
+    }
+    return PAWL_OK;
+}
+
+/* It is the newest of all. */
+static enum pawl_error undo_add(struct decide *decide, struct run *run, const struct undo_row *undo)
+{
+    if (run->undo_count >= UNDOS_PENDING_MAX)
+        return wf_fault(decide, PROBLEM_RUNTIME, "a run can keep at most %d compensations ready",
+                        UNDOS_PENDING_MAX);
+    if (!ARENA_RESERVE(decide->arena, &run->undos, &run->undo_capacity, run->undo_count + 1))
+        return PAWL_E_NO_MEMORY;
+    const uint32_t number = ++run->row.undo_last;
+    run->undos[run->undo_count++] =
+        (struct pending_undo){.number = number, .task = undo->task, .visit = undo->visit};
+    TRY(changes_put_row(&decide->changes, TABLE_COMPENSATION,
+                        key_run_number(decide->arena, run->id, number), &schema_undo_row, undo,
+                        true));
+    const struct journal_event event = {
+        .kind = EV_COMPENSATION_CAPTURED, .task = undo->pointer, .type = undo->type};
+    return wf_journal(decide, run, &event);
+}
+
+enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct token *token,
+                                struct bytes output)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const struct task *task = wf_run_task(run, frame);
+    const struct compensation_spec *spec = task->compensation;
+    struct undo_row undo = {.task = task->index,
+                            .pointer = task->pointer,
+                            .type = spec->type,
+                            .arguments = value_empty_map,
+                            .captured_us = decide->context->now_us};
+    struct place place;
+    TRY(wf_place_of_input(decide, run, token, frame, &place));
+    place.output = output;
+    if (spec->with != NULL)
+        TRY(wf_render(decide, run, &place, spec->with, &undo.arguments));
+    TRY(wf_visit(decide, run, token, &undo.visit));
+    TRY(wf_name_get(decide, run, task, &undo.name));
+    TRY(same_visit_drop(decide, run, token, &undo));
+    return undo_add(decide, run, &undo);
+}
+
+uint32_t wf_undo_of_child(const struct run *run, struct id128 child)
+{
+    char text[37];
+    uint32_t number = 0;
+    id128_format(child, text);
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (bytes_equal(run->undos[i].visit, bytes_of(text, 36)))
+            number = run->undos[i].number;
+    return number;
+}
+
+enum pawl_error wf_undo_drop_child(struct decide *decide, struct run *run, struct id128 child)
+{
+    const uint32_t number = wf_undo_of_child(run, child);
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token->row.undoing.undo == number)
+            return PAWL_OK;
+    return number != 0 ? wf_undo_delete(decide, run, number) : PAWL_OK;
+}
+
+/* Each child undoes only what it has done itself; one that went on after a failure does so once. */
+enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
+                                      const struct token *token, const struct step_row *step)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    char text[37];
+    id128_format(step->session, text);
+    struct undo_row undo = {.task = task->index,
+                            .pointer = task->pointer,
+                            .visit = arena_copy(decide->arena, bytes_of(text, 36)),
+                            .type = step->type,
+                            .arguments = value_empty_map,
+                            .captured_us = decide->context->now_us,
+                            .child = step->session};
+    if (undo.visit.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(wf_name_get(decide, run, task, &undo.name));
+    if (step->attempt > 1)
+        TRY(wf_undo_drop_child(decide, run, step->session));
+    return undo_add(decide, run, &undo);
+}
+
+enum pawl_error wf_undo_capture_unknown(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct compensation_spec *spec = wf_run_task(run, wf_token_top(token))->compensation;
+    const struct fault fault = decide->fault;
+    if (spec == NULL || !spec->on_unknown)
+        return PAWL_OK;
+    enum pawl_error error = wf_undo_capture(decide, run, token, value_null);
+    if (error == PAWL_E_EXPRESSION)
+        return wf_fault_replace(decide, &fault);
+    decide->fault = fault;
+    return error;
+}
+
+enum pawl_error wf_undos_drop(struct decide *decide, struct run *run)
+{
+    for (size_t i = 0; i < run->undo_count; i++)
+        TRY(changes_delete(&decide->changes, TABLE_COMPENSATION,
+                           key_run_number(decide->arena, run->id, run->undos[i].number)));
+    run->undo_count = 0;
+    return PAWL_OK;
+}

@@ -1,0 +1,422 @@
+/* Listening: which events a task waits for, and where.
+ *
+ * A task that listens has a row at the topic of each of its filters, from its beginning to its end.
+ * Who publishes an event there has the run look (topics.c, look.c).
+ */
+#include "workflow/run/events/listen.h"
+
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/events/coming.h"
+#include "workflow/run/events/topics.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/listening.h"
+#include "workflow/run/state/value.h"
+
+enum { EXPECTED_BYTES_MAX = 1024 }; /* of a value that an event must have */
+
+/* ---- what a task waits for ---- */
+
+/* The value that events have in common under a name; no bytes: none has said so yet. */
+static struct bytes link_of(const struct listening *listening, struct bytes name)
+{
+    const struct event_link *links = listening->links.elements;
+    for (size_t i = 0; i < listening->links.count; i++)
+        if (bytes_equal(links[i].name, name))
+            return links[i].value;
+    return bytes_of(NULL, 0);
+}
+
+static enum pawl_error link_add(struct decide *decide, struct listening *listening,
+                                struct bytes name, struct bytes value)
+{
+    const size_t count = listening->links.count;
+    struct event_link *links = arena_room(decide->arena, (count + 1) * sizeof *links);
+    if (links == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (count > 0)
+        memcpy(links, listening->links.elements, count * sizeof *links);
+    links[count] = (struct event_link){name, value};
+    listening->links = (struct list){links, count + 1};
+    return PAWL_OK;
+}
+
+/* What the run expects of the keys of a filter, one behind the other in an array. */
+static enum pawl_error expected_make(struct decide *decide, struct run *run,
+                                     const struct place *place, const struct event_filter *filter,
+                                     struct bytes *expected_out)
+{
+    struct buffer *out = decide->scratch;
+    struct buffer parts = {.limit = 0};
+    uint32_t count = 0;
+    enum pawl_error error = PAWL_OK;
+    for (size_t i = 0; i < filter->key_count && error == PAWL_OK; i++) {
+        const struct event_key *key = &filter->keys[i];
+        struct bytes value;
+        if (key->expected == NULL)
+            continue;
+        count++;
+        error = wf_render(decide, run, place, key->expected, &value);
+        if (error == PAWL_OK && (value.size > EXPECTED_BYTES_MAX || !wf_answer_add(&parts, value)))
+            error = wf_fault(decide, PROBLEM_EXPRESSION,
+                             "the value that '%.*s' of an event must have is no text, number or "
+                             "boolean, or longer than %d bytes",
+                             (int)key->text.size, (const char *)key->text.data, EXPECTED_BYTES_MAX);
+    }
+    const size_t begin = out->size;
+    pack_array(out, count);
+    buffer_append(out, parts.data, parts.size);
+    buffer_done(&parts);
+    TRY(error);
+    return wf_scratch_take(decide, begin, expected_out);
+}
+
+/* What each key of a filter must have by now; no bytes: any value. */
+static enum pawl_error wanted_find(struct decide *decide, const struct event_filter *filter,
+                                   const struct listening *listening, struct bytes expected,
+                                   const struct bytes **wanted_out)
+{
+    struct bytes *wanted = arena_array(decide->arena, filter->key_count + 1, sizeof *wanted);
+    struct value_cursor cursor = value_cursor_of(expected);
+    struct value_head head;
+    if (wanted == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(value_next(&cursor, &head));
+    for (size_t i = 0; i < filter->key_count; i++) {
+        const struct event_key *key = &filter->keys[i];
+        if (key->expected != NULL)
+            TRY(value_take(&cursor, &wanted[i]));
+        else
+            wanted[i] = link_of(listening, key->name);
+    }
+    *wanted_out = wanted;
+    return PAWL_OK;
+}
+
+/* ---- where it listens ---- */
+
+static void add(struct buffer *out, const char *text)
+{
+    buffer_append(out, text, strlen(text));
+}
+
+/* `if CONDITION then [KEY, KEY] else null end`; empty: its events are all of a type. */
+static enum pawl_error question_make(struct decide *decide, const struct event_filter *filter,
+                                     const struct bytes *wanted, struct bytes *text_out)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    bool is_first = true;
+    if (filter->text.size > 0) {
+        add(out, "if ");
+        buffer_append(out, filter->text.data, filter->text.size);
+        add(out, " then ");
+    }
+    add(out, "[");
+    for (size_t i = 0; i < filter->key_count; i++) {
+        if (wanted[i].size == 0)
+            continue;
+        add(out, is_first ? "(" : ", (");
+        buffer_append(out, filter->keys[i].text.data, filter->keys[i].text.size);
+        add(out, "\n)"); /* it may end with a comment */
+        is_first = false;
+    }
+    add(out, filter->text.size > 0 ? "] else null end" : "]");
+    TRY(wf_scratch_take(decide, begin, text_out));
+    if (filter->type.size > 0 && filter->text.size == 0 && is_first)
+        *text_out = bytes_of(NULL, 0);
+    return PAWL_OK;
+}
+
+/* Where the events are that a filter waits for; somebody asks them from now on. */
+static enum pawl_error topic_find(struct decide *decide, const struct run *run,
+                                  const struct event_filter *filter, struct listening *listening,
+                                  struct listening_filter *part)
+{
+    struct buffer *out = decide->scratch;
+    const struct bytes namespace_name = run->row.namespace_name;
+    const struct topic before = part->topic;
+    const struct bytes *wanted;
+    struct bytes text, answer;
+    bool is_behind;
+    TRY(wanted_find(decide, filter, listening, part->expected, &wanted));
+    TRY(question_make(decide, filter, wanted, &text));
+    const size_t begin = out->size;
+    uint32_t count = 0;
+    for (size_t i = 0; i < filter->key_count; i++)
+        count += wanted[i].size > 0;
+    pack_array(out, count);
+    for (size_t i = 0; i < filter->key_count; i++)
+        buffer_append(out, wanted[i].data, wanted[i].size);
+    TRY(wf_scratch_take(decide, begin, &answer));
+    part->topic = wf_topic_of(filter->type, text, answer);
+    if (text.size == 0)
+        return PAWL_OK;
+    const enum pawl_error error =
+        wf_question_ask(decide, namespace_name, filter->type, text, part->topic.question);
+    if (error == PAWL_E_LIMIT && before.question != 0) {
+        part->topic = before; /* there are the same events, and others */
+        return PAWL_OK;
+    }
+    if (error == PAWL_E_LIMIT)
+        return wf_fault(decide, PROBLEM_RUNTIME,
+                        "listeners ask %d different things of events of one type already: no more "
+                        "are asked before some of them are not any more",
+                        QUESTIONS_MAX);
+    TRY(error);
+    TRY(wf_question_follow(decide, namespace_name, filter->type, part->topic.question, &is_behind));
+    listening->is_behind |= is_behind;
+    return PAWL_OK;
+}
+
+/* What has changed of it changes where it listens: a filter may be met, or know what its events
+ * have in common. */
+enum pawl_error wf_listening_move(struct decide *decide, const struct run *run,
+                                  struct task_frame *frame, struct listening *listening)
+{
+    const struct task *task = wf_run_task(run, frame);
+    struct listening before;
+    struct listening_filter *filters = listening->filters.elements;
+    TRY(wf_listening_get(decide, frame, &before));
+    for (size_t i = 0; i < listening->filters.count; i++)
+        if (!filters[i].is_met)
+            TRY(topic_find(decide, run, &task->filters[i], listening, &filters[i]));
+    TRY(wf_listening_rows(decide, run, &before, listening));
+    return wf_listening_keep(decide, frame, listening);
+}
+
+enum pawl_error wf_listen_again(struct decide *decide, struct run *run, struct task_frame *frame)
+{
+    struct listening listening;
+    if (frame->listening.size == 0)
+        return PAWL_OK;
+    TRY(wf_listening_get(decide, frame, &listening));
+    frame->listening = bytes_of(NULL, 0);
+    return wf_listening_move(decide, run, frame, &listening);
+}
+
+/* ---- beginning, and waiting on ---- */
+
+/* Up to which event the run has had all at the topic. */
+static enum pawl_error had_get(struct decide *decide, const struct run *run, struct topic topic,
+                               struct event_number *had_out)
+{
+    const uint64_t sum[2] = {topic.question, topic.answer};
+    const struct bytes key = key_taken(decide->arena, run->id, sum);
+    struct bytes value;
+    *had_out = (struct event_number){0, 0};
+    if (!run->row.has_taken)
+        return PAWL_OK;
+    const enum pawl_error error = changes_get(&decide->changes, TABLE_TAKEN, key, &value);
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK;
+    TRY(error);
+    if (value.size != 12)
+        return PAWL_E_CORRUPT;
+    *had_out = (struct event_number){be64_get(value.data), be32_get(value.data + 8)};
+    return PAWL_OK;
+}
+
+/* What it need not look at, since the run has had all of it. */
+static enum pawl_error seen_find(struct decide *decide, const struct run *run,
+                                 struct listening *listening)
+{
+    const struct listening_filter *filters = listening->filters.elements;
+    struct event_number least = {UINT64_MAX, 0};
+    for (size_t i = 0; i < listening->filters.count; i++) {
+        struct event_number had;
+        TRY(had_get(decide, run, filters[i].topic, &had));
+        least = event_number_is_before(had, least) ? had : least;
+    }
+    listening->seen =
+        WF_MUTANT(EVENT_MISSED) ? (struct event_number){decide->context->index, 0} : least;
+    return PAWL_OK;
+}
+
+/* How many filters the run listens with. */
+static enum pawl_error filters_count(struct decide *decide, const struct run *run,
+                                     size_t *count_out)
+{
+    *count_out = 0;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        for (uint32_t i = 0; i < token->frame_count; i++) {
+            struct listening listening;
+            TRY(wf_listening_get(decide, &token->frames[i], &listening));
+            if (wf_frame_shared(run, token, i) == NULL)
+                *count_out += listening.filters.count;
+        }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_listen_on(struct decide *decide, struct run *run, struct token *token)
+{
+    wf_token_wait(token, TOKEN_LISTEN);
+    return wf_coming_expect(decide, run);
+}
+
+/* "order.paid"; the events are of several types or any: nothing. */
+static struct bytes type_of(const struct task *task)
+{
+    for (uint32_t i = 1; i < task->filter_count; i++)
+        if (!bytes_equal(task->filters[i].type, task->filters[0].type))
+            return bytes_of(NULL, 0);
+    return task->filters[0].type;
+}
+
+enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct token *token)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const struct task *task = wf_run_task(run, frame);
+    struct listening_filter *filters =
+        arena_array(decide->arena, task->filter_count, sizeof *filters);
+    struct listening listening = {.number = ++run->row.timer_last,
+                                  .filters = {filters, task->filter_count}};
+    const struct journal_event event = {
+        .kind = EV_LISTEN_STARTED, .task = task->pointer, .type = type_of(task)};
+    struct place place;
+    size_t count;
+    if (filters == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(wf_place_of_input(decide, run, token, frame, &place));
+    for (uint32_t i = 0; i < task->filter_count; i++)
+        TRY(expected_make(decide, run, &place, &task->filters[i], &filters[i].expected));
+    TRY(wf_listening_move(decide, run, frame, &listening));
+    TRY(filters_count(decide, run, &count));
+    if (count > LISTENERS_MAX)
+        return wf_fault(decide, PROBLEM_RUNTIME,
+                        "a run can listen with %d event filters at once at most", LISTENERS_MAX);
+    TRY(seen_find(decide, run, &listening));
+    TRY(wf_listening_keep(decide, frame, &listening));
+    TRY(wf_journal(decide, run, &event));
+    return wf_listen_on(decide, run, token);
+}
+
+/* ---- with other data ---- */
+
+enum pawl_error wf_listen_expected(struct decide *decide, struct run *run,
+                                   const struct token *token, const struct task_frame *frame,
+                                   struct bytes **expected_out)
+{
+    const struct task *task = wf_run_task(run, frame);
+    struct bytes *expected = arena_array(decide->arena, task->filter_count, sizeof *expected);
+    struct place place;
+    if (expected == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(wf_place_of_input(decide, run, token, frame, &place));
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    for (uint32_t i = 0; i < task->filter_count; i++) {
+        const enum pawl_error error =
+            expected_make(decide, run, &place, &task->filters[i], &expected[i]);
+        if (error != PAWL_E_EXPRESSION)
+            TRY(error);
+    }
+    *expected_out = expected;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_listen_anew(struct decide *decide, struct run *run, const struct token *token,
+                               struct task_frame *frame, const struct bytes *before)
+{
+    const struct bytes name = wf_run_task(run, frame)->name;
+    struct listening listening;
+    struct bytes *after;
+    bool is_changed = false;
+    TRY(wf_listening_get(decide, frame, &listening));
+    TRY(wf_listen_expected(decide, run, token, frame, &after));
+    struct listening_filter *filters = listening.filters.elements;
+    for (size_t i = 0; i < listening.filters.count; i++) {
+        if (bytes_equal(after[i], before[i]) || bytes_equal(after[i], filters[i].expected))
+            continue;
+        if (after[i].size == 0)
+            return wf_refuse_fault(decide, "the run could not say which events it waits for");
+        if (filters[i].is_met)
+            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                             "'%.*s' has taken an event already that it would not want with these "
+                             "data: move the run to that task to have it begin anew",
+                             (int)name.size, (const char *)name.data);
+        filters[i].expected = after[i];
+        is_changed = true;
+    }
+    if (!is_changed)
+        return PAWL_OK;
+    listening.seen = listening.aside = (struct event_number){0, 0};
+    if (run->tokens == NULL) /* it has failed, and listens nowhere before it goes on */
+        return wf_listening_keep(decide, frame, &listening);
+    TRY(wf_listening_move(decide, run, frame, &listening));
+    return wf_coming_expect(decide, run);
+}
+
+/* ---- whether an event is wanted ---- */
+
+/* What an expression cannot say of an event is not so. */
+static enum pawl_error excuse(struct decide *decide, enum pawl_error error, bool *is_so)
+{
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+    decide->fault = (struct fault){.step = 0};
+    *is_so = false;
+    return PAWL_OK;
+}
+
+static enum pawl_error conditions_ask(struct decide *decide, struct run *run, struct place *place,
+                                      const struct event_filter *filter, struct bytes event,
+                                      bool *is_so_out)
+{
+    const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
+    *is_so_out = filter->type.size == 0 || bytes_equal(filter->type, type);
+    place->dot = event;
+    if (*is_so_out && filter->condition != NULL)
+        TRY(excuse(decide, wf_evaluate_truth(decide, run, place, filter->condition, is_so_out),
+                   is_so_out));
+    place->dot = value_map_part(event, BYTES_LITERAL("data"));
+    if (place->dot.size == 0)
+        place->dot = value_null;
+    if (*is_so_out && filter->of_run != NULL)
+        TRY(excuse(decide, wf_evaluate_truth(decide, run, place, filter->of_run, is_so_out),
+                   is_so_out));
+    return PAWL_OK;
+}
+
+/* The value of a key, as it is compared. */
+static enum pawl_error key_get(struct decide *decide, struct run *run, const struct place *place,
+                               const struct event_key *key, struct bytes *value_out,
+                               bool *is_so_out)
+{
+    const struct template from = {.kind = TEMPLATE_EXPRESSION, .expression = key->from};
+    const size_t begin = decide->scratch->size;
+    struct bytes value = value_null;
+    *is_so_out = true;
+    TRY(excuse(decide, wf_render(decide, run, place, &from, &value), is_so_out));
+    *is_so_out = *is_so_out && wf_answer_add(decide->scratch, value);
+    *value_out = value_null;
+    return *is_so_out ? wf_scratch_take(decide, begin, value_out) : PAWL_OK;
+}
+
+enum pawl_error wf_filter_take(struct decide *decide, struct run *run, const struct token *token,
+                               const struct task_frame *frame, struct listening *listening,
+                               uint32_t filter, struct bytes event, bool *is_taken_out)
+{
+    const struct event_filter *asked = &wf_run_task(run, frame)->filters[filter];
+    const struct listening_filter *parts = listening->filters.elements;
+    const struct listening before = *listening;
+    struct place place = {.token = token, .frame = frame};
+    const struct bytes *wanted;
+    *is_taken_out = false;
+    if (parts[filter].is_met)
+        return PAWL_OK;
+    TRY(conditions_ask(decide, run, &place, asked, event, is_taken_out));
+    TRY(wanted_find(decide, asked, listening, parts[filter].expected, &wanted));
+    place.dot = event;
+    for (size_t i = 0; i < asked->key_count && *is_taken_out; i++) {
+        struct bytes value;
+        TRY(key_get(decide, run, &place, &asked->keys[i], &value, is_taken_out));
+        if (*is_taken_out && wanted[i].size == 0)
+            TRY(link_add(decide, listening, asked->keys[i].name, value));
+        else if (*is_taken_out)
+            *is_taken_out = bytes_equal(value, wanted[i]);
+    }
+    if (!*is_taken_out)
+        *listening = before;
+    return PAWL_OK;
+}

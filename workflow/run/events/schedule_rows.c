@@ -1,0 +1,113 @@
+#include "workflow/run/events/schedule_rows.h"
+
+#include "workflow/definition/time.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/decision/sum.h"
+
+static struct bytes row_key(struct decide *decide, const struct schedule_place *place)
+{
+    return key_name(decide->arena, place->namespace_name, place->name);
+}
+
+enum pawl_error wf_schedule_get(struct decide *decide, const struct schedule_place *place,
+                                struct schedule_row *row_out)
+{
+    return changes_get_row(&decide->changes, TABLE_SCHEDULE, row_key(decide, place),
+                           &schema_schedule_row, row_out);
+}
+
+enum pawl_error wf_schedule_put(struct decide *decide, const struct schedule_place *place,
+                                const struct schedule_row *row)
+{
+    return changes_put_row(&decide->changes, TABLE_SCHEDULE, row_key(decide, place),
+                           &schema_schedule_row, row, false);
+}
+
+enum pawl_error wf_schedule_arm(struct decide *decide, const struct schedule_place *place,
+                                struct schedule_row *row, uint64_t next_us)
+{
+    const struct timer_row timer = {
+        .kind = TIMER_SCHEDULE,
+        .errand = {.namespace_name = place->namespace_name, .type = place->name}};
+    if (row->next_us == next_us)
+        return PAWL_OK;
+    if (row->next_us != 0)
+        TRY(changes_delete(&decide->changes, TABLE_TIMER,
+                           key_timer(decide->arena, row->next_us, row->id, SCHEDULE_TIMER)));
+    row->next_us = next_us;
+    if (next_us == 0)
+        return PAWL_OK;
+    return changes_put_row(&decide->changes, TABLE_TIMER,
+                           key_timer(decide->arena, next_us, row->id, SCHEDULE_TIMER),
+                           &schema_timer_row, &timer, true);
+}
+
+enum pawl_error wf_schedule_is_running(struct decide *decide, const struct schedule_row *row,
+                                       bool *is_running_out)
+{
+    struct ending ending;
+    *is_running_out = false;
+    if (id128_is_none(row->last_run))
+        return PAWL_OK;
+    const enum pawl_error error = find_ending(&decide->changes, row->last_run, &ending);
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK;
+    *is_running_out = run_status_is_open(ending.status);
+    return error;
+}
+
+enum pawl_error wf_schedule_goes_on(struct decide *decide, const struct run *run)
+{
+    const struct schedule_place place = {run->row.namespace_name, run->row.definition};
+    struct schedule_row row;
+    bool is_running = false;
+    const enum pawl_error error = wf_schedule_get(decide, &place, &row);
+    if (error == PAWL_E_NOT_FOUND ||
+        (error == PAWL_OK && (row.next_us != 0 || row.interval_us == 0)))
+        return PAWL_OK;
+    TRY(error);
+    if (!id128_equal(row.last_run, run->id)) /* one that was retried, or begun by a person */
+        TRY(wf_schedule_is_running(decide, &row, &is_running));
+    if (is_running)
+        return PAWL_OK;
+    TRY(wf_schedule_arm(decide, &place, &row, decide->context->now_us + row.interval_us));
+    return wf_schedule_put(decide, &place, &row);
+}
+
+struct id128 wf_schedule_request(struct id128 schedule, struct bytes cause)
+{
+    struct id128 request;
+    for (uint64_t i = 0; i < 2; i++)
+        be64_put(request.byte + 8 * i, wf_sum(wf_sum(i + 5, id128_bytes(&schedule)), cause));
+    return request;
+}
+
+void wf_schedule_pack(struct buffer *out, const struct schedule_place *place,
+                      const struct schedule_row *row, const struct schedule *schedule)
+{
+    static const char *const kinds[] = {[SCHEDULE_EVERY] = "every",
+                                        [SCHEDULE_CRON] = "cron",
+                                        [SCHEDULE_AFTER] = "after",
+                                        [SCHEDULE_ON] = "on"};
+    pack_map(out, 12);
+    pack_pair_string(out, "namespace", place->namespace_name);
+    pack_pair_string(out, "definition", place->name);
+    pack_pair_string(out, "version", row->version);
+    pack_text(out, "kind");
+    pack_text(out, kinds[schedule->kind]);
+    pack_pair_string(out, "when", schedule->text);
+    pack_pair_string(out, "timeZone",
+                     schedule->zone.size > 0 ? schedule->zone : BYTES_LITERAL("UTC"));
+    pack_text(out, "isPaused");
+    pack_bool(out, row->is_paused);
+    time_pair_pack(out, "nextAt", row->next_us);
+    if (id128_is_none(row->last_run)) {
+        pack_text(out, "lastRun");
+        pack_null(out);
+    } else {
+        pack_pair_id(out, "lastRun", row->last_run);
+    }
+    pack_pair_unsigned(out, "started", row->started_count);
+    pack_pair_unsigned(out, "missed", row->missed_count);
+    time_pair_pack(out, "backfilledTo", row->filled_us);
+}

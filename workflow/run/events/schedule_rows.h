@@ -1,0 +1,34 @@
+/* The rows of schedules, and when what they say is due next. */
+#ifndef PAWL_WORKFLOW_RUN_SCHEDULE_ROWS_H
+#define PAWL_WORKFLOW_RUN_SCHEDULE_ROWS_H
+
+#include "workflow/definition/schedule.h"
+#include "workflow/run/eval/run.h"
+
+/* Numbers in the keys of its timers. */
+enum { SCHEDULE_TIMER = 1, SCHEDULE_FILL_TIMER = 2 };
+
+struct schedule_place {
+    struct bytes namespace_name, name; /* of the definition */
+};
+
+/* PAWL_E_NOT_FOUND: it has none. */
+MUST_USE enum pawl_error wf_schedule_get(struct decide *decide, const struct schedule_place *place,
+                                         struct schedule_row *row_out);
+MUST_USE enum pawl_error wf_schedule_put(struct decide *decide, const struct schedule_place *place,
+                                         const struct schedule_row *row);
+/* It is due then, and at no other time; 0: not at all. The row is not put. */
+MUST_USE enum pawl_error wf_schedule_arm(struct decide *decide, const struct schedule_place *place,
+                                         struct schedule_row *row, uint64_t next_us);
+/* The newest run that has begun so is not over. */
+MUST_USE enum pawl_error
+wf_schedule_is_running(struct decide *decide, const struct schedule_row *row, bool *is_running_out);
+/* Of the run that begins for a cause, a time or an event: the same for the same. */
+struct id128 wf_schedule_request(struct id128 schedule, struct bytes cause);
+/* For answers; schedule: what its definition says. */
+void wf_schedule_pack(struct buffer *out, const struct schedule_place *place,
+                      const struct schedule_row *row, const struct schedule *schedule);
+/* A run that had begun by itself has ended: that may be what its schedule waits for. */
+MUST_USE enum pawl_error wf_schedule_goes_on(struct decide *decide, const struct run *run);
+
+#endif

@@ -1,0 +1,319 @@
+/* Advancing a run: one task after the other until something has to be waited for.
+ *
+ * 1. A task begins with a frame on the token's stack and ends by leaving it; frames of enclosing
+ * tasks lie below.
+ * 2. The loop stops only between tasks: before MOVE_ENTER, where nothing is out and everything is
+ * in rows.
+ * 3. A skipped task passes its raw input on and the next task follows; its `then` counts only when
+ * it runs.
+ */
+#include "workflow/run/execute/advance.h"
+
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/ending.h"
+#include "workflow/run/execute/limit.h"
+#include "workflow/run/execute/raise.h"
+#include "workflow/run/state/correction.h"
+#include "workflow/run/state/value.h"
+
+/* What begins a task costs at least this much fuel, so that a loop of empty tasks ends too. */
+enum { TASK_FUEL = 200 };
+/* Memory that one decision may fill before it stops between two tasks. */
+#define DECIDE_ARENA_MAX (ARENA_BYTES_MAX / 4)
+
+static const struct flow flow_continue = {.kind = FLOW_CONTINUE};
+
+/* What the innermost task waited for has come, or its list has ended. */
+static enum pawl_error task_resume(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    const struct move move = token->move;
+    if (task->kind->resume != NULL)
+        return task->kind->resume(decide, run, token, move.value);
+    wf_token_leave(token, move.value, task->flow);
+    token->move.is_settled = move.is_settled;
+    return PAWL_OK;
+}
+
+void wf_list_begin(struct token *token, uint32_t first, uint32_t value)
+{
+    if (first == 0)
+        wf_token_resume(token, value);
+    else
+        wf_token_enter(token, first, value);
+}
+
+/* After a task of the list that the innermost frame runs. */
+static enum pawl_error flow_follow(struct decide *decide, struct run *run, struct token *token,
+                                   const struct task *task, struct flow flow, uint32_t value)
+{
+    const struct task_kind *around = wf_run_task(run, wf_token_top(token))->kind;
+    bool is_followed = false;
+    if (around->follow != NULL) {
+        token->move = (struct move){MOVE_LEAVE, .task = task->index, .value = value, .flow = flow};
+        TRY(around->follow(decide, run, token, &is_followed));
+    }
+    if (is_followed)
+        return PAWL_OK;
+    switch (flow.kind) {
+    case FLOW_CONTINUE:
+        wf_list_begin(token, task->next, value);
+        return PAWL_OK;
+    case FLOW_EXIT:
+        wf_token_resume(token, value);
+        return PAWL_OK;
+    case FLOW_END:
+        while (token->frame_count > 1)
+            TRY(wf_frame_pop(decide, run, token));
+        wf_token_leave(token, value, flow_continue);
+        return PAWL_OK;
+    case FLOW_TASK:
+        if (flow.task <= task->index &&
+            !(WF_MUTANT(LOOP_UNCOUNTED) && wf_token_top(token)->retries > 0))
+            wf_token_top(token)->loops++;
+        wf_token_enter(token, flow.task, value);
+        return PAWL_OK;
+    }
+    return PAWL_E_INTERNAL;
+}
+
+/* False: the task's `if` says no. */
+static enum pawl_error condition_check(struct decide *decide, struct run *run,
+                                       const struct task *task, const struct place *raw,
+                                       bool *is_met_out)
+{
+    *is_met_out = true;
+    if (task->condition == NULL)
+        return PAWL_OK;
+    return wf_evaluate_truth(decide, run, raw, task->condition, is_met_out);
+}
+
+/* What it sees of what it is given. */
+static enum pawl_error input_make(struct decide *decide, struct run *run, const struct task *task,
+                                  const struct place *raw, struct task_frame *frame)
+{
+    struct bytes input;
+    TRY(wf_schema_hold(decide, run, task->input_schema, raw->dot, "input"));
+    if (task->input_from == NULL)
+        return PAWL_OK;
+    TRY(wf_render(decide, run, raw, task->input_from, &input));
+    TRY(wf_value_add(decide, run, input, &frame->input));
+    return wf_has_corrections(raw->token)
+               ? wf_correct_input(decide, run, raw->token, CORRECTED_INPUT)
+               : PAWL_OK;
+}
+
+static enum pawl_error task_begin(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = run->definition->tasks[token->move.task];
+    TRY(wf_frame_push(decide, run, token, task->index, token->move.value));
+    if (wf_has_corrections(token))
+        TRY(wf_correct_input(decide, run, token, CORRECTED_GIVEN));
+    struct task_frame *frame = wf_token_top(token);
+    const uint32_t raw = frame->raw_input;
+    struct place place = {.token = token, .frame = frame};
+    bool is_met;
+    TRY(wf_value_get(decide, run, raw, &place.dot));
+    TRY(condition_check(decide, run, task, &place, &is_met));
+    if (!is_met) {
+        TRY(wf_frame_pop(decide, run, token));
+        TRY(wf_journal_task(decide, run, EV_TASK_SKIPPED, task_extended(task), bytes_of(NULL, 0)));
+        return flow_follow(decide, run, token, task, flow_continue, raw);
+    }
+    if (task->input_schema.size > 0 || task->input_from != NULL)
+        TRY(input_make(decide, run, task, &place, frame));
+    TRY(wf_limit_task(decide, run, token, frame));
+    return task->kind->run(decide, run, token, task);
+}
+
+enum pawl_error wf_task_answer(struct decide *decide, struct run *run, struct token *token,
+                               const struct task *task, uint32_t raw, uint32_t result)
+{
+    struct place place = {.token = token};
+    TRY(wf_frame_push(decide, run, token, task->index, raw));
+    place.frame = wf_token_top(token);
+    wf_token_leave(token, result, task->flow);
+    token->move.is_settled = true; /* nothing was done that could be undone */
+    TRY(wf_journal_task(decide, run, EV_TASK_COMPLETED, task, bytes_of(NULL, 0)));
+    TRY(wf_value_get(decide, run, raw, &place.dot));
+    return input_make(decide, run, task, &place, wf_token_top(token));
+}
+
+/* output.as: the value that the next task gets. */
+static enum pawl_error output_make(struct decide *decide, struct run *run, struct token *token,
+                                   const struct task *task, uint32_t raw, uint32_t *number_out)
+{
+    *number_out = raw;
+    if (task->output_as == NULL)
+        return PAWL_OK;
+    struct place place = {.token = token, .frame = wf_token_top(token)};
+    struct bytes value;
+    TRY(wf_value_get(decide, run, raw, &place.dot));
+    place.output = place.dot;
+    TRY(wf_render(decide, run, &place, task->output_as, &value));
+    return wf_value_add(decide, run, value, number_out);
+}
+
+static enum pawl_error context_export(struct decide *decide, struct run *run, struct token *token,
+                                      const struct task *task, struct bytes output)
+{
+    if (task->export_as == NULL)
+        return PAWL_OK;
+    struct place place = {
+        .token = token, .frame = wf_token_top(token), .dot = output, .output = output};
+    struct bytes value;
+    TRY(wf_render(decide, run, &place, task->export_as, &value));
+    TRY(wf_schema_hold(decide, run, task->export_schema, value, "exported context"));
+    return wf_value_add(decide, run, value, wf_token_context(run, token, place.frame));
+}
+
+static enum pawl_error undo_note(struct decide *decide, struct run *run, struct token *token,
+                                 struct bytes output)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    if (task->compensation != NULL && task->compensation->on_completed && !token->move.is_settled)
+        TRY(wf_undo_capture(decide, run, token, output));
+    token->move.is_settled = true;
+    return PAWL_OK;
+}
+
+/* What it has returned cannot be handed on, but it is done, and may have to be undone. */
+static enum pawl_error output_fail(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct fault fault = decide->fault;
+    struct bytes returned;
+    TRY(wf_value_get(decide, run, token->move.value, &returned));
+    const enum pawl_error error = undo_note(decide, run, token, returned);
+    decide->fault = fault;
+    return error != PAWL_OK ? error : PAWL_E_EXPRESSION;
+}
+
+static enum pawl_error task_leave(struct decide *decide, struct run *run, struct token *token)
+{
+    struct move move = token->move;
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    uint32_t number;
+    struct bytes output;
+    TRY(wf_others_end(decide, run, token, token->frame_count - 1));
+    const enum pawl_error error = output_make(decide, run, token, task, move.value, &number);
+    if (error == PAWL_E_EXPRESSION)
+        return output_fail(decide, run, token);
+    TRY(error);
+    TRY(wf_value_get(decide, run, number, &output));
+    TRY(undo_note(decide, run, token, output));
+    TRY(wf_schema_hold(decide, run, task->output_schema, output, "output"));
+    TRY(context_export(decide, run, token, task, output));
+    if (task->index == 0)
+        return wf_run_close(decide, run, RUN_COMPLETED, number);
+    TRY(wf_frame_pop(decide, run, token));
+    return flow_follow(decide, run, token, task, move.flow, number);
+}
+
+/* A task may still add several values of the largest size to what is written by then. */
+static bool is_spent(const struct decide *decide, const struct run *run, size_t unsaved_bytes)
+{
+    if (run->reliving != NULL) /* all of it is one decision, or none */
+        return false;
+    return wf_is_spent(decide) || decide->changes.count >= DECISION_WRITES_MAX / 2 ||
+           decide->changes.bytes + run->event_bytes + unsaved_bytes >= DECISION_BYTES_MAX / 4 ||
+           decide->arena->used - decide->arena_begin >= DECIDE_ARENA_MAX;
+}
+
+/* Stop before a task; its beginning is in the rows. */
+static void stop_before(struct token *token)
+{
+    token->row.task = token->move.task;
+    token->row.value = token->move.value;
+}
+
+static enum pawl_error go_on_later(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = run->definition->tasks[token->move.task];
+    stop_before(token);
+    TRY(wf_token_wait_until(decide, run, token, TIMER_CONTINUE, decide->context->now_us));
+    return wf_journal_task(decide, run, EV_DECISION_CONTINUED, task, bytes_of(NULL, 0));
+}
+
+/* A person has paused the run, or its past ends here. */
+static bool is_stopped(const struct run *run, const struct task *task)
+{
+    return (run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) ||
+           (run->reliving != NULL && task->index != 0 &&
+            bytes_equal(run->reliving->last_task, task->pointer));
+}
+
+/* Every value was looked for at every place of the run. */
+static uint64_t sweep_fuel(const struct run *run)
+{
+    enum { LOOKS_PER_UNIT = 16 };
+    uint64_t frame_count = 0;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        frame_count += token->frame_count;
+    return run->slot_count * frame_count / LOOKS_PER_UNIT;
+}
+
+static enum pawl_error task_enter(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = run->definition->tasks[token->move.task];
+    struct values_bytes bytes = wf_values_sweep(run);
+    decide->fuel_spent += sweep_fuel(run);
+    if (run->reliving != NULL && decide->fuel_spent > PAST_FUEL)
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "what the run did before that step is too much to be gone through again: "
+                         "choose an earlier one, or move the run");
+    if (is_stopped(run, task)) {
+        if (run->reliving != NULL && bytes_equal(run->reliving->last_task, task->pointer))
+            run->reliving->has_come = true;
+        stop_before(token);
+        wf_token_wait(token, TOKEN_ENTER);
+        return PAWL_OK;
+    }
+    if (is_spent(decide, run, bytes.unsaved))
+        return go_on_later(decide, run, token);
+    if (bytes.live > INSTANCE_BYTES_MAX) {
+        stop_before(token);
+        return wf_run_pause(decide, run, token, "instance-too-large", task->pointer,
+                            BYTES_LITERAL("the values of the run pass the limit of an instance"));
+    }
+    decide->fuel_spent += TASK_FUEL;
+    token->row.task = token->row.value = 0;
+    return task_begin(decide, run, token);
+}
+
+static enum pawl_error move_make(struct decide *decide, struct run *run, struct token *token)
+{
+    switch (token->move.kind) {
+    case MOVE_ENTER:
+        return task_enter(decide, run, token);
+    case MOVE_LEAVE:
+        return task_leave(decide, run, token);
+    case MOVE_RESUME:
+        return task_resume(decide, run, token);
+    case MOVE_NONE:
+        break;
+    }
+    return PAWL_E_INTERNAL;
+}
+
+static enum pawl_error token_advance(struct decide *decide, struct run *run, struct token *token)
+{
+    while (token->move.kind != MOVE_NONE) {
+        decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+        enum pawl_error error = move_make(decide, run, token);
+        decide->fuel_end = decide->fuel_spent + MOVE_FUEL; /* for what may catch it */
+        if (error == PAWL_E_EXPRESSION)
+            error = wf_fault_raise(decide, run, token);
+        TRY(error);
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_advance(struct decide *decide, struct run *run)
+{
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        TRY(token_advance(decide, run, token));
+    return PAWL_OK;
+}

@@ -1,0 +1,266 @@
+/* Compensation: undoing, in reverse order of completion and one at a time, what steps have done.
+ *
+ * 1. How to undo a step is captured, arguments and all, when the step completes (or when its
+ * outcome stays unknown), so that nothing that happens later can change it.
+ * 2. A step that is done again under the same idempotency key replaces its earlier capture: it is
+ * the same work.
+ * 3. An undo is a step of its own, with its own retries. When they run out the run is paused with
+ * an incident.
+ */
+#include "workflow/run/execute/compensate.h"
+
+#include "proto/messages/peer_messages.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/retry.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/ending.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/fault.h"
+
+#define UNDO_DELAY_US     ((uint64_t)500000)
+#define UNDO_DELAY_US_MAX ((uint64_t)60000000)
+
+static bool is_inside(const struct run *run, const struct undoing *undoing,
+                      const struct pending_undo *pending)
+{
+    if (pending->number <= undoing->mark)
+        return false;
+    if (!undoing->has_scope)
+        return true;
+    const struct task *scope = run->definition->tasks[undoing->scope];
+    return pending->task >= scope->index && pending->task <= scope->last;
+}
+
+/* Another token undoes it already. */
+static bool is_begun(const struct run *run, const struct pending_undo *pending)
+{
+    const struct token *token = run->tokens;
+    while (token != NULL && token->row.undoing.undo != pending->number)
+        token = token->next;
+    return token != NULL;
+}
+
+/* The undo that comes next; NULL: none is left. */
+static const struct pending_undo *undo_choose(const struct run *run, const struct token *token)
+{
+    const struct undoing *undoing = &token->row.undoing;
+    for (size_t i = 0; i < run->undo_count; i++) {
+        size_t place = WF_MUTANT(UNDO_FORWARD) ? i : run->undo_count - 1 - i;
+        if (is_inside(run, undoing, &run->undos[place]) && !is_begun(run, &run->undos[place]))
+            return &run->undos[place];
+    }
+    return NULL;
+}
+
+static enum pawl_error undo_schedule(struct decide *decide, struct run *run, struct token *token,
+                                     const struct pending_undo *pending)
+{
+    struct undo_row undo;
+    TRY(wf_undo_get(decide, run, pending->number, &undo));
+    struct step_row step = {.task = undo.task,
+                            .pointer = undo.pointer,
+                            .visit = undo.visit,
+                            .type = undo.type,
+                            .is_undo = true,
+                            .is_child = !id128_is_none(undo.child),
+                            .session = undo.child,
+                            .attempt = 1,
+                            .name = undo.name};
+    TRY(wf_step_give(decide, run, undo.arguments, &step));
+    token->row.undoing.undo = pending->number;
+    token->row.undoing.retries = 0;
+    token->row.undoing.began_us = decide->context->now_us;
+    token->row.step = ++run->row.step_last;
+    wf_token_wait(token, TOKEN_STEP);
+    struct journal_event event = {.kind = EV_STEP_SCHEDULED,
+                                  .task = undo.pointer,
+                                  .type = undo.type,
+                                  .step = token->row.step,
+                                  .attempt = 1,
+                                  .detail = BYTES_LITERAL("undo")};
+    TRY(wf_journal(decide, run, &event));
+    return wf_step_offer(decide, run, token, &step);
+}
+
+static enum pawl_error compensate_end(struct decide *decide, struct run *run, struct token *token)
+{
+    struct undoing undoing = token->row.undoing;
+    token->row.undoing = (struct undoing){.is_on = false};
+    const struct task_frame *frame = wf_token_top(token);
+    const struct task *task = wf_run_task(run, frame);
+    TRY(wf_journal_task(decide, run, EV_COMPENSATION_COMPLETED, task,
+                        wf_text(decide, "%u undone", undoing.count)));
+    if (undoing.is_for_fault)
+        return wf_run_close(decide, run, RUN_FAULTED, run->row.result);
+    if (undoing.is_for_cancel)
+        return wf_run_close(decide, run, RUN_CANCELLED, 0);
+    wf_token_leave(token, frame->input, task->flow);
+    return PAWL_OK;
+}
+
+static enum pawl_error undo_next(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct pending_undo *pending = undo_choose(run, token);
+    if (pending == NULL)
+        return compensate_end(decide, run, token);
+    return undo_schedule(decide, run, token, pending);
+}
+
+/* Only what was captured since the scope began this time; nothing begins before a fault of the
+ * whole run. */
+static uint32_t mark_of(const struct token *token, const struct task *task)
+{
+    for (uint32_t i = 0; task->has_scope && i < token->frame_count; i++)
+        if (token->frames[i].task == task->scope)
+            return token->frames[i].undo_mark;
+    return 0;
+}
+
+enum pawl_error wf_compensate_begin(struct decide *decide, struct run *run, struct token *token,
+                                    const struct task *task, enum run_status ends_as)
+{
+    token->row.undoing = (struct undoing){
+        .is_on = true,
+        .is_for_fault = ends_as == RUN_FAULTED,
+        .is_for_cancel = ends_as == RUN_CANCELLED,
+        .has_scope = task->has_scope,
+        .scope = task->scope,
+        .mark = mark_of(token, task),
+    };
+    TRY(wf_journal_task(decide, run, EV_COMPENSATION_STARTED, task, bytes_of(NULL, 0)));
+    return undo_next(decide, run, token);
+}
+
+/* Whatever is done again in what was undone is new work; anything else is still what it was. Nodes
+ * of an earlier release count for all together. */
+static enum pawl_error round_count(struct decide *decide, struct run *run,
+                                   const struct undoing *undoing)
+{
+    const struct list *scopes = &run->row.undo_scopes;
+    struct undo_scope *counted = arena_array(decide->arena, scopes->count + 1, sizeof *counted);
+    size_t at = 0;
+    if (!undoing->has_scope || undoing->scope == 0 || decide->context->level < LEVEL_FORK) {
+        run->row.undo_rounds++;
+        return PAWL_OK;
+    }
+    if (counted == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (scopes->count > 0)
+        memcpy(counted, scopes->elements, scopes->count * sizeof *counted);
+    while (at < scopes->count && counted[at].task != undoing->scope)
+        at++;
+    counted[at].task = undoing->scope;
+    counted[at].rounds++;
+    run->row.undo_scopes =
+        (struct list){counted, at == scopes->count ? scopes->count + 1 : scopes->count};
+    return PAWL_OK;
+}
+
+enum pawl_error wf_undo_completed(struct decide *decide, struct run *run, struct token *token)
+{
+    struct undoing *undoing = &token->row.undoing;
+    struct undo_row undo;
+    TRY(wf_undo_get(decide, run, undoing->undo, &undo));
+    struct journal_event event = {
+        .kind = EV_UNDO_COMPLETED, .task = undo.pointer, .type = undo.type};
+    TRY(wf_journal(decide, run, &event));
+    TRY(wf_undo_delete(decide, run, undoing->undo));
+    undoing->undo = 0;
+    if (undoing->count++ == 0)
+        TRY(round_count(decide, run, undoing));
+    return undo_next(decide, run, token);
+}
+
+enum pawl_error wf_undo_skip(struct decide *decide, struct run *run, struct token *token)
+{
+    TRY(wf_undo_delete(decide, run, token->row.undoing.undo));
+    token->row.undoing.undo = 0;
+    return undo_next(decide, run, token);
+}
+
+/* The default: exponential backoff and COMPENSATION_ATTEMPTS attempts. */
+static enum pawl_error retry_choose(struct decide *decide, struct run *run, struct token *token,
+                                    const struct undo_row *undo, struct retry_choice *choice_out)
+{
+    const struct undoing *undoing = &token->row.undoing;
+    const struct compensation_spec *spec = wf_undo_task(run, undoing->undo)->compensation;
+    *choice_out = (struct retry_choice){.is_retried = false};
+    if (decide->fault.is_final)
+        return PAWL_OK;
+    if (spec != NULL && spec->retry != NULL) {
+        TRY(wf_fault_pack(decide, undo->pointer));
+        struct place place = {.token = token,
+                              .frame = wf_token_top(token),
+                              .dot = undo->arguments,
+                              .error = decide->fault.value};
+        return wf_retry_choose(decide, run, &place, spec->retry, undoing->retries,
+                               undoing->began_us, choice_out);
+    }
+    if (undoing->retries + 1 >= COMPENSATION_ATTEMPTS)
+        return PAWL_OK;
+    uint64_t delay_us = wf_backoff_us(BACKOFF_EXPONENTIAL, UNDO_DELAY_US, 2, UNDO_DELAY_US_MAX,
+                                      undoing->retries + 1);
+    delay_us += wf_random(decide) % (delay_us / 4);
+    *choice_out = (struct retry_choice){.is_retried = true, .delay_us = delay_us};
+    return PAWL_OK;
+}
+
+static enum pawl_error undo_exhausted(struct decide *decide, struct run *run, struct token *token,
+                                      const struct undo_row *undo)
+{
+    const struct bytes parts[] = {BYTES_LITERAL("'"), undo->type,
+                                  BYTES_LITERAL("' failed for the last time: "),
+                                  problem_reason(&decide->fault.problem)};
+    struct bytes detail;
+    TRY(wf_text_join(decide, parts, sizeof parts / sizeof parts[0], &detail));
+    return wf_run_pause(decide, run, token, "compensation-exhausted", undo->pointer, detail);
+}
+
+enum pawl_error wf_undo_failed(struct decide *decide, struct run *run, struct token *token)
+{
+    struct undo_row undo;
+    struct retry_choice choice;
+    TRY(wf_undo_get(decide, run, token->row.undoing.undo, &undo));
+    struct journal_event event = {.kind = EV_UNDO_FAILED,
+                                  .task = undo.pointer,
+                                  .type = undo.type,
+                                  .detail = decide->fault.problem.detail};
+    TRY(wf_journal(decide, run, &event));
+    token->row.step = decide->fault.step != 0 ? decide->fault.step : token->row.step;
+    enum pawl_error error = retry_choose(decide, run, token, &undo, &choice);
+    if (error == PAWL_E_EXPRESSION) /* the policy itself cannot be evaluated */
+        return undo_exhausted(decide, run, token, &undo);
+    TRY(error);
+    if (!choice.is_retried)
+        return undo_exhausted(decide, run, token, &undo);
+    if (choice.delay_us < decide->fault.retry_after_us)
+        choice.delay_us = decide->fault.retry_after_us;
+    token->row.undoing.retries++;
+    TRY(wf_token_wait_until(decide, run, token, TIMER_RETRY,
+                            decide->context->now_us + choice.delay_us));
+    struct journal_event retry = {.kind = EV_RETRY_SCHEDULED,
+                                  .task = undo.pointer,
+                                  .type = undo.type,
+                                  .step = token->row.step,
+                                  .attempt = token->row.undoing.retries + 1,
+                                  .due_us = token->row.due_us};
+    return wf_journal(decide, run, &retry);
+}
+
+enum pawl_error wf_undo_again(struct decide *decide, struct run *run, struct token *token)
+{
+    struct undo_row undo;
+    struct step_row step;
+    TRY(wf_undo_get(decide, run, token->row.undoing.undo, &undo));
+    TRY(wf_step_get(decide, run, token->row.step, &step));
+    TRY(wf_attempt_keep(decide, run, token->row.step, &step));
+    step.pointer = undo.pointer;
+    step.type = undo.type;
+    step.name = undo.name;
+    TRY(wf_step_give(decide, run, undo.arguments, &step));
+    step.attempt++;
+    step.losses = 0;
+    wf_token_wait(token, TOKEN_STEP);
+    return wf_step_offer(decide, run, token, &step);
+}

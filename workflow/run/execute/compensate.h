@@ -1,0 +1,23 @@
+/* Compensation: a token undoes, in reverse order of completion and one at a time, what steps have
+ * done. */
+#ifndef PAWL_WORKFLOW_RUN_COMPENSATE_H
+#define PAWL_WORKFLOW_RUN_COMPENSATE_H
+
+#include "workflow/run/eval/run.h"
+
+/* How the run ends afterwards: RUN_FAULTED or RUN_CANCELLED; otherwise the innermost task is left.
+ */
+MUST_USE enum pawl_error wf_compensate_begin(struct decide *decide, struct run *run,
+                                             struct token *token, const struct task *task,
+                                             enum run_status ends_as);
+/* The undo at hand is not awaited any more, and the next one comes. */
+MUST_USE enum pawl_error wf_undo_skip(struct decide *decide, struct run *run, struct token *token);
+/* What became of the undo that is the token's step; with decide->fault if it failed. */
+MUST_USE enum pawl_error wf_undo_completed(struct decide *decide, struct run *run,
+                                           struct token *token);
+MUST_USE enum pawl_error wf_undo_failed(struct decide *decide, struct run *run,
+                                        struct token *token);
+/* The timer of an undo's retry has fired. */
+MUST_USE enum pawl_error wf_undo_again(struct decide *decide, struct run *run, struct token *token);
+
+#endif

@@ -1,0 +1,206 @@
+#include "workflow/run/execute/ending.h"
+
+#include <assert.h>
+
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/events/schedule_rows.h"
+#include "workflow/run/execute/child.h"
+#include "workflow/run/execute/limit.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/retention.h"
+#include "workflow/run/state/value.h"
+
+enum { ENDING_FUEL = EXPRESSION_FUEL / 4 }; /* at least, to note how to undo a step */
+
+/* The step of the innermost call is given up: its outcome is unknown if a worker ever had it. */
+static enum pawl_error step_abandon(struct decide *decide, struct run *run, struct token *token)
+{
+    struct step_row step;
+    TRY(wf_step_get(decide, run, token->row.step, &step));
+    const bool had_child = wf_child_is_former(&step) && !step_was_out(&step);
+    TRY(wf_step_withdraw(decide, run, token, &step));
+    step.state = STEP_ABANDONED;
+    TRY(wf_step_put(decide, run, token, &step));
+    struct journal_event event = {.kind = EV_STEP_ABANDONED,
+                                  .task = step.pointer,
+                                  .type = step.type,
+                                  .step = token->row.step,
+                                  .attempt = step.attempt};
+    TRY(wf_journal(decide, run, &event));
+    token->row.step = 0;
+    if (had_child)
+        return wf_child_leave(decide, run, token, &step);
+    if (!step_was_out(&step) || step.is_undo)
+        return PAWL_OK;
+    if (step.is_child)
+        return run->is_terminated ? PAWL_OK : wf_undo_capture_child(decide, run, token, &step);
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    if (task->compensation == NULL || !task->compensation->on_unknown)
+        return PAWL_OK;
+    return wf_undo_capture(decide, run, token, value_null);
+}
+
+enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run, struct token *token)
+{
+    if (token->row.state == TOKEN_JOINED) /* the others may have waited since */
+        TRY(wf_limit_extend(decide, run, token, token->row.due_us));
+    TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
+    TRY(wf_incident_resolve(decide, run, token));
+    token->row.task = token->row.value = token->row.flow_task = 0;
+    token->row.flow = 0;
+    token->row.is_settled = false;
+    bool is_step = token->row.state == TOKEN_STEP && token->row.step != 0;
+    token->row.state = 0;
+    enum pawl_error error = is_step ? step_abandon(decide, run, token) : PAWL_OK;
+    token->row.undoing = (struct undoing){.is_on = false};
+    return error;
+}
+
+static enum event_kind closing_event(enum run_status status)
+{
+    switch (status) {
+    case RUN_COMPLETED:
+        return EV_WORKFLOW_COMPLETED;
+    case RUN_FAULTED:
+        return EV_WORKFLOW_FAULTED;
+    case RUN_TERMINATED:
+        return EV_WORKFLOW_TERMINATED;
+    case RUN_CANCELLED:
+        return EV_WORKFLOW_CANCELLED;
+    case RUN_RUNNING:
+    case RUN_PAUSED:
+    case RUN_FORGOTTEN:
+        break;
+    }
+    assert(false && "a run does not close so");
+    return EV_WORKFLOW_FAULTED;
+}
+
+/* The token is done, and with it the tasks that it shares with nobody who stays: those from frame
+ * number `kept` on. */
+static enum pawl_error token_end(struct decide *decide, struct run *run, struct token *token,
+                                 uint32_t kept)
+{
+    const uint64_t own = decide->fuel_spent + ENDING_FUEL;
+    if (decide->fuel_end < own) /* what others have spent must not leave it undone */
+        decide->fuel_end = own;
+    const enum pawl_error error = wf_token_interrupt(decide, run, token);
+    if (error != PAWL_E_EXPRESSION)
+        TRY(error);
+    while (token->frame_count > kept)
+        TRY(wf_frame_pop(decide, run, token));
+    token->move = (struct move){.kind = MOVE_NONE};
+    return error;
+}
+
+enum pawl_error wf_others_end(struct decide *decide, struct run *run, const struct token *token,
+                              uint32_t depth)
+{
+    enum pawl_error result = PAWL_OK;
+    struct token **place = &run->tokens;
+    while (*place != NULL) {
+        struct token *other = *place;
+        const uint32_t shared = wf_frames_shared(token, other);
+        if (other == token || shared <= depth) {
+            place = &other->next;
+            continue;
+        }
+        const enum pawl_error error = token_end(decide, run, other, shared);
+        if (error != PAWL_E_EXPRESSION)
+            TRY(error);
+        else
+            result = error;
+        *place = other->next;
+        run->has_lost_tokens = true;
+    }
+    return result;
+}
+
+/* There is no task that could catch it. */
+static enum pawl_error fault_record(struct decide *decide, struct run *run, enum pawl_error error)
+{
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+    const struct task *workflow = run->definition->tasks[0];
+    TRY(wf_fault_pack(decide, workflow->pointer));
+    const struct journal_event event = {
+        .kind = EV_TASK_FAULTED, .task = workflow->pointer, .value = decide->fault.value};
+    return wf_journal(decide, run, &event);
+}
+
+enum pawl_error wf_run_unwind(struct decide *decide, struct run *run)
+{
+    struct token *token = run->tokens;
+    TRY(fault_record(decide, run, wf_others_end(decide, run, token, 0)));
+    TRY(fault_record(decide, run, token_end(decide, run, token, 1)));
+    token->row.step = 0;
+    if (token->frame_count == 0) /* not even the workflow itself could begin */
+        return PAWL_OK;
+    return wf_frame_timers_clear(decide, run, wf_token_top(token));
+}
+
+/* The run has events that no task has taken: the record says so. */
+static enum pawl_error arrivals_drop(struct decide *decide, struct run *run)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    for (size_t i = 0; i < run->row.arrivals.count && !WF_MUTANT(EVENT_UNTOLD); i++) {
+        struct bytes event;
+        TRY(wf_value_get(decide, run, arrivals[i].value, &event));
+        const struct journal_event told = {.kind = EV_EVENT_DROPPED,
+                                           .type = value_map_string(event, BYTES_LITERAL("type")),
+                                           .detail = value_map_string(event, BYTES_LITERAL("id"))};
+        TRY(wf_journal(decide, run, &told));
+    }
+    if (run->failed.count == 0)
+        run->row.arrivals = (struct list){NULL, 0};
+    return PAWL_OK;
+}
+
+enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_status status,
+                             uint32_t result)
+{
+    uint64_t until_us;
+    run->is_terminated = status == RUN_TERMINATED;
+    for (; run->tokens != NULL; run->tokens = run->tokens->next) {
+        const enum pawl_error error = token_end(decide, run, run->tokens, 0);
+        if (error != PAWL_E_EXPRESSION) /* how to undo a step does not matter any more */
+            TRY(error);
+    }
+    if (status != RUN_FAULTED)
+        run->failed = (struct list){NULL, 0};
+    TRY(arrivals_drop(decide, run));
+    if (run->failed.count == 0 && (status != RUN_COMPLETED || run->row.parent.step == 0))
+        TRY(wf_undos_drop(decide, run));
+    run->row.status = (uint8_t)status;
+    run->row.is_held = false;
+    run->row.ended_us = decide->context->now_us;
+    run->row.result = result;
+    if (run->failed.count == 0) {
+        run->row.context = run->row.names = 0;
+        run->row.undo_scopes = (struct list){NULL, 0};
+    }
+    struct journal_event event = {.kind = (uint8_t)closing_event(status), .value_number = result};
+    TRY(wf_value_get(decide, run, result, &event.value));
+    TRY(wf_journal(decide, run, &event));
+    TRY(wf_child_ended(decide, run));
+    if (run->row.is_scheduled)
+        TRY(wf_schedule_goes_on(decide, run));
+    if (!run->row.is_unnamed)
+        TRY(wf_request_expire(decide, run->row.request));
+    TRY(wf_kept_until(decide, &run->row, &until_us));
+    TRY(wf_expiry_put(decide, run->id, until_us));
+    return wf_decision_closed(decide, run->id);
+}
+
+const struct token *wf_ending_token(const struct run *run)
+{
+    const struct token *token = run->tokens;
+    while (token != NULL && !token->row.undoing.is_for_cancel && !token->row.undoing.is_for_fault)
+        token = token->next;
+    return token;
+}

@@ -1,0 +1,23 @@
+/* How a run ends, and how a token lets go of what it waits for. */
+#ifndef PAWL_WORKFLOW_RUN_ENDING_H
+#define PAWL_WORKFLOW_RUN_ENDING_H
+
+#include "workflow/run/eval/run.h"
+
+/* Take back whatever the token waits for. PAWL_E_EXPRESSION: it is done, but how to undo its step
+ * cannot be noted, and decide->fault says so. */
+MUST_USE enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run,
+                                            struct token *token);
+/* End every other token that is inside frame number `depth` of this one. PAWL_E_EXPRESSION: the
+ * same. */
+MUST_USE enum pawl_error wf_others_end(struct decide *decide, struct run *run,
+                                       const struct token *token, uint32_t depth);
+/* One token is left, inside the workflow alone and with nothing to wait for; the steps that were
+ * out are given up. If it cannot be noted how to undo one of them, that is on the record. */
+MUST_USE enum pawl_error wf_run_unwind(struct decide *decide, struct run *run);
+MUST_USE enum pawl_error wf_run_close(struct decide *decide, struct run *run,
+                                      enum run_status status, uint32_t result);
+/* The token that undoes everything because the run is to end; NULL: none does. */
+const struct token *wf_ending_token(const struct run *run);
+
+#endif

@@ -1,0 +1,65 @@
+#include "workflow/run/execute/fire.h"
+
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/limit.h"
+#include "workflow/run/execute/raise.h"
+#include "workflow/run/state/failure.h"
+#include "workflow/run/state/fault.h"
+
+enum { BREAKER_RETRY_US = 1000000 }; /* at least: no worker slows such a loop down */
+
+/* Journal that the timer of a task has fired. */
+static enum pawl_error fired(struct decide *decide, struct run *run, const struct task_frame *frame,
+                             const char *what)
+{
+    return wf_journal_task(decide, run, EV_TIMER_FIRED, wf_run_task(run, frame),
+                           bytes_string(what));
+}
+
+enum pawl_error wf_token_fire(struct decide *decide, struct run *run, struct token *token)
+{
+    token->row.due_us = 0;
+    if (token->row.state == TOKEN_ENTER) {
+        wf_token_enter(token, token->row.task, token->row.value);
+        return PAWL_OK;
+    }
+    const struct task_frame *frame = wf_token_top(token);
+    TRY(fired(decide, run, frame, token->row.state == TOKEN_RETRY ? "retry" : "wait"));
+    if (token->row.undoing.is_on)
+        return wf_undo_again(decide, run, token);
+    wf_token_resume(token, frame->input);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct token *token,
+                              uint32_t depth, bool is_attempt)
+{
+    struct task_frame *frame = &token->frames[depth];
+    TRY(wf_failure_note(decide, run, token));
+    *(is_attempt ? &frame->attempt_us : &frame->timeout_us) = 0;
+    *(is_attempt ? &frame->attempt_timer : &frame->timeout_timer) = 0;
+    wf_limit_share(run, token, depth);
+    const struct task *task = wf_run_task(run, &token->frames[depth]);
+    TRY(fired(decide, run, &token->frames[depth], is_attempt ? "attempt-timeout" : "timeout"));
+    (void)wf_fault(decide, PROBLEM_TIMEOUT,
+                   is_attempt ? "an attempt of '%.*s' took too long" : "'%.*s' took too long",
+                   (int)task->name.size, (const char *)task->name.data);
+    TRY(wf_fault_interrupt(decide, run, token, depth, is_attempt));
+    return wf_advance(decide, run);
+}
+
+enum pawl_error wf_breaker_fire(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct bytes type = token->row.awaited.type;
+    TRY(wf_failure_note(decide, run, token));
+    TRY(fired(decide, run, wf_token_top(token), "breaker-open"));
+    (void)wf_fault(decide, PROBLEM_BREAKER_OPEN,
+                   "calls of '%.*s' fail, and its breaker is open: it was not tried%s",
+                   (int)type.size, (const char *)type.data,
+                   step_was_out(&token->row.awaited) ? " again" : "");
+    decide->fault.retry_after_us = BREAKER_RETRY_US;
+    TRY(wf_fault_interrupt(decide, run, token, token->frame_count - 1, false));
+    return wf_advance(decide, run);
+}

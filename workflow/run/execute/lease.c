@@ -1,0 +1,165 @@
+/* Steps that come back without an outcome: their session is gone, or it gives them back.
+ *
+ * 1. When a session is lost nobody knows how far it got, and the attempt is spent. It counts as a
+ * retry of the nearest try that limits them, and as a loss of the step.
+ * 2. What a worker gives back spends nothing, nor does what a worker that has left never began.
+ * 3. A step that may run at most once and may have begun is not handed out again, and no retry
+ * policy runs it again; its definition sees outcome-unknown and has to say what then.
+ */
+#include "workflow/run/execute/lease.h"
+
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/raise.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/throttle/queue.h"
+#include "workflow/run/throttle/verdict.h"
+
+/* The nearest try around the step whose retries are counted; NULL: none. */
+static struct task_frame *retrying_frame(const struct run *run, const struct token *token)
+{
+    for (uint32_t i = token->frame_count; i-- > 0;) {
+        struct task_frame *frame = &token->frames[i];
+        const struct catch_spec *spec = wf_run_task(run, frame)->catch_spec;
+        if (spec != NULL && frame->phase == PHASE_BODY && spec->retry != NULL &&
+            spec->retry->has_count)
+            return frame;
+    }
+    return NULL;
+}
+
+static enum pawl_error lease_fault(struct decide *decide, struct run *run, struct token *token,
+                                   struct step_row *step)
+{
+    step->state = STEP_ABANDONED;
+    TRY(wf_step_put(decide, run, token, step));
+    decide->fault.step = token->row.step;
+    token->row.step = 0;
+    token->row.state = 0;
+    TRY(wf_undo_capture_unknown(decide, run, token));
+    TRY(wf_fault_raise(decide, run, token));
+    return wf_advance(decide, run);
+}
+
+static enum pawl_error undo_lost(struct decide *decide, struct run *run, struct token *token,
+                                 struct step_row *step)
+{
+    if (step->losses <= STEP_LEASE_LOSSES_MAX)
+        return wf_step_offer(decide, run, token, step);
+    step->state = STEP_ABANDONED;
+    step->attempt--; /* there is none yet */
+    TRY(wf_step_put(decide, run, token, step));
+    (void)wf_fault(decide, PROBLEM_TIMEOUT, "the workers of '%.*s' were lost %u times",
+                   (int)step->type.size, (const char *)step->type.data, step->losses);
+    TRY(wf_undo_failed(decide, run, token));
+    return wf_advance(decide, run);
+}
+
+static enum pawl_error outcome_unknown(struct decide *decide, struct run *run, struct token *token,
+                                       struct step_row *step, const char *what)
+{
+    (void)wf_fault(decide, PROBLEM_OUTCOME_UNKNOWN,
+                   "the worker of '%.*s' %s, and the step may run at most once",
+                   (int)step->type.size, (const char *)step->type.data, what);
+    decide->fault.is_final = true;
+    return lease_fault(decide, run, token, step);
+}
+
+static enum pawl_error step_lost(struct decide *decide, struct run *run, struct token *token,
+                                 struct step_row *step)
+{
+    if (step->is_at_most_once)
+        return outcome_unknown(decide, run, token, step, "was lost");
+    step->losses++;
+    step->attempt++;
+    if (step->is_undo)
+        return undo_lost(decide, run, token, step);
+    struct task_frame *frame = retrying_frame(run, token);
+    bool is_spent = step->losses > STEP_LEASE_LOSSES_MAX;
+    if (frame != NULL) {
+        const uint32_t retries = frame->retries - frame->forgiven;
+        is_spent = is_spent || retries >= wf_run_task(run, frame)->catch_spec->retry->count;
+        frame->retries += is_spent ? 0 : 1;
+    }
+    if (!is_spent)
+        return wf_step_offer(decide, run, token, step);
+    step->attempt--;
+    (void)wf_fault(decide, PROBLEM_TIMEOUT, "the workers of '%.*s' were lost %u times",
+                   (int)step->type.size, (const char *)step->type.data, step->losses);
+    return lease_fault(decide, run, token, step);
+}
+
+enum pawl_error wf_step_returned(struct decide *decide, struct run *run, struct token *token,
+                                 struct step_row *step, bool is_begun)
+{
+    const struct journal_event event = {.kind = is_begun ? EV_STEP_HANDED_OVER : EV_STEP_RETURNED,
+                                        .task = step->pointer,
+                                        .type = step->type,
+                                        .step = token->row.step,
+                                        .attempt = step->attempt,
+                                        .fence = step->fence,
+                                        .session = step->session};
+    TRY(wf_journal(decide, run, &event));
+    if (is_begun && step->is_at_most_once)
+        return outcome_unknown(decide, run, token, step, "stopped");
+    step->was_handed_over |= is_begun;
+    if (step->losses == 0 && !step->was_handed_over)
+        step->fence = (struct msg_fence){.index = 0}; /* it has surely never begun */
+    return wf_step_offer(decide, run, token, step);
+}
+
+enum pawl_error wf_step_lost(struct decide *decide, struct run *run, struct token *token,
+                             struct step_row *step)
+{
+    const struct journal_event event = {.kind = EV_LEASE_LOST,
+                                        .task = step->pointer,
+                                        .type = step->type,
+                                        .step = token->row.step,
+                                        .attempt = step->attempt,
+                                        .fence = step->fence,
+                                        .session = step->session};
+    TRY(wf_journal(decide, run, &event));
+    return step_lost(decide, run, token, step);
+}
+
+static enum pawl_error run_lost(struct decide *decide, struct run *run, uint32_t number)
+{
+    const struct msg_fence *fence = &decide->command->lease.fence;
+    struct token *token = wf_step_token(run, number);
+    if (token == NULL)
+        return PAWL_OK; /* it is over */
+    struct step_row step = token->row.awaited;
+    if (step.state != STEP_OUT || !fence_equal(&step.fence, fence))
+        return PAWL_OK; /* it is out under another fence, which is not lost */
+    TRY(wf_run_define(decide, run));
+    TRY(wf_verdict_end(decide, run, &step));
+    if (decide->command->lease.is_unbegun) {
+        TRY(wf_step_returned(decide, run, token, &step, false));
+        return wf_run_finish(decide, run);
+    }
+    TRY(wf_step_lost(decide, run, token, &step));
+    return wf_run_finish(decide, run);
+}
+
+enum pawl_error wf_lease(struct decide *decide)
+{
+    struct id128 session = decide->command->lease.session;
+    const struct msg_fence *fence = &decide->command->lease.fence;
+    struct bytes key = key_handout(decide->arena, session, fence);
+    struct handout_row row;
+    struct run run;
+    enum pawl_error error =
+        changes_get_row(&decide->changes, TABLE_HANDOUT, key, &schema_handout_row, &row);
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK; /* it ended before */
+    TRY(error);
+    TRY(changes_delete(&decide->changes, TABLE_HANDOUT, key));
+    TRY(wf_decision_release(decide, session, fence));
+    TRY(wf_run_load(decide, row.run, &run));
+    return run_lost(decide, &run, row.step);
+}

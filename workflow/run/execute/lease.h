@@ -1,0 +1,16 @@
+/* Steps that come back without an outcome. */
+#ifndef PAWL_WORKFLOW_RUN_LEASE_H
+#define PAWL_WORKFLOW_RUN_LEASE_H
+
+#include "workflow/run/eval/run.h"
+
+/* The token's step, which was out, comes back, and nothing is spent. is_begun: it may have begun.
+ */
+MUST_USE enum pawl_error wf_step_returned(struct decide *decide, struct run *run,
+                                          struct token *token, struct step_row *step,
+                                          bool is_begun);
+/* The worker that had it is gone. */
+MUST_USE enum pawl_error wf_step_lost(struct decide *decide, struct run *run, struct token *token,
+                                      struct step_row *step);
+
+#endif

@@ -1,0 +1,363 @@
+/* Looking: how events come to a run, and to its tasks that wait for them.
+ *
+ * 1. The run takes events in the order of their numbers, one in a decision, whether they came
+ * before the task began or later. All tasks that wait at that moment and want it get it.
+ * 2. It takes an event once, whatever becomes of the task: TABLE_TAKEN has all that it had.
+ * 3. An event for the run alone is among its arrivals until a task takes it. So are the first few
+ * that come while a task is busy with an earlier one; the others stay at their topics for it.
+ */
+#include "workflow/run/execute/look.h"
+
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/sum.h"
+#include "workflow/run/events/coming.h"
+#include "workflow/run/events/event.h"
+#include "workflow/run/events/listen.h"
+#include "workflow/run/events/topics.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/state/listening.h"
+#include "workflow/run/state/value.h"
+
+enum {
+    LOOKS_MAX = 64, /* at events that nobody wants, in one decision */
+    HAD_MANY = 16,  /* events that are passed over before it is noted where they end */
+};
+
+/* ---- taking ---- */
+
+/* Whether the run has had the event. */
+static enum pawl_error had_find(struct decide *decide, const struct run *run, struct bytes event,
+                                struct bytes *key_out, bool *has_had_out)
+{
+    uint64_t sum[2];
+    struct bytes value;
+    struct row near;
+    wf_event_sum(event, sum);
+    *key_out = key_taken(decide->arena, run->id, sum);
+    *has_had_out = false;
+    if (!run->row.has_taken || WF_MUTANT(EVENT_REPEATED))
+        return PAWL_OK;
+    TRY(wf_first_row(decide, TABLE_TAKEN, *key_out, *key_out, &near)); /* loads its neighbours */
+    const enum pawl_error error = changes_get(&decide->changes, TABLE_TAKEN, *key_out, &value);
+    *has_had_out = error == PAWL_OK;
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+enum pawl_error wf_event_is_had(struct decide *decide, const struct run *run, struct bytes event,
+                                bool *is_had_out)
+{
+    struct bytes key;
+    return had_find(decide, run, event, &key, is_had_out);
+}
+
+/* From now on it has. */
+static enum pawl_error had_note(struct decide *decide, struct run *run, struct bytes key)
+{
+    run->row.has_taken = true;
+    return changes_put(&decide->changes, TABLE_TAKEN, key, bytes_of(NULL, 0));
+}
+
+/* What a history says of an event. */
+static struct journal_event told_of(enum event_kind kind, struct bytes event, uint32_t value)
+{
+    return (struct journal_event){.kind = (uint8_t)kind,
+                                  .type = value_map_string(event, BYTES_LITERAL("type")),
+                                  .detail = value_map_string(event, BYTES_LITERAL("id")),
+                                  .value_number = value,
+                                  .value = event};
+}
+
+struct offer {
+    struct bytes event;
+    uint64_t closed_us; /* as in struct event_id_row */
+};
+
+static bool is_in_time(const struct listener *listener, struct offer offer)
+{
+    return offer.closed_us == 0 || listener->frame->started_us < offer.closed_us;
+}
+
+/* Every task that waits and wants the event gets it. */
+static enum pawl_error event_offer(struct decide *decide, struct run *run,
+                                   const struct listeners *listeners, struct offer offer,
+                                   bool *is_taken_out)
+{
+    *is_taken_out = false;
+    for (size_t i = 0; i < listeners->count; i++) {
+        struct listener *listener = &listeners->all[i];
+        listener->has_taken = false;
+        decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+        if (listener->is_waiting && is_in_time(listener, offer))
+            TRY(wf_run_task(run, listener->frame)
+                    ->kind->take(decide, run, listener->token, &listener->listening, offer.event,
+                                 &listener->has_taken));
+        *is_taken_out |= listener->has_taken;
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error taken_tell(struct decide *decide, struct run *run,
+                                  const struct listeners *listeners, struct bytes event,
+                                  uint32_t value)
+{
+    struct journal_event told = told_of(EV_EVENT_TAKEN, event, value);
+    for (size_t i = 0; i < listeners->count; i++) {
+        struct listener *listener = &listeners->all[i];
+        if (!listener->has_taken)
+            continue;
+        told.task = wf_run_task(run, listener->frame)->pointer;
+        TRY(wf_journal(decide, run, &told));
+        TRY(wf_listening_move(decide, run, listener->frame, &listener->listening));
+    }
+    return PAWL_OK;
+}
+
+/* A task that is busy with an earlier one will want it. */
+static enum pawl_error is_wanted_later(struct decide *decide, struct run *run,
+                                       const struct listeners *listeners, struct offer offer,
+                                       bool *is_wanted_out)
+{
+    *is_wanted_out = false;
+    for (size_t i = 0; i < listeners->count; i++) {
+        const struct listener *listener = &listeners->all[i];
+        struct listening listening = listener->listening;
+        if (!listener->sets_aside || !is_in_time(listener, offer))
+            continue;
+        for (uint32_t k = 0; k < listening.filters.count && !*is_wanted_out; k++)
+            TRY(wf_filter_take(decide, run, listener->token, listener->frame, &listening, k,
+                               offer.event, is_wanted_out));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error arrival_add(struct decide *decide, struct run *run, uint32_t value,
+                                   struct event_number number)
+{
+    const size_t count = run->row.arrivals.count;
+    struct pending_event *arrivals = arena_room(decide->arena, (count + 1) * sizeof *arrivals);
+    if (arrivals == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (count > 0)
+        memcpy(arrivals, run->row.arrivals.elements, count * sizeof *arrivals);
+    arrivals[count] = (struct pending_event){value, number};
+    run->row.arrivals = (struct list){arrivals, count + 1};
+    return PAWL_OK;
+}
+
+static void arrival_remove(struct run *run, size_t place)
+{
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    const size_t behind = --run->row.arrivals.count - place;
+    memmove(&arrivals[place], &arrivals[place + 1], behind * sizeof *arrivals);
+}
+
+/* The run has it from now on, and a task may take it later. */
+static enum pawl_error arrive(struct decide *decide, struct run *run, struct bytes event,
+                              struct event_number number, const struct journal_event *sent,
+                              bool *is_known_out)
+{
+    struct journal_event told;
+    struct bytes key;
+    uint32_t value;
+    TRY(had_find(decide, run, event, &key, is_known_out));
+    if (*is_known_out)
+        return PAWL_OK;
+    if (run->row.arrivals.count >= ARRIVALS_MAX)
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "%d events wait for the run already, which has taken none of them: it "
+                         "takes no more before it listens",
+                         ARRIVALS_MAX);
+    TRY(had_note(decide, run, key));
+    TRY(wf_value_receive(decide, run, event, &value));
+    TRY(arrival_add(decide, run, value, number));
+    told = told_of(EV_EVENT_RECEIVED, event, value);
+    told.by = sent->by;
+    told.session = sent->session;
+    return wf_journal(decide, run, &told);
+}
+
+enum pawl_error wf_event_receive(struct decide *decide, struct run *run, struct bytes event,
+                                 const struct journal_event *sent, bool *is_known_out)
+{
+    TRY(arrive(decide, run, event, wf_event_number(decide), sent, is_known_out));
+    return wf_coming_expect(decide, run);
+}
+
+/* An event at a topic: whoever wants it gets it, now or later. */
+static enum pawl_error topic_take(struct decide *decide, struct run *run,
+                                  const struct listeners *listeners, struct event_number number,
+                                  bool *is_taken_out, bool *has_had_out)
+{
+    static const struct journal_event nobody = {.kind = 0};
+    struct event_id_row id;
+    struct bytes event, key;
+    uint32_t value;
+    bool is_wanted;
+    *is_taken_out = false;
+    TRY(wf_event_get(decide, run->row.namespace_name, number, &event));
+    TRY(had_find(decide, run, event, &key, has_had_out));
+    if (*has_had_out)
+        return PAWL_OK;
+    TRY(wf_event_id_get(decide, run->row.namespace_name, event, &id));
+    const struct offer offer = {event, id.closed_us};
+    TRY(event_offer(decide, run, listeners, offer, is_taken_out));
+    if (*is_taken_out) {
+        TRY(had_note(decide, run, key));
+        TRY(wf_value_receive(decide, run, event, &value));
+        return taken_tell(decide, run, listeners, event, value);
+    }
+    TRY(is_wanted_later(decide, run, listeners, offer, &is_wanted));
+    *is_taken_out = is_wanted;
+    return is_wanted ? arrive(decide, run, event, number, &nobody, has_had_out) : PAWL_OK;
+}
+
+static enum pawl_error arrival_take(struct decide *decide, struct run *run,
+                                    const struct listeners *listeners, size_t place,
+                                    bool *is_taken_out)
+{
+    const uint32_t value = ((struct pending_event *)run->row.arrivals.elements)[place].value;
+    struct bytes event;
+    TRY(wf_value_get(decide, run, value, &event));
+    TRY(event_offer(decide, run, listeners, (struct offer){event, 0}, is_taken_out));
+    if (!*is_taken_out)
+        return PAWL_OK;
+    arrival_remove(run, place);
+    return taken_tell(decide, run, listeners, event, value);
+}
+
+/* ---- looking ---- */
+
+/* It has had all events up to there at the topics. */
+static enum pawl_error had_put(struct decide *decide, const struct run *run,
+                               const struct listening *listening, struct event_number had)
+{
+    const struct listening_filter *filters = listening->filters.elements;
+    uint8_t *value = arena_room(decide->arena, 12);
+    if (value == NULL)
+        return PAWL_E_NO_MEMORY;
+    be64_put(value, had.index);
+    be32_put(value + 8, had.ordinal);
+    for (size_t i = 0; i < listening->filters.count; i++) {
+        const uint64_t sum[2] = {filters[i].topic.question, filters[i].topic.answer};
+        if (!filters[i].is_met)
+            TRY(changes_put(&decide->changes, TABLE_TAKEN, key_taken(decide->arena, run->id, sum),
+                            bytes_of(value, 12)));
+    }
+    return PAWL_OK;
+}
+
+/* How far all tasks that listen on have come by now. */
+static enum pawl_error seen_note(struct decide *decide, struct run *run,
+                                 const struct listeners *listeners, struct event_number seen,
+                                 uint32_t had_count)
+{
+    for (size_t i = 0; i < listeners->count; i++) {
+        struct listener *listener = &listeners->all[i];
+        struct listening *listening = &listener->listening;
+        struct event_number *reached = listener->is_waiting ? &listening->seen : &listening->aside;
+        if (!(listener->is_waiting || listener->sets_aside) ||
+            !event_number_is_before(*reached, seen))
+            continue;
+        *reached = seen;
+        TRY(wf_listening_keep(decide, listener->frame, listening));
+        if (listener->is_waiting && had_count >= HAD_MANY && !listening->has_passed)
+            TRY(had_put(decide, run, listening, seen));
+    }
+    return PAWL_OK;
+}
+
+/* Questions that events have to answer that are older. */
+static enum pawl_error questions_follow(struct decide *decide, struct run *run,
+                                        const struct listeners *listeners, bool *is_behind_out)
+{
+    *is_behind_out = false;
+    for (size_t i = 0; i < listeners->count; i++) {
+        struct listener *listener = &listeners->all[i];
+        if (!listener->listening.is_behind)
+            continue;
+        listener->listening.is_behind = false;
+        TRY(wf_listening_move(decide, run, listener->frame, &listener->listening));
+        *is_behind_out |= listener->listening.is_behind;
+    }
+    return PAWL_OK;
+}
+
+static void passed_note(const struct listeners *listeners)
+{
+    for (size_t i = 0; i < listeners->count; i++)
+        listeners->all[i].listening.has_passed = true;
+}
+
+enum pawl_error wf_events_look(struct decide *decide, struct run *run)
+{
+    struct event_number seen = {0, 0}, next = EVENT_NOWHERE;
+    struct listeners listeners;
+    struct coming coming;
+    uint32_t had_count = 0;
+    bool is_behind, is_taken = false;
+    TRY(wf_listeners_find(decide, run, &listeners));
+    TRY(questions_follow(decide, run, &listeners, &is_behind));
+    if (is_behind)
+        return wf_look_later(decide, run);
+    if (run->row.arrivals.count > 0)
+        TRY(wf_event_next(decide, run->row.namespace_name, &next));
+    for (int i = 0; i < LOOKS_MAX && !is_taken && !wf_is_spent(decide); i++) {
+        bool has_had = false;
+        TRY(wf_coming_find(decide, run, &listeners, seen, next, &coming));
+        if (coming.number.index == EVENT_NOWHERE.index) {
+            TRY(seen_note(decide, run, &listeners, seen, had_count));
+            return next.index == EVENT_NOWHERE.index ? PAWL_OK : wf_coming_expect(decide, run);
+        }
+        TRY(coming.place > 0
+                ? arrival_take(decide, run, &listeners, coming.place - 1, &is_taken)
+                : topic_take(decide, run, &listeners, coming.number, &is_taken, &has_had));
+        seen = coming.number;
+        had_count += has_had;
+        if (!is_taken && !has_had)
+            passed_note(&listeners);
+    }
+    TRY(seen_note(decide, run, &listeners, seen, had_count));
+    TRY(wf_advance(decide, run));
+    return wf_coming_expect(decide, run);
+}
+
+/* ---- a history ---- */
+
+/* The place of an event among the arrivals; their count: it is none of them. */
+static enum pawl_error arrival_find(struct decide *decide, struct run *run, struct bytes event,
+                                    size_t *place_out)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    uint64_t wanted[2], sum[2];
+    wf_event_sum(event, wanted);
+    for (*place_out = 0; *place_out < run->row.arrivals.count; ++*place_out) {
+        struct bytes arrived;
+        TRY(wf_value_get(decide, run, arrivals[*place_out].value, &arrived));
+        wf_event_sum(arrived, sum);
+        if (sum[0] == wanted[0] && sum[1] == wanted[1])
+            break;
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_event_take_again(struct decide *decide, struct run *run, struct bytes event)
+{
+    struct listeners listeners;
+    struct bytes key;
+    uint32_t value;
+    size_t place;
+    bool has_had, is_taken;
+    TRY(wf_listeners_find(decide, run, &listeners));
+    TRY(arrival_find(decide, run, event, &place));
+    if (place < run->row.arrivals.count)
+        return arrival_take(decide, run, &listeners, place, &is_taken);
+    TRY(had_find(decide, run, event, &key, &has_had));
+    TRY(event_offer(decide, run, &listeners, (struct offer){event, 0}, &is_taken));
+    if (!is_taken)
+        return PAWL_E_CONFLICT;
+    if (!has_had)
+        TRY(had_note(decide, run, key));
+    TRY(wf_value_receive(decide, run, event, &value));
+    return taken_tell(decide, run, &listeners, event, value);
+}

@@ -1,0 +1,21 @@
+/* Looking: how events come to a run, and to its tasks that wait for them. */
+#ifndef PAWL_WORKFLOW_RUN_LOOK_H
+#define PAWL_WORKFLOW_RUN_LOOK_H
+
+#include "workflow/run/eval/run.h"
+
+/* The run looks whether events are there for it, and takes the first. */
+MUST_USE enum pawl_error wf_events_look(struct decide *decide, struct run *run);
+/* Whether the run has had it. */
+MUST_USE enum pawl_error wf_event_is_had(struct decide *decide, const struct run *run,
+                                         struct bytes event, bool *is_had_out);
+/* An event for this run alone: it has it until a task takes it. sent: by whom. is_known_out: it has
+ * had that one before, and nothing happens. */
+MUST_USE enum pawl_error wf_event_receive(struct decide *decide, struct run *run,
+                                          struct bytes event, const struct journal_event *sent,
+                                          bool *is_known_out);
+/* What a history tells of an event that a task has taken, once more. PAWL_E_CONFLICT: none does. */
+MUST_USE enum pawl_error wf_event_take_again(struct decide *decide, struct run *run,
+                                             struct bytes event);
+
+#endif

@@ -1,0 +1,164 @@
+/* Faults: from the task that failed outwards to the try that catches them, or to the end of the
+ * run.
+ *
+ * 1. A task's own catch does not catch what the task itself raises in its input, output or timeout.
+ * 2. A try that catches first retries, while its policy allows it; then runs catch.do; then goes
+ * on. Without catch.do the fault goes on outwards once it is not retried. Only a catch that has
+ * neither a policy nor a `do` passes over what it catches.
+ * 3. A condition of a catch that fails is a new fault, which the same try does not catch.
+ */
+#include "workflow/run/execute/raise.h"
+
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/ending.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/failure.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/value.h"
+
+/* Told once, where it happened. */
+static enum pawl_error fault_note(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    TRY(wf_fault_pack(decide, task->pointer));
+    struct journal_event event = {
+        .kind = EV_TASK_FAULTED, .task = task->pointer, .value = decide->fault.value};
+    return wf_journal(decide, run, &event);
+}
+
+static enum pawl_error uncaught(struct decide *decide, struct run *run, struct token *token)
+{
+    uint32_t result;
+    struct task_frame *root = wf_token_top(token);
+    TRY(wf_value_receive(decide, run, decide->fault.value, &result));
+    if (!run->definition->compensates_on_fault || run->undo_count == 0)
+        return wf_run_close(decide, run, RUN_FAULTED, result);
+    TRY(wf_timer_clear(decide, run, &root->timeout_us, &root->timeout_timer));
+    run->failed = (struct list){NULL, 0}; /* what it has done will be undone */
+    run->row.result = result;
+    return wf_compensate_begin(decide, run, token, run->definition->tasks[0], RUN_FAULTED);
+}
+
+/* The innermost task has failed, and whoever else is inside ends with it. */
+static enum pawl_error others_fail(struct decide *decide, struct run *run, struct token *token)
+{
+    for (const struct token *other = run->tokens; other != NULL; other = other->next) {
+        const struct step_row *step = &other->row.awaited;
+        if (other == token || wf_frames_shared(token, other) < token->frame_count ||
+            !step->is_at_most_once || !step_was_out(step))
+            continue;
+        decide->fault.is_final = true;
+        decide->fault.step = other->row.step;
+    }
+    const struct fault fault = decide->fault;
+    const enum pawl_error error = wf_others_end(decide, run, token, token->frame_count - 1);
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+    TRY(wf_fault_replace(decide, &fault));
+    return fault_note(decide, run, token);
+}
+
+/* Offer the fault to the innermost task: something inside it has failed. */
+static enum pawl_error fault_offer(struct decide *decide, struct run *run, struct token *token,
+                                   bool *is_caught_out)
+{
+    const struct task_kind *kind = wf_run_task(run, wf_token_top(token))->kind;
+    const struct fault offered = decide->fault;
+    *is_caught_out = false;
+    if (kind->catch == NULL)
+        return PAWL_OK;
+    const enum pawl_error error = kind->catch (decide, run, token, is_caught_out);
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+    TRY(wf_fault_replace(decide, &offered)); /* it cannot say whether it takes the fault */
+    return fault_note(decide, run, token);
+}
+
+/* Offer the fault to the tries around the innermost frame; is_inside: to that frame first. */
+static enum pawl_error fault_unwind(struct decide *decide, struct run *run, struct token *token,
+                                    bool is_inside)
+{
+    bool is_caught = false;
+    TRY(others_fail(decide, run, token));
+    if (is_inside)
+        TRY(fault_offer(decide, run, token, &is_caught));
+    while (!is_caught && token->frame_count > 1) {
+        TRY(wf_frame_pop(decide, run, token));
+        TRY(others_fail(decide, run, token));
+        TRY(fault_offer(decide, run, token, &is_caught));
+    }
+    return is_caught ? PAWL_OK : uncaught(decide, run, token);
+}
+
+enum pawl_error wf_fault_raise(struct decide *decide, struct run *run, struct token *token)
+{
+    TRY(wf_failure_note(decide, run, token));
+    TRY(fault_note(decide, run, token));
+    return fault_unwind(decide, run, token, false);
+}
+
+/* The step that the fault ends. One that may run at most once is not tried again by any policy: it
+ * may have run. */
+static enum pawl_error step_blame(struct decide *decide, struct run *run, struct token *token,
+                                  struct fault *fault)
+{
+    struct step_row step;
+    if (token->row.state != TOKEN_STEP || token->row.undoing.is_on)
+        return PAWL_OK;
+    fault->step = token->row.step;
+    TRY(wf_step_get(decide, run, fault->step, &step));
+    fault->is_final = step.is_at_most_once && step_was_out(&step);
+    return PAWL_OK;
+}
+
+/* A fault that ends the tasks from frame number `depth` inwards names the newest error that they
+ * have met: it is likely why they did not end by themselves. */
+static enum pawl_error inner_error_recall(struct decide *decide, struct run *run,
+                                          struct token *token, uint32_t depth)
+{
+    uint32_t number = 0;
+    struct bytes value;
+    struct problem problem;
+    for (uint32_t i = token->frame_count; number == 0 && i-- > depth;)
+        number = token->frames[i].error;
+    if (number == 0)
+        return PAWL_OK;
+    TRY(wf_value_get(decide, run, number, &value));
+    problem_unpack(value, &problem);
+    return wf_fault_recall(decide, &problem);
+}
+
+enum pawl_error wf_fault_interrupt(struct decide *decide, struct run *run, struct token *token,
+                                   uint32_t depth, bool is_inside)
+{
+    TRY(inner_error_recall(decide, run, token, is_inside ? depth + 1 : depth));
+    struct fault timeout = decide->fault;
+    TRY(step_blame(decide, run, token, &timeout));
+    enum pawl_error error = wf_token_interrupt(decide, run, token);
+    if (error ==
+        PAWL_E_EXPRESSION) { /* noting how to undo the step has failed, which is told instead */
+        TRY(wf_fault_replace(decide, &timeout));
+    } else {
+        TRY(error);
+        decide->fault = timeout;
+    }
+    while (token->frame_count > depth + 1)
+        TRY(wf_frame_pop(decide, run, token));
+    TRY(fault_note(decide, run, token));
+    return fault_unwind(decide, run, token, is_inside);
+}
+
+enum pawl_error wf_fault_let_go(struct decide *decide, struct run *run, struct token *token)
+{
+    struct task_frame *frame = wf_token_top(token);
+    struct fault fault = {.step = frame->retried_step};
+    TRY(wf_value_get(decide, run, frame->error, &fault.value));
+    problem_unpack(fault.value, &fault.problem);
+    TRY(wf_failure_note(decide, run, token));
+    frame->phase = PHASE_BODY;
+    TRY(wf_token_interrupt(decide, run, token));
+    decide->fault = fault;
+    return fault_unwind(decide, run, token, false);
+}

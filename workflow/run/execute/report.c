@@ -1,0 +1,277 @@
+/* Reports of steps. A report counts only under the fence that the step is out with; any that was
+ * accepted may come again, whatever has become of the step since, and gets the same answer. It is
+ * known by its fence and outcome: the last one by the step's row, the failures before it by rows of
+ * their own. */
+#include "workflow/run/execute/report.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/lease.h"
+#include "workflow/run/execute/raise.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/value.h"
+
+static const struct msg_report *report_of(const struct decide *decide)
+{
+    return &decide->command->report;
+}
+
+/* It tells of no outcome: its worker lets the step go. */
+static bool is_returned(const struct msg_report *report)
+{
+    return report->outcome == REPORT_RETURNED || report->outcome == REPORT_HANDED_OVER;
+}
+
+/* Refused, and on the record if there was an outcome. */
+static enum pawl_error report_stale(struct decide *decide, struct run *run)
+{
+    const struct msg_report *report = report_of(decide);
+    if (is_returned(report))
+        return PAWL_E_STALE;
+    struct journal_event event = {.kind = EV_REPORT_REJECTED,
+                                  .step = report->step,
+                                  .fence = report->fence,
+                                  .session = decide->command->session,
+                                  .detail = BYTES_LITERAL("stale")};
+    TRY(wf_journal(decide, run, &event));
+    decide->decision->rejection = PAWL_E_STALE;
+    (void)diag_fail(&decide->decision->diag, PAWL_E_STALE, "%s", pawl_error_text(PAWL_E_STALE));
+    return wf_run_finish(decide, run);
+}
+
+/* Whether this very report has ended the step, or an attempt before its last. */
+static enum pawl_error repeated_find(struct decide *decide, const struct run *run,
+                                     const struct step_row *step, bool *is_repeated_out)
+{
+    const struct msg_report *report = report_of(decide);
+    const bool is_failure = report->outcome == REPORT_FAILED;
+    const bool is_last = fence_equal(&step->fence, &report->fence);
+    struct bytes nothing;
+    *is_repeated_out = is_last && !is_returned(report) &&
+                       step->state == (is_failure ? STEP_FAILED : STEP_COMPLETED);
+    if (*is_repeated_out || !is_failure || step->attempt == 1 ||
+        (is_last && step->state == STEP_OUT))
+        return PAWL_OK;
+    enum pawl_error error =
+        changes_get(&decide->changes, TABLE_ATTEMPT,
+                    key_attempt(decide->arena, run->id, report->step, &report->fence), &nothing);
+    *is_repeated_out = error == PAWL_OK;
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+static bool is_current(const struct decide *decide, const struct step_row *step)
+{
+    if (WF_MUTANT(FENCE_UNCHECKED))
+        return true;
+    return step->state == STEP_OUT && fence_equal(&step->fence, &report_of(decide)->fence) &&
+           id128_equal(step->session, decide->command->session);
+}
+
+/* A reported fault in the terms of the workflow. */
+static void fault_take(struct decide *decide, const struct msg_fault *reported)
+{
+    struct problem problem = {
+        .type = problem_type_canonical(reported->type),
+        .status = reported->status,
+        .title = reported->title,
+        .detail = reported->detail,
+    };
+    int64_t status = 500;
+    struct bytes title = {NULL, 0};
+    if (problem.type.size == 0)
+        problem.type = problem_of(PROBLEM_RUNTIME).type;
+    (void)problem_standard(problem.type, &status, &title);
+    if (problem.status == 0)
+        problem.status = status;
+    if (problem.title.size == 0)
+        problem.title = title;
+    decide->fault = (struct fault){.problem = problem,
+                                   .is_final = reported->is_final,
+                                   .retry_after_us = reported->retry_after_ms > UINT32_MAX
+                                                         ? (uint64_t)UINT32_MAX * 1000
+                                                         : reported->retry_after_ms * 1000,
+                                   .step = report_of(decide)->step};
+}
+
+static bool is_outcome_unknown(const struct problem *problem)
+{
+    return problem_is(problem->type, PROBLEM_TIMEOUT) ||
+           problem_is(problem->type, PROBLEM_COMMUNICATION) ||
+           problem_is(problem->type, PROBLEM_OUTCOME_UNKNOWN);
+}
+
+static enum pawl_error step_end(struct decide *decide, struct run *run, struct token *token,
+                                struct step_row *step, enum step_state state)
+{
+    TRY(wf_step_withdraw(decide, run, token, step));
+    step->state = (uint8_t)state;
+    TRY(wf_step_put(decide, run, token, step));
+    token->row.step = 0;
+    token->row.state = 0;
+    return PAWL_OK;
+}
+
+static struct journal_event event_of(const struct decide *decide, const struct step_row *step,
+                                     enum event_kind kind)
+{
+    return (struct journal_event){.kind = (uint8_t)kind,
+                                  .task = step->pointer,
+                                  .type = step->type,
+                                  .step = report_of(decide)->step,
+                                  .attempt = step->attempt,
+                                  .fence = report_of(decide)->fence,
+                                  .session = decide->command->session};
+}
+
+/* What a child has done is undone with what the run itself has. */
+static enum pawl_error child_undo_keep(struct decide *decide, struct run *run,
+                                       const struct token *token, const struct step_row *step)
+{
+    return decide->command->leaves_undos && !WF_MUTANT(CHILD_KEPT)
+               ? wf_undo_capture_child(decide, run, token, step)
+               : PAWL_OK;
+}
+
+static enum pawl_error report_completed(struct decide *decide, struct run *run, struct token *token,
+                                        struct step_row *step)
+{
+    struct bytes output = report_of(decide)->output;
+    if (output.size == 0)
+        output = value_null;
+    struct journal_event event = event_of(decide, step, EV_STEP_COMPLETED);
+    event.value = output;
+    TRY(step_end(decide, run, token, step, STEP_COMPLETED));
+    if (step->is_undo) {
+        TRY(wf_journal(decide, run, &event));
+        return wf_undo_completed(decide, run, token);
+    }
+    TRY(wf_value_receive(decide, run, output, &event.value_number));
+    TRY(wf_journal(decide, run, &event));
+    wf_token_resume(token, event.value_number);
+    const enum pawl_error error = child_undo_keep(decide, run, token, step);
+    return error == PAWL_E_EXPRESSION ? wf_fault_raise(decide, run, token) : error;
+}
+
+static enum pawl_error report_failed(struct decide *decide, struct run *run, struct token *token,
+                                     struct step_row *step)
+{
+    fault_take(decide, &report_of(decide)->fault);
+    struct journal_event event = event_of(decide, step, EV_STEP_FAILED);
+    size_t begin = decide->scratch->size;
+    problem_pack(&decide->fault.problem, decide->scratch);
+    TRY(wf_scratch_take(decide, begin, &event.value));
+    TRY(step_end(decide, run, token, step, STEP_FAILED));
+    TRY(wf_journal(decide, run, &event));
+    if (step->is_undo)
+        return wf_undo_failed(decide, run, token);
+    const bool is_result_lost =
+        problem_is(decide->fault.problem.type, PROBLEM_QUOTA) && !step->is_child;
+    if (is_outcome_unknown(&decide->fault.problem) || is_result_lost)
+        TRY(wf_undo_capture_unknown(decide, run, token));
+    const struct fault fault = decide->fault;
+    const enum pawl_error error = child_undo_keep(decide, run, token, step);
+    if (error == PAWL_E_EXPRESSION)
+        TRY(wf_fault_replace(decide, &fault));
+    else
+        TRY(error);
+    return wf_fault_raise(decide, run, token);
+}
+
+enum pawl_error wf_report_take(struct decide *decide, struct run *run, struct token *token,
+                               struct step_row *step)
+{
+    TRY(report_of(decide)->outcome == REPORT_COMPLETED ? report_completed(decide, run, token, step)
+                                                       : report_failed(decide, run, token, step));
+    return wf_advance(decide, run);
+}
+
+/* The work is done, and would return as much again: the step fails for good, and its worker hears
+ * why. Nobody reads what an undo returns, so that counts without it. */
+static enum pawl_error report_too_large(struct decide *decide, struct run *run, struct token *token,
+                                        struct step_row *step)
+{
+    const struct command *asked = decide->command;
+    struct decision *decision = decide->decision;
+    struct command instead = *asked;
+    instead.report.output = bytes_of(NULL, 0);
+    if (step->is_undo) {
+        decision->answer = value_empty_map;
+        decision->diag = (struct pawl_diag){.text = ""};
+    } else {
+        decision->rejection = PAWL_E_QUOTA_PAYLOAD;
+        instead.report.outcome = REPORT_FAILED;
+        instead.report.fault =
+            (struct msg_fault){.type = problem_of(PROBLEM_QUOTA).type,
+                               .status = (uint32_t)pawl_error_http(PAWL_E_QUOTA_PAYLOAD),
+                               .detail = wf_text(decide, "%s", decision->diag.text),
+                               .is_final = true};
+    }
+    decide->command = &instead;
+    const enum pawl_error error = wf_report_take(decide, run, token, step);
+    decide->command = asked;
+    return error;
+}
+
+static enum pawl_error report_admit(struct decide *decide, struct run *run, struct token *token,
+                                    struct step_row *step)
+{
+    const struct msg_report *report = report_of(decide);
+    if (report->outcome == REPORT_COMPLETED && !step->is_child) {
+        const enum pawl_error error =
+            wf_quota_payload(decide, run->row.namespace_name, "the result", report->output);
+        if (error == PAWL_E_QUOTA_PAYLOAD)
+            return report_too_large(decide, run, token, step);
+        TRY(error);
+    }
+    return wf_report_take(decide, run, token, step);
+}
+
+static enum pawl_error report_check(struct decide *decide)
+{
+    const struct msg_report *report = report_of(decide);
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (report->outcome < REPORT_COMPLETED || report->outcome > REPORT_HANDED_OVER)
+        return diag_fail(diag, PAWL_E_INVALID, "a report must say what became of the step");
+    if (report->output.size > VALUE_BYTES_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "an output can have at most %zu bytes",
+                         VALUE_BYTES_MAX);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_report(struct decide *decide)
+{
+    const struct msg_report *report = report_of(decide);
+    struct run run;
+    struct step_row step;
+    bool is_repeated;
+    TRY(report_check(decide));
+    TRY(wf_run_load(decide, report->run, &run));
+    TRY(wf_permit(decide, run.row.namespace_name));
+    enum pawl_error error = wf_step_get(decide, &run, report->step, &step);
+    if (error == PAWL_E_NOT_FOUND)
+        return report_stale(decide, &run);
+    TRY(error);
+    TRY(repeated_find(decide, &run, &step, &is_repeated));
+    if (is_repeated && !WF_MUTANT(REQUEST_FORGOTTEN)) {
+        decide->decision->answer = value_empty_map;
+        return PAWL_OK;
+    }
+    struct token *token = wf_step_token(&run, report->step);
+    if (token == NULL || !is_current(decide, &step))
+        return report_stale(decide, &run);
+    TRY(wf_run_define(decide, &run));
+    decide->decision->answer = value_empty_map;
+    if (is_returned(report)) {
+        TRY(wf_step_withdraw(decide, &run, token, &step));
+        TRY(wf_step_returned(decide, &run, token, &step, report->outcome == REPORT_HANDED_OVER));
+        return wf_run_finish(decide, &run);
+    }
+    TRY(report_admit(decide, &run, token, &step));
+    return wf_run_finish(decide, &run);
+}

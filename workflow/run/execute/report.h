@@ -1,0 +1,11 @@
+/* What becomes of a run with the report of a step. */
+#ifndef PAWL_WORKFLOW_RUN_REPORT_H
+#define PAWL_WORKFLOW_RUN_REPORT_H
+
+#include "workflow/run/eval/run.h"
+
+/* The token's step has completed or failed, as decide->command, a report, says. */
+MUST_USE enum pawl_error wf_report_take(struct decide *decide, struct run *run, struct token *token,
+                                        struct step_row *step);
+
+#endif

@@ -1,0 +1,13 @@
+/* The two halves of a start, for a run that is to have the past of another one. decide->command is
+ * a start that names a version, and fails if its workflow id runs already. */
+#ifndef PAWL_WORKFLOW_RUN_START_H
+#define PAWL_WORKFLOW_RUN_START_H
+
+#include "workflow/run/eval/run.h"
+
+/* A new run, which its workflow id names from now on. PAWL_E_EXISTS. */
+MUST_USE enum pawl_error wf_run_new(struct decide *decide, struct run *run_out);
+/* It has its input, and the workflow itself is about to begin. */
+MUST_USE enum pawl_error wf_run_enter(struct decide *decide, struct run *run);
+
+#endif

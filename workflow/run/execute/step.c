@@ -1,0 +1,398 @@
+/* Steps: the calls that workers run, or other runs (child.c).
+ *
+ * 1. A step is ready (it has a row in TABLE_READY), out (a row in TABLE_HANDOUT, under its fence
+ * and session), or over. It gets a row of its own when it is over: until then it is in the header
+ * of its run, which is read and written with it anyway.
+ * 2. A hand-out is recorded in the decision that makes it and leaves when that is committed.
+ * 3. The attempt rises with every hand-out that follows a lost lease or a retry; the idempotency
+ * key stays.
+ */
+#include "workflow/run/execute/step.h"
+
+#include "proto/base/array.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/priority.h"
+#include "workflow/run/execute/child.h"
+#include "workflow/run/execute/limit.h"
+#include "workflow/run/state/correction.h"
+#include "workflow/run/state/name.h"
+#include "workflow/run/state/value.h"
+#include "workflow/run/state/visit.h"
+#include "workflow/run/throttle/queue.h"
+#include "workflow/run/throttle/verdict.h"
+
+struct token *wf_step_token(const struct run *run, uint32_t number)
+{
+    struct token *token = run->tokens;
+    while (token != NULL && token->row.step != number)
+        token = token->next;
+    return token;
+}
+
+enum pawl_error wf_step_get(struct decide *decide, const struct run *run, uint32_t number,
+                            struct step_row *step_out)
+{
+    const struct token *token = wf_step_token(run, number);
+    if (token != NULL && token->row.awaited.state != 0) {
+        *step_out = token->row.awaited;
+        return PAWL_OK;
+    }
+    TRY(changes_get_row(&decide->changes, TABLE_STEP,
+                        key_run_number(decide->arena, run->id, number), &schema_step_row,
+                        step_out));
+    step_out->has_row = true;
+    return PAWL_OK;
+}
+
+/* It may be what the run fails of. */
+static enum pawl_error over_keep(struct decide *decide, struct token *token,
+                                 const struct step_row *step)
+{
+    struct step_row *over = ARENA_NEW(decide->arena, struct step_row);
+    if (over == NULL)
+        return PAWL_E_NO_MEMORY;
+    *over = *step;
+    token->over = over;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct token *token,
+                            const struct step_row *step)
+{
+    if (step_is_awaited(step)) {
+        token->row.awaited = *step;
+        return PAWL_OK;
+    }
+    if (step->state != STEP_COMPLETED)
+        TRY(over_keep(decide, token, step));
+    token->row.awaited = (struct step_row){.state = 0};
+    struct step_row over = *step;
+    /* Else the definition does not say it, or nobody knows which of them it is of. */
+    if (run->row.past_versions.count == 0 && !step->is_child)
+        over.pointer = over.type = bytes_of(NULL, 0);
+    over.arguments = bytes_of(NULL, 0);
+    over.arguments_value = 0;
+    over.has_row = false;
+    over.name = (struct task_name){.task = 0};
+    return changes_put_row(&decide->changes, TABLE_STEP,
+                           key_run_number(decide->arena, run->id, token->row.step),
+                           &schema_step_row, &over, !step->has_row);
+}
+
+enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct bytes arguments,
+                             struct step_row *step)
+{
+    step->arguments = bytes_of(NULL, 0);
+    step->arguments_value = wf_value_lasting(run, arguments);
+    if (step->arguments_value != 0)
+        return PAWL_OK;
+    if (arguments.size > VALUE_REPEATED_BYTES_MAX)
+        return wf_value_add(decide, run, arguments, &step->arguments_value);
+    step->arguments = arguments;
+    return PAWL_OK;
+}
+
+static bool text_copy(struct arena *arena, struct bytes text, struct bytes *out)
+{
+    *out = arena_copy(arena, text);
+    return text.size == 0 || out->data != NULL;
+}
+
+enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, struct id128 run,
+                                uint32_t number, const struct step_row *step,
+                                struct msg_handout *handout_out)
+{
+    struct msg_handout handout = {
+        .fence = step->fence,
+        .run = run,
+        .step = number,
+        .attempt = step->attempt,
+        .deadline_ms = step->deadline_us / 1000,
+        .is_at_most_once = step->is_at_most_once,
+    };
+    TRY(wf_idempotency_key(arena, run, step, &handout.idempotency_key));
+    if (!text_copy(arena, step->type, &handout.type) ||
+        !text_copy(arena, step->arguments, &handout.input) ||
+        !text_copy(arena, row->namespace_name, &handout.namespace_name) ||
+        !text_copy(arena, row->workflow_id, &handout.workflow_id))
+        return PAWL_E_NO_MEMORY;
+    *handout_out = handout;
+    return PAWL_OK;
+}
+
+static enum pawl_error handout_add(struct decide *decide, struct run *run, uint32_t number,
+                                   const struct step_row *step)
+{
+    struct decision *decision = decide->decision;
+    if (!ARENA_RESERVE(decide->arena, &decision->handouts, &decide->handout_capacity,
+                       decision->handout_count + 1))
+        return PAWL_E_NO_MEMORY;
+    struct decision_handout *handout = &decision->handouts[decision->handout_count];
+    handout->session = step->session;
+    struct step_row filled = *step;
+    if (step->arguments_value != 0)
+        TRY(wf_value_get(decide, run, step->arguments_value, &filled.arguments));
+    TRY(wf_handout_fill(decide->arena, &run->row, run->id, number, &filled, &handout->handout));
+    decision->handout_count++;
+    return PAWL_OK;
+}
+
+static enum pawl_error handout_put(struct decide *decide, struct run *run, uint32_t number,
+                                   const struct step_row *step)
+{
+    const struct handout_row row = {.run = run->id, .step = number};
+    TRY(changes_put_row(&decide->changes, TABLE_HANDOUT,
+                        key_handout(decide->arena, step->session, &step->fence),
+                        &schema_handout_row, &row, true));
+    return handout_add(decide, run, number, step);
+}
+
+enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct token *token,
+                                 struct step_row *step, struct id128 session)
+{
+    const uint32_t number = token->row.step;
+    step->state = STEP_OUT;
+    step->ready_us = 0;
+    step->session = session;
+    step->fence = (struct msg_fence){
+        .partition = decide->context->partition,
+        .term = decide->context->term,
+        .index = decide->context->index,
+        .ordinal = decide->fence_count++,
+    };
+    TRY(step->is_child ? wf_child_send(decide, run, token, step)
+                       : handout_put(decide, run, number, step));
+    struct journal_event event = {.kind = EV_STEP_HANDED_OUT,
+                                  .task = step->pointer,
+                                  .type = step->type,
+                                  .step = number,
+                                  .attempt = step->attempt,
+                                  .fence = step->fence,
+                                  .session = session};
+    TRY(wf_journal(decide, run, &event));
+    return wf_step_put(decide, run, token, step);
+}
+
+static enum pawl_error ready_key(struct decide *decide, const struct run *run, uint32_t number,
+                                 const struct step_row *step, struct bytes *key_out)
+{
+    uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
+    struct queued queued;
+    TRY(wf_queued_read(decide, step, &queued));
+    const struct ready_place place = {step_priority(&run->row, step), step->ready_us, run->id,
+                                      number};
+    *key_out = key_ready(decide->arena, step_type_name(run->row.namespace_name, step->type, room),
+                         queued.key, &place);
+    return PAWL_OK;
+}
+
+static enum pawl_error queue_join(struct decide *decide, struct run *run, struct queues *queues,
+                                  struct step_row *step)
+{
+    struct bytes arguments = step->arguments;
+    if (step->arguments_value != 0)
+        TRY(wf_value_get(decide, run, step->arguments_value, &arguments));
+    return wf_queue_join(decide, queues, arguments, step);
+}
+
+static enum pawl_error ready_add(struct decide *decide, const struct run *run,
+                                 const struct step_row *step, struct bytes key)
+{
+    TRY(changes_put_new(&decide->changes, TABLE_READY, key, bytes_of(NULL, 0)));
+    return step->fails_fast ? wf_queue_fail_fast(decide, run, step, key) : PAWL_OK;
+}
+
+/* It waits for a worker, and behind the limits of its type if it has any. */
+static enum pawl_error ready_put(struct decide *decide, struct run *run, struct token *token,
+                                 struct bytes type, struct queues *queues, struct step_row *step)
+{
+    struct bytes key;
+    if (queues != NULL)
+        TRY(queue_join(decide, run, queues, step));
+    else if (step_priority(&run->row, step) != PRIORITY_USUAL && !WF_MUTANT(PRIORITY_PASSED))
+        TRY(wf_decision_ordered(decide, type));
+    else
+        TRY(wf_decision_readied(decide, type, 0));
+    TRY(ready_key(decide, run, token->row.step, step, &key));
+    TRY(ready_add(decide, run, step, key));
+    step->state = STEP_READY;
+    return wf_step_put(decide, run, token, step);
+}
+
+enum pawl_error wf_step_requeue(struct decide *decide, struct run *run, struct token *token,
+                                struct queues *queues)
+{
+    struct step_row step = token->row.awaited;
+    struct bytes before, key;
+    TRY(ready_key(decide, run, token->row.step, &step, &before));
+    TRY(queue_join(decide, run, queues, &step));
+    TRY(ready_key(decide, run, token->row.step, &step, &key));
+    if (!bytes_equal(key, before)) {
+        TRY(wf_ready_delete(decide, &step, before));
+        TRY(ready_add(decide, run, &step, key));
+    }
+    return wf_step_put(decide, run, token, &step);
+}
+
+enum pawl_error wf_ready_delete(struct decide *decide, const struct step_row *step,
+                                struct bytes key)
+{
+    if (step->fails_fast)
+        TRY(changes_delete(&decide->changes, TABLE_FAIL_FAST, key));
+    return changes_delete(&decide->changes, TABLE_READY, key);
+}
+
+/* Where priorities have a say, a new step goes past none that waits. */
+static enum pawl_error way_look(struct decide *decide, struct bytes type, bool is_usual,
+                                bool *is_free_out)
+{
+    const struct dispatch *dispatch = decide->context->dispatch;
+    struct front front;
+    *is_free_out = dispatch_serves(dispatch, type);
+    if (!*is_free_out || (is_usual && dispatch_is_plain(dispatch, type)))
+        return PAWL_OK;
+    TRY(wf_front_find(decide, key_ready_prefix(decide->arena, type), 1, &front));
+    *is_free_out = front.count == 0 || (is_usual && front.is_usual);
+    return PAWL_OK;
+}
+
+/* Nobody takes it at once, or limits or priorities may have a say. */
+static enum pawl_error offer_slowly(struct decide *decide, struct run *run, struct token *token,
+                                    struct bytes type, bool can_go, struct step_row *step)
+{
+    const struct dispatch *dispatch = decide->context->dispatch;
+    struct id128 session;
+    struct queues queues;
+    bool is_limited = false, is_free = false;
+    if (!dispatch_is_plain(dispatch, type))
+        TRY(wf_queues_get(decide, type, &queues, &is_limited));
+    if (can_go && !is_limited)
+        TRY(way_look(decide, type, step_priority(&run->row, step) == PRIORITY_USUAL, &is_free));
+    if (is_free && dispatch_pick_new(dispatch, type, &decide->decision->draft, &session))
+        return wf_step_hand_out(decide, run, token, step, session);
+    return ready_put(decide, run, token, type, is_limited ? &queues : NULL, step);
+}
+
+enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct token *token,
+                              struct step_row *step)
+{
+    struct id128 session;
+    uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
+    const struct bytes type = step_type_name(run->row.namespace_name, step->type, room);
+    if ((run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) || run->reliving != NULL) {
+        step->state = STEP_HELD;
+        return wf_step_put(decide, run, token, step);
+    }
+    if (step->is_child) {
+        TRY(wf_child_pick(decide, run, step, &session));
+        return wf_step_hand_out(decide, run, token, step, session);
+    }
+    step->ready_us = decide->context->now_us;
+    const bool is_late = step->deadline_us != 0 && step->deadline_us <= step->ready_us;
+    const bool can_go = !is_late && decide->decision->handout_count < HANDOUTS_MAX;
+    struct dispatch_draft *draft = &decide->decision->draft;
+    if (!can_go || step_priority(&run->row, step) != PRIORITY_USUAL ||
+        !dispatch_pick_plain(decide->context->dispatch, type, draft, &session))
+        return offer_slowly(decide, run, token, type, can_go, step);
+    if (WF_MUTANT(STEP_HANDED_OUT_TWICE))
+        TRY(ready_put(decide, run, token, type, NULL, step));
+    return wf_step_hand_out(decide, run, token, step, session);
+}
+
+enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct token *token,
+                                 struct step_row *step)
+{
+    if (run->reliving != NULL) /* nobody was asked for it */
+        return PAWL_OK;
+    if (step->state == STEP_READY) {
+        struct bytes key;
+        TRY(ready_key(decide, run, token->row.step, step, &key));
+        if (step->queued.size > 0)
+            TRY(wf_limit_extend(decide, run, token, step->ready_us));
+        step->ready_us = 0;
+        step->queued = bytes_of(NULL, 0);
+        return wf_ready_delete(decide, step, key);
+    }
+    if (step->state != STEP_OUT)
+        return PAWL_OK;
+    if (step->is_child)
+        return wf_child_withdraw(decide, run, step);
+    TRY(changes_delete(&decide->changes, TABLE_HANDOUT,
+                       key_handout(decide->arena, step->session, &step->fence)));
+    TRY(wf_verdict_end(decide, run, step));
+    if (!wf_decision_take_back(decide, step->session, &step->fence))
+        return wf_decision_release(decide, step->session, &step->fence);
+    step->fence = (struct msg_fence){.index = 0};
+    return PAWL_OK;
+}
+
+enum pawl_error wf_attempt_keep(struct decide *decide, const struct run *run, uint32_t number,
+                                const struct step_row *step)
+{
+    if (step->state != STEP_FAILED || WF_MUTANT(ATTEMPT_FORGOTTEN))
+        return PAWL_OK;
+    return changes_put_new(&decide->changes, TABLE_ATTEMPT,
+                           key_attempt(decide->arena, run->id, number, &step->fence),
+                           bytes_of(NULL, 0));
+}
+
+/* The step whose failure made a try around it run again, if it is this very one. One that
+ * may run at most once is a new step when its definition has it done again. */
+static enum pawl_error retried_find(struct decide *decide, struct run *run, struct token *token,
+                                    struct step_row *fresh, uint32_t *number_out)
+{
+    for (uint32_t i = 1; i + 1 < token->frame_count; i++) {
+        struct task_frame *frame = &token->frames[i];
+        struct step_row step;
+        if (frame->retried_step == 0 || fresh->is_at_most_once)
+            continue;
+        TRY(wf_step_get(decide, run, frame->retried_step, &step));
+        if (step.task != fresh->task || !bytes_equal(step.visit, fresh->visit))
+            continue;
+        *number_out = frame->retried_step;
+        frame->retried_step = 0;
+        fresh->attempt = step.attempt + 1;
+        fresh->has_row = true;
+        return wf_attempt_keep(decide, run, *number_out, &step);
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error corrected_give(struct decide *decide, struct run *run,
+                                      const struct token *token, struct bytes arguments,
+                                      struct step_row *step)
+{
+    TRY(wf_correct_arguments(decide, run, token, &arguments));
+    return wf_step_give(decide, run, arguments, step);
+}
+
+enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct token *token,
+                                 struct bytes arguments, struct step_row *step)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const struct task *task = wf_run_task(run, frame);
+    uint32_t number = 0;
+    step->task = task->index;
+    step->pointer = task->pointer;
+    step->attempt = 1;
+    step->deadline_us = wf_limit_first_us(token);
+    TRY(wf_has_corrections(token) ? corrected_give(decide, run, token, arguments, step)
+                                  : wf_step_give(decide, run, arguments, step));
+    TRY(wf_visit(decide, run, token, &step->visit));
+    TRY(wf_name_get(decide, run, task, &step->name));
+    TRY(retried_find(decide, run, token, step, &number));
+    if (number == 0)
+        number = ++run->row.step_last;
+    if (!task->keeps_input)
+        frame->raw_input = frame->input = 0;
+    token->row.step = number;
+    wf_token_wait(token, TOKEN_STEP);
+    const struct journal_event event = {.kind = EV_STEP_SCHEDULED,
+                                        .task = step->pointer,
+                                        .type = step->type,
+                                        .step = number,
+                                        .attempt = step->attempt};
+    TRY(wf_journal(decide, run, &event));
+    return wf_step_offer(decide, run, token, step);
+}

@@ -1,0 +1,82 @@
+/* Where a run has failed is kept as where one is that a person has paused: what was to happen next
+ * waits for him, and no timer runs. */
+#include "workflow/run/state/failure.h"
+
+/* The move that the token was about to make, or could not make. */
+static void move_keep(struct token_row *place, const struct move *move)
+{
+    static const enum token_state states[] = {
+        [MOVE_ENTER] = TOKEN_ENTER, [MOVE_LEAVE] = TOKEN_LEAVE, [MOVE_RESUME] = TOKEN_RESUME};
+    place->state = (uint8_t)states[move->kind];
+    place->value = move->value;
+    place->task = move->task;
+    place->flow = (uint8_t)move->flow.kind;
+    place->flow_task = move->flow.task;
+    place->is_settled = move->is_settled;
+}
+
+/* Its step is done again: the same one, in another attempt if anybody has had it. */
+static void step_keep(struct token_row *place, uint32_t number, const struct step_row *step)
+{
+    place->state = TOKEN_STEP;
+    place->step = number;
+    place->awaited = *step;
+    place->awaited.state = STEP_HELD;
+    place->awaited.has_row = true;
+    place->awaited.attempt += step_was_out(step);
+    place->awaited.losses = 0;
+    place->awaited.ready_us = 0;
+    place->awaited.queued = bytes_of(NULL, 0);
+}
+
+static void place_keep(const struct decide *decide, const struct token *token, bool has_failed,
+                       struct token_row *place)
+{
+    *place = token->row;
+    place->timer = place->incident = 0;
+    if (token->move.kind != MOVE_NONE)
+        move_keep(place, &token->move);
+    else if (has_failed && token->over != NULL)
+        step_keep(place, decide->fault.step, token->over);
+    else if (token->row.state == TOKEN_STEP)
+        step_keep(place, token->row.step, &token->row.awaited);
+    else if (token->row.state == TOKEN_STOPPED)
+        place->state = token->row.task == 0 ? TOKEN_RETRY : TOKEN_ENTER;
+}
+
+/* A task that could not begin has a frame all the same. */
+static bool has_begun(const struct token *token)
+{
+    return token->move.kind != MOVE_ENTER || wf_token_top(token)->task != token->move.task;
+}
+
+static enum pawl_error frames_keep(struct decide *decide, const struct token *token,
+                                   struct list *frames_out)
+{
+    const size_t count = token->frame_count - !has_begun(token);
+    struct task_frame *frames = arena_room(decide->arena, count * sizeof *frames);
+    if (frames == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < count; i++) {
+        frames[i] = token->frames[i];
+        frames[i].timeout_timer = frames[i].attempt_timer = 0;
+    }
+    *frames_out = (struct list){frames, count};
+    return PAWL_OK;
+}
+
+enum pawl_error wf_failure_note(struct decide *decide, struct run *run, const struct token *token)
+{
+    size_t count = 0;
+    for (const struct token *each = run->tokens; each != NULL; each = each->next)
+        count++;
+    struct token_row *places = arena_room(decide->arena, count * sizeof *places);
+    if (places == NULL)
+        return PAWL_E_NO_MEMORY;
+    run->failed = (struct list){places, count};
+    for (const struct token *each = run->tokens; each != NULL; each = each->next, places++) {
+        place_keep(decide, each, each == token, places);
+        TRY(frames_keep(decide, each, &places->frames));
+    }
+    return PAWL_OK;
+}

@@ -1,0 +1,105 @@
+#include "workflow/run/state/retention.h"
+
+#include "proto/messages/peer_messages.h"
+
+/* A definition's own rule, or that of all others; NULL: there is none. */
+static const struct retention_rule *rule_of(const struct retention_row *row,
+                                            struct bytes definition)
+{
+    const struct retention_rule *rules = row->rules.elements, *usual = NULL;
+    for (size_t i = 0; i < row->rules.count; i++) {
+        if (bytes_equal(rules[i].definition, definition))
+            return &rules[i];
+        if (rules[i].definition.size == 0)
+            usual = &rules[i];
+    }
+    return usual;
+}
+
+enum pawl_error wf_retention_get(struct decide *decide, struct bytes namespace_name,
+                                 struct retention_row *row_out)
+{
+    struct retention_row row;
+    const enum pawl_error error = changes_get_row(&decide->changes, TABLE_RETENTION, namespace_name,
+                                                  &schema_retention_row, &row);
+    if (error == PAWL_E_NOT_FOUND)
+        row = (struct retention_row){.is_in_force = true};
+    else
+        TRY(error);
+    *row_out = row;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_retention_forgot(struct decide *decide, struct bytes namespace_name,
+                                    uint64_t index)
+{
+    struct retention_row row;
+    if (decide->context->level < LEVEL_EVENTS || WF_MUTANT(GAP_UNTOLD))
+        return PAWL_OK;
+    TRY(wf_retention_get(decide, namespace_name, &row));
+    if (row.forgotten_index >= index)
+        return PAWL_OK;
+    row.forgotten_index = index;
+    return changes_put_row(&decide->changes, TABLE_RETENTION,
+                           arena_copy(decide->arena, namespace_name), &schema_retention_row, &row,
+                           false);
+}
+
+uint64_t wf_retention_ends_us(const struct retention_row *row, struct bytes definition,
+                              uint64_t ended_us)
+{
+    const struct retention_rule *rule = rule_of(row, definition);
+    return rule != NULL && rule->keep_us != 0 ? ended_us + rule->keep_us : UINT64_MAX;
+}
+
+enum pawl_error wf_kept_until(struct decide *decide, const struct run_row *row,
+                              uint64_t *until_us_out)
+{
+    struct retention_row retention;
+    const enum pawl_error error = changes_get_row(
+        &decide->changes, TABLE_RETENTION, row->namespace_name, &schema_retention_row, &retention);
+    *until_us_out = UINT64_MAX;
+    if (error == PAWL_E_NOT_FOUND)
+        return PAWL_OK;
+    TRY(error);
+    *until_us_out = wf_retention_ends_us(&retention, row->definition, row->ended_us);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_expiry_put(struct decide *decide, struct id128 run, uint64_t until_us)
+{
+    if (until_us == UINT64_MAX)
+        return PAWL_OK;
+    return changes_put(&decide->changes, TABLE_EXPIRY, key_expiry(decide->arena, until_us, run),
+                       bytes_of("", 0));
+}
+
+void wf_retention_rule_pack(struct buffer *out, const struct retention_rule *rule)
+{
+    pack_text(out, "definition");
+    if (rule->definition.size > 0)
+        pack_string(out, rule->definition);
+    else
+        pack_null(out);
+    pack_text(out, "keepSeconds");
+    if (rule->keep_us != 0)
+        pack_integer(out, (int64_t)(rule->keep_us / 1000000));
+    else
+        pack_null(out);
+}
+
+void wf_retention_pack(struct buffer *out, struct bytes namespace_name,
+                       const struct retention_row *row)
+{
+    const struct retention_rule *rules = row->rules.elements;
+    pack_map(out, 3);
+    pack_pair_string(out, "namespace", namespace_name);
+    pack_text(out, "rules");
+    pack_array(out, (uint32_t)row->rules.count);
+    for (size_t i = 0; i < row->rules.count; i++) {
+        pack_map(out, 2);
+        wf_retention_rule_pack(out, &rules[i]);
+    }
+    pack_text(out, "inForce");
+    pack_bool(out, row->is_in_force);
+}

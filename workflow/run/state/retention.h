@@ -1,0 +1,29 @@
+/* How long a run is kept that has ended: by the rules of its namespace. Without any, for ever. */
+#ifndef PAWL_WORKFLOW_RUN_RETENTION_H
+#define PAWL_WORKFLOW_RUN_RETENTION_H
+
+#include "workflow/run/decision/decide.h"
+
+/* The rules of a namespace; without any there are none to tell. */
+MUST_USE enum pawl_error wf_retention_get(struct decide *decide, struct bytes namespace_name,
+                                          struct retention_row *row_out);
+/* A run is deleted, whose newest event is in that entry: who follows events (query/events.c) is
+ * told up to where some may be missing. */
+MUST_USE enum pawl_error wf_retention_forgot(struct decide *decide, struct bytes namespace_name,
+                                             uint64_t index);
+/* Until when, by these rules; UINT64_MAX: for ever. */
+uint64_t wf_retention_ends_us(const struct retention_row *row, struct bytes definition,
+                              uint64_t ended_us);
+/* The same of a run that has ended, by the rules of now. */
+MUST_USE enum pawl_error wf_kept_until(struct decide *decide, const struct run_row *row,
+                                       uint64_t *until_us_out);
+/* The run is looked at again then; UINT64_MAX: never. */
+MUST_USE enum pawl_error wf_expiry_put(struct decide *decide, struct id128 run, uint64_t until_us);
+/* {namespace, rules: [{definition, keepSeconds}], inForce}; definition null: all others;
+ * keepSeconds null: for ever. */
+void wf_retention_pack(struct buffer *out, struct bytes namespace_name,
+                       const struct retention_row *row);
+/* What that has of one rule: 2 pairs. */
+void wf_retention_rule_pack(struct buffer *out, const struct retention_rule *rule);
+
+#endif

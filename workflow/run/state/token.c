@@ -1,0 +1,115 @@
+#include "workflow/run/state/token.h"
+
+#include <assert.h>
+
+#include "proto/base/array.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/run.h"
+#include "workflow/run/state/listening.h"
+
+void wf_token_enter(struct token *token, uint32_t task, uint32_t value)
+{
+    token->move = (struct move){.kind = MOVE_ENTER, .task = task, .value = value};
+}
+
+void wf_token_leave(struct token *token, uint32_t value, struct flow flow)
+{
+    token->move = (struct move){.kind = MOVE_LEAVE, .value = value, .flow = flow};
+}
+
+void wf_token_resume(struct token *token, uint32_t value)
+{
+    token->move = (struct move){.kind = MOVE_RESUME, .value = value};
+}
+
+void wf_token_wait(struct token *token, enum token_state state)
+{
+    token->row.state = (uint8_t)state;
+    token->move = (struct move){.kind = MOVE_NONE};
+}
+
+enum pawl_error wf_token_wait_until(struct decide *decide, struct run *run, struct token *token,
+                                    enum timer_kind kind, uint64_t due_us)
+{
+    static const enum token_state states[] = {
+        [TIMER_WAIT] = TOKEN_WAIT, [TIMER_RETRY] = TOKEN_RETRY, [TIMER_CONTINUE] = TOKEN_ENTER};
+    wf_token_wait(token, states[kind]);
+    token->row.due_us = due_us;
+    return wf_timer_set(decide, run, kind, due_us, &token->row.timer);
+}
+
+enum pawl_error wf_token_split(struct decide *decide, struct token *token, struct token **other_out)
+{
+    const size_t bytes = token->frame_count * sizeof *token->frames;
+    struct token *other = ARENA_NEW(decide->arena, struct token);
+    struct task_frame *frames = arena_room(decide->arena, bytes);
+    if (other == NULL || frames == NULL)
+        return PAWL_E_NO_MEMORY;
+    memcpy(frames, token->frames, bytes);
+    *other = (struct token){.frames = frames,
+                            .frame_count = token->frame_count,
+                            .frame_capacity = token->frame_count,
+                            .next = token->next};
+    token->next = other;
+    *other_out = other;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_frame_push(struct decide *decide, const struct run *run, struct token *token,
+                              uint32_t task, uint32_t value)
+{
+    assert(token->frame_count < FRAMES_MAX);
+    if (!ARENA_RESERVE(decide->arena, &token->frames, &token->frame_capacity,
+                       token->frame_count + 1))
+        return PAWL_E_NO_MEMORY;
+    token->frames[token->frame_count++] = (struct task_frame){.task = task,
+                                                              .raw_input = value,
+                                                              .input = value,
+                                                              .started_us = decide->begun_us,
+                                                              .undo_mark = run->row.undo_last};
+    return PAWL_OK;
+}
+
+enum pawl_error wf_frame_timers_clear(struct decide *decide, const struct run *run,
+                                      struct task_frame *frame)
+{
+    TRY(wf_timer_clear(decide, run, &frame->timeout_us, &frame->timeout_timer));
+    return wf_timer_clear(decide, run, &frame->attempt_us, &frame->attempt_timer);
+}
+
+enum pawl_error wf_frame_pop(struct decide *decide, const struct run *run, struct token *token)
+{
+    TRY(wf_frame_timers_clear(decide, run, wf_token_top(token)));
+    TRY(wf_listening_end(decide, run, wf_token_top(token)));
+    token->frame_count--;
+    return PAWL_OK;
+}
+
+uint32_t *wf_token_context(struct run *run, const struct token *token,
+                           const struct task_frame *frame)
+{
+    uint32_t *context = &run->row.context;
+    for (uint32_t i = 0; i < token->frame_count && &token->frames[i] != frame; i++)
+        if (wf_run_task(run, &token->frames[i])->kind->has_branches)
+            context = &token->frames[i].context;
+    return context;
+}
+
+uint32_t wf_frames_shared(const struct token *a, const struct token *b)
+{
+    uint32_t count = 0;
+    while (count < a->frame_count && count < b->frame_count &&
+           a->frames[count].task == b->frames[count].task)
+        count++;
+    return count;
+}
+
+const struct task_frame *wf_frame_shared(const struct run *run, const struct token *token,
+                                         uint32_t depth)
+{
+    for (const struct token *other = run->tokens; other != token; other = other->next)
+        if (wf_frames_shared(other, token) > depth)
+            return &other->frames[depth];
+    return NULL;
+}

@@ -1,0 +1,80 @@
+/* A token: one place where a run is. It has a frame for each task that has begun there and not
+ * ended, outermost first; the first is the workflow itself.
+ *
+ * Tokens of a run that are inside the same tasks each have the frames of these. They share them as
+ * far as their tasks are the same from the outermost on; a task ends with everybody inside it. */
+#ifndef PAWL_WORKFLOW_RUN_TOKEN_H
+#define PAWL_WORKFLOW_RUN_TOKEN_H
+
+#include "workflow/definition/task.h"
+#include "workflow/run/decision/decide.h"
+
+enum { FRAMES_MAX = TASK_DEPTH_MAX + 2 };
+
+struct run;
+
+enum move_kind {
+    MOVE_NONE,   /* the token waits, or has ended */
+    MOVE_ENTER,  /* begin `task` with `value` */
+    MOVE_LEAVE,  /* the innermost task is done with `value`; then `flow` */
+    MOVE_RESUME, /* what it waited for has come, or its list has ended, with `value` */
+};
+struct move {
+    enum move_kind kind;
+    uint32_t task;
+    uint32_t value;
+    struct flow flow;
+    bool is_settled; /* how to undo it is noted already, or need not be */
+};
+
+struct token {
+    struct token_row row;      /* its frames stand here only at the end */
+    struct task_frame *frames; /* frame_count of frame_capacity */
+    size_t frame_capacity;
+    uint32_t frame_count;
+    struct move move;
+    const struct step_row *over; /* the step it waited for, ended without a result; NULL: none */
+    bool may_have_run;           /* its step, which may run at most once: its run had failed */
+    struct token *next;          /* of the run */
+};
+
+static inline struct task_frame *wf_token_top(const struct token *token)
+{
+    return &token->frames[token->frame_count - 1];
+}
+
+/* The token's next move. */
+void wf_token_enter(struct token *token, uint32_t task, uint32_t value);
+void wf_token_leave(struct token *token, uint32_t value, struct flow flow);
+/* The output of its step has come, or its input after a time. */
+void wf_token_resume(struct token *token, uint32_t value);
+/* None: it waits for what the state says. */
+void wf_token_wait(struct token *token, enum token_state state);
+/* It waits for a timer of its own: TIMER_WAIT, TIMER_RETRY or TIMER_CONTINUE. */
+MUST_USE enum pawl_error wf_token_wait_until(struct decide *decide, struct run *run,
+                                             struct token *token, enum timer_kind kind,
+                                             uint64_t due_us);
+/* Another token where this one is, behind it in the run. */
+MUST_USE enum pawl_error wf_token_split(struct decide *decide, struct token *token,
+                                        struct token **other_out);
+/* A task begins with a value. */
+MUST_USE enum pawl_error wf_frame_push(struct decide *decide, const struct run *run,
+                                       struct token *token, uint32_t task, uint32_t value);
+/* The limits of the task, and of its attempt, no longer count. */
+MUST_USE enum pawl_error wf_frame_timers_clear(struct decide *decide, const struct run *run,
+                                               struct task_frame *frame);
+/* The innermost task ends, and its timers with it. */
+MUST_USE enum pawl_error wf_frame_pop(struct decide *decide, const struct run *run,
+                                      struct token *token);
+/* The number of what is $context at a frame of the token (NULL: inside of all): the run's, or that
+ * of the branch. */
+uint32_t *wf_token_context(struct run *run, const struct token *token,
+                           const struct task_frame *frame);
+/* Tokens share the limits of the tasks that they are both in: the frame of a token before this one
+ * that shares it; NULL: none does. */
+const struct task_frame *wf_frame_shared(const struct run *run, const struct token *token,
+                                         uint32_t depth);
+/* How many frames two tokens of a run share. */
+uint32_t wf_frames_shared(const struct token *a, const struct token *b);
+
+#endif

@@ -1,0 +1,200 @@
+#include "workflow/run/state/value.h"
+
+#include "proto/base/array.h"
+#include "workflow/run/decision/decision.h"
+
+#define VALUE_INLINED_BYTES_MAX 1024 /* of a value in a header */
+
+enum pawl_error wf_values_open(struct decide *decide, struct run *run)
+{
+    const struct live_value *live = run->row.values.elements;
+    run->slot_count = run->slot_capacity = run->row.values.count;
+    run->slots = arena_room(decide->arena, run->slot_count * sizeof *run->slots);
+    if (run->slots == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < run->slot_count; i++) {
+        bool is_inlined = live[i].inlined.size > 0;
+        run->slots[i] = (struct slot){.number = live[i].number,
+                                      .value = {live[i].inlined.data, live[i].size},
+                                      .is_stored = !is_inlined,
+                                      .is_inlined = is_inlined,
+                                      .is_lasting = live[i].is_lasting};
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t number,
+                             struct bytes *value_out)
+{
+    *value_out = value_null;
+    if (number == 0)
+        return PAWL_OK;
+    for (size_t i = 0; i < run->slot_count; i++) {
+        struct slot *slot = &run->slots[i];
+        if (slot->number != number)
+            continue;
+        if (slot->value.data == NULL)
+            TRY(changes_get(&decide->changes, TABLE_VALUE,
+                            key_run_number(decide->arena, run->id, number), &slot->value));
+        *value_out = slot->value;
+        return PAWL_OK;
+    }
+    return PAWL_E_CORRUPT;
+}
+
+enum pawl_error wf_value_element(struct decide *decide, struct run *run, uint32_t number,
+                                 uint32_t at, struct bytes *element_out)
+{
+    struct slot *slot = run->slots;
+    struct bytes array, element;
+    if (number == 0)
+        return wf_value_get(decide, run, number, element_out);
+    TRY(wf_value_get(decide, run, number, &array));
+    while (slot->number != number)
+        slot++;
+    if (slot->element_bytes == 0 || slot->element_at != at) {
+        struct value_cursor cursor = {array.data + at, array.data + array.size};
+        TRY(value_take(&cursor, &element));
+        slot->element_at = at;
+        slot->element_bytes = (uint32_t)element.size;
+    }
+    *element_out = bytes_of(array.data + at, slot->element_bytes);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_value_add(struct decide *decide, struct run *run, struct bytes value,
+                             uint32_t *number_out)
+{
+    if (!ARENA_RESERVE(decide->arena, &run->slots, &run->slot_capacity, run->slot_count + 1))
+        return PAWL_E_NO_MEMORY;
+    *number_out = ++run->row.value_last;
+    run->slots[run->slot_count++] = (struct slot){.number = *number_out, .value = value};
+    return PAWL_OK;
+}
+
+enum pawl_error wf_value_receive(struct decide *decide, struct run *run, struct bytes value,
+                                 uint32_t *number_out)
+{
+    TRY(wf_value_add(decide, run, value, number_out));
+    run->slots[run->slot_count - 1].is_lasting = value.size > VALUE_REPEATED_BYTES_MAX;
+    return PAWL_OK;
+}
+
+uint32_t wf_value_lasting(const struct run *run, struct bytes value)
+{
+    for (size_t i = 0; i < run->slot_count; i++) {
+        const struct slot *slot = &run->slots[i];
+        if (slot->is_lasting && slot->value.data != NULL && bytes_equal(slot->value, value))
+            return slot->number;
+    }
+    return 0;
+}
+
+static bool token_names(const struct token_row *row, const struct task_frame *frames,
+                        size_t frame_count, uint32_t number)
+{
+    if (number == row->value || number == row->awaited.arguments_value)
+        return true;
+    for (size_t i = 0; i < frame_count; i++) {
+        const struct task_frame *frame = &frames[i];
+        if (number == frame->raw_input || number == frame->input || number == frame->error ||
+            number == frame->items || number == frame->context)
+            return true;
+    }
+    return false;
+}
+
+static bool is_named(const struct run *run, uint32_t number)
+{
+    const struct run_row *row = &run->row;
+    if (number == row->input || number == row->context || number == row->result ||
+        number == row->names)
+        return true;
+    const struct pending_event *arrivals = row->arrivals.elements;
+    for (size_t i = 0; i < row->arrivals.count; i++)
+        if (number == arrivals[i].value)
+            return true;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        if (number == token->move.value ||
+            token_names(&token->row, token->frames, token->frame_count, number))
+            return true;
+    const struct token_row *failed = run->failed.elements;
+    for (size_t i = 0; i < run->failed.count && !run_status_is_open(row->status); i++)
+        if (token_names(&failed[i], failed[i].frames.elements, failed[i].frames.count, number))
+            return true;
+    return false;
+}
+
+struct values_bytes wf_values_sweep(struct run *run)
+{
+    struct values_bytes bytes = {0, 0};
+    size_t kept = 0;
+    for (size_t i = 0; i < run->slot_count; i++) {
+        const struct slot slot = run->slots[i];
+        bool is_kept = is_named(run, slot.number);
+        if (is_kept)
+            bytes.live += slot.value.size;
+        if ((is_kept || slot.is_lasting) && !slot.is_stored)
+            bytes.unsaved += slot.value.size;
+        if (is_kept || slot.is_stored != slot.is_lasting) /* has a row to delete, or to get */
+            run->slots[kept++] = slot;
+    }
+    run->slot_count = kept;
+    return bytes;
+}
+
+/* A value may point into the view or into a definition, its row must not. */
+static enum pawl_error value_store(struct decide *decide, struct run *run, struct bytes key,
+                                   struct bytes value)
+{
+    struct bytes copy = arena_copy(decide->arena, value);
+    if (copy.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    run->row.stored_bytes += value.size;
+    return changes_put_new(&decide->changes, TABLE_VALUE, key, copy);
+}
+
+/* An earlier release may have stored it without counting it. */
+static enum pawl_error value_drop(struct decide *decide, struct run *run, struct bytes key,
+                                  size_t bytes)
+{
+    run->row.stored_bytes -= bytes < run->row.stored_bytes ? bytes : run->row.stored_bytes;
+    return changes_delete(&decide->changes, TABLE_VALUE, key);
+}
+
+/* A small result needs no row: the header of a run that has ended is hardly written again. */
+static bool is_for_header(const struct run *run, const struct slot *slot)
+{
+    return slot->is_inlined || (!slot->is_stored && !run_status_is_open(run->row.status) &&
+                                slot->value.size <= VALUE_INLINED_BYTES_MAX);
+}
+
+enum pawl_error wf_values_finish(struct decide *decide, struct run *run)
+{
+    struct live_value *live = arena_room(decide->arena, run->slot_count * sizeof *live);
+    if (live == NULL)
+        return PAWL_E_NO_MEMORY;
+    size_t kept = 0;
+    for (size_t i = 0; i < run->slot_count; i++) {
+        struct slot *slot = &run->slots[i];
+        struct bytes key = key_run_number(decide->arena, run->id, slot->number);
+        bool is_kept = is_named(run, slot->number);
+        slot->is_inlined = is_kept && is_for_header(run, slot);
+        if ((is_kept || slot->is_lasting) && !slot->is_stored && !slot->is_inlined)
+            TRY(value_store(decide, run, key, slot->value));
+        if (!is_kept && slot->is_stored && !slot->is_lasting)
+            TRY(value_drop(decide, run, key, slot->value.size));
+        slot->is_stored = !slot->is_inlined;
+        if (!is_kept)
+            continue;
+        live[kept] = (struct live_value){.number = slot->number,
+                                         .size = (uint32_t)slot->value.size,
+                                         .is_lasting = slot->is_lasting};
+        if (slot->is_inlined)
+            live[kept].inlined = slot->value;
+        run->slots[kept++] = *slot;
+    }
+    run->slot_count = kept;
+    run->row.values = (struct list){live, kept};
+    return PAWL_OK;
+}

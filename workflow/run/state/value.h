@@ -1,0 +1,45 @@
+/* The values of a run: inputs, outputs, faults and its context, by their numbers. */
+#ifndef PAWL_WORKFLOW_RUN_VALUE_H
+#define PAWL_WORKFLOW_RUN_VALUE_H
+
+#include "workflow/run/eval/run.h"
+
+struct slot {
+    uint32_t number;
+    uint32_t element_at; /* where the one begins that was asked for last */
+    struct bytes value;
+    uint32_t element_bytes; /* of that one; 0: none was */
+    bool is_stored;         /* has a row already */
+    bool is_inlined;        /* is in the header, and has none */
+    bool is_lasting;        /* its row stays, whether anything but the journal names it or not */
+};
+
+/* Bytes of a value; number 0 is null. */
+MUST_USE enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t number,
+                                      struct bytes *value_out);
+/* The element of an array that begins at that byte. Its end is looked for once, however many
+ * expressions name it. */
+MUST_USE enum pawl_error wf_value_element(struct decide *decide, struct run *run, uint32_t number,
+                                          uint32_t at, struct bytes *element_out);
+MUST_USE enum pawl_error wf_value_add(struct decide *decide, struct run *run, struct bytes value,
+                                      uint32_t *number_out);
+/* The same for the input and what steps return. One that is large is written once: it lasts, and
+ * the journal and the arguments of steps name it. */
+MUST_USE enum pawl_error wf_value_receive(struct decide *decide, struct run *run,
+                                          struct bytes value, uint32_t *number_out);
+/* The lasting value that has these bytes; 0: none is known. */
+uint32_t wf_value_lasting(const struct run *run, struct bytes value);
+
+/* What the header of a run that is loaded knows of its values; their bytes come when they are asked
+ * for. */
+MUST_USE enum pawl_error wf_values_open(struct decide *decide, struct run *run);
+/* Forget values that nothing names; returns the bytes of the others, and of those among them that
+ * have no row yet. */
+struct values_bytes {
+    size_t live, unsaved;
+};
+struct values_bytes wf_values_sweep(struct run *run);
+/* Named values and those that last get rows, the rows of the others go. */
+MUST_USE enum pawl_error wf_values_finish(struct decide *decide, struct run *run);
+
+#endif

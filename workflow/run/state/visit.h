@@ -1,0 +1,18 @@
+/* Visits: what makes two attempts of a step the same piece of work, and two rounds of a loop
+ * different ones. */
+#ifndef PAWL_WORKFLOW_RUN_VISIT_H
+#define PAWL_WORKFLOW_RUN_VISIT_H
+
+#include "workflow/run/eval/run.h"
+
+/* Which visit of the innermost task this is, as text. */
+MUST_USE enum pawl_error wf_visit(struct decide *decide, const struct run *run,
+                                  const struct token *token, struct bytes *visit_out);
+/* That of the task around it, as long as this lasts: what is undone meanwhile is not counted. */
+MUST_USE enum pawl_error wf_visit_around(struct decide *decide, const struct run *run,
+                                         const struct token *token, struct bytes *visit_out);
+/* "<run>/<name of the task>/<visit>", with "/undo" behind it for a compensation. */
+MUST_USE enum pawl_error wf_idempotency_key(struct arena *arena, struct id128 run,
+                                            const struct step_row *step, struct bytes *key_out);
+
+#endif

@@ -1,0 +1,110 @@
+#include "workflow/run/throttle/declared.h"
+
+#include "workflow/definition/limit.h"
+#include "workflow/definition/node.h"
+
+static void rules_replace(struct limit *limit, struct limit rules)
+{
+    rules.whole.is_paused = limit->whole.is_paused;
+    rules.paused = limit->paused;
+    rules.shut_us = limit->shut_us;
+    rules.declared = limit->declared;
+    *limit = rules;
+}
+
+enum pawl_error wf_rules_take(struct decide *decide, struct bytes document, struct limit *limit)
+{
+    struct limit rules;
+    TRY(limit_read(document, decide->arena, &rules, &decide->decision->diag));
+    rules_replace(limit, rules);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_rules_take_declared(struct decide *decide, struct limit *limit)
+{
+    const struct limit_declared *declared = limit->declared.elements;
+    struct limit rules;
+    if (limit->declared.count == 0)
+        return wf_rules_take(decide, value_empty_map, limit);
+    const struct limit_declared *last = &declared[limit->declared.count - 1];
+    TRY(limit_load(last->document, decide->arena, &rules, &decide->decision->diag));
+    rules.by = last->definition;
+    rules_replace(limit, rules);
+    return PAWL_OK;
+}
+
+bool wf_rules_are_of_person(const struct limit *limit)
+{
+    return limit->by.size == 0 &&
+           (limit->declared.count > 0 || !bytes_equal(limit->document, value_empty_map));
+}
+
+/* document empty: it says nothing of the type any more. */
+static enum pawl_error type_declare(struct decide *decide, const struct definition *definition,
+                                    struct bytes type, struct bytes document)
+{
+    uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
+    struct limit_declared after[LIMIT_DECLARED_MAX + 1];
+    struct queues queues;
+    size_t count = 0;
+    TRY(wf_queues_open(decide, step_type_name(definition->namespace_name, type, room), &queues));
+    const struct limit_declared *before = queues.limit.declared.elements;
+    const bool is_overruled = wf_rules_are_of_person(&queues.limit);
+    for (size_t i = 0; i < queues.limit.declared.count && count < LIMIT_DECLARED_MAX; i++)
+        if (!bytes_equal(before[i].definition, definition->name))
+            after[count++] = before[i];
+    if (document.size > 0)
+        after[count++] = (struct limit_declared){definition->name, document};
+    if (count > LIMIT_DECLARED_MAX)
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "%d definitions declare limits of '%.*s' already, which hold for this one "
+                         "too: leave them out here",
+                         LIMIT_DECLARED_MAX, TEXT_OF(type));
+    queues.limit.declared = (struct list){after, count};
+    if (!is_overruled)
+        TRY(wf_rules_take_declared(decide, &queues.limit));
+    return wf_queues_change(decide, &queues);
+}
+
+enum pawl_error wf_limits_declare(struct decide *decide, const struct definition *definition,
+                                  struct bytes before)
+{
+    const struct bytes limits = limits_declared(definition->value);
+    struct definition_row row = {.value = value_empty_map};
+    struct node_pair pair;
+    if (before.size > 0)
+        TRY(changes_get_row(
+            &decide->changes, TABLE_DEFINITION,
+            key_definition(decide->arena, definition->namespace_name, definition->name, before),
+            &schema_definition_row, &row));
+    for (struct node_pairs pairs = node_pairs_of(limits_declared(row.value));
+         node_pair_next(&pairs, &pair);)
+        if (!value_map_get(limits, pair.key, &pair.value))
+            TRY(type_declare(decide, definition, pair.key, bytes_of(NULL, 0)));
+    for (struct node_pairs pairs = node_pairs_of(limits); node_pair_next(&pairs, &pair);)
+        TRY(type_declare(decide, definition, pair.key, pair.value));
+    return PAWL_OK;
+}
+
+enum pawl_error wf_limits_dissent(struct decide *decide, const struct definition *definition,
+                                  struct bytes type, struct bytes document,
+                                  struct pawl_diag *dissent_out)
+{
+    uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
+    struct queues queues;
+    TRY(wf_queues_open(decide, step_type_name(definition->namespace_name, type, room), &queues));
+    const struct limit_declared *declared = queues.limit.declared.elements;
+    *dissent_out = (struct pawl_diag){.text = ""};
+    if (wf_rules_are_of_person(&queues.limit))
+        return diag_fail(dissent_out, PAWL_OK,
+                         "a person has set the limits of '%.*s': those hold until 'pawl limit rm'",
+                         TEXT_OF(type));
+    for (size_t i = 0; i < queues.limit.declared.count; i++)
+        if (!bytes_equal(declared[i].definition, definition->name) &&
+            !bytes_equal(declared[i].document, document))
+            return diag_fail(dissent_out, PAWL_OK,
+                             "'%.*s' declares other limits of '%.*s'; those of '%.*s' hold for all",
+                             TEXT_OF(declared[i].definition), TEXT_OF(type),
+                             TEXT_OF(queues.limit.by));
+    return PAWL_OK;
+}
