@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "workflow/definition/task.h"
+#include "workflow/definition/clauses/task.h"
 #include "workflow/engine.h"
 #include "workflow/gate/gate.h"
 #include "workflow/rows/attribute.h"

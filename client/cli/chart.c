@@ -4,7 +4,7 @@
 #include "client/cli/lint.h"
 #include "client/cli/print.h"
 #include "proto/value/value.h"
-#include "workflow/definition/chart.h"
+#include "workflow/definition/analysis/chart.h"
 #include "workflow/definition/definition.h"
 
 enum exit_code chart_run(const struct arguments *arguments)

@@ -4,8 +4,8 @@
 #include "client/cli/lint.h"
 #include "client/cli/print.h"
 #include "proto/value/value.h"
+#include "workflow/definition/analysis/difference.h"
 #include "workflow/definition/definition.h"
-#include "workflow/definition/difference.h"
 
 static bool is_empty(struct bytes list)
 {

@@ -8,7 +8,7 @@
 #include "proto/base/limits.h"
 #include "proto/text/json.h"
 #include "proto/text/yaml.h"
-#include "workflow/definition/node.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/tasks/kinds.h"
 
 enum { FUNCTIONS_MAX = 64 };

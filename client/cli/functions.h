@@ -6,7 +6,7 @@
 
 #include "client/cli/command.h"
 #include "workflow/definition/definition.h"
-#include "workflow/definition/finding.h"
+#include "workflow/definition/read/finding.h"
 
 struct document {
     struct findings findings;      /* all that is wrong with it */

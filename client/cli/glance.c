@@ -5,7 +5,7 @@
 #include <time.h>
 
 #include "proto/base/array.h"
-#include "workflow/definition/node.h"
+#include "workflow/definition/read/node.h"
 
 static struct bytes at(struct bytes map, const char *key)
 {

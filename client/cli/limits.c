@@ -8,7 +8,7 @@
 #include "proto/base/limits.h"
 #include "proto/text/json.h"
 #include "proto/text/yaml.h"
-#include "workflow/definition/node.h"
+#include "workflow/definition/read/node.h"
 
 /* ---- what there is ---- */
 

@@ -5,7 +5,7 @@
 #include "client/cli/session.h"
 #include "client/cli/settings.h"
 #include "proto/text/json.h"
-#include "workflow/definition/node.h"
+#include "workflow/definition/read/node.h"
 
 enum { TEXT_BYTES = 64 };
 

@@ -3,7 +3,7 @@
 
 #include "client/cli/target.h"
 #include "proto/value/value.h"
-#include "workflow/definition/node.h"
+#include "workflow/definition/read/node.h"
 
 static void workers_print(struct bytes answer)
 {

@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "workflow/definition/definition.h"
-#include "workflow/definition/finding.h"
+#include "workflow/definition/read/finding.h"
 #include "workflow/tasks/kinds.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "workflow/definition/chart.h"
+#include "workflow/definition/analysis/chart.h"
 #include "workflow/definition/definition.h"
 #include "workflow/tasks/kinds.h"
 

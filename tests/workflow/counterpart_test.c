@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "proto/text/json.h"
-#include "workflow/definition/counterpart.h"
+#include "workflow/definition/analysis/counterpart.h"
 #include "workflow/tasks/kinds.h"
 
 static struct definition *read_version(const char *version, const char *tasks)

@@ -8,7 +8,7 @@
 /* cmocka needs those before it */
 #include <cmocka.h>
 
-#include "workflow/definition/cron.h"
+#include "workflow/time/cron.h"
 
 static int64_t seconds(const char *text)
 {

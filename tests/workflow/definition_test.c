@@ -8,8 +8,8 @@
 
 #include "proto/base/limits.h"
 #include "proto/text/yaml.h"
-#include "workflow/definition/finding.h"
-#include "workflow/definition/task.h"
+#include "workflow/definition/clauses/task.h"
+#include "workflow/definition/read/finding.h"
 #include "workflow/tasks/kinds.h"
 #include "world.h"
 

@@ -8,8 +8,8 @@
 #include <cmocka.h>
 
 #include "proto/text/json.h"
+#include "workflow/definition/analysis/difference.h"
 #include "workflow/definition/definition.h"
-#include "workflow/definition/difference.h"
 #include "workflow/tasks/kinds.h"
 #include "world.h"
 

@@ -18,7 +18,7 @@
 
 #include "proto/text/json.h"
 #include "workflow/definition/definition.h"
-#include "workflow/definition/problem.h"
+#include "workflow/definition/read/problem.h"
 #include "workflow/tasks/kinds.h"
 #include "world.h"
 

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "proto/text/json.h"
-#include "workflow/definition/limit.h"
+#include "workflow/definition/clauses/limit.h"
 
 static struct arena arena;
 

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "workflow/definition/definition.h"
-#include "workflow/definition/finding.h"
+#include "workflow/definition/read/finding.h"
 #include "workflow/tasks/kinds.h"
 
 #define HEAD "document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0' }\n"

@@ -8,13 +8,13 @@
 
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
-#include "workflow/definition/duration.h"
-#include "workflow/definition/problem.h"
-#include "workflow/definition/time.h"
-#include "workflow/definition/version.h"
+#include "workflow/definition/read/problem.h"
+#include "workflow/definition/read/version.h"
 #include "workflow/engine.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/retry.h"
+#include "workflow/time/duration.h"
+#include "workflow/time/time.h"
 
 static void test_duration_that_is_right_is_read_exactly(void **state)
 {

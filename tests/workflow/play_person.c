@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "play.h"
-#include "workflow/definition/task.h"
+#include "workflow/definition/clauses/task.h"
 #include "workflow/rows/changes.h"
 #include "workflow/run/eval/cache.h"
 

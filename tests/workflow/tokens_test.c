@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "proto/value/value.h"
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/run.h"
 #include "workflow/tasks/kinds.h"

@@ -1,2 +1,3 @@
 pawl_room(definition
-  ROOMS schema expression gate proto)
+  FOLDERS read clauses calls analysis .
+  ROOMS time schema expression gate proto)

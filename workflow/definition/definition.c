@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "workflow/definition/bundle.h"
-#include "workflow/definition/compile.h"
 #include "workflow/definition/document.h"
-#include "workflow/definition/finding.h"
+#include "workflow/definition/read/bundle.h"
+#include "workflow/definition/read/compile.h"
+#include "workflow/definition/read/finding.h"
 
 void definition_free(struct definition *definition)
 {

@@ -1,14 +1,14 @@
 #include "workflow/definition/document.h"
 
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/attribute.h"
-#include "workflow/definition/compile.h"
-#include "workflow/definition/connector.h"
-#include "workflow/definition/function.h"
-#include "workflow/definition/limit.h"
-#include "workflow/definition/priority.h"
-#include "workflow/definition/trap.h"
-#include "workflow/definition/version.h"
+#include "workflow/definition/analysis/trap.h"
+#include "workflow/definition/calls/connector.h"
+#include "workflow/definition/calls/function.h"
+#include "workflow/definition/clauses/limit.h"
+#include "workflow/definition/clauses/priority.h"
+#include "workflow/definition/read/attribute.h"
+#include "workflow/definition/read/compile.h"
+#include "workflow/definition/read/version.h"
 
 static bool is_alphanumeric(uint8_t c)
 {

@@ -11,7 +11,7 @@
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
 #include "proto/value/number.h"
-#include "workflow/definition/attribute.h"
+#include "workflow/definition/read/attribute.h"
 #include "workflow/filter/filter.h"
 #include "workflow/filter/moment.h"
 #include "workflow/filter/status.h"

@@ -1,7 +1,7 @@
 /* What the answers to reads are made of. */
 #include "workflow/query/answer.h"
 
-#include "workflow/definition/time.h"
+#include "workflow/time/time.h"
 
 void query_head_pack(struct buffer *out, const struct query_run *run)
 {

@@ -2,8 +2,8 @@
 #include "workflow/query/answer.h"
 #include "workflow/query/query.h"
 
-#include "workflow/definition/time.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/time/time.h"
 
 enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000 };
 

@@ -1,7 +1,7 @@
 /* Definitions: by name, and one in full. */
 #include "workflow/query/answer.h"
 
-#include "workflow/definition/time.h"
+#include "workflow/time/time.h"
 
 enum {
     PAGE_DEFAULT = 50,

@@ -1,6 +1,6 @@
 /* An event of the journal as answers tell it. */
-#include "workflow/definition/time.h"
 #include "workflow/query/answer.h"
+#include "workflow/time/time.h"
 
 enum pawl_error query_event_value(struct query *query, const struct query_run *run,
                                   struct journal_event *event)

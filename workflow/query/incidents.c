@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "workflow/definition/time.h"
 #include "workflow/query/answer.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/mutant.h"
+#include "workflow/time/time.h"
 
 enum {
     PAGE_DEFAULT = 50,

@@ -3,11 +3,11 @@
 #include <stdio.h>
 
 #include "proto/base/utf8.h"
-#include "workflow/definition/time.h"
 #include "workflow/dispatch/dispatch.h"
 #include "workflow/gate/gate.h"
 #include "workflow/query/answer.h"
 #include "workflow/run/throttle/queue.h"
+#include "workflow/time/time.h"
 
 enum {
     LIMITS_MAX = 200,  /* types in one answer */

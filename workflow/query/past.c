@@ -5,8 +5,8 @@
 
 #include "proto/base/array.h"
 #include "proto/base/suggestion.h"
-#include "workflow/definition/node.h"
-#include "workflow/definition/problem.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/definition/read/problem.h"
 #include "workflow/rows/past.h"
 
 struct search {

@@ -1,7 +1,7 @@
 /* Reads over a view: which run is meant, and which answer is wanted. */
 #include "workflow/query/query.h"
 
-#include "workflow/definition/problem.h"
+#include "workflow/definition/read/problem.h"
 #include "workflow/query/answer.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"

@@ -1,5 +1,5 @@
 /* Which definitions begin by themselves, and when next. */
-#include "workflow/definition/task.h"
+#include "workflow/definition/clauses/task.h"
 #include "workflow/query/answer.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/events/schedule_rows.h"

@@ -1,9 +1,9 @@
 /* One run in full. */
 #include "workflow/query/answer.h"
 
-#include "workflow/definition/task.h"
-#include "workflow/definition/time.h"
+#include "workflow/definition/clauses/task.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/time/time.h"
 
 enum { SHOWN_MAX = 200 }; /* the newest steps, and of what else a run has many */
 /* Past this, compensations are shown without what they will be called with. */

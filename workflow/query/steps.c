@@ -1,6 +1,6 @@
 /* Steps that wait for a worker: a line for each type. */
-#include "workflow/definition/time.h"
 #include "workflow/query/answer.h"
+#include "workflow/time/time.h"
 
 enum {
     TYPES_MAX = 1000,

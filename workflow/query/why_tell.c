@@ -5,8 +5,8 @@
 #include <stdio.h>
 
 #include "proto/base/utf8.h"
-#include "workflow/definition/connector.h"
-#include "workflow/definition/time.h"
+#include "workflow/definition/calls/connector.h"
+#include "workflow/time/time.h"
 
 enum {
     NAMED_MAX = 3,  /* workers in a sentence */

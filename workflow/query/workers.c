@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "workflow/definition/time.h"
+#include "workflow/time/time.h"
 
 bool worker_serves(const struct worker_seen *worker, struct bytes namespace_name, struct bytes type)
 {

@@ -2,9 +2,9 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/compile.h"
-#include "workflow/definition/function.h"
-#include "workflow/definition/priority.h"
+#include "workflow/definition/calls/function.h"
+#include "workflow/definition/clauses/priority.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/priority.h"
 #include "workflow/run/execute/step.h"

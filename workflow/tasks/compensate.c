@@ -2,7 +2,7 @@
 #include "workflow/run/execute/compensate.h"
 #include <assert.h>
 
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/tasks/kinds.h"
 
 /* The task of that name which this one stands in. */

@@ -1,5 +1,5 @@
 /* do: one task after the other. The workflow itself is such a list too. */
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/execute/advance.h"
 
 static enum pawl_error do_read(struct compile *compile, struct bytes node, struct task *task)

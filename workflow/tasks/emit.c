@@ -3,7 +3,7 @@
  * The id that it gets by itself names the visit of the task, like the idempotency key of a step: a
  * retry that repeats the task publishes nothing again. */
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"

@@ -11,7 +11,7 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/tasks/kinds.h"

@@ -6,7 +6,7 @@
  * there is none, the input of the task is.
  * 3. `while` is asked before each round, with its item, and what is not true ends the task.
  */
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"

@@ -1,6 +1,6 @@
 #include "workflow/tasks/foreach.h"
 
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"

@@ -10,7 +10,7 @@
  * 4. An error that leaves a branch is one of the fork, and ends the others.
  */
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/value.h"

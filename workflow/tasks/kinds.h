@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_TASKS_KINDS_H
 #define PAWL_WORKFLOW_TASKS_KINDS_H
 
-#include "workflow/definition/kind.h"
+#include "workflow/definition/clauses/kind.h"
 
 extern const struct task_kind *const task_kinds[];
 

@@ -11,8 +11,8 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/compile.h"
-#include "workflow/definition/event_strategy.h"
+#include "workflow/definition/clauses/event_strategy.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/listen.h"

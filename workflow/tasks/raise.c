@@ -1,5 +1,5 @@
 /* raise: fails with an error of the definition's own. */
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"
 

@@ -1,7 +1,7 @@
 /* run: something outside of the workflow. What stands under it chooses another kind for the task: a
  * program is a step of the type of that name, for a connector; a workflow is one of its own. */
-#include "workflow/definition/compile.h"
-#include "workflow/definition/connector.h"
+#include "workflow/definition/calls/connector.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/tasks/kinds.h"
 
 static enum pawl_error program_read(struct compile *compile, struct bytes node, struct task *task)

@@ -1,5 +1,5 @@
 /* set: a value put together from expressions. */
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/value.h"

@@ -2,9 +2,9 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/compile.h"
 #include "workflow/definition/document.h"
-#include "workflow/definition/version.h"
+#include "workflow/definition/read/compile.h"
+#include "workflow/definition/read/version.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/execute/child.h"

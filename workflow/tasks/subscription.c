@@ -8,7 +8,7 @@
  * 5. Its id is made like the key of its step, but of its own visit, which no message changes.
  */
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/evaluate.h"

@@ -1,5 +1,5 @@
 /* switch: the first case whose condition holds says where the flow goes on. */
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
 

@@ -2,7 +2,7 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"

@@ -1,7 +1,7 @@
 /* wait: for a time. */
 #include <assert.h>
 
-#include "workflow/definition/compile.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
 

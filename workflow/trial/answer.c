@@ -2,8 +2,8 @@
 
 #include "proto/base/array.h"
 #include "proto/text/json.h"
-#include "workflow/definition/node.h"
-#include "workflow/definition/task.h"
+#include "workflow/definition/clauses/task.h"
+#include "workflow/definition/read/node.h"
 
 /* All that wanted has: of maps these members, of anything else the same. */
 static bool value_has(struct bytes value, struct bytes wanted)

@@ -3,9 +3,9 @@
 #include <stdio.h>
 
 #include "proto/text/json.h"
-#include "workflow/definition/compile.h"
-#include "workflow/definition/duration.h"
-#include "workflow/definition/problem.h"
+#include "workflow/definition/read/compile.h"
+#include "workflow/definition/read/problem.h"
+#include "workflow/time/duration.h"
 
 enum { SHOWN_BYTES = 120 };
 

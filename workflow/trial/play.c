@@ -10,8 +10,8 @@
 
 #include "proto/base/array.h"
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/node.h"
-#include "workflow/definition/task.h"
+#include "workflow/definition/clauses/task.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/engine.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/shelf.h"

@@ -1,8 +1,8 @@
 #include "workflow/trial/scenario.h"
 
 #include "proto/text/yaml.h"
-#include "workflow/definition/compile.h"
-#include "workflow/definition/duration.h"
+#include "workflow/definition/read/compile.h"
+#include "workflow/time/duration.h"
 
 /* 2026-01-01T00:00:00Z, where a scenario does not say when it begins. */
 #define BEGIN_US (UINT64_C(1767225600) * 1000000)

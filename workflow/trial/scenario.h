@@ -9,8 +9,8 @@
 #define PAWL_WORKFLOW_TRIAL_SCENARIO_H
 
 #include "proto/messages/client_messages.h"
-#include "workflow/definition/finding.h"
-#include "workflow/definition/template.h"
+#include "workflow/definition/read/finding.h"
+#include "workflow/definition/read/template.h"
 
 struct definition;
 

@@ -1,8 +1,8 @@
 /* CMD_QUOTA: an administrator says what a namespace may use. CMD_CENSUS: what its older runs use is
  * added, range by range (rows/quota.h). */
 #include "proto/text/json.h"
-#include "workflow/definition/compile.h"
-#include "workflow/definition/limit.h"
+#include "workflow/definition/clauses/limit.h"
+#include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"

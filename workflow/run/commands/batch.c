@@ -4,7 +4,6 @@
 
 #include <stdio.h>
 
-#include "workflow/definition/time.h"
 #include "workflow/filter/filter.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -13,6 +12,7 @@
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/events/event.h"
+#include "workflow/time/time.h"
 
 enum {
     KEPT_MAX = 100, /* of one namespace; then the oldest that has ended goes */

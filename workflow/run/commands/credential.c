@@ -3,11 +3,11 @@
 #include "workflow/run/commands/credential.h"
 
 #include "proto/base/utf8.h"
-#include "workflow/definition/time.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/request.h"
+#include "workflow/time/time.h"
 
 enum { ROWS_PER_SCAN = 64 };
 

@@ -10,10 +10,10 @@
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/throttle/declared.h"
 
-#include "workflow/definition/connector.h"
-#include "workflow/definition/limit.h"
-#include "workflow/definition/node.h"
-#include "workflow/definition/version.h"
+#include "workflow/definition/calls/connector.h"
+#include "workflow/definition/clauses/limit.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/definition/read/version.h"
 
 static void warning_pack(struct buffer *buffer, const struct pawl_diag *diag)
 {

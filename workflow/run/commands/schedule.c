@@ -9,7 +9,6 @@
 #include "workflow/run/commands/schedule.h"
 
 #include "proto/base/utf8.h"
-#include "workflow/definition/time.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -22,6 +21,7 @@
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/schedule_events.h"
 #include "workflow/run/events/topics.h"
+#include "workflow/time/time.h"
 
 /* One in use: its row, and what its definition says. */
 struct plan {

@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_RUN_SCHEDULE_H
 #define PAWL_WORKFLOW_RUN_SCHEDULE_H
 
-#include "workflow/definition/task.h"
+#include "workflow/definition/clauses/task.h"
 #include "workflow/run/decision/decide.h"
 
 /* A definition is its newest release now: what it says of a schedule holds from now on. */

@@ -1,7 +1,7 @@
 /* CMD_LIMIT: a person says what limits the steps of a type. What waits goes on by the new rules at
  * once; steps that were out before a type had any limit do not count. */
 #include "proto/base/utf8.h"
-#include "workflow/definition/limit.h"
+#include "workflow/definition/clauses/limit.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"

@@ -4,7 +4,6 @@
 
 #include <stdio.h>
 
-#include "workflow/definition/time.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/forget.h"
 #include "workflow/run/decision/audit.h"
@@ -18,6 +17,7 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
+#include "workflow/time/time.h"
 
 static const struct act {
     const char *name;

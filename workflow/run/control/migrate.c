@@ -10,7 +10,7 @@
  * 4. Work keeps its idempotency key (name.c).
  */
 #include "proto/base/array.h"
-#include "workflow/definition/node.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/execute/child.h"

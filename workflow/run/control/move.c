@@ -1,7 +1,7 @@
 /* A run goes on at another task: one of a list that it is in. What it waits for is given up, and
  * what it has done stays done. Going back is a jump like that of a `then`: the tasks from there on
  * are another visit, and so is their work. */
-#include "workflow/definition/node.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/execute/ending.h"

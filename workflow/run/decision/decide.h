@@ -10,7 +10,7 @@
 #define PAWL_WORKFLOW_RUN_DECIDE_H
 
 #include "proto/base/limits.h"
-#include "workflow/definition/problem.h"
+#include "workflow/definition/read/problem.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/rows/state.h"

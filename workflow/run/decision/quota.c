@@ -1,8 +1,8 @@
 #include "workflow/run/decision/quota.h"
 
-#include "workflow/definition/time.h"
 #include "workflow/gate/gate.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/time/time.h"
 
 /* Each try of a start that waits is an entry: however many wait, there are few in a second. */
 enum { AGAIN_US_MIN = 1000000, AGAIN_APART_US = 20000 };

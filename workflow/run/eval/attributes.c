@@ -2,7 +2,7 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/attribute.h"
+#include "workflow/definition/read/attribute.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"

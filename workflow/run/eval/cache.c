@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "proto/base/array.h"
-#include "workflow/definition/task.h"
+#include "workflow/definition/clauses/task.h"
 #include "workflow/run/decision/command.h"
 
 struct cached {

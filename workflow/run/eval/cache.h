@@ -7,9 +7,9 @@
 #define PAWL_WORKFLOW_RUN_CACHE_H
 
 #include "workflow/definition/definition.h"
-#include "workflow/definition/zone.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/state.h"
+#include "workflow/time/zone.h"
 
 struct engine;
 

@@ -1,14 +1,14 @@
 #include "workflow/run/eval/evaluate.h"
 
 #include "proto/text/json.h"
-#include "workflow/definition/duration.h"
-#include "workflow/definition/node.h"
-#include "workflow/definition/time.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
 #include "workflow/schema/schema.h"
+#include "workflow/time/duration.h"
+#include "workflow/time/time.h"
 
 /* What $task tells of: in what an extension says, the extended task. */
 static const struct task_frame *frame_described(const struct run *run, const struct place *place)

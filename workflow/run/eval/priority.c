@@ -2,7 +2,7 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/priority.h"
+#include "workflow/definition/clauses/priority.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"

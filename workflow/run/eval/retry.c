@@ -5,8 +5,8 @@
  * the input. */
 #include "workflow/run/eval/retry.h"
 
-#include "workflow/definition/duration.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/time/duration.h"
 
 uint64_t wf_backoff_us(enum backoff_kind kind, uint64_t delay_us, double factor, uint64_t max_us,
                        uint32_t count)

@@ -1,12 +1,12 @@
 #include "workflow/run/events/event.h"
 
 #include "proto/text/json.h"
-#include "workflow/definition/node.h"
-#include "workflow/definition/time.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/time/time.h"
 
 /* ---- what an event is ---- */
 

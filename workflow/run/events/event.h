@@ -3,7 +3,7 @@
 #ifndef PAWL_WORKFLOW_RUN_EVENT_H
 #define PAWL_WORKFLOW_RUN_EVENT_H
 
-#include "workflow/definition/event_strategy.h"
+#include "workflow/definition/clauses/event_strategy.h"
 #include "workflow/rows/topic.h"
 #include "workflow/run/decision/decide.h"
 

@@ -1,8 +1,8 @@
 #include "workflow/run/events/schedule_rows.h"
 
-#include "workflow/definition/time.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/sum.h"
+#include "workflow/time/time.h"
 
 static struct bytes row_key(struct decide *decide, const struct schedule_place *place)
 {

@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_RUN_SCHEDULE_ROWS_H
 #define PAWL_WORKFLOW_RUN_SCHEDULE_ROWS_H
 
-#include "workflow/definition/schedule.h"
+#include "workflow/definition/clauses/schedule.h"
 #include "workflow/run/eval/run.h"
 
 /* Numbers in the keys of its timers. */

@@ -20,8 +20,8 @@
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/document.h"
-#include "workflow/definition/node.h"
-#include "workflow/definition/version.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/definition/read/version.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"

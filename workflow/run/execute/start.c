@@ -2,7 +2,7 @@
  * tasks. */
 #include "workflow/run/execute/start.h"
 #include "proto/base/utf8.h"
-#include "workflow/definition/version.h"
+#include "workflow/definition/read/version.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/commands.h"

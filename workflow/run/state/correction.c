@@ -1,6 +1,6 @@
 #include "workflow/run/state/correction.h"
 
-#include "workflow/definition/node.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/name.h"

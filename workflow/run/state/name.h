@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_RUN_NAME_H
 #define PAWL_WORKFLOW_RUN_NAME_H
 
-#include "workflow/definition/counterpart.h"
+#include "workflow/definition/analysis/counterpart.h"
 #include "workflow/run/eval/run.h"
 
 /* That of a task; pointer empty: the one that its place gives it. */

@@ -6,7 +6,7 @@
 #ifndef PAWL_WORKFLOW_RUN_TOKEN_H
 #define PAWL_WORKFLOW_RUN_TOKEN_H
 
-#include "workflow/definition/task.h"
+#include "workflow/definition/clauses/task.h"
 #include "workflow/run/decision/decide.h"
 
 enum { FRAMES_MAX = TASK_DEPTH_MAX + 2 };

@@ -1,7 +1,7 @@
 #include "workflow/run/throttle/declared.h"
 
-#include "workflow/definition/limit.h"
-#include "workflow/definition/node.h"
+#include "workflow/definition/clauses/limit.h"
+#include "workflow/definition/read/node.h"
 
 static void rules_replace(struct limit *limit, struct limit rules)
 {

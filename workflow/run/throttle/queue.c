@@ -1,11 +1,11 @@
 #include "workflow/run/throttle/queue.h"
 
-#include "workflow/definition/limit.h"
-#include "workflow/definition/time.h"
+#include "workflow/definition/clauses/limit.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/ask.h"
+#include "workflow/time/time.h"
 
 /* ---- rows ---- */
 

@@ -1,0 +1,278 @@
+#include "workflow/definition/analysis/counterpart.h"
+
+#include "workflow/definition/calls/connector.h"
+#include "workflow/definition/read/node.h"
+
+bool task_is_in_catch(const struct definition *definition, const struct task *task)
+{
+    const struct catch_spec *spec = definition->tasks[task->owner]->catch_spec;
+    return spec != NULL && spec->first != 0 && task->index >= spec->first;
+}
+
+/* Which of the lists of the task that it stands in. */
+static int list_number(const struct definition *definition, const struct task *task)
+{
+    const struct extension_spec *spec = definition->tasks[task->owner]->extension;
+    if (spec == NULL)
+        return task_is_in_catch(definition, task);
+    return task->index < spec->inner->index ? 0 : 1 + (task->index > spec->inner->index);
+}
+
+/* ---- what a person names ---- */
+
+/* 0: there is none, or several have the name. */
+static uint32_t task_find(const struct definition *definition, struct bytes wanted)
+{
+    uint32_t named = 0, named_count = 0;
+    for (uint32_t i = 1; i < definition->task_count; i++) {
+        if (bytes_equal(definition->tasks[i]->pointer, wanted))
+            return i;
+        if (definition->tasks[i]->extension == NULL &&
+            bytes_equal(definition->tasks[i]->name, wanted)) {
+            named = i;
+            named_count++;
+        }
+    }
+    return named_count == 1 ? named : 0;
+}
+
+static enum pawl_error task_want(const struct definition *definition, struct bytes node,
+                                 uint32_t *task_out, struct pawl_diag *diag)
+{
+    struct bytes wanted;
+    if (!value_string(node, &wanted))
+        return diag_fail(diag, PAWL_E_INVALID, "a task is mapped to something that is no text");
+    *task_out = task_find(definition, wanted);
+    if (*task_out != 0)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "version %.*s has no task '%.*s', or several of that name: say which by its "
+                     "place, as in /do/0/pay",
+                     (int)definition->version.size, (const char *)definition->version.data,
+                     TEXT_OF(wanted));
+}
+
+static enum pawl_error map_take(struct counterparts *found, struct bytes map,
+                                struct pawl_diag *diag)
+{
+    struct node_pair pair;
+    if (map.size == 0)
+        return PAWL_OK;
+    if (value_kind_of(map) != VALUE_MAP)
+        return diag_fail(diag, PAWL_E_INVALID, "what maps tasks to others is a map");
+    struct node_pairs pairs = node_pairs_of(map);
+    while (node_pair_next(&pairs, &pair)) {
+        uint32_t task, other;
+        TRY(task_want(found->from, pair.key_node, &task, diag));
+        TRY(task_want(found->to, pair.value, &other, diag));
+        if (found->there[task] != 0 || found->back[other] != 0)
+            return diag_fail(diag, PAWL_E_INVALID, "'%.*s' or '%.*s' is mapped twice",
+                             TEXT_OF(found->from->tasks[task]->pointer),
+                             TEXT_OF(found->to->tasks[other]->pointer));
+        found->there[task] = other;
+        found->back[other] = task;
+    }
+    return PAWL_OK;
+}
+
+/* ---- the others ---- */
+
+/* Of what stands there for a task, extensions around it included, the one like it. */
+static uint32_t layer_find(const struct task *there, const struct task *task)
+{
+    while (there->extension != NULL &&
+           (task->extension == NULL || !bytes_equal(there->extension->name, task->extension->name)))
+        there = there->extension->inner;
+    return (there->extension != NULL) == (task->extension != NULL) ? there->index : 0;
+}
+
+static uint32_t usual_find(const struct counterparts *found, const struct task *task)
+{
+    const struct definition *from = found->from, *to = found->to;
+    const struct task *outermost = task; /* of the extensions around it */
+    while (from->tasks[outermost->owner]->extension != NULL &&
+           from->tasks[outermost->owner]->extension->inner == outermost)
+        outermost = from->tasks[outermost->owner];
+    const uint32_t around = found->there[outermost->owner];
+    const int list = list_number(from, outermost);
+    if (outermost->owner != 0 && around == 0)
+        return 0;
+    for (uint32_t i = around + 1; i <= to->tasks[around]->last; i = to->tasks[i]->last + 1)
+        if (list_number(to, to->tasks[i]) == list && bytes_equal(to->tasks[i]->name, task->name))
+            return layer_find(to->tasks[i], task);
+    return 0;
+}
+
+enum pawl_error counterparts_find(const struct definition *from, const struct definition *to,
+                                  struct bytes map, struct arena *arena,
+                                  struct counterparts *found_out, struct pawl_diag *diag)
+{
+    struct counterparts found = {.from = from,
+                                 .to = to,
+                                 .there = arena_array(arena, from->task_count, sizeof(uint32_t)),
+                                 .back = arena_array(arena, to->task_count, sizeof(uint32_t))};
+    if (found.there == NULL || found.back == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(map_take(&found, map, diag));
+    for (uint32_t i = 1; i < from->task_count; i++) { /* who stands around it comes before it */
+        const uint32_t other = found.there[i] == 0 ? usual_find(&found, from->tasks[i]) : 0;
+        if (other == 0 || found.back[other] != 0)
+            continue;
+        found.there[i] = other;
+        found.back[other] = i;
+    }
+    *found_out = found;
+    return PAWL_OK;
+}
+
+/* ---- where they stand ---- */
+
+uint32_t counterpart_entry(const struct counterparts *found, const struct task *task)
+{
+    const struct task *entry = found->to->tasks[found->there[task->index]];
+    while (entry->index != 0 && entry->owner != found->there[task->owner])
+        entry = found->to->tasks[entry->owner];
+    return entry->index != 0 && list_number(found->to, entry) == list_number(found->from, task)
+               ? entry->index
+               : 0;
+}
+
+/* They are in two branches of one task. */
+static bool are_beside(const struct definition *definition, uint32_t a, uint32_t b)
+{
+    const struct task *around = definition->tasks[a];
+    while (around->index != 0 && (around->index > b || around->last < b))
+        around = definition->tasks[around->owner];
+    return around->kind->has_branches;
+}
+
+enum task_order counterpart_order(const struct counterparts *found, uint32_t task, uint32_t entry,
+                                  uint32_t other)
+{
+    const struct definition *from = found->from;
+    const uint32_t there = found->there[other];
+    const bool is_past = other < task && from->tasks[other]->last < task; /* else around the run */
+    const bool is_ahead = other > from->tasks[task]->last;
+    const bool is_wrong = there >= entry ? is_past : is_ahead && there != 0;
+    if (!is_wrong || are_beside(from, other, task))
+        return ORDER_KEPT;
+    return is_past ? ORDER_AGAIN : ORDER_PASSED;
+}
+
+bool counterpart_has_branches(const struct counterparts *found, const struct task *task)
+{
+    const struct task *other = found->to->tasks[found->there[task->index]];
+    uint32_t a = task->first, b = other->first;
+    while (a != 0 && a <= task->last && b <= other->last && found->there[a] == b) {
+        a = found->from->tasks[a]->last + 1;
+        b = found->to->tasks[b]->last + 1;
+    }
+    return a > task->last && b > other->last;
+}
+
+/* ---- where they lead ---- */
+
+/* The way of `other` that is like one of the task; NULL: it has none. */
+static const struct flow *way_like(const struct task *task, const struct way_on *way,
+                                   const struct task *other)
+{
+    struct way_on like;
+    if (way->flow == &task->flow)
+        return &other->flow;
+    if (task->catch_spec != NULL)
+        return task_flow_caught(other);
+    for (uint32_t i = 0; task_way(other, i, &like); i++)
+        if (!like.is_skipped && bytes_equal(like.name, way->name))
+            return like.flow;
+    return NULL;
+}
+
+const struct flow *counterpart_flow(const struct task *task, struct flow taken,
+                                    const struct task *other)
+{
+    const struct flow *found = NULL;
+    struct way_on way;
+    task = task_extended(task);
+    other = task_extended(other);
+    for (uint32_t i = 0; task_way(task, i, &way); i++) {
+        if (way.is_skipped || !flow_equal(way.flow, &taken))
+            continue;
+        const struct flow *like = way_like(task, &way, other);
+        if (like == NULL || (found != NULL && !flow_equal(found, like)))
+            return NULL;
+        found = like;
+    }
+    return found != NULL ? found : &other->flow; /* an extension has answered for a switch */
+}
+
+/* ---- calls ---- */
+
+static struct bytes used(const struct definition *definition, const char *key)
+{
+    return value_map_part(value_map_part(definition->value, BYTES_LITERAL("use")),
+                          bytes_string(key));
+}
+
+static struct bytes part_of(const struct task *task, const char *key)
+{
+    return value_map_part(task->source, bytes_string(key));
+}
+
+static struct bytes with_of(const struct definition *definition, const struct task *call)
+{
+    return part_of(call->is_part ? definition->tasks[call->owner] : call, "with");
+}
+
+bool call_is_same(const struct definition *from, const struct task *call,
+                  const struct definition *to, const struct task *other)
+{
+    return call->kind == other->kind && bytes_equal(call->call_type, other->call_type) &&
+           call->is_at_most_once == other->is_at_most_once &&
+           call->fails_fast == other->fails_fast &&
+           bytes_equal(with_of(from, call), with_of(to, other)) &&
+           bytes_equal(part_of(call, "run"), part_of(other, "run")) &&
+           bytes_equal(part_of(call, "input"), part_of(other, "input")) &&
+           (part_of(call, "run").size > 0 ||
+            bytes_equal(used(from, "functions"), used(to, "functions"))) &&
+           (!connector_is_called(call->call_type) ||
+            bytes_equal(used(from, "authentications"), used(to, "authentications")));
+}
+
+/* Of a subscription, also where a function says it. */
+static struct bytes consume_of(const struct definition *definition, const struct task *task)
+{
+    const struct task *step = definition->tasks[task->first];
+    return step->is_part ? part_of(step, "consume") : bytes_of(NULL, 0);
+}
+
+bool listen_is_same(const struct counterparts *found, const struct task *task)
+{
+    const struct task *other = found->to->tasks[found->there[task->index]];
+    return bytes_equal(part_of(task, "listen"), part_of(other, "listen")) &&
+           bytes_equal(consume_of(found->from, task), consume_of(found->to, other));
+}
+
+bool limit_is_same(const struct counterparts *found, const struct task *task)
+{
+    const struct task *other = found->to->tasks[found->there[task->index]];
+    return bytes_equal(part_of(task, "timeout"), part_of(other, "timeout")) &&
+           bytes_equal(used(found->from, "timeouts"), used(found->to, "timeouts"));
+}
+
+bool compensation_reads_anew(const struct counterparts *found, const struct task *task)
+{
+    const struct task *other = found->to->tasks[found->there[task->index]];
+    const struct compensation_spec *spec = other->compensation;
+    return spec != NULL && spec->with != NULL && spec->with->reads_dot &&
+           !bytes_equal(part_of(task, "metadata"), part_of(other, "metadata"));
+}
+
+bool call_passes_input(const struct definition *definition, const struct task *call)
+{
+    const struct bytes run = part_of(call, "run");
+    const struct bytes child = value_map_part(run, BYTES_LITERAL("workflow"));
+    if (run.size > 0 && (child.size == 0 || value_map_part(child, BYTES_LITERAL("input")).size > 0))
+        return false;
+    return with_of(definition, call).size == 0 && used(definition, "functions").size == 0 &&
+           call->input_from == NULL;
+}

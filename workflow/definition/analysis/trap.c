@@ -1,0 +1,237 @@
+/* Traps: what a definition can say, and its writer has probably not meant.
+ *
+ * Whoever means it can say so: with a `then` that is written out, a case without `when`, a timeout
+ * of many days.
+ */
+#include "workflow/definition/analysis/trap.h"
+
+#include "workflow/definition/read/compile.h"
+
+/* ---- Where the flow goes. ---- */
+
+/* The task of the same list that a way leads to; 0: out of it. */
+static uint32_t way_target(const struct task *task, const struct way_on *way)
+{
+    return way->flow->kind == FLOW_TASK       ? way->flow->task
+           : way->flow->kind == FLOW_CONTINUE ? task->next
+                                              : 0;
+}
+
+/* Mark what can follow a task in its list. */
+static void reach(const struct compile *compile, uint32_t from, bool *is_reached)
+{
+    uint32_t waiting[DEFINITION_TASKS_MAX], count = 0;
+    waiting[count++] = from;
+    while (count > 0) {
+        const struct task *task = compile->tasks[waiting[--count]];
+        struct way_on way;
+        for (uint32_t i = 0; task_way(task, i, &way); i++) {
+            const uint32_t target = way_target(task, &way);
+            if (target == 0 || is_reached[target])
+                continue;
+            is_reached[target] = true;
+            waiting[count++] = target;
+        }
+    }
+}
+
+static enum pawl_error unreachable_find(struct compile *compile)
+{
+    bool is_reached[DEFINITION_TASKS_MAX] = {true}, is_behind[DEFINITION_TASKS_MAX] = {false};
+    for (uint32_t i = 1; i < compile->task_count; i++)
+        is_behind[compile->tasks[i]->next] = true;
+    for (uint32_t i = 1; i < compile->task_count; i++)
+        if (!is_behind[i]) { /* its list begins with it */
+            is_reached[i] = true;
+            reach(compile, i, is_reached);
+        }
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        if (is_reached[i])
+            continue;
+        TRY(compile_warn(compile, task->name, "'%.*s' is never run: nothing leads to it",
+                         TEXT_OF(task->name)));
+        reach(compile, i, is_reached); /* the rest follows from that */
+        i = task->last;
+    }
+    return PAWL_OK;
+}
+
+static bool has_then(const struct task *task)
+{
+    struct bytes then;
+    return node_get(task->source, "then", &then);
+}
+
+/* It goes on as its `then` says, which is not written out. */
+static bool simply_goes_on(const struct task *task)
+{
+    struct way_on way;
+    for (uint32_t i = 0; !has_then(task) && task_way(task, i, &way); i++)
+        if (way.flow == &task->flow)
+            return true;
+    return false;
+}
+
+/* The case that leads to a task; false: none does. */
+static bool case_find(const struct task *choice, uint32_t target, struct way_on *way_out)
+{
+    for (uint32_t i = 0; task_way(choice, i, way_out); i++)
+        if (way_out->name.size > 0 && target != 0 && way_target(choice, way_out) == target)
+            return true;
+    return false;
+}
+
+/* One case goes on into what another one leads to. */
+static enum pawl_error fall_through_find(struct compile *compile, const struct task *choice)
+{
+    struct way_on way, other;
+    for (uint32_t i = 0; task_way(choice, i, &way); i++) {
+        if (way.flow == &choice->flow && simply_goes_on(choice) &&
+            case_find(choice, choice->next, &other))
+            TRY(compile_warn(compile, choice->name,
+                             "when no case of '%.*s' holds, it goes on as in the case '%.*s'; a "
+                             "case without 'when' says what is to happen then",
+                             TEXT_OF(choice->name), TEXT_OF(other.name)));
+        const struct task *target = compile->tasks[way_target(choice, &way)];
+        if (way.name.size == 0 || target->index == 0 || !simply_goes_on(target) ||
+            !case_find(choice, target->next, &other))
+            continue;
+        TRY(compile_warn(compile, target->name,
+                         "after '%.*s' the workflow goes on with '%.*s', as in the case '%.*s'; if "
+                         "that is meant, say so with 'then'",
+                         TEXT_OF(target->name), TEXT_OF(compile->tasks[target->next]->name),
+                         TEXT_OF(other.name)));
+    }
+    return PAWL_OK;
+}
+
+/* ---- export. ---- */
+
+/* One task may run after the other has ended, in the same branch. */
+static bool may_follow(const struct compile *compile, const struct task *before,
+                       const struct task *after)
+{
+    bool is_reached[DEFINITION_TASKS_MAX] = {false};
+    uint32_t around = before->owner;
+    while (after->index > compile->tasks[around]->last && around != 0)
+        around = compile->tasks[around]->owner;
+    while (before->owner != around)
+        before = compile->tasks[before->owner];
+    while (after->owner != around)
+        after = compile->tasks[after->owner];
+    if (compile->tasks[around]->kind->has_branches || before == after)
+        return false;
+    reach(compile, before->index, is_reached);
+    const struct catch_spec *spec = compile->tasks[around]->catch_spec;
+    const bool is_in_catch = spec != NULL && spec->first != 0 && after->index >= spec->first;
+    return is_reached[after->index] || (is_in_catch && before->index < spec->first);
+}
+
+static enum pawl_error export_check(struct compile *compile, const struct task *task)
+{
+    struct bytes export = {NULL, 0};
+    (void)node_get(task->source, "export", &export);
+    const struct bytes key = node_key(task->source, "export");
+    if (!compile->reads_context)
+        return compile_warn(compile, key,
+                            "'export' changes $context alone, which nothing here reads; what the "
+                            "next task gets is said with 'output'");
+    if ((task->export_as->slots & (uint64_t)1 << SLOT_CONTEXT) != 0)
+        return PAWL_OK;
+    for (uint32_t i = task->index - 1; i > 0; i--) {
+        const struct task *before = compile->tasks[i];
+        if (before->export_as != NULL && may_follow(compile, before, task))
+            return compile_warn(compile, key,
+                                "this replaces all of $context, with what '%.*s' has put there; "
+                                "'$context + { ... }' keeps it",
+                                TEXT_OF(before->name));
+    }
+    return PAWL_OK;
+}
+
+/* ---- Waiting. ---- */
+
+/* What a program under `run` gives may not be awaited. */
+static bool waits_for_worker(const struct task *task)
+{
+    struct bytes run, await;
+    bool is_awaited = true;
+    if (node_get(task->source, "run", &run) && node_get(run, "await", &await))
+        (void)value_boolean(await, &is_awaited);
+    return task->call_type.size > 0 && is_awaited && workflow_run_by(task).size == 0;
+}
+
+/* Of its own, or of something around it. */
+static bool has_time_limit(const struct compile *compile, const struct task *task)
+{
+    struct bytes part;
+    if (node_get(task->source, "consume", &part) && node_get(part, "for", &part))
+        return true; /* the step of a subscription */
+    for (const struct task *inner = task;; inner = task, task = compile->tasks[task->owner]) {
+        const struct catch_spec *spec = task->catch_spec;
+        const bool is_tried = inner != task && spec != NULL && spec->retry != NULL &&
+                              (spec->first == 0 || inner->index < spec->first);
+        if (task->timeout.is_given || (is_tried && spec->retry->attempt_limit.is_given))
+            return true;
+        if (task->index == 0)
+            return false;
+    }
+}
+
+/* ---- Names. ---- */
+
+static enum pawl_error name_find(struct compile *compile, const struct task *task)
+{
+    static const char *const directives[] = {"continue", "exit", "end"};
+    for (size_t i = 0; i < sizeof directives / sizeof directives[0]; i++)
+        if (bytes_equal(task->name, bytes_string(directives[i])))
+            return compile_warn(compile, task->name,
+                                "no 'then' leads to a task that is called '%s': it understands "
+                                "that otherwise",
+                                directives[i]);
+    return PAWL_OK;
+}
+
+/* An extension that no task has around it. */
+static enum pawl_error idle_find(struct compile *compile)
+{
+    struct node_elements elements = node_elements_of(compile->extensions);
+    struct bytes element;
+    while (node_element_next(&elements, &element)) {
+        struct node_pairs pairs = node_pairs_of(element);
+        struct node_pair pair = {.key = {NULL, 0}};
+        bool is_used = false;
+        (void)node_pair_next(&pairs, &pair);
+        for (uint32_t i = 1; i < compile->task_count && !is_used; i++)
+            is_used = compile->tasks[i]->extension != NULL &&
+                      compile->tasks[i]->extension->name.data == pair.key.data;
+        if (!is_used)
+            TRY(compile_warn(compile, pair.key, "'%.*s' extends no task that is here",
+                             TEXT_OF(pair.key)));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error traps_find(struct compile *compile)
+{
+    TRY(unreachable_find(compile));
+    TRY(idle_find(compile));
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        TRY(name_find(compile, task));
+        if (task->kind->way != NULL)
+            TRY(fall_through_find(compile, task));
+        if (task->export_as != NULL)
+            TRY(export_check(compile, task));
+        if (waits_for_worker(task) && !has_time_limit(compile, task))
+            TRY(compile_warn(compile, task->name,
+                             "'%.*s' has no timeout: while no worker answers, it waits for ever",
+                             TEXT_OF(task->name)));
+        if (task->filter_count > 0 && !has_time_limit(compile, task))
+            TRY(compile_warn(compile, task->name,
+                             "'%.*s' has no timeout: if no event comes, it waits for ever",
+                             TEXT_OF(task->name)));
+    }
+    return PAWL_OK;
+}

@@ -1,0 +1,384 @@
+#include "workflow/definition/clauses/limit.h"
+
+#include <stdio.h>
+
+#include "proto/messages/peer_messages.h"
+#include "proto/text/json.h"
+#include "workflow/definition/read/compile.h"
+#include "workflow/definition/read/problem.h"
+#include "workflow/time/duration.h"
+
+enum {
+    COUNT_MAX = 1000000,
+    ERRORS_MAX = 16,
+    BURSTS_A_SECOND = 10, /* of a rate, if nothing else is said */
+    HASH_DIGITS = 16,
+};
+#define SECOND_US  ((uint64_t)1000000)
+#define WINDOW_US  (30 * SECOND_US)
+#define WAIT_US    (10 * SECOND_US)
+#define PERIOD_MAX (86400 * SECOND_US)
+
+static const struct key_rule whole_keys[] = {{"running", NULL}, {"rate", NULL}, {"burst", NULL},
+                                             {"breaker", NULL}, {"key", NULL},  {"each", NULL},
+                                             {"keys", NULL},    {NULL, NULL}};
+static const struct key_rule each_keys[] = {
+    {"running", NULL}, {"rate", NULL}, {"burst", NULL}, {"breaker", NULL}, {NULL, NULL}};
+static const struct key_rule exception_keys[] = {{"running", NULL}, {"rate", NULL},
+                                                 {"burst", NULL},   {"breaker", NULL},
+                                                 {"weight", NULL},  {NULL, NULL}};
+
+/* ---- numbers and spans ---- */
+
+enum pawl_error limit_count_read(const struct compile *compile, struct bytes node, const char *what,
+                                 int64_t max, uint32_t *count_out)
+{
+    int64_t count;
+    TRY(node_want_integer(compile, node, what, &count));
+    if (count < 1 || count > max)
+        return compile_fail(compile, node, PAWL_E_INVALID, "%s is a number from 1 to %lld", what,
+                            (long long)max);
+    *count_out = (uint32_t)count;
+    return PAWL_OK;
+}
+
+bool limit_number_take(struct bytes *text, uint32_t *number_out)
+{
+    uint64_t number = 0;
+    size_t i = 0;
+    for (; i < text->size && text->data[i] >= '0' && text->data[i] <= '9'; i++)
+        if ((number = number * 10 + (uint64_t)(text->data[i] - '0')) > COUNT_MAX)
+            return false;
+    *text = bytes_of(text->data + i, text->size - i);
+    *number_out = (uint32_t)number;
+    return i > 0 && number > 0;
+}
+
+/* "ms", "s", "m", "h" or "d"; 0: another word. */
+static uint64_t unit_us(struct bytes unit)
+{
+    static const struct {
+        const char *name;
+        uint64_t us;
+    } units[] = {{"ms", 1000},
+                 {"s", SECOND_US},
+                 {"m", 60 * SECOND_US},
+                 {"h", 3600 * SECOND_US},
+                 {"d", 86400 * SECOND_US}};
+    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++)
+        if (bytes_equal(unit, bytes_string(units[i].name)))
+            return units[i].us;
+    return 0;
+}
+
+/* "30s", or as the language has it: "PT30S", {seconds: 30}. */
+static enum pawl_error span_read(const struct compile *compile, struct bytes node, const char *what,
+                                 uint64_t *us_out)
+{
+    const char *problem;
+    struct bytes text;
+    uint32_t number;
+    int64_t us = 0;
+    uint64_t span_us = 0;
+    if (value_string(node, &text) && limit_number_take(&text, &number))
+        span_us = number * unit_us(text);
+    else if (duration_read(node, &us, &problem) && us > 0)
+        span_us = (uint64_t)us;
+    if (span_us == 0 || span_us > PERIOD_MAX)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "%s is a time up to a day, as 30s, 5m or PT30S", what);
+    *us_out = span_us;
+    return PAWL_OK;
+}
+
+enum pawl_error limit_rate_read(const struct compile *compile, struct bytes node,
+                                struct gate_rule *rule)
+{
+    struct bytes text = {NULL, 0};
+    uint32_t count = 0, units = 1;
+    rule->rate_us = 0;
+    if (value_string(node, &text) && limit_number_take(&text, &count) && text.size > 1 &&
+        text.data[0] == '/') {
+        text = bytes_of(text.data + 1, text.size - 1);
+        const bool has_number = text.data[0] >= '0' && text.data[0] <= '9';
+        if (!has_number || limit_number_take(&text, &units))
+            rule->rate_us = units * unit_us(text);
+    }
+    if (rule->rate_us == 0 || rule->rate_us > PERIOD_MAX)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "a rate is written as 100/s, 5/m or 1/10s");
+    rule->rate = count;
+    const uint64_t burst = count * SECOND_US / rule->rate_us / BURSTS_A_SECOND;
+    rule->burst = burst > 1 ? (uint32_t)burst : 1;
+    return PAWL_OK;
+}
+
+/* ---- breakers ---- */
+
+/* "50%", or 5 */
+static enum pawl_error failures_read(const struct compile *compile, struct bytes node,
+                                     struct breaker_rule *rule)
+{
+    struct bytes text;
+    if (!value_string(node, &text))
+        return limit_count_read(compile, node, "the failures that open a breaker", COUNT_MAX,
+                                &rule->failures);
+    if (limit_number_take(&text, &rule->share) && rule->share <= 100 &&
+        bytes_equal(text, BYTES_LITERAL("%")))
+        return PAWL_OK;
+    return compile_fail(compile, node, PAWL_E_INVALID,
+                        "the failures that open a breaker are a number, or a share as 50%%");
+}
+
+/* One that is misspelt would never open the breaker. Workers may have any of their own. */
+static enum pawl_error error_read(const struct compile *compile, struct bytes node,
+                                  struct bytes *type_out)
+{
+    struct suggestion suggestion;
+    struct bytes text;
+    TRY(node_want_string(compile, node, "a type of error", &text));
+    *type_out = problem_type_canonical(text);
+    problem_suggest(*type_out, &suggestion);
+    if (suggestion.text[0] == '\0' || !compile_is_new(compile))
+        return PAWL_OK;
+    return compile_fail(compile, node, PAWL_E_INVALID, "'%.*s' is no type of error%s",
+                        TEXT_OF(text), suggestion.text);
+}
+
+static enum pawl_error errors_read(struct compile *compile, struct bytes node, struct list *errors)
+{
+    struct node_elements elements = node_elements_of(node);
+    struct bytes element;
+    TRY(node_want_array(compile, node, "the errors that open a breaker"));
+    if (elements.left == 0 || elements.left > ERRORS_MAX)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "a breaker can have from 1 to %d types of error", ERRORS_MAX);
+    struct bytes *types = arena_array(compile->arena, elements.left, sizeof *types);
+    if (types == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; node_element_next(&elements, &element); i++) {
+        TRY(error_read(compile, element, &types[i]));
+        errors->count = i + 1;
+    }
+    errors->elements = types;
+    return PAWL_OK;
+}
+
+static enum pawl_error breaker_read(struct compile *compile, struct bytes node,
+                                    struct breaker_rule *rule)
+{
+    static const struct key_rule keys[] = {{"failures", NULL}, {"least", NULL}, {"window", NULL},
+                                           {"wait", NULL},     {"slow", NULL},  {"probes", NULL},
+                                           {"errors", NULL},   {NULL, NULL}};
+    struct bytes part;
+    *rule =
+        (struct breaker_rule){.least = 10, .window_us = WINDOW_US, .wait_us = WAIT_US, .probes = 1};
+    TRY(node_want_keys(compile, node, "a breaker", keys));
+    TRY(node_want(compile, node, "a breaker", "failures", &part));
+    TRY(failures_read(compile, part, rule));
+    if (node_get(node, "least", &part))
+        TRY(limit_count_read(compile, part, "least", COUNT_MAX, &rule->least));
+    if (node_get(node, "probes", &part))
+        TRY(limit_count_read(compile, part, "probes", COUNT_MAX, &rule->probes));
+    if (node_get(node, "window", &part))
+        TRY(span_read(compile, part, "window", &rule->window_us));
+    if (node_get(node, "wait", &part))
+        TRY(span_read(compile, part, "wait", &rule->wait_us));
+    if (node_get(node, "slow", &part))
+        TRY(span_read(compile, part, "slow", &rule->slow_us));
+    return node_get(node, "errors", &part) ? errors_read(compile, part, &rule->errors) : PAWL_OK;
+}
+
+/* ---- rules ---- */
+
+/* What it does not name stays as it is in the rule. */
+static enum pawl_error rule_read(struct compile *compile, struct bytes node, struct gate_rule *rule)
+{
+    struct bytes part;
+    if (node_get(node, "running", &part))
+        TRY(limit_count_read(compile, part, "running", COUNT_MAX, &rule->running));
+    if (node_get(node, "rate", &part))
+        TRY(limit_rate_read(compile, part, rule));
+    if (node_get(node, "breaker", &part))
+        TRY(breaker_read(compile, part, &rule->breaker));
+    if (!node_get(node, "burst", &part))
+        return PAWL_OK;
+    if (rule->rate == 0)
+        return compile_fail(compile, part, PAWL_E_INVALID,
+                            "a burst is of a rate, which is missing");
+    return limit_count_read(compile, part, "burst", rule->rate, &rule->burst);
+}
+
+static enum pawl_error exceptions_read(struct compile *compile, struct bytes node,
+                                       struct limit *limit)
+{
+    struct node_pairs pairs = node_pairs_of(node);
+    struct node_pair pair;
+    TRY(node_want_map(compile, node, "'keys'"));
+    if (pairs.left > LIMIT_EXCEPTIONS_MAX)
+        return compile_fail(compile, node, PAWL_E_LIMIT, "at most %d keys can be named",
+                            LIMIT_EXCEPTIONS_MAX);
+    struct limit_exception *exceptions =
+        arena_array(compile->arena, pairs.left + 1, sizeof *exceptions);
+    if (exceptions == NULL)
+        return PAWL_E_NO_MEMORY;
+    limit->exceptions.elements = exceptions;
+    for (; node_pair_next(&pairs, &pair); limit->exceptions.count++) {
+        struct limit_exception *exception = &exceptions[limit->exceptions.count];
+        struct bytes part;
+        *exception = (struct limit_exception){.weight = 1, .rule = limit->each};
+        TRY(limit_key_fit(pair.key, compile->arena, &exception->key));
+        TRY(node_want_keys(compile, pair.value, "what holds for a key", exception_keys));
+        TRY(rule_read(compile, pair.value, &exception->rule));
+        if (node_get(pair.value, "weight", &part))
+            TRY(limit_count_read(compile, part, "a weight", LIMIT_WEIGHT_MAX, &exception->weight));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error key_read(struct compile *compile, struct bytes node, struct limit *limit)
+{
+    const struct expression_names none = {NULL, 0};
+    const struct expression *expression;
+    struct pawl_diag diag;
+    TRY(node_want_string(compile, node, "'key'", &limit->key));
+    limit->key = text_expression(limit->key);
+    const enum pawl_error error =
+        expression_compile(limit->key, &none, compile->arena, &expression, &diag);
+    if (error != PAWL_OK && error != PAWL_E_NO_MEMORY)
+        return compile_fail(compile, node, error, "'key' is no expression: %s", diag.text);
+    return error;
+}
+
+static enum pawl_error whole_read(struct compile *compile, struct bytes document,
+                                  struct limit *limit_out)
+{
+    struct limit limit = {.document = document};
+    struct bytes part, each = {NULL, 0};
+    if (document.size > LIMIT_DOCUMENT_BYTES_MAX)
+        return compile_fail(compile, document, PAWL_E_LIMIT, "limits can have at most %d bytes",
+                            LIMIT_DOCUMENT_BYTES_MAX);
+    TRY(node_want_keys(compile, document, "the limits of a step type", whole_keys));
+    TRY(rule_read(compile, document, &limit.whole));
+    if (node_get(document, "key", &part))
+        TRY(key_read(compile, part, &limit));
+    if (node_get(document, "each", &each)) {
+        TRY(node_want_keys(compile, each, "'each'", each_keys));
+        TRY(rule_read(compile, each, &limit.each));
+    }
+    if (node_get(document, "keys", &part))
+        TRY(exceptions_read(compile, part, &limit));
+    if (limit.key.size == 0 && (each.size > 0 || limit.exceptions.count > 0))
+        return compile_fail(compile, document, PAWL_E_INVALID,
+                            "'each' and 'keys' need a 'key': an expression over the arguments of a "
+                            "step, such as .customer");
+    *limit_out = limit;
+    return PAWL_OK;
+}
+
+enum pawl_error limit_read(struct bytes document, struct arena *arena, struct limit *limit_out,
+                           struct pawl_diag *diag)
+{
+    const struct yaml_places nowhere = {.count = 0}; /* it is new, though no text is at hand */
+    struct compile compile = {
+        .arena = arena, .document = document, .places = &nowhere, .diag = diag};
+    return whole_read(&compile, document, limit_out);
+}
+
+enum pawl_error limit_load(struct bytes document, struct arena *arena, struct limit *limit_out,
+                           struct pawl_diag *diag)
+{
+    struct compile compile = {.arena = arena, .document = document, .diag = diag};
+    return whole_read(&compile, document, limit_out);
+}
+
+/* ---- in a definition ---- */
+
+struct bytes limits_declared(struct bytes definition)
+{
+    static const char *const way[] = {"document", "metadata", "pawl", "limits"};
+    struct bytes at = definition;
+    for (size_t i = 0; i < sizeof way / sizeof way[0]; i++)
+        if (!node_get(at, way[i], &at))
+            return value_empty_map;
+    return at;
+}
+
+/* A name that is misspelt would limit nothing, and nobody would see it. */
+static enum pawl_error type_check(const struct compile *compile, const struct node_pair *pair)
+{
+    for (uint32_t i = 1; i < compile->task_count && utf8_is_name(pair->key); i++) {
+        const struct task *task = compile->tasks[i];
+        if (bytes_equal(task->call_type, pair->key) ||
+            (task->compensation != NULL && bytes_equal(task->compensation->type, pair->key)))
+            return PAWL_OK;
+    }
+    return compile_fail(compile, pair->key_node, PAWL_E_INVALID,
+                        "these are limits of '%.*s', but no step of the definition has that type",
+                        TEXT_OF(pair->key));
+}
+
+enum pawl_error compile_limits(struct compile *compile)
+{
+    const struct bytes node = limits_declared(compile->document);
+    const bool are_tasks_whole = compile->findings == NULL || compile->findings->error_count == 0;
+    struct node_pair pair;
+    struct limit limit;
+    TRY(node_want_map(compile, node, "'limits'"));
+    struct node_pairs pairs = node_pairs_of(node);
+    if (pairs.left > LIMIT_DECLARED_MAX)
+        return compile_fail(compile, node, PAWL_E_LIMIT, "a definition can limit at most %d types",
+                            LIMIT_DECLARED_MAX);
+    while (node_pair_next(&pairs, &pair)) {
+        compile_need_level(compile, LEVEL_DECLARED_LIMITS);
+        if (are_tasks_whole)
+            CHECK(compile, type_check(compile, &pair));
+        CHECK(compile, whole_read(compile, pair.value, &limit));
+    }
+    return PAWL_OK;
+}
+
+/* ---- keys ---- */
+
+/* What is too long for a row's key, or would end it: its beginning, and a sum of all of it. */
+static enum pawl_error key_shorten(struct bytes text, struct arena *arena, struct bytes *key_out)
+{
+    const struct bytes beginning = utf8_cut(text, LIMIT_KEY_BYTES_MAX - HASH_DIGITS - 1);
+    const size_t plain = strnlen((const char *)beginning.data, beginning.size);
+    uint64_t hash = UINT64_C(0xcbf29ce484222325); /* FNV-1a */
+    char *key = arena_room(arena, LIMIT_KEY_BYTES_MAX + 1);
+    if (key == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < text.size; i++)
+        hash = (hash ^ text.data[i]) * UINT64_C(0x100000001b3);
+    memcpy(key, beginning.data, plain);
+    (void)snprintf(key + plain, HASH_DIGITS + 2, "~%016llx", (unsigned long long)hash);
+    *key_out = bytes_of(key, plain + 1 + HASH_DIGITS);
+    return PAWL_OK;
+}
+
+enum pawl_error limit_key_fit(struct bytes text, struct arena *arena, struct bytes *key_out)
+{
+    if (text.size > LIMIT_KEY_BYTES_MAX || memchr(text.data, 0, text.size) != NULL)
+        return key_shorten(text, arena, key_out);
+    *key_out = text;
+    return PAWL_OK;
+}
+
+enum pawl_error limit_key_of(struct bytes value, struct arena *arena, struct bytes *key_out)
+{
+    struct buffer text = {0};
+    struct bytes key;
+    *key_out = bytes_of(NULL, 0);
+    if (value_kind_of(value) == VALUE_NULL)
+        return PAWL_OK;
+    if (!value_string(value, &key)) {
+        json_write(value, JSON_COMPACT, &text);
+        key = arena_copy(arena, buffer_bytes(&text));
+        const bool is_failed = text.is_failed || key.data == NULL;
+        buffer_done(&text);
+        if (is_failed)
+            return PAWL_E_NO_MEMORY;
+    }
+    return limit_key_fit(key, arena, key_out);
+}

@@ -1,0 +1,26 @@
+#include "workflow/definition/clauses/priority.h"
+
+#include "proto/messages/client_messages.h"
+#include "proto/messages/peer_messages.h"
+#include "workflow/definition/read/node.h"
+
+bool priority_read(struct bytes value, uint8_t *priority_out)
+{
+    int64_t number;
+    if (!value_integer(value, &number) || number < PRIORITY_FIRST || number > PRIORITY_LAST)
+        return false;
+    *priority_out = (uint8_t)number;
+    return true;
+}
+
+enum pawl_error compile_priority(struct compile *compile, struct bytes node,
+                                 enum expression_place place, const struct template **template_out)
+{
+    struct bytes text;
+    uint8_t priority;
+    if (!priority_read(node, &priority) && !(value_string(node, &text) && text_is_expression(text)))
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "a priority is a number from 1 (first) to 5, or ${ } that gives one");
+    compile_need_level(compile, LEVEL_PRIORITIES);
+    return compile_template(compile, node, place, template_out);
+}

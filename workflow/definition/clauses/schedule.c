@@ -1,0 +1,235 @@
+#include "workflow/definition/clauses/schedule.h"
+
+#include <stdio.h>
+
+#include "proto/messages/peer_messages.h"
+#include "workflow/definition/read/compile.h"
+
+#define LATE_US      ((uint64_t)60000000) /* if nothing else is said */
+#define INTERVAL_MIN ((uint64_t)1000000)
+
+/* There is no run yet that could compute it. */
+static enum pawl_error constant_read(struct compile *compile, struct bytes node, const char *what,
+                                     uint64_t *us_out)
+{
+    struct duration duration;
+    TRY(compile_duration(compile, node, what, &duration));
+    if (duration.text != NULL)
+        return compile_fail(compile, node, PAWL_E_INVALID, "%s cannot be an expression", what);
+    *us_out = duration.us;
+    return PAWL_OK;
+}
+
+static enum pawl_error interval_read(struct compile *compile, struct bytes node,
+                                     struct schedule *schedule)
+{
+    TRY(constant_read(compile, node, "the interval of a schedule", &schedule->interval_us));
+    if (schedule->interval_us < INTERVAL_MIN)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "the interval of a schedule is a second at least");
+    if (value_string(node, &schedule->text))
+        return PAWL_OK;
+    char text[32];
+    (void)snprintf(text, sizeof text, "PT%gS", (double)schedule->interval_us / 1e6);
+    schedule->text = arena_copy(compile->arena, bytes_string(text));
+    return schedule->text.data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+static enum pawl_error cron_node_read(struct compile *compile, struct bytes node,
+                                      struct schedule *schedule)
+{
+    const char *problem;
+    TRY(node_want_string(compile, node, "schedule.cron", &schedule->text));
+    if (cron_read(schedule->text, &schedule->cron, &problem))
+        return PAWL_OK;
+    return compile_fail(compile, node, PAWL_E_INVALID, "'%.*s' is no cron expression: %s",
+                        TEXT_OF(schedule->text), problem);
+}
+
+static enum pawl_error overlap_read(struct compile *compile, struct bytes node, bool *skips_out)
+{
+    struct bytes text;
+    TRY(node_want_string(compile, node, "overlap", &text));
+    *skips_out = bytes_equal(text, BYTES_LITERAL("skip"));
+    if (*skips_out || bytes_equal(text, BYTES_LITERAL("allow")))
+        return PAWL_OK;
+    return compile_fail(compile, node, PAWL_E_INVALID, "overlap can be 'allow' or 'skip'");
+}
+
+static enum pawl_error settings_read(struct compile *compile, struct bytes node,
+                                     struct schedule *schedule)
+{
+    static const struct key_rule rules[] = {
+        {"timeZone", NULL}, {"overlap", NULL}, {"catchUp", NULL}, {"input", NULL}, {NULL, NULL}};
+    struct bytes part;
+    TRY(node_want_keys(compile, node, "metadata.pawl.schedule", rules));
+    if (schedule->kind == SCHEDULE_ON && node_get(node, "input", &part))
+        return compile_fail(compile, node_key(node, "input"), PAWL_E_INVALID,
+                            "the input of workflows that events begin is the events");
+    if (node_get(node, "timeZone", &part))
+        TRY(node_want_string(compile, part, "timeZone", &schedule->zone));
+    if (node_get(node, "overlap", &part))
+        TRY(overlap_read(compile, part, &schedule->skips));
+    if (node_get(node, "input", &schedule->input))
+        TRY(node_want_map(compile, schedule->input, "the input of scheduled runs"));
+    if (!node_get(node, "catchUp", &part))
+        return PAWL_OK;
+    return constant_read(compile, part, "catchUp", &schedule->late_us);
+}
+
+/* ---- events ---- */
+
+/* There is no run yet whose data they could name. */
+static enum pawl_error filter_check(const struct compile *compile, struct bytes node,
+                                    const struct event_filter *filter)
+{
+    bool is_alone = filter->of_run == NULL;
+    for (size_t i = 0; i < filter->key_count; i++)
+        is_alone = is_alone && (filter->keys[i].expected == NULL ||
+                                filter->keys[i].expected->kind == TEMPLATE_VALUE);
+    return is_alone ? PAWL_OK
+                    : compile_fail(compile, node, PAWL_E_INVALID,
+                                   "what is asked of an event that begins a workflow can name "
+                                   "nothing but the event: there is no workflow yet");
+}
+
+/* What its events must have in common with others has that name. */
+static bool is_linked_by(const struct event_filter *filter, struct bytes name)
+{
+    for (size_t i = 0; i < filter->key_count; i++)
+        if (filter->keys[i].expected == NULL && bytes_equal(filter->keys[i].name, name))
+            return true;
+    return false;
+}
+
+/* With `all`: else nobody could say to which others an event belongs that comes first. */
+static enum pawl_error links_check(const struct compile *compile, struct bytes node,
+                                   const struct event_filter *filter,
+                                   const struct event_filter *other)
+{
+    for (size_t i = 0; i < filter->key_count; i++)
+        if (filter->keys[i].expected == NULL && !is_linked_by(other, filter->keys[i].name))
+            return compile_fail(compile, node, PAWL_E_INVALID,
+                                "'%.*s' must stand under the 'correlate' of each event, or of none",
+                                TEXT_OF(filter->keys[i].name));
+    return PAWL_OK;
+}
+
+/* list: where the filters stand. */
+static enum pawl_error filters_check(const struct compile *compile, struct bytes list,
+                                     const struct schedule *schedule)
+{
+    struct node_elements elements = node_elements_of(list);
+    struct bytes node = list;
+    for (uint32_t i = 0; i < schedule->filter_count; i++) {
+        const struct event_filter *filter = &schedule->filters[i];
+        if (schedule->strategy != TO_ONE)
+            (void)node_element_next(&elements, &node);
+        TRY(filter_check(compile, node, filter));
+        if (schedule->strategy != TO_ALL)
+            continue;
+        TRY(links_check(compile, node, filter, &schedule->filters[0]));
+        TRY(links_check(compile, node, &schedule->filters[0], filter));
+    }
+    return PAWL_OK;
+}
+
+/* "order.paid, order.sent" */
+static enum pawl_error types_write(const struct compile *compile, struct schedule *schedule)
+{
+    struct buffer text = {.limit = 0};
+    for (uint32_t i = 0; i < schedule->filter_count; i++) {
+        const struct bytes type = schedule->filters[i].type;
+        buffer_append(&text, ", ", i > 0 ? 2 : 0);
+        buffer_append(&text, type.size > 0 ? type.data : (const uint8_t *)"*",
+                      type.size > 0 ? type.size : 1);
+    }
+    schedule->text = arena_copy(compile->arena, buffer_bytes(&text));
+    const bool is_failed = text.is_failed || schedule->text.data == NULL;
+    buffer_done(&text);
+    return is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+static enum pawl_error events_read(struct compile *compile, struct bytes node,
+                                   struct schedule *schedule)
+{
+    static const struct key_rule rules[] = {
+        {"one", NULL},
+        {"any", NULL},
+        {"all", NULL},
+        {"until", "a workflow that begins by itself does so with one event, or one of each"},
+        {NULL, NULL}};
+    static const uint8_t no_events[] = {0x90};
+    CHECK(compile, node_want_keys(compile, node, "schedule.on", rules));
+    TRY(compile_events(compile, node, &schedule->filters, &schedule->filter_count,
+                       &schedule->strategy));
+    struct node_pairs pairs = node_pairs_of(node); /* of one */
+    struct node_pair events;
+    if (node_pair_next(&pairs, &events))
+        CHECK(compile, filters_check(compile, events.value, schedule));
+    schedule->input = bytes_of(no_events, sizeof no_events);
+    return types_write(compile, schedule);
+}
+
+/* ---- the whole ---- */
+
+static enum pawl_error kind_read(struct compile *compile, struct bytes node,
+                                 struct schedule *schedule)
+{
+    static const struct {
+        const char *key;
+        enum pawl_error (*read)(struct compile *, struct bytes, struct schedule *);
+    } kinds[] = {[SCHEDULE_EVERY] = {"every", interval_read},
+                 [SCHEDULE_CRON] = {"cron", cron_node_read},
+                 [SCHEDULE_AFTER] = {"after", interval_read},
+                 [SCHEDULE_ON] = {"on", events_read}};
+    struct bytes part, found = {NULL, 0};
+    uint32_t count = 0;
+    for (uint8_t i = SCHEDULE_EVERY; i <= SCHEDULE_ON; i++)
+        if (node_get(node, kinds[i].key, &part)) {
+            schedule->kind = i;
+            found = part;
+            count++;
+        }
+    if (count != 1)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "'schedule' has one of every, cron, after and on");
+    if (node_get(node, "read", &part) && schedule->kind != SCHEDULE_ON)
+        return compile_fail(compile, node_key(node, "read"), PAWL_E_INVALID,
+                            "'read' can only stand beside 'on'");
+    return kinds[schedule->kind].read(compile, found, schedule);
+}
+
+enum pawl_error compile_schedule(struct compile *compile, struct bytes node, struct bytes settings,
+                                 const struct schedule **schedule_out)
+{
+    static const struct key_rule rules[] = {{"every", NULL}, {"cron", NULL}, {"after", NULL},
+                                            {"on", NULL},    {"read", NULL}, {NULL, NULL}};
+    struct schedule *schedule = ARENA_NEW(compile->arena, struct schedule);
+    struct bytes part;
+    if (schedule == NULL)
+        return PAWL_E_NO_MEMORY;
+    *schedule = (struct schedule){.late_us = LATE_US, .input = value_empty_map};
+    compile_need_level(compile, LEVEL_SCHEDULES);
+    TRY(node_want_keys(compile, node, "'schedule'", rules));
+    TRY(kind_read(compile, node, schedule));
+    if (node_get(node, "read", &part))
+        TRY(compile_event_reading(compile, part, "schedule.read", &schedule->reading));
+    if (settings.size > 0)
+        TRY(settings_read(compile, settings, schedule));
+    *schedule_out = schedule;
+    return PAWL_OK;
+}
+
+uint64_t schedule_next_us(const struct schedule *schedule, const struct zone *zone,
+                          uint64_t begin_us, uint64_t after_us)
+{
+    if (schedule->kind == SCHEDULE_AFTER || schedule->kind == SCHEDULE_ON)
+        return UINT64_MAX;
+    if (schedule->kind == SCHEDULE_EVERY) {
+        const uint64_t passed_us = after_us > begin_us ? after_us - begin_us : 0;
+        return begin_us + (passed_us / schedule->interval_us + 1) * schedule->interval_us;
+    }
+    const int64_t next_s = cron_next_s(&schedule->cron, zone, (int64_t)(after_us / 1000000));
+    return next_s == INT64_MAX ? UINT64_MAX : (uint64_t)next_s * 1000000;
+}

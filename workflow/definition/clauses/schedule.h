@@ -1,0 +1,44 @@
+/* Schedules: when runs of a definition begin by themselves. `schedule` of the document says it,
+ * `metadata.pawl.schedule` how exactly. */
+#ifndef PAWL_WORKFLOW_DEFINITION_SCHEDULE_H
+#define PAWL_WORKFLOW_DEFINITION_SCHEDULE_H
+
+#include "proto/base/error.h"
+#include "workflow/definition/clauses/event_strategy.h"
+#include "workflow/time/cron.h"
+
+struct compile;
+
+enum schedule_kind {
+    SCHEDULE_EVERY = 1, /* from its beginning on */
+    SCHEDULE_CRON = 2,
+    SCHEDULE_AFTER = 3, /* the end of the run before */
+    SCHEDULE_ON = 4,    /* events */
+};
+
+struct schedule {
+    uint8_t kind;
+    uint64_t interval_us; /* EVERY, AFTER */
+    struct cron cron;
+    struct bytes text;  /* of the interval or the cron, or types of events; for people */
+    struct bytes zone;  /* CRON: its name; empty: UTC */
+    bool skips;         /* one that is due while the run before is open does not begin */
+    uint64_t late_us;   /* what is due longer ago than that does not begin any more */
+    struct bytes input; /* value, of every run that no event begins */
+    /* ON; what is asked of events names nothing but them: */
+    const struct event_filter *filters;
+    uint32_t filter_count;
+    enum event_strategy strategy;
+    enum event_reading reading;
+};
+
+/* settings: metadata.pawl.schedule, or empty. */
+MUST_USE enum pawl_error compile_schedule(struct compile *compile, struct bytes node,
+                                          struct bytes settings,
+                                          const struct schedule **schedule_out);
+/* The first time behind a moment; UINT64_MAX: there is none, or only when the run before has ended.
+ * begin_us: of the schedule. */
+uint64_t schedule_next_us(const struct schedule *schedule, const struct zone *zone,
+                          uint64_t begin_us, uint64_t after_us);
+
+#endif

@@ -1,0 +1,149 @@
+/* A compiled definition: an array of tasks in document order, and what each of them evaluates.
+ *
+ * 1. Task 0 is the workflow itself: its children are the top-level tasks, its input, output and
+ * timeout are the document's. Every other task has an index above its owner's and above that of the
+ * task before it.
+ * 2. Indices and pointers depend on the document alone; rows of running instances hold them.
+ * 3. Nothing here changes once definition_read or definition_load has returned it.
+ */
+#ifndef PAWL_WORKFLOW_DEFINITION_TASK_H
+#define PAWL_WORKFLOW_DEFINITION_TASK_H
+
+#include "workflow/definition/clauses/event_filter.h"
+#include "workflow/definition/clauses/flow.h"
+#include "workflow/definition/clauses/kind.h"
+#include "workflow/definition/clauses/policy.h"
+#include "workflow/definition/clauses/schedule.h"
+#include "workflow/definition/definition.h"
+#include "workflow/definition/read/template.h"
+#include "workflow/definition/read/variable.h"
+
+struct catch_spec {
+    struct error_filter filter;
+    uint32_t error_slot; /* variable that holds the error in this catch */
+    const struct expression *when, *except_when;
+    const struct retry_policy *retry; /* NULL: none */
+    uint32_t first;                   /* task; 0: no `do` */
+    bool has_do, has_flow;
+    struct flow flow;
+};
+
+struct compensation_spec {
+    struct bytes type;
+    const struct template *with;      /* NULL: {} */
+    const struct retry_policy *retry; /* NULL: the default */
+    bool on_completed, on_unknown;
+};
+
+/* Of a task that an extension puts around another one. */
+struct extension_spec {
+    struct bytes name;
+    const struct expression *when; /* NULL: always */
+    uint32_t before, after;        /* the first task of each list; 0: it is empty */
+    const struct task *inner;      /* the extended task, or the next extension around it */
+};
+
+struct task {
+    const struct task_kind *kind;
+    uint32_t index, owner; /* owner: the task whose list this one stands in */
+    uint32_t next;         /* in the same list; 0: the last */
+    uint32_t first;        /* of its list; 0: empty, or it has none */
+    uint32_t last;         /* highest index of a task inside this one, itself included */
+    struct bytes name, pointer;
+    struct bytes source; /* the task's definition as a value, for $task.definition */
+    const struct expression *condition;
+    const struct template *input_from, *output_as, *export_as; /* NULL: as it is */
+    struct bytes input_schema, output_schema, export_schema;   /* size 0: none */
+    struct duration timeout;
+    struct flow flow;
+    bool keeps_input; /* something that runs after the task began names its input */
+    bool is_part;     /* the step of a subscription, which says its arguments and its time limit */
+
+    const void *spec; /* what its kind has read for itself */
+    /* What others ask for too: */
+    struct bytes call_type;                       /* of a call */
+    bool is_at_most_once;                         /* of a call */
+    bool fails_fast;                              /* likewise: while its type's breaker is open */
+    const struct template *priority;              /* of a call; NULL: that of its run */
+    const struct compensation_spec *compensation; /* NULL: none */
+    struct catch_spec *catch_spec;                /* of a try */
+    bool asks_person;                             /* of a try: before an error leaves it */
+    const struct event_filter *filters;           /* of a listen: the events that it waits for */
+    uint32_t filter_count;
+    bool has_scope; /* of a compensation: only what was done inside task `scope` */
+    uint32_t scope;
+    const struct extension_spec *extension; /* NULL: it is a task of the document itself */
+};
+
+/* The one that extensions have been put around; itself, if none has. */
+static inline const struct task *task_extended(const struct task *task)
+{
+    while (task->extension != NULL)
+        task = task->extension->inner;
+    return task;
+}
+
+/* Where a task leads whose catch has run. */
+static inline const struct flow *task_flow_caught(const struct task *task)
+{
+    const struct catch_spec *spec = task->catch_spec;
+    return spec != NULL && spec->has_flow ? &spec->flow : &task->flow;
+}
+
+struct definition {
+    struct arena arena;
+    struct bytes namespace_name, name, version;
+    struct bytes value;
+    bool compensates_on_fault;
+    uint32_t level;                    /* nodes below it do not know all that it says */
+    const struct template *attributes; /* of its runs, found in their input; NULL: none */
+    const struct template *priority;   /* likewise */
+    const struct schedule *schedule;   /* when they begin by themselves; NULL: they do not */
+    struct task **tasks;
+    uint32_t task_count;
+    struct definition_warning *warnings;
+    size_t warning_count;
+};
+
+/* The workflow that a task runs; empty: it runs none. */
+struct bytes workflow_run_by(const struct task *task);
+/* The ways on from a task, one after the other from 0; false: there are no more. */
+bool task_way(const struct task *task, uint32_t number, struct way_on *way_out);
+/* The number of the first of them that leads there; none does: the one behind the last. */
+uint32_t task_way_find(const struct task *task, const struct flow *flow);
+
+/* Where a task stands, and what it says. */
+struct task_place {
+    struct bytes name, source;
+    struct bytes pointer;
+    uint32_t owner;
+};
+
+/* A task at its place, without what is around it, which does not come into any list by that.
+ * *task_out is set as soon as there is one. */
+MUST_USE enum pawl_error compile_task(struct compile *compile, const struct task_place *place,
+                                      struct task **task_out);
+/* The same before anything of it is read, if that is another's business. */
+MUST_USE enum pawl_error compile_task_new(struct compile *compile, const struct task_place *place,
+                                          struct task **task_out);
+/* "/do/0/pay" and "/do" make "/do/0/pay/do/1/charge". */
+MUST_USE enum pawl_error compile_pointer(struct compile *compile, struct bytes owner,
+                                         const char *part, uint32_t position, struct bytes name,
+                                         struct bytes *pointer_out);
+/* One that stands alone, with the extensions around it: no `then` in it names another. *task_out is
+ * the outermost. */
+MUST_USE enum pawl_error compile_alone(struct compile *compile, const struct task_place *place,
+                                       struct task **task_out);
+/* A list of tasks; first_out 0: it is empty. */
+MUST_USE enum pawl_error compile_list(struct compile *compile, struct bytes node, uint32_t owner,
+                                      const char *pointer_part, uint32_t *first_out);
+/* The same of tasks that run side by side: each begins behind the last one that is inside the one
+ * before. */
+MUST_USE enum pawl_error compile_branches(struct compile *compile, struct bytes node,
+                                          uint32_t owner, const char *pointer_part,
+                                          uint32_t *first_out);
+/* What ends its list: input, output, export and timeout of task or document. */
+MUST_USE enum pawl_error compile_data_flow(struct compile *compile, struct bytes node,
+                                           struct task *task);
+
+#endif

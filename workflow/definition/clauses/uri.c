@@ -1,0 +1,93 @@
+#include "workflow/definition/clauses/uri.h"
+
+#include "proto/text/json.h"
+#include "workflow/definition/read/compile.h"
+
+bool uri_has_scheme(struct bytes uri)
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    const uint8_t *end = memmem(uri.data, uri.size, "://", 3);
+    if (end == NULL || memchr(letters, uri.data[0], sizeof letters - 1) == NULL)
+        return false;
+    for (const uint8_t *at = uri.data; at < end; at++)
+        if (memchr(letters, *at, sizeof letters - 1) == NULL &&
+            memchr("0123456789+-.", *at, 13) == NULL)
+            return false;
+    return true;
+}
+
+static void text_add(struct buffer *out, const char *text)
+{
+    buffer_append(out, text, strlen(text));
+}
+
+/* As jq writes a text. */
+static void quoted_add(struct buffer *out, const char *before, struct bytes text, const char *after)
+{
+    struct buffer value = {.limit = 0};
+    pack_string_head(&value, (uint32_t)(strlen(before) + text.size + strlen(after)));
+    text_add(&value, before);
+    buffer_append(&value, text.data, text.size);
+    text_add(&value, after);
+    json_write(buffer_bytes(&value), JSON_COMPACT, out);
+    buffer_done(&value);
+}
+
+/* The member as an expression, in the place of `{name}`. */
+static void member_add(struct buffer *out, struct bytes name)
+{
+    text_add(out, "${ (if type == \"object\" then .[");
+    quoted_add(out, "", name, "");
+    text_add(out, "] else null end) | if type == \"null\" then \"\" elif type == \"object\" or "
+                  "type == \"array\" then error(");
+    quoted_add(out, "{", name, "} in a URI must be a text, a number or a boolean");
+    text_add(out, ") else @uri end }");
+}
+
+/* What stands outside of expressions. */
+static enum pawl_error literal_add(struct compile *compile, struct bytes node, struct bytes text,
+                                   struct buffer *out)
+{
+    while (text.size > 0) {
+        const uint8_t *begin = memchr(text.data, '{', text.size);
+        const size_t before = begin == NULL ? text.size : (size_t)(begin - text.data);
+        buffer_append(out, text.data, before);
+        text = bytes_of(text.data + before, text.size - before);
+        if (begin == NULL)
+            break;
+        const uint8_t *end = memchr(text.data, '}', text.size);
+        if (end == NULL || end == begin + 1)
+            return compile_fail(compile, node, PAWL_E_INVALID,
+                                "'{' in a URI begins the name of a member of '.', which '}' ends");
+        member_add(out, bytes_of(begin + 1, (size_t)(end - begin - 1)));
+        text = bytes_of(end + 1, text.size - (size_t)(end + 1 - text.data));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error members_replace(struct compile *compile, struct bytes node,
+                                       struct bytes text, struct buffer *out)
+{
+    for (size_t at = 0, begin, end; at < text.size; at = end) {
+        const bool is_found = text_expression_find(text, at, &begin, &end);
+        TRY(literal_add(compile, node, bytes_of(text.data + at, begin - at), out));
+        if (is_found)
+            buffer_append(out, text.data + begin, end - begin);
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error compile_uri(struct compile *compile, struct bytes node, enum expression_place place,
+                            struct template *out)
+{
+    struct bytes text, whole;
+    struct buffer written = {.limit = 0};
+    TRY(node_want_string(compile, node, "a URI", &text));
+    enum pawl_error error = members_replace(compile, node, text, &written);
+    whole = arena_copy(compile->arena, buffer_bytes(&written));
+    if (error == PAWL_OK && (written.is_failed || whole.data == NULL))
+        error = PAWL_E_NO_MEMORY;
+    buffer_done(&written);
+    TRY(error);
+    return compile_text(compile, node, whole, place, out);
+}

@@ -1,0 +1,45 @@
+/* A definition while it is compiled: what all who read a part of it share, here and in
+ * workflow/tasks/.
+ *
+ * Every reader either fills its outs or returns an error whose diag says where and what was
+ * expected.
+ */
+#ifndef PAWL_WORKFLOW_DEFINITION_COMPILE_H
+#define PAWL_WORKFLOW_DEFINITION_COMPILE_H
+
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/yaml.h"
+#include "workflow/definition/clauses/task.h"
+#include "workflow/definition/read/finding.h"
+#include "workflow/definition/read/node.h"
+
+struct open_function;
+
+struct compile {
+    struct definition *definition;
+    struct arena *arena; /* the definition's */
+    struct bytes document;
+    struct bytes fetched;             /* functions from elsewhere, in the document; empty: none */
+    const struct yaml_places *places; /* NULL: the text is not at hand */
+    struct pawl_diag *diag;
+    struct findings *findings; /* of a linter; NULL: the first error ends the reading */
+    struct bytes errors, functions, retries, timeouts, authentications, secrets; /* of `use` */
+    struct bytes catalogs;                                                       /* likewise */
+    struct bytes extensions;          /* likewise; empty while their own tasks are read */
+    const struct open_function *open; /* whose task is being read; NULL: none */
+    bool takes_secrets;               /* what is being read is for a connector, which has them */
+    struct task *tasks[DEFINITION_TASKS_MAX];
+    uint32_t task_count;
+    uint32_t depth;
+    const struct task_kind *const *kinds;
+    const struct key_rule *keys;          /* that tasks of some kind have */
+    const char *variables[VARIABLES_MAX]; /* of the enclosing tasks, outermost first */
+    uint32_t variable_count;
+    bool reads_context;         /* somewhere but in an export */
+    struct pending_flow *flows; /* of the list being read, newest first */
+    struct definition_warning *warnings;
+    size_t warning_count, warning_capacity;
+};
+
+#endif

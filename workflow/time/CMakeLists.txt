@@ -1,0 +1,2 @@
+pawl_room(time
+  ROOMS expression proto)
