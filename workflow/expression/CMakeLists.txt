@@ -1,3 +1,4 @@
 pawl_room(expression
+  FOLDERS data builtins syntax .
   ROOMS regex proto
   LIBRARIES m)

@@ -1,13 +1,13 @@
 /* The result of a node whose operands are known. */
 #include <assert.h>
 
-#include "workflow/expression/builtin.h"
-#include "workflow/expression/failure.h"
+#include "workflow/expression/builtins/builtin.h"
+#include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/number.h"
+#include "workflow/expression/data/operate.h"
+#include "workflow/expression/data/paths.h"
+#include "workflow/expression/data/text.h"
 #include "workflow/expression/machine.h"
-#include "workflow/expression/number.h"
-#include "workflow/expression/operate.h"
-#include "workflow/expression/paths.h"
-#include "workflow/expression/text.h"
 
 static bool index_target(struct work *work, const struct node *node, struct datum input,
                          const struct datum *operands, struct datum *output_out)

@@ -1,10 +1,10 @@
 /* One turn of the machine: a node meets an item. */
 #include <assert.h>
 
-#include "workflow/expression/failure.h"
+#include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/number.h"
+#include "workflow/expression/data/paths.h"
 #include "workflow/expression/machine.h"
-#include "workflow/expression/number.h"
-#include "workflow/expression/paths.h"
 
 static enum turn go(struct machine *machine, const struct node *node)
 {
@@ -474,7 +474,7 @@ static bool follows_paths(const struct node *node)
 {
     static const bool follows[] = {
 #define NODE_KIND(name, plain, follows_paths) [NODE_##name] = follows_paths,
-#include "workflow/expression/nodes.def"
+#include "workflow/expression/syntax/nodes.def"
 #undef NODE_KIND
     };
     return follows[node->kind];

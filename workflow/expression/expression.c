@@ -1,7 +1,7 @@
 #include "workflow/expression/expression.h"
 
+#include "workflow/expression/data/text.h"
 #include "workflow/expression/machine.h"
-#include "workflow/expression/text.h"
 
 enum { REPORT_BYTES_MAX = 400 };
 

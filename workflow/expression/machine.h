@@ -13,8 +13,8 @@
 #ifndef PAWL_WORKFLOW_EXPRESSION_MACHINE_H
 #define PAWL_WORKFLOW_EXPRESSION_MACHINE_H
 
-#include "workflow/expression/compile.h"
-#include "workflow/expression/work.h"
+#include "workflow/expression/data/work.h"
+#include "workflow/expression/syntax/compile.h"
 
 /* How a value was reached from the root, last key first. */
 struct path {

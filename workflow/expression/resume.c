@@ -1,7 +1,7 @@
 /* The other turns of the machine: an item meets a frame, and going back to a fork. */
-#include "workflow/expression/failure.h"
+#include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/number.h"
 #include "workflow/expression/machine.h"
-#include "workflow/expression/number.h"
 
 static enum turn go(struct machine *machine, const struct node *node)
 {

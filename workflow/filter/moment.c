@@ -1,6 +1,6 @@
 #include "workflow/filter/moment.h"
 
-#include "workflow/expression/civil.h"
+#include "workflow/expression/data/civil.h"
 
 /* `count` digits at the beginning of the text, which goes on behind them. */
 static bool digits_take(struct bytes *text, size_t count, int *number_out)

@@ -3,7 +3,7 @@
 #define PAWL_WORKFLOW_SCHEMA_HOLD_H
 
 #include "proto/base/error.h"
-#include "workflow/expression/work.h"
+#include "workflow/expression/data/work.h"
 #include "workflow/schema/schema.h"
 
 /* The way from the whole value to the part that is looked at. */

@@ -3,8 +3,8 @@
 #include <float.h>
 #include <math.h>
 
-#include "workflow/expression/number.h"
-#include "workflow/expression/text.h"
+#include "workflow/expression/data/number.h"
+#include "workflow/expression/data/text.h"
 #include "workflow/schema/hold.h"
 
 #define KEYWORD(name)                                                                              \

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "workflow/expression/builtin.h"
-#include "workflow/expression/number.h"
+#include "workflow/expression/builtins/builtin.h"
+#include "workflow/expression/data/number.h"
 #include "workflow/schema/hold.h"
 
 enum {

@@ -1,6 +1,6 @@
 #include "workflow/time/zone.h"
 
-#include "workflow/expression/civil.h"
+#include "workflow/expression/data/civil.h"
 
 enum { HOUR_S = 3600, DAY_S = 86400 };
 

@@ -1,0 +1,41 @@
+#include "workflow/expression/data/work.h"
+
+bool work_limit(struct work *work, const char *limit)
+{
+    work->failure = PAWL_E_LIMIT;
+    work->limit = limit;
+    return false;
+}
+
+bool work_charge(struct work *work, uint64_t units)
+{
+    if (units > work->fuel) {
+        work->fuel = 0;
+        return work_limit(work, "it takes more work than one evaluation may do");
+    }
+    work->fuel -= units;
+    return true;
+}
+
+bool work_charge_bytes(struct work *work, size_t byte_count)
+{
+    const size_t bytes_per_element = WORK_BYTES_PER_UNIT / WORK_ELEMENTS_PER_UNIT;
+    return work_charge_elements(work, byte_count / bytes_per_element);
+}
+
+void *work_alloc_charged(struct work *work, size_t size)
+{
+    if (!work_charge_bytes(work, size))
+        return NULL;
+    void *memory = arena_alloc(work->arena, size);
+    if (memory == NULL)
+        work_limit(work, "it takes more memory than one evaluation may use");
+    return memory;
+}
+
+bool work_raise(struct work *work, struct datum error)
+{
+    work->failure = PAWL_E_EXPRESSION;
+    work->error = error;
+    return false;
+}
