@@ -15,11 +15,11 @@
 #ifndef PAWL_WORKFLOW_ENGINE_H
 #define PAWL_WORKFLOW_ENGINE_H
 
-#include "workflow/query/batching.h"
-#include "workflow/query/census.h"
 #include "workflow/query/events.h"
-#include "workflow/query/expired.h"
 #include "workflow/query/query.h"
+#include "workflow/query/scan/batching.h"
+#include "workflow/query/scan/census.h"
+#include "workflow/query/scan/expired.h"
 #include "workflow/query/why.h"
 #include "workflow/rows/state.h" /* the events that a decision tells */
 #include "workflow/run/decision/command.h"

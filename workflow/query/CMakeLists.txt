@@ -1,2 +1,3 @@
 pawl_room(query
+  FOLDERS scan .
   ROOMS run filter definition rows gate proto)

@@ -1,6 +1,6 @@
 /* What is asked of many runs, and how far that has come. */
-#include "workflow/query/answer.h"
-#include "workflow/query/batching.h"
+#include "workflow/query/scan/answer.h"
+#include "workflow/query/scan/batching.h"
 #include "workflow/run/commands/batch.h"
 
 enum { BATCHES_MAX = 1000 }; /* of one answer */

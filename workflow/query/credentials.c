@@ -1,6 +1,6 @@
 /* Who may do what, and the audit trail. */
-#include "workflow/query/answer.h"
 #include "workflow/query/query.h"
+#include "workflow/query/scan/answer.h"
 
 #include "workflow/run/eval/cache.h"
 #include "workflow/time/time.h"

@@ -1,5 +1,5 @@
 /* Definitions: by name, and one in full. */
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 
 #include "workflow/time/time.h"
 

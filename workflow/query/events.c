@@ -15,7 +15,7 @@
 
 #include "proto/base/array.h"
 #include "proto/base/suggestion.h"
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
 

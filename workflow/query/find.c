@@ -1,10 +1,10 @@
 /* Runs that a filter wants, newest first: a page of them, or how many there are. A page ends with
  * the run behind which the next one goes on; whatever it finds, it looks at so many only.
  */
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 
-#include "workflow/query/candidates.h"
-#include "workflow/query/names.h"
+#include "workflow/query/scan/candidates.h"
+#include "workflow/query/scan/names.h"
 
 enum {
     PAGE_DEFAULT = 50,

@@ -5,7 +5,7 @@
  */
 #include <stdio.h>
 
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 
 #include "proto/base/array.h"
 

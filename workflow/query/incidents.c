@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/time/time.h"

@@ -5,7 +5,7 @@
 #include "proto/base/utf8.h"
 #include "workflow/dispatch/dispatch.h"
 #include "workflow/gate/gate.h"
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 #include "workflow/run/throttle/queue.h"
 #include "workflow/time/time.h"
 

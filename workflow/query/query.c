@@ -2,7 +2,7 @@
 #include "workflow/query/query.h"
 
 #include "workflow/definition/read/problem.h"
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
 

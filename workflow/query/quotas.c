@@ -1,6 +1,6 @@
 /* What namespaces may use, and what they do. */
-#include "workflow/query/answer.h"
-#include "workflow/query/census.h"
+#include "workflow/query/scan/answer.h"
+#include "workflow/query/scan/census.h"
 
 enum pawl_error query_quotas(struct query *query, struct bytes namespace_name,
                              struct bytes *answer_out)

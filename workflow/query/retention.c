@@ -1,7 +1,7 @@
 /* How long runs are kept that have ended: the rules of a namespace, or those of all. */
 #include "workflow/run/state/retention.h"
 
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 
 enum { RULES_MAX = 10000 }; /* of all namespaces; then there are more */
 

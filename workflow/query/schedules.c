@@ -1,6 +1,6 @@
 /* Which definitions begin by themselves, and when next. */
 #include "workflow/definition/clauses/task.h"
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/events/schedule_rows.h"
 

@@ -1,5 +1,5 @@
 /* One run in full. */
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 
 #include "workflow/definition/clauses/task.h"
 #include "workflow/run/eval/cache.h"

@@ -1,5 +1,5 @@
 /* Steps that wait for a worker: a line for each type. */
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 #include "workflow/time/time.h"
 
 enum {

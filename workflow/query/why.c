@@ -7,7 +7,7 @@
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/problem.h"
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
 

@@ -1,4 +1,4 @@
-#include "workflow/query/candidates.h"
+#include "workflow/query/scan/candidates.h"
 
 #include <stdlib.h>
 

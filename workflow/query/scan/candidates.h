@@ -9,7 +9,7 @@
 #define PAWL_WORKFLOW_QUERY_CANDIDATES_H
 
 #include "workflow/filter/filter.h"
-#include "workflow/query/source.h"
+#include "workflow/query/scan/source.h"
 
 /* namespace_name empty: of all. PAWL_E_NO_MEMORY, and errors of the view. */
 MUST_USE enum pawl_error candidates_of(struct search *search, const struct filter *filter,

@@ -4,7 +4,7 @@
 #define PAWL_WORKFLOW_QUERY_NAMES_H
 
 #include "workflow/filter/filter.h"
-#include "workflow/query/source.h"
+#include "workflow/query/scan/source.h"
 
 /* A sentence in the arena about an attribute that the filter names and no run has, with the name
  * that was probably meant; or nothing. search: as candidates_of has left it. */

@@ -1,4 +1,4 @@
-#include "workflow/query/census.h"
+#include "workflow/query/scan/census.h"
 
 #include "proto/base/array.h"
 

@@ -1,6 +1,6 @@
 /* What the store has of runs whose time is over: found beside the loop, from a snapshot, so that
  * nothing of it has to be in memory to be deleted. */
-#include "workflow/query/expired.h"
+#include "workflow/query/scan/expired.h"
 
 #include "proto/base/array.h"
 #include "workflow/rows/attribute.h"

@@ -1,7 +1,7 @@
 /* The past of a run up to a step, for another run that is to go on from there: its records, walked
  * back from the newest, which the decision could not read by itself. What was undone behind the
  * step is told too: nobody can count on it any more. */
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 
 #include "proto/base/array.h"
 #include "proto/base/suggestion.h"

@@ -1,5 +1,5 @@
 /* What the answers to reads are made of. */
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 
 #include "workflow/time/time.h"
 

@@ -1,4 +1,4 @@
-#include "workflow/query/names.h"
+#include "workflow/query/scan/names.h"
 
 #include <stdio.h>
 

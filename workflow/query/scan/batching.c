@@ -1,9 +1,9 @@
-#include "workflow/query/batching.h"
+#include "workflow/query/scan/batching.h"
 
 #include <stdlib.h>
 
 #include "proto/base/array.h"
-#include "workflow/query/candidates.h"
+#include "workflow/query/scan/candidates.h"
 #include "workflow/rows/find.h"
 
 enum {

@@ -1,4 +1,4 @@
-#include "workflow/query/source.h"
+#include "workflow/query/scan/source.h"
 
 #include "workflow/rows/attribute.h"
 

@@ -1,5 +1,5 @@
 /* An event of the journal as answers tell it. */
-#include "workflow/query/answer.h"
+#include "workflow/query/scan/answer.h"
 #include "workflow/time/time.h"
 
 enum pawl_error query_event_value(struct query *query, const struct query_run *run,
