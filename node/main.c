@@ -6,13 +6,13 @@
 #include <string.h>
 #include <sys/signalfd.h>
 
-#include "node/daemon.h"
+#include "node/daemon/daemon.h"
 #include "node/host/crash.h"
 #include "node/host/say.h"
-#include "node/rescue.h"
+#include "node/offline/rescue.h"
+#include "node/offline/trial.h"
 #include "node/settings.h"
-#include "node/system.h"
-#include "node/trial.h"
+#include "node/storage/system.h"
 #include "proto/text/json.h"
 
 enum { EXIT_USAGE = 2 };

@@ -7,7 +7,7 @@
 #ifndef PAWL_NODE_SETTINGS_H
 #define PAWL_NODE_SETTINGS_H
 
-#include "node/daemon.h"
+#include "node/daemon/daemon.h"
 #include "proto/base/arena.h"
 
 enum setting_kind { SETTING_TEXT, SETTING_ADDRESS, SETTING_REACHED, SETTING_FLAG };

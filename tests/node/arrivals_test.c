@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/arrivals.h"
+#include "node/daemon/arrivals.h"
 
 enum { PATIENCE_US = HELLO_MS_MAX * 1000 };
 

@@ -18,8 +18,8 @@
 
 #include <cmocka.h>
 
-#include "node/compaction.h"
 #include "node/host/remove_tree.h"
+#include "node/storage/compaction.h"
 #include "node/store/rows_map.h"
 #include "node/store/rows_sum.h"
 #include "tests/node/killed.h"

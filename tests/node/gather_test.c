@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "node/gather.h"
+#include "node/daemon/gather.h"
 
 /* Turns that follow each other after period_us, with frames of so many clients each. Returns how
  * long the last one asks for. */

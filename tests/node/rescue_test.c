@@ -12,11 +12,11 @@
 
 #include <cmocka.h>
 
-#include "node/at_rest.h"
-#include "node/rescue.h"
-#include "node/storage.h"
-#include "node/system.h"
-#include "node/takeover.h"
+#include "node/offline/at_rest.h"
+#include "node/offline/rescue.h"
+#include "node/storage/storage.h"
+#include "node/storage/system.h"
+#include "node/storage/takeover.h"
 #include "tests/node/killed.h"
 
 enum { LAST_INDEX = 6, FLUSHED_INDEX = 2, TERM = 3 };

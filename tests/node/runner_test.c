@@ -9,7 +9,7 @@
 #include <poll.h>
 #include <sys/resource.h>
 
-#include "node/runner.h"
+#include "node/daemon/runner.h"
 #include "node/store/rows_map.h"
 #include "tests/sim/disk.h"
 

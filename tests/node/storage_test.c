@@ -13,8 +13,8 @@
 
 #include <cmocka.h>
 
-#include "node/filled.h"
-#include "node/storage.h"
+#include "node/storage/filled.h"
+#include "node/storage/storage.h"
 #include "node/store/rows_sum.h"
 #include "tests/node/killed.h"
 

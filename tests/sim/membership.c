@@ -116,7 +116,7 @@ bool membership_survives(const struct sim *sim, const struct sim_node *node)
     enum { FEWEST = 3 };
     const struct configuration *now = &sim->membership.now;
     /* Who has begun the cluster alone does not start without its log: as far as it knows, nobody
-     * could fill it (node/storage.c). */
+     * could fill it (node/storage/storage.c). */
     const bool has_begun_it = node->index == 0 && sim->plan.founder_count == 1;
     if (now->member_count < FEWEST || !is_member(sim, node) || has_begun_it)
         return false;

@@ -118,7 +118,7 @@ static void ask_again(struct sim *sim, uint64_t last)
 
 /* ---- the new cluster ---- */
 
-/* As pawl backup restore does it, up to the directory (node/new_cluster.c). */
+/* As pawl backup restore does it, up to the directory (node/offline/new_cluster.c). */
 static struct rows_map *make_rows(struct sim *sim, struct rows_mark *mark_out)
 {
     struct arena arena = {0};

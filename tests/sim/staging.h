@@ -1,4 +1,4 @@
-/* What a simulated node is filled into, and how that takes the place of its store: node/filled.c
+/* What a simulated node is filled into, and how that takes the place of its store: node/storage/filled.c
  * without files, cut short at any of its steps.
  */
 #ifndef PAWL_SIM_STAGING_H

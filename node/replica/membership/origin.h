@@ -1,4 +1,4 @@
-/* How the rows of one cluster become those of a new one (node/new_cluster.h).
+/* How the rows of one cluster become those of a new one (node/offline/new_cluster.h).
  *
  * 1. Terms, and with them fences, are above all that the old cluster can have given out since.
  * 2. Its clients are taken for the new one's own, but not their sessions: what was out when the

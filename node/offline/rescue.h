@@ -4,7 +4,7 @@
 #ifndef PAWL_NODE_RESCUE_H
 #define PAWL_NODE_RESCUE_H
 
-#include "node/offline.h"
+#include "node/offline/offline.h"
 
 /* Say what the node in a data directory is, and how far its data goes; every row is read and
  * compared with the sums of its table, and every run is checked. Nothing changes. PAWL_E_NOT_FOUND:

@@ -1,4 +1,4 @@
-#include "node/verdicts.h"
+#include "node/storage/verdicts.h"
 
 #include <unistd.h>
 

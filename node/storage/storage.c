@@ -1,4 +1,4 @@
-#include "node/storage.h"
+#include "node/storage/storage.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -9,9 +9,9 @@
 
 #include "node/host/crash.h"
 #include "node/host/say.h"
+#include "node/storage/takeover.h"
 #include "node/store/rows_lost.h"
 #include "node/store/rows_sum.h"
-#include "node/takeover.h"
 
 static const char damage_name[] = "damaged";
 enum { PATH_BYTES = 4096, SEGMENT_BYTES = 16 << 20, SPARE_SEGMENTS = 2 };

@@ -1,4 +1,4 @@
-#include "node/arrivals.h"
+#include "node/daemon/arrivals.h"
 
 #include <string.h>
 

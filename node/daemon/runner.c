@@ -1,4 +1,4 @@
-#include "node/runner.h"
+#include "node/daemon/runner.h"
 
 #include <assert.h>
 #include <errno.h>

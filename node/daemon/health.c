@@ -1,4 +1,4 @@
-#include "node/health.h"
+#include "node/daemon/health.h"
 
 #include "node/host/usage.h"
 #include "node/replica/admin/metrics.h"

@@ -1,4 +1,4 @@
-#include "node/wrong_port.h"
+#include "node/daemon/wrong_port.h"
 
 #include "proto/messages/client_messages.h"
 #include "proto/messages/peer_messages.h"

@@ -11,7 +11,7 @@
 #ifndef PAWL_NODE_COMPACTION_H
 #define PAWL_NODE_COMPACTION_H
 
-#include "node/filled.h"
+#include "node/storage/filled.h"
 #include "node/store/walk.h"
 
 /* Zeroed but for the first two, which are the caller's. */

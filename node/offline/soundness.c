@@ -1,4 +1,4 @@
-#include "node/soundness.h"
+#include "node/offline/soundness.h"
 
 #include <signal.h>
 #include <stdio.h>

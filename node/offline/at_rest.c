@@ -1,12 +1,12 @@
-#include "node/at_rest.h"
+#include "node/offline/at_rest.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/filled.h"
-#include "node/storage.h"
+#include "node/storage/filled.h"
+#include "node/storage/storage.h"
 #include "node/store/rows_sum.h"
 
 enum { PATH_BYTES = 4096 };

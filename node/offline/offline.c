@@ -1,4 +1,4 @@
-#include "node/offline.h"
+#include "node/offline/offline.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -9,10 +9,10 @@
 #include <unistd.h>
 
 #include "node/backup/load.h"
-#include "node/new_cluster.h"
-#include "node/soundness.h"
-#include "node/storage.h"
-#include "node/takeover.h"
+#include "node/offline/new_cluster.h"
+#include "node/offline/soundness.h"
+#include "node/storage/storage.h"
+#include "node/storage/takeover.h"
 #include "proto/messages/key_text.h"
 #include "proto/value/value.h"
 

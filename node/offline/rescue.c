@@ -1,17 +1,17 @@
-#include "node/rescue.h"
+#include "node/offline/rescue.h"
 
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
-#include "node/at_rest.h"
 #include "node/host/reach.h"
-#include "node/new_cluster.h"
-#include "node/soundness.h"
+#include "node/offline/at_rest.h"
+#include "node/offline/new_cluster.h"
+#include "node/offline/soundness.h"
+#include "node/storage/takeover.h"
 #include "node/store/rows_sum.h"
 #include "node/store/walk.h"
-#include "node/takeover.h"
 #include "proto/base/utf8.h"
 #include "proto/value/value.h"
 

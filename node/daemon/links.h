@@ -9,8 +9,8 @@
 #ifndef PAWL_NODE_LINKS_H
 #define PAWL_NODE_LINKS_H
 
-#include "node/arrivals.h"
 #include "node/cluster/identity.h"
+#include "node/daemon/arrivals.h"
 #include "wire/wire.h"
 
 /* Other members are read before all others: links_open() says so, by the first two. */

@@ -1,9 +1,9 @@
-#include "node/stopping.h"
+#include "node/daemon/stopping.h"
 
 #include <sys/signalfd.h>
 #include <unistd.h>
 
-#include "node/system.h"
+#include "node/storage/system.h"
 
 enum { HAND_OVER_US = 1000 * 1000 };
 

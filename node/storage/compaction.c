@@ -1,4 +1,4 @@
-#include "node/compaction.h"
+#include "node/storage/compaction.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -5,7 +5,7 @@
 #ifndef PAWL_NODE_TRIAL_H
 #define PAWL_NODE_TRIAL_H
 
-#include "node/offline.h"
+#include "node/offline/offline.h"
 
 /* In a new folder beside the file, named after it with ".trial-" and more; it is gone afterwards,
  * unless this process is killed. PAWL_E_IO; errors of offline_restore and rescue_check. */

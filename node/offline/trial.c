@@ -1,15 +1,15 @@
-#include "node/trial.h"
+#include "node/offline/trial.h"
 
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "node/daemon/running.h"
 #include "node/host/remove_tree.h"
-#include "node/rescue.h"
-#include "node/running.h"
-#include "node/soundness.h"
-#include "node/system.h"
+#include "node/offline/rescue.h"
+#include "node/offline/soundness.h"
+#include "node/storage/system.h"
 #include "proto/value/value.h"
 
 enum {

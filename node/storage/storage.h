@@ -14,9 +14,9 @@
 #define PAWL_NODE_STORAGE_H
 
 #include "node/cluster/identity.h"
-#include "node/filled.h"
 #include "node/host/disk_posix.h"
 #include "node/replica/replica.h"
+#include "node/storage/filled.h"
 #include "node/store/lmdb/rows_lmdb.h"
 
 struct storage {

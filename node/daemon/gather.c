@@ -1,4 +1,4 @@
-#include "node/gather.h"
+#include "node/daemon/gather.h"
 
 enum { PERIOD_US = 1000, CLIENTS_MIN = 4 /* in a period */ };
 

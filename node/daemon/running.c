@@ -1,7 +1,7 @@
-#include "node/running.h"
+#include "node/daemon/running.h"
 
 #include "node/host/say.h"
-#include "node/system.h"
+#include "node/storage/system.h"
 
 enum pawl_error running_open(struct running *run, struct arena *arena,
                              struct replica_restored *restored_out, struct pawl_diag *diag)

@@ -4,9 +4,9 @@
 #ifndef PAWL_NODE_RUNNING_H
 #define PAWL_NODE_RUNNING_H
 
-#include "node/compaction.h"
-#include "node/runner.h"
-#include "node/storage.h"
+#include "node/daemon/runner.h"
+#include "node/storage/compaction.h"
+#include "node/storage/storage.h"
 
 struct peers;
 

@@ -1,4 +1,4 @@
-#include "node/filled.h"
+#include "node/storage/filled.h"
 
 #include <errno.h>
 #include <fcntl.h>

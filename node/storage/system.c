@@ -1,4 +1,4 @@
-#include "node/system.h"
+#include "node/storage/system.h"
 
 #include <sodium.h>
 #include <time.h>

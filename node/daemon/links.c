@@ -1,9 +1,9 @@
-#include "node/links.h"
+#include "node/daemon/links.h"
 
 #include <stdio.h>
 
+#include "node/daemon/wrong_port.h"
 #include "node/host/records_openssl.h"
-#include "node/wrong_port.h"
 
 enum {
     UNMET_PEERS_MAX = 128

@@ -1,4 +1,4 @@
-#include "node/notices.h"
+#include "node/daemon/notices.h"
 
 #include "node/host/say.h"
 

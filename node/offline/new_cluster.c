@@ -1,16 +1,16 @@
-#include "node/new_cluster.h"
+#include "node/offline/new_cluster.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <sys/statvfs.h>
 #include <time.h>
 
-#include "node/filled.h"
 #include "node/host/remove_tree.h"
 #include "node/replica/membership/origin.h"
-#include "node/storage.h"
+#include "node/storage/filled.h"
+#include "node/storage/storage.h"
+#include "node/storage/system.h"
 #include "node/store/rows_sum.h"
-#include "node/system.h"
 
 /* ---- what it was made of ---- */
 

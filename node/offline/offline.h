@@ -8,7 +8,7 @@
 #define PAWL_NODE_OFFLINE_H
 
 #include "node/cluster/data_dir.h"
-#include "node/daemon.h"
+#include "node/daemon/daemon.h"
 
 struct offline_options {
     const char *file;                    /* the backup */

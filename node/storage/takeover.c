@@ -1,4 +1,4 @@
-#include "node/takeover.h"
+#include "node/storage/takeover.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "node/daemon.h"
+#include "node/daemon/daemon.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -9,20 +9,20 @@
 
 #include "node/cluster/newcomer.h"
 #include "node/cluster/peers.h"
-#include "node/gather.h"
-#include "node/health.h"
+#include "node/daemon/gather.h"
+#include "node/daemon/health.h"
+#include "node/daemon/links.h"
+#include "node/daemon/notices.h"
+#include "node/daemon/running.h"
+#include "node/daemon/stopping.h"
 #include "node/host/descriptors.h"
 #include "node/host/heap.h"
 #include "node/host/say.h"
 #include "node/host/zones.h"
 #include "node/http/http.h"
-#include "node/links.h"
-#include "node/notices.h"
 #include "node/replica/replica.h"
-#include "node/running.h"
-#include "node/stopping.h"
-#include "node/system.h"
-#include "node/verdicts.h"
+#include "node/storage/system.h"
+#include "node/storage/verdicts.h"
 #include "proto/base/array.h"
 
 enum { TURN_INPUTS_MAX = 512, TURN_BYTES_MAX = 512 << 10 };

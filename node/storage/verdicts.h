@@ -2,7 +2,7 @@
 #ifndef PAWL_NODE_VERDICTS_H
 #define PAWL_NODE_VERDICTS_H
 
-#include "node/storage.h"
+#include "node/storage/storage.h"
 
 enum { EXIT_FAILED = 70 };
 
