@@ -7,9 +7,9 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "client/access.h"
-#include "client/options.h"
-#include "client/pool.h"
+#include "client/lib/access.h"
+#include "client/lib/options.h"
+#include "client/worker/pool.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 

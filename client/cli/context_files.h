@@ -1,5 +1,5 @@
 /* Contexts: connections that a person has named, and the one in use. Where they are and how
- * programs find them: client/access.h.
+ * programs find them: client/lib/access.h.
  *
  * A context appears whole or not at all, and only its owner can read it. Whoever changes contexts
  * may be killed at any moment, and may do so twice at once.
@@ -7,7 +7,7 @@
 #ifndef PAWL_CLI_CONTEXT_FILES_H
 #define PAWL_CLI_CONTEXT_FILES_H
 
-#include "client/access.h"
+#include "client/lib/access.h"
 
 enum { CONTEXT_NAME_BYTES = 64 };
 

@@ -5,7 +5,7 @@
 #define PAWL_CLI_CREDENTIAL_H
 
 #include "client/cli/session.h"
-#include "client/connection_line.h"
+#include "client/lib/connection_line.h"
 
 struct new_credential {
     char name[NAME_BYTES_MAX + 1];

@@ -10,7 +10,7 @@
 #ifndef PAWL_CLI_DEV_PLACE_H
 #define PAWL_CLI_DEV_PLACE_H
 
-#include "client/access.h"
+#include "client/lib/access.h"
 #include "proto/base/limits.h"
 
 enum { DEV_PATH_BYTES = 1024 };

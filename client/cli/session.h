@@ -3,8 +3,8 @@
 #ifndef PAWL_CLI_SESSION_H
 #define PAWL_CLI_SESSION_H
 
-#include "client/access.h"
 #include "client/cli/print.h"
+#include "client/lib/access.h"
 
 struct session {
     const struct arguments *arguments;

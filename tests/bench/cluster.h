@@ -9,7 +9,7 @@
 #ifndef PAWL_BENCH_CLUSTER_H
 #define PAWL_BENCH_CLUSTER_H
 
-#include "client/core.h"
+#include "client/core/core.h"
 #include "node/replica/replica.h"
 #include "node/store/lmdb/rows_lmdb.h"
 #include "tests/bench/actor.h"

@@ -13,7 +13,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "client/access.h"
+#include "client/lib/access.h"
 
 #define KEYS                                                                                       \
     "?cluster=AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8"                                         \

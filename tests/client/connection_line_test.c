@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "client/connection_line.h"
+#include "client/lib/connection_line.h"
 
 #define CLUSTER "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8"
 #define SECRET  "__________________________________________8"

@@ -17,8 +17,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "client/core.h"
-#include "client/mutant.h"
+#include "client/core/core.h"
+#include "client/core/mutant.h"
 
 enum {
     NODES = 3,

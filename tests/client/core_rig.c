@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "client/state.h"
+#include "client/core/state.h"
 
 static void say(struct rig *rig, const char *format, ...) __attribute__((format(printf, 2, 3)));
 static void say(struct rig *rig, const char *format, ...)

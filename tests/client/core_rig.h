@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "client/core.h"
+#include "client/core/core.h"
 
 enum { TOKENS = 4096 };
 

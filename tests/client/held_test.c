@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#include "client/held.h"
+#include "client/core/held.h"
 #include "proto/base/limits.h"
 
 enum { NUMBERS = 600, ROUNDS = 60000 };

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "client/ids.h"
+#include "client/lib/ids.h"
 
 enum { COUNT = 5000 };
 

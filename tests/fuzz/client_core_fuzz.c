@@ -4,7 +4,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "client/core.h"
+#include "client/core/core.h"
 
 enum { CONNECTIONS = 4, STEPS_MAX = 200 };
 

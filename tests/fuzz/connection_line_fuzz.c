@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "client/connection_line.h"
+#include "client/lib/connection_line.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,6 +1,6 @@
 #include "tests/sim/faults.h"
 
-#include "client/state.h"
+#include "client/core/state.h"
 #include "tests/sim/actors.h"
 #include "tests/sim/sim.h"
 

@@ -8,7 +8,7 @@
 #ifndef PAWL_SIM_HOST_H
 #define PAWL_SIM_HOST_H
 
-#include "client/core.h"
+#include "client/core/core.h"
 #include "tests/sim/events.h"
 #include "tests/sim/random.h"
 

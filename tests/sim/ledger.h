@@ -15,7 +15,7 @@
 #ifndef PAWL_SIM_LEDGER_H
 #define PAWL_SIM_LEDGER_H
 
-#include "client/core.h"
+#include "client/core/core.h"
 #include "workflow/engine.h"
 
 struct sim;

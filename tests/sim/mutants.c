@@ -4,7 +4,7 @@
 #include <string.h>
 
 #ifdef PAWL_MUTANTS
-#include "client/mutant.h"
+#include "client/core/mutant.h"
 #include "node/log/mutant.h"
 #include "node/replica/base/mutant.h"
 #include "raft/mutant.h"

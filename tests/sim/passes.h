@@ -9,7 +9,7 @@
 #ifndef PAWL_SIM_PASSES_H
 #define PAWL_SIM_PASSES_H
 
-#include "client/core.h"
+#include "client/core/core.h"
 #include "proto/messages/peer_messages.h"
 
 struct sim;

@@ -4,7 +4,7 @@
 #ifndef PAWL_SIM_WORKLOAD_H
 #define PAWL_SIM_WORKLOAD_H
 
-#include "client/core.h"
+#include "client/core/core.h"
 #include "tests/sim/plan.h"
 
 struct intent {

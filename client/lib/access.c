@@ -1,0 +1,129 @@
+#include "client/lib/access.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+static const char usual_socket[] = "/var/lib/pawl/pawl.sock";
+
+bool access_path(const char *name, char out[ACCESS_PATH_BYTES])
+{
+    const char *config = secure_getenv("XDG_CONFIG_HOME"), *home = secure_getenv("HOME");
+    int size = 0;
+    if (config != NULL && config[0] == '/')
+        size = snprintf(out, ACCESS_PATH_BYTES, "%s/pawl/%s", config, name);
+    else if (home != NULL && home[0] == '/')
+        size = snprintf(out, ACCESS_PATH_BYTES, "%s/.config/pawl/%s", home, name);
+    return size > 0 && size < ACCESS_PATH_BYTES;
+}
+
+/* ---- files ---- */
+
+static enum pawl_error socket_take(const char *path, struct access *access, struct pawl_diag *diag)
+{
+    char whole[ACCESS_PATH_BYTES];
+    if (realpath(path, whole) == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "%s cannot be opened: %s", path, strerror(errno));
+    if (strlen(whole) >= sizeof access->socket)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the path of a socket has at most %zu bytes, and %s has more; a shorter "
+                         "--data of its node would help",
+                         sizeof access->socket - 1, whole);
+    strcpy(access->socket, whole);
+    return PAWL_OK;
+}
+
+/* Who can read a credential has it. */
+static enum pawl_error owner_check(int fd, const char *path, struct pawl_diag *diag)
+{
+    struct stat file;
+    if (fstat(fd, &file) != 0 || !S_ISREG(file.st_mode))
+        return diag_fail(diag, PAWL_E_INVALID, "%s is neither a file nor a node's socket", path);
+    if (file.st_uid != geteuid() && file.st_uid != 0)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "%s belongs to another user, who could have put anything there; copy it",
+                         path);
+    if ((file.st_mode & 077) != 0)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "others can read %s, and who reads it can do all that you may: chmod 600 "
+                         "%s; if somebody may have read it, replace the credential",
+                         path, path);
+    return PAWL_OK;
+}
+
+static enum pawl_error file_take(int fd, const char *path, struct access *access,
+                                 struct pawl_diag *diag)
+{
+    char text[CONNECTION_LINE_BYTES + 16];
+    struct pawl_diag why = {0};
+    size_t size = 0;
+    ssize_t count = 0;
+    TRY(owner_check(fd, path, diag));
+    while (size < sizeof text && (count = read(fd, text + size, sizeof text - size)) > 0)
+        size += (size_t)count;
+    enum pawl_error error = connection_line_read(bytes_of(text, size), &access->line, &why);
+    if (count < 0)
+        error = diag_fail(&why, PAWL_E_IO, "%s", strerror(errno));
+    sodium_memzero(text, sizeof text);
+    return error == PAWL_OK ? error : diag_fail(diag, error, "%s: %s", path, why.text);
+}
+
+static enum pawl_error path_take(const char *path, struct access *access, struct pawl_diag *diag)
+{
+    struct stat file;
+    if (stat(path, &file) == 0 && S_ISSOCK(file.st_mode))
+        return socket_take(path, access, diag);
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (fd < 0)
+        return diag_fail(diag, PAWL_E_INVALID, "%s cannot be opened: %s", path, strerror(errno));
+    const enum pawl_error error = file_take(fd, path, access, diag);
+    close(fd);
+    return error;
+}
+
+static enum pawl_error given_take(const char *given, struct access *access, struct pawl_diag *diag)
+{
+    if (connection_line_is_one(bytes_string(given)))
+        return connection_line_read(bytes_string(given), &access->line, diag);
+    return path_take(given, access, diag);
+}
+
+/* ---- what is there ---- */
+
+static bool is_there(const char *path)
+{
+    struct stat file;
+    return lstat(path, &file) == 0;
+}
+
+enum pawl_error access_find(const char *given, struct access *access_out, struct pawl_diag *diag)
+{
+    const char *told = secure_getenv("PAWL_CONNECTION");
+    char context[ACCESS_PATH_BYTES];
+    struct pawl_diag why = {0};
+    *access_out = (struct access){0};
+    if (given != NULL)
+        return given_take(given, access_out, diag);
+    if (told != NULL && told[0] != '\0') {
+        const enum pawl_error error = given_take(told, access_out, &why);
+        return error == PAWL_OK ? error : diag_fail(diag, error, "PAWL_CONNECTION: %s", why.text);
+    }
+    if (access_path("context", context) && is_there(context)) {
+        const enum pawl_error error = path_take(context, access_out, &why);
+        return error == PAWL_OK ? error
+                                : diag_fail(diag, error,
+                                            "the context in use does not work; choose one with "
+                                            "pawl context use: %s",
+                                            why.text);
+    }
+    if (is_there(usual_socket))
+        return path_take(usual_socket, access_out, diag);
+    return diag_fail(diag, PAWL_E_NOT_FOUND,
+                     "nothing says which cluster is meant: no connection was given, no context is "
+                     "in use, and no node of this machine has a socket at %s",
+                     usual_socket);
+}

@@ -1,0 +1,375 @@
+/* Calls about workflows: arguments become the message of a request. */
+#include "client/lib/options.h"
+#include "client/lib/published.h"
+#include "client/lib/question.h"
+#include "proto/text/json.h"
+
+/* start */
+
+static enum pawl_error input_read(const struct pawl_start *start, struct buffer *input,
+                                  struct pawl_diag *diag)
+{
+    if (start->input_json != NULL)
+        return json_read(bytes_string(start->input_json), NULL, input, diag);
+    if (start->input_msgpack == NULL)
+        return PAWL_OK;
+    struct bytes given = bytes_of(start->input_msgpack, start->input_msgpack_bytes);
+    TRY(value_check(given, NULL, diag));
+    buffer_append(input, given.data, given.size);
+    return input->is_failed ? diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the input")
+                            : PAWL_OK;
+}
+
+static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *given, struct way way,
+                                struct pawl_diag *diag)
+{
+    struct buffer input = {0}, attributes = {0};
+    struct pawl_start start = {.size = sizeof start};
+    TRY(options_take(&start, sizeof start, given, diag));
+    TRY(text_given_check(start.definition, "the name of the definition", diag));
+    TRY(text_given_check(start.version, "the version", diag));
+    TRY(text_given_check(start.workflow_id, "the workflow id", diag));
+    if (start.priority > PRIORITY_LAST)
+        return diag_fail(diag, PAWL_E_INVALID, "a priority is a number from 1 (first) to 5");
+    enum pawl_error error = input_read(&start, &input, diag);
+    if (error == PAWL_OK && start.attributes_json != NULL)
+        error = json_read(bytes_string(start.attributes_json), NULL, &attributes, diag);
+    if (error == PAWL_OK) {
+        const struct msg_start message = {
+            .namespace_name = question_namespace(pawl),
+            .definition = bytes_string(start.definition),
+            .version = bytes_string(start.version),
+            .workflow_id = bytes_string(start.workflow_id),
+            .input = buffer_bytes(&input),
+            .on_conflict = (uint8_t)start.on_conflict,
+            .on_reuse = (uint8_t)start.on_reuse,
+            .priority = (uint8_t)start.priority,
+            .attributes = buffer_bytes(&attributes),
+        };
+        const struct question question = {.kind = REQUEST_START,
+                                          .message = &message,
+                                          .request_id = start.request_id,
+                                          .timeout_ms =
+                                              question_timeout_ms(pawl, start.timeout_ms)};
+        error = question_ask(pawl, &question, way, diag);
+    }
+    buffer_done(&attributes);
+    buffer_done(&input);
+    return error;
+}
+
+enum pawl_error pawl_start(struct pawl *pawl, const struct pawl_start *start,
+                           struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    return start_by(pawl, start, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_start_async(struct pawl *pawl, const struct pawl_start *start,
+                                 pawl_answered answered, void *user, struct pawl_diag *diag)
+{
+    return start_by(pawl, start, async_way(answered, user), diag);
+}
+
+/* show, history, result */
+
+static enum pawl_error target_by(struct pawl *pawl, enum request_kind kind,
+                                 const struct pawl_target *given, struct way way,
+                                 struct pawl_diag *diag)
+{
+    struct msg_target message = {.namespace_name = question_namespace(pawl)};
+    struct pawl_target target = {.size = sizeof target};
+    if (way.answer_out != NULL)
+        *way.answer_out = NULL;
+    TRY(options_take(&target, sizeof target, given, diag));
+    message.before = bytes_string(target.before);
+    message.after = bytes_string(target.after);
+    message.is_told = kind == REQUEST_RESULT && !target.is_patient;
+    message.workflow_id = bytes_string(target.workflow_id);
+    if (target.run != NULL && !id128_parse(bytes_string(target.run), &message.run))
+        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no run: a UUID is one", target.run);
+    if (message.workflow_id.size == 0 && id128_is_none(message.run))
+        return diag_fail(diag, PAWL_E_INVALID, "neither a workflow id nor a run is given");
+    const struct question question = {
+        .kind = kind,
+        .message = &message,
+        .timeout_ms = kind == REQUEST_RESULT ? target.timeout_ms
+                                             : question_timeout_ms(pawl, target.timeout_ms)};
+    return question_ask(pawl, &question, way, diag);
+}
+
+enum pawl_error pawl_show(struct pawl *pawl, const struct pawl_target *target,
+                          struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return target_by(pawl, REQUEST_SHOW, target, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_show_async(struct pawl *pawl, const struct pawl_target *target,
+                                pawl_answered answered, void *user, struct pawl_diag *diag)
+{
+    return target_by(pawl, REQUEST_SHOW, target, async_way(answered, user), diag);
+}
+
+enum pawl_error pawl_why(struct pawl *pawl, const struct pawl_target *target,
+                         struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return target_by(pawl, REQUEST_WHY, target, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_why_async(struct pawl *pawl, const struct pawl_target *target,
+                               pawl_answered answered, void *user, struct pawl_diag *diag)
+{
+    return target_by(pawl, REQUEST_WHY, target, async_way(answered, user), diag);
+}
+
+enum pawl_error pawl_history(struct pawl *pawl, const struct pawl_target *target,
+                             struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return target_by(pawl, REQUEST_HISTORY, target, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_history_async(struct pawl *pawl, const struct pawl_target *target,
+                                   pawl_answered answered, void *user, struct pawl_diag *diag)
+{
+    return target_by(pawl, REQUEST_HISTORY, target, async_way(answered, user), diag);
+}
+
+enum pawl_error pawl_result(struct pawl *pawl, const struct pawl_target *target,
+                            struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return target_by(pawl, REQUEST_RESULT, target, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_result_async(struct pawl *pawl, const struct pawl_target *target,
+                                  pawl_answered answered, void *user, struct pawl_diag *diag)
+{
+    return target_by(pawl, REQUEST_RESULT, target, async_way(answered, user), diag);
+}
+
+/* control */
+
+/* What a control gives in JSON, as values. */
+struct control_values {
+    struct buffer output, variables, input, map;
+};
+
+static enum pawl_error control_read(const struct pawl_control *control,
+                                    struct control_values *values, struct pawl_diag *diag)
+{
+    if (control->output_json != NULL)
+        TRY(json_read(bytes_string(control->output_json), NULL, &values->output, diag));
+    if (control->variables_json != NULL)
+        TRY(json_read(bytes_string(control->variables_json), NULL, &values->variables, diag));
+    if (control->input_json != NULL)
+        TRY(json_read(bytes_string(control->input_json), NULL, &values->input, diag));
+    if (control->map_json != NULL)
+        TRY(json_read(bytes_string(control->map_json), NULL, &values->map, diag));
+    return PAWL_OK;
+}
+
+static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control *control,
+                                   const struct control_values *values, struct way way,
+                                   struct pawl_diag *diag)
+{
+    struct msg_control message = {
+        .namespace_name = question_namespace(pawl),
+        .workflow_id = bytes_string(control->workflow_id),
+        .act = (uint8_t)control->act,
+        .task = bytes_string(control->task),
+        .output = buffer_bytes(&values->output),
+        .variables = buffer_bytes(&values->variables),
+        .input = buffer_bytes(&values->input),
+        .version = bytes_string(control->version),
+        .map = buffer_bytes(&values->map),
+        .reason = bytes_string(control->reason),
+        .by = bytes_string(control->by),
+        .is_dry_run = control->is_dry_run,
+        .incident = control->incident,
+        .seen = bytes_string(control->seen),
+        .new_id = bytes_string(control->new_id),
+    };
+    if (control->run != NULL && !id128_parse(bytes_string(control->run), &message.run))
+        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no run: a UUID is one", control->run);
+    const struct question question = {.kind = REQUEST_CONTROL,
+                                      .message = &message,
+                                      .request_id = control->request_id,
+                                      .timeout_ms = question_timeout_ms(pawl, control->timeout_ms)};
+    return question_ask(pawl, &question, way, diag);
+}
+
+static enum pawl_error control_by(struct pawl *pawl, const struct pawl_control *given,
+                                  struct way way, struct pawl_diag *diag)
+{
+    struct control_values values = {.output = {0}};
+    struct pawl_control control = {.size = sizeof control};
+    if (way.answer_out != NULL)
+        *way.answer_out = NULL;
+    TRY(options_take(&control, sizeof control, given, diag));
+    TRY(text_given_check(control.workflow_id, "the workflow id", diag));
+    TRY(text_given_check(control.task, "the task", diag));
+    TRY(text_given_check(control.seen, "what was seen of its history", diag));
+    TRY(text_given_check(control.new_id, "the new workflow id", diag));
+    enum pawl_error error = control_read(&control, &values, diag);
+    if (error == PAWL_OK)
+        error = control_ask(pawl, &control, &values, way, diag);
+    buffer_done(&values.output);
+    buffer_done(&values.variables);
+    buffer_done(&values.input);
+    buffer_done(&values.map);
+    return error;
+}
+
+enum pawl_error pawl_control(struct pawl *pawl, const struct pawl_control *control,
+                             struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return control_by(pawl, control, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_control_async(struct pawl *pawl, const struct pawl_control *control,
+                                   pawl_answered answered, void *user, struct pawl_diag *diag)
+{
+    return control_by(pawl, control, async_way(answered, user), diag);
+}
+
+/* publish */
+
+static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish *publish,
+                                   struct bytes event, struct way way, struct pawl_diag *diag)
+{
+    struct msg_publish message = {
+        .namespace_name = question_namespace(pawl),
+        .event = event,
+        .keep_ms = publish->keep_ms,
+        .by = bytes_string(publish->by),
+        .is_for_run = publish->workflow_id != NULL || publish->run != NULL,
+        .workflow_id = bytes_string(publish->workflow_id),
+    };
+    if (publish->run != NULL && !id128_parse(bytes_string(publish->run), &message.run))
+        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no run: a UUID is one", publish->run);
+    const struct question question = {.kind = REQUEST_PUBLISH,
+                                      .message = &message,
+                                      .request_id = publish->request_id,
+                                      .timeout_ms = question_timeout_ms(pawl, publish->timeout_ms)};
+    return question_ask(pawl, &question, way, diag);
+}
+
+static enum pawl_error publish_by(struct pawl *pawl, const struct pawl_publish *given,
+                                  struct way way, struct pawl_diag *diag)
+{
+    struct pawl_publish publish = {.size = sizeof publish};
+    struct buffer event = {0};
+    if (way.answer_out != NULL)
+        *way.answer_out = NULL;
+    TRY(options_take(&publish, sizeof publish, given, diag));
+    TRY(text_given_check(publish.workflow_id, "the workflow id", diag));
+    enum pawl_error error = published_pack(&publish, &event, diag);
+    if (error == PAWL_OK)
+        error = publish_ask(pawl, &publish, buffer_bytes(&event), way, diag);
+    buffer_done(&event);
+    return error;
+}
+
+enum pawl_error pawl_publish(struct pawl *pawl, const struct pawl_publish *publish,
+                             struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return publish_by(pawl, publish, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_publish_async(struct pawl *pawl, const struct pawl_publish *publish,
+                                   pawl_answered answered, void *user, struct pawl_diag *diag)
+{
+    return publish_by(pawl, publish, async_way(answered, user), diag);
+}
+
+/* list */
+
+/* FIND: they are counted. */
+enum pawl_error pawl_list(struct pawl *pawl, const struct pawl_list *list,
+                          struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return question_list(pawl, REQUEST_LIST, list, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_list_async(struct pawl *pawl, const struct pawl_list *list,
+                                pawl_answered answered, void *user, struct pawl_diag *diag)
+{
+    return question_list(pawl, REQUEST_LIST, list, async_way(answered, user), diag);
+}
+
+enum pawl_error pawl_count(struct pawl *pawl, const struct pawl_list *list,
+                           struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return question_list(pawl, REQUEST_FIND, list, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_definition_list(struct pawl *pawl, const struct pawl_list *list,
+                                     struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return question_list(pawl, REQUEST_DEFINITION_LIST, list, waiting_way(answer_out), diag);
+}
+
+/* events */
+
+/* Some of its time is left for the answer's way. */
+static uint32_t wait_within(uint32_t timeout_ms)
+{
+    const uint32_t most_ms = timeout_ms - timeout_ms / 4;
+    return most_ms < EVENTS_WAIT_MS_MAX ? most_ms : EVENTS_WAIT_MS_MAX;
+}
+
+static enum pawl_error events_by(struct pawl *pawl, const struct pawl_events *given, struct way way,
+                                 struct pawl_diag *diag)
+{
+    struct pawl_events events = {.size = sizeof events};
+    TRY(options_take(&events, sizeof events, given, diag));
+    TRY(text_given_check(events.after, "the place", diag));
+    TRY(text_given_check(events.types, "the types of events", diag));
+    TRY(text_given_check(events.definition, "the name of the definition", diag));
+    const uint32_t timeout_ms = question_timeout_ms(pawl, events.timeout_ms);
+    const struct msg_events message = {.namespace_name = question_namespace(pawl),
+                                       .definition = bytes_string(events.definition),
+                                       .types = bytes_string(events.types),
+                                       .after = bytes_string(events.after),
+                                       .wait_ms = events.waits ? wait_within(timeout_ms) : 0};
+    const struct question question = {.kind = REQUEST_EVENTS,
+                                      .message = &message,
+                                      .timeout_ms = timeout_ms,
+                                      .is_patient = events.waits};
+    return question_ask(pawl, &question, way, diag);
+}
+
+enum pawl_error pawl_events(struct pawl *pawl, const struct pawl_events *events,
+                            struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    return events_by(pawl, events, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_events_async(struct pawl *pawl, const struct pawl_events *events,
+                                  pawl_answered answered, void *user, struct pawl_diag *diag)
+{
+    return events_by(pawl, events, async_way(answered, user), diag);
+}
+
+/* incidents */
+
+enum pawl_error pawl_incidents(struct pawl *pawl, const struct pawl_incidents *given,
+                               struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct pawl_incidents incidents = {.size = sizeof incidents};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(options_take(&incidents, sizeof incidents, given, diag));
+    TRY(text_given_check(incidents.cause, "the cause", diag));
+    const struct msg_incidents message = {.namespace_name = question_namespace(pawl),
+                                          .cause = bytes_string(incidents.cause),
+                                          .limit = incidents.limit,
+                                          .after = bytes_string(incidents.after)};
+    const struct question question = {.kind = REQUEST_INCIDENTS,
+                                      .message = &message,
+                                      .timeout_ms =
+                                          question_timeout_ms(pawl, incidents.timeout_ms)};
+    return question_wait(pawl, &question, answer_out, diag);
+}

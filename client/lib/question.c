@@ -1,0 +1,190 @@
+#include "client/lib/question.h"
+
+#include <stdlib.h>
+#include <time.h>
+
+#include "client/lib/options.h"
+
+struct user_call {
+    struct call call;
+    pawl_answered answered;
+    void *user;
+};
+
+static void user_call_free(struct user_call *call)
+{
+    buffer_done(&call->call.body);
+    free(call);
+}
+
+static void user_answered(struct pawl *pawl, struct call *call, struct pawl_answer *answer)
+{
+    (void)pawl;
+    struct user_call *mine = (struct user_call *)call;
+    if (mine->answered != NULL)
+        mine->answered(answer, mine->user);
+    user_call_free(mine);
+}
+
+static enum pawl_error request_id(const struct question *question, struct id128 *id_out,
+                                  struct pawl_diag *diag)
+{
+    if (question->request_id == NULL)
+        return PAWL_OK;
+    if (!id128_parse(bytes_string(question->request_id), id_out) || id128_is_none(*id_out))
+        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no request id: a UUID is one",
+                         question->request_id);
+    return PAWL_OK;
+}
+
+static enum pawl_error user_call_fill(struct user_call *call, const struct question *question,
+                                      struct pawl_diag *diag)
+{
+    TRY(request_id(question, &call->call.request.request, diag));
+    const struct schema *schema = request_rule((uint8_t)question->kind)->schema;
+    if (schema != NULL)
+        codec_encode(schema, question->message, &call->call.body);
+    if (call->call.body.is_failed)
+        return codec_explain(schema, question->message, diag);
+    return PAWL_OK;
+}
+
+static enum pawl_error ask(struct pawl *pawl, const struct question *question,
+                           pawl_answered answered, void *user, struct pawl_diag *diag)
+{
+    if (handle_enter(pawl) != PAWL_OK)
+        return diag_fail(diag, PAWL_E_CLOSED, "the handle belongs to the parent process");
+    struct user_call *call = calloc(1, sizeof *call);
+    if (call == NULL)
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a call");
+    call->call.submission.run = call_run;
+    call->call.answered = user_answered;
+    call->call.request.kind = question->kind;
+    call->call.request.is_patient = question->is_patient;
+    call->call.timeout_ms = question->timeout_ms;
+    call->answered = answered;
+    call->user = user;
+    enum pawl_error error = user_call_fill(call, question, diag);
+    if (error == PAWL_OK && !handle_submit(pawl, &call->call.submission))
+        error = diag_fail(diag, PAWL_E_CLOSED, "the handle is closing");
+    if (error != PAWL_OK)
+        user_call_free(call);
+    return error;
+}
+
+/* Waiting */
+
+struct waiter {
+    pthread_mutex_t mutex;
+    pthread_cond_t changed;
+    bool is_answered;
+    bool wants_answer;
+    enum pawl_error error;
+    struct pawl_answer *answer;
+    struct pawl_diag *diag;
+};
+
+static void waiter_answered(struct pawl_answer *answer, void *user)
+{
+    struct waiter *waiter = user;
+    pthread_mutex_lock(&waiter->mutex);
+    waiter->error = pawl_answer_error(answer);
+    if (waiter->error != PAWL_OK)
+        (void)diag_fail(waiter->diag, waiter->error, "%s", pawl_answer_detail(answer));
+    if (waiter->wants_answer)
+        waiter->answer = answer_keep(answer);
+    waiter->is_answered = true;
+    pthread_cond_signal(&waiter->changed);
+    pthread_mutex_unlock(&waiter->mutex);
+}
+
+enum pawl_error question_wait(struct pawl *pawl, const struct question *question,
+                              struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct waiter waiter = {.wants_answer = answer_out != NULL, .diag = diag};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    if (handle_enter(pawl) == PAWL_OK && handle_is_own_thread(pawl))
+        return diag_fail(diag, PAWL_E_INVALID, "a call that waits cannot be made in a callback");
+    pthread_mutex_init(&waiter.mutex, NULL);
+    pthread_cond_init(&waiter.changed, NULL);
+    enum pawl_error error = ask(pawl, question, waiter_answered, &waiter, diag);
+    if (error == PAWL_OK) {
+        pthread_mutex_lock(&waiter.mutex);
+        while (!waiter.is_answered)
+            pthread_cond_wait(&waiter.changed, &waiter.mutex);
+        pthread_mutex_unlock(&waiter.mutex);
+        error = waiter.error;
+        if (error == PAWL_OK && answer_out != NULL && waiter.answer == NULL)
+            error = diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the answer");
+        if (answer_out != NULL)
+            *answer_out = waiter.answer;
+    }
+    pthread_cond_destroy(&waiter.changed);
+    pthread_mutex_destroy(&waiter.mutex);
+    return error;
+}
+
+enum pawl_error question_ask(struct pawl *pawl, const struct question *question, struct way way,
+                             struct pawl_diag *diag)
+{
+    if (way.is_async)
+        return ask(pawl, question, way.answered, way.user, diag);
+    return question_wait(pawl, question, way.answer_out, diag);
+}
+
+struct way async_way(pawl_answered answered, void *user)
+{
+    return (struct way){.is_async = true, .answered = answered, .user = user};
+}
+
+struct way waiting_way(struct pawl_answer **answer_out)
+{
+    return (struct way){.answer_out = answer_out};
+}
+
+uint32_t question_timeout_ms(const struct pawl *pawl, uint32_t timeout_ms)
+{
+    return timeout_ms != 0 ? timeout_ms : pawl->timeout_ms;
+}
+
+uint64_t question_now_us(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+}
+
+struct bytes question_namespace(const struct pawl *pawl)
+{
+    return bytes_string(pawl->namespace_name);
+}
+
+/* Lists */
+
+enum pawl_error question_list(struct pawl *pawl, enum request_kind kind,
+                              const struct pawl_list *given, struct way way, struct pawl_diag *diag)
+{
+    struct pawl_list list = {.size = sizeof list};
+    if (way.answer_out != NULL)
+        *way.answer_out = NULL;
+    TRY(options_take(&list, sizeof list, given, diag));
+    TRY(text_given_check(list.definition, "the name of the definition", diag));
+    TRY(text_given_check(list.status, "the status", diag));
+    const struct msg_list message = {
+        .namespace_name = question_namespace(pawl),
+        .definition = bytes_string(list.definition),
+        .status = bytes_string(list.status),
+        .limit = list.limit,
+        .after = bytes_of(list.after, list.after_bytes),
+        .query = bytes_string(list.query),
+        .is_count = kind == REQUEST_FIND,
+        .asked_us = question_now_us(),
+    };
+    if (kind == REQUEST_LIST && message.query.size > 0)
+        kind = REQUEST_FIND; /* nodes of earlier releases know the other */
+    const struct question question = {.kind = kind,
+                                      .message = &message,
+                                      .timeout_ms = question_timeout_ms(pawl, list.timeout_ms)};
+    return question_ask(pawl, &question, way, diag);
+}

@@ -1,0 +1,214 @@
+/* The life of a worker with the cluster: it offers itself, stops, hands over what it cannot finish,
+ * and takes leave. */
+#include <errno.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "client/worker/pool.h"
+#include "proto/base/limits.h"
+#include "wire/deadline.h"
+
+/* For the cluster to take what could not be finished, and the goodbye. */
+enum { HANDOVER_MS = 2000 };
+
+/* What the cluster is told of the worker; made on the caller's thread, said on the library's. */
+struct notice {
+    struct submission submission;
+    struct pawl_worker *worker; /* holds a reference */
+    uint32_t credit;
+    bool is_goodbye;
+};
+
+static void notice_run(struct pawl *pawl, struct submission *submission)
+{
+    struct notice *notice = (struct notice *)submission;
+    struct pawl_worker *worker = notice->worker;
+    struct client_input input = {.kind = CLIENT_IN_GOODBYE};
+    struct bytes types[SESSION_TYPES_MAX];
+    if (!notice->is_goodbye) {
+        input.kind = CLIENT_IN_WORKER;
+        for (size_t i = 0; i < worker->handler_count; i++)
+            types[i] = bytes_string(worker->handlers[i].type);
+        input.worker.types = types;
+        input.worker.type_count = worker->handler_count;
+        input.worker.credit = notice->credit;
+        input.worker.namespace_name = bytes_string(pawl->namespace_name);
+    }
+    if (notice->is_goodbye && pawl->leaving != NULL)
+        worker_left(pawl); /* one before this */
+    if (notice->is_goodbye) {
+        pool_forget_returned(pawl, worker);
+        worker_hold(worker);
+        pawl->leaving = worker;
+    }
+    (void)handle_step(pawl, input);
+    worker_release(worker);
+    free(notice);
+}
+
+static enum pawl_error notice_send(struct pawl_worker *worker, uint32_t credit, bool is_goodbye)
+{
+    struct notice *notice = malloc(sizeof *notice);
+    if (notice == NULL)
+        return PAWL_E_NO_MEMORY;
+    *notice = (struct notice){
+        .submission.run = notice_run, .worker = worker, .credit = credit, .is_goodbye = is_goodbye};
+    worker_hold(worker);
+    pthread_mutex_lock(&worker->mutex);
+    bool is_taken = worker->pawl != NULL && handle_enter(worker->pawl) == PAWL_OK &&
+                    handle_submit(worker->pawl, &notice->submission);
+    pthread_mutex_unlock(&worker->mutex);
+    if (is_taken)
+        return PAWL_OK;
+    worker_release(worker);
+    free(notice);
+    return PAWL_E_CLOSED;
+}
+
+/* Starting and stopping */
+
+enum pawl_error pawl_worker_start(struct pawl_worker *worker, struct pawl_diag *diag)
+{
+    if (worker->state != WORKER_NEW)
+        return diag_fail(diag, PAWL_E_CONFLICT, "the worker was started already");
+    if (worker->handler_count == 0)
+        return diag_fail(diag, PAWL_E_INVALID, "the worker has no handler");
+    if (!pool_start(worker)) {
+        pool_end(worker);
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "no threads for the worker");
+    }
+    worker->state = WORKER_STARTED;
+    enum pawl_error error = notice_send(worker, worker->concurrency, false);
+    return error == PAWL_OK ? error : diag_fail(diag, error, "the handle cannot take the worker");
+}
+
+/* Wait until `is_true` of the worker or until it is orphaned. False: the time is up. */
+static bool worker_wait(struct pawl_worker *worker, bool (*is_true)(const struct pawl_worker *),
+                        const struct timespec *deadline)
+{
+    int result = 0;
+    pthread_mutex_lock(&worker->mutex);
+    while (!is_true(worker) && worker->pawl != NULL && result != ETIMEDOUT)
+        result = deadline == NULL ? pthread_cond_wait(&worker->idle, &worker->mutex)
+                                  : pthread_cond_timedwait(&worker->idle, &worker->mutex, deadline);
+    bool is_so = is_true(worker);
+    pthread_mutex_unlock(&worker->mutex);
+    return is_so;
+}
+
+static bool is_idle(const struct pawl_worker *worker)
+{
+    return worker->running_count == 0;
+}
+
+static bool has_left(const struct pawl_worker *worker)
+{
+    return worker->is_leave_taken;
+}
+
+/* What could not be finished */
+
+/* One step that others are to go on with. Its task stays open: whoever ends it is told STALE. */
+struct handover {
+    struct call call;
+    struct pawl_task *task;
+};
+
+static void handover_answered(struct pawl *pawl, struct call *call, struct pawl_answer *answer)
+{
+    struct handover *handover = (struct handover *)call;
+    struct pawl_worker *worker = handover->task->worker;
+    (void)pawl, (void)answer;
+    worker_hold(worker);
+    task_release(handover->task);
+    buffer_done(&handover->call.body);
+    free(handover);
+    pthread_mutex_lock(&worker->mutex);
+    worker->handover_count--;
+    pthread_cond_broadcast(&worker->idle);
+    pthread_mutex_unlock(&worker->mutex);
+    worker_release(worker);
+}
+
+static void handover_run(struct pawl *pawl, struct submission *submission)
+{
+    struct handover *handover = (struct handover *)submission;
+    task_withdraw(handover->task);
+    call_run(pawl, submission);
+}
+
+/* The worker's mutex is held. Without memory for it the lease ends it. */
+static void hand_over(struct pawl_worker *worker, struct pawl_task *task)
+{
+    struct handover *handover = calloc(1, sizeof *handover);
+    if (handover == NULL)
+        return;
+    task_report_give(task, REPORT_HANDED_OVER, &handover->call);
+    handover->call.submission.run = handover_run;
+    handover->call.answered = handover_answered;
+    handover->task = task;
+    task_hold(task);
+    worker->handover_count++;
+    if (!handover->call.body.is_failed && handle_submit(worker->pawl, &handover->call.submission))
+        return;
+    worker->handover_count--;
+    task_release(task);
+    buffer_done(&handover->call.body);
+    free(handover);
+}
+
+static void tasks_hand_over(struct pawl_worker *worker)
+{
+    pthread_mutex_lock(&worker->mutex);
+    for (struct pawl_task *task = worker->open.first; task != NULL; task = task->open_link.next)
+        if (!atomic_load(&task->is_ended) && worker->pawl != NULL &&
+            handle_enter(worker->pawl) == PAWL_OK)
+            hand_over(worker, task);
+    pthread_mutex_unlock(&worker->mutex);
+}
+
+static bool are_handed_over(const struct pawl_worker *worker)
+{
+    return worker->handover_count == 0;
+}
+
+enum pawl_error pawl_worker_stop(struct pawl_worker *worker, uint32_t timeout_ms)
+{
+    struct timespec deadline = deadline_after(timeout_ms);
+    if (worker->state != WORKER_STARTED)
+        return PAWL_OK;
+    worker->state = WORKER_STOPPED;
+    TRY(notice_send(worker, 0, false));
+    pool_stop(worker);
+    bool is_drained = worker_wait(worker, is_idle, timeout_ms == 0 ? NULL : &deadline);
+    if (!is_drained) {
+        deadline = deadline_after(HANDOVER_MS);
+        tasks_hand_over(worker);
+        (void)worker_wait(worker, are_handed_over, &deadline);
+    }
+    TRY(notice_send(worker, 0, true));
+    deadline = deadline_after(HANDOVER_MS);
+    (void)worker_wait(worker, has_left, &deadline);
+    return is_drained ? PAWL_OK : PAWL_E_TIMEOUT;
+}
+
+void pawl_worker_free(struct pawl_worker *worker)
+{
+    if (worker == NULL)
+        return;
+    (void)pawl_worker_stop(worker, 1);
+    pthread_mutex_lock(&worker->mutex);
+    struct pawl *pawl = worker->pawl;
+    pthread_mutex_unlock(&worker->mutex);
+    if (pawl != NULL && handle_enter(pawl) == PAWL_OK) {
+        pthread_mutex_lock(&pawl->mutex);
+        pawl->worker = NULL;
+        pthread_mutex_unlock(&pawl->mutex);
+    }
+    pool_end(worker);
+    pthread_mutex_lock(&worker->mutex);
+    worker->pawl = NULL;
+    pthread_mutex_unlock(&worker->mutex);
+    worker_release(worker);
+}

@@ -1,0 +1,279 @@
+/* A step that waits for a thread begins only while the session has its lease, was not withdrawn,
+ * and its time is not up. Otherwise it is given back, which spends no attempt.
+ */
+#include <errno.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "client/worker/pool.h"
+#include "wire/deadline.h"
+
+enum { LAPSED_MS = 100 }; /* until the leader is asked for the lease once more */
+
+/* The queue; the worker's mutex is held. */
+
+/* False: it is not there, a thread has it. */
+static bool queue_remove(struct pawl_worker *worker, struct pawl_task *task)
+{
+    const struct pawl_task *at = worker->waiting.first;
+    while (at != NULL && at != task)
+        at = at->waiting_link.next;
+    if (at != NULL)
+        LIST_REMOVE(&worker->waiting, task, waiting_link);
+    return at != NULL;
+}
+
+static struct pawl_task *queue_take(struct pawl_worker *worker)
+{
+    struct pawl_task *task = worker->waiting.first;
+    if (task != NULL)
+        LIST_REMOVE(&worker->waiting, task, waiting_link);
+    return task;
+}
+
+/* Hand-outs come */
+
+/* A hand-out that cannot be run is no longer held: it comes again after the next attach. */
+struct drop {
+    struct submission submission;
+    struct msg_fence fence;
+};
+
+static void drop_run(struct pawl *pawl, struct submission *submission)
+{
+    struct drop *drop = (struct drop *)submission;
+    (void)handle_step(pawl, (struct client_input){.kind = CLIENT_IN_DROP, .fence = drop->fence});
+    free(drop);
+}
+
+static void handout_drop(struct pawl *pawl, const struct msg_handout *handout)
+{
+    struct drop *drop = malloc(sizeof *drop);
+    if (drop == NULL)
+        return; /* it stays held, and its lease ends with the session */
+    *drop = (struct drop){.submission.run = drop_run, .fence = handout->fence};
+    if (!handle_submit(pawl, &drop->submission))
+        free(drop);
+}
+
+/* On the library's thread. */
+static bool may_begin_here(const struct pawl *pawl)
+{
+    return pawl->now_ms < client_lease_until(pawl->core);
+}
+
+static void run_here(const struct pawl *pawl, struct pawl_task *task)
+{
+    if (task->late_at_ms <= pawl->now_ms)
+        task_return(task);
+    else
+        task_handle(task);
+}
+
+/* Run it here, or let it wait for a thread or for the lease, or give it back. */
+static void task_enter(struct pawl *pawl, struct pawl_worker *worker, struct pawl_task *task)
+{
+    pthread_mutex_lock(&worker->mutex);
+    const bool is_refused = worker->is_stopping;
+    const bool is_run_here =
+        worker->is_inline && worker->waiting.first == NULL && may_begin_here(pawl);
+    task_open(task);
+    if (!is_refused && !is_run_here)
+        LIST_APPEND(&worker->waiting, task, waiting_link);
+    pthread_mutex_unlock(&worker->mutex);
+    if (is_refused)
+        task_return(task);
+    else if (is_run_here)
+        run_here(pawl, task);
+    else if (worker->is_inline)
+        handle_renew(pawl);
+    else
+        pthread_cond_signal(&worker->work);
+}
+
+static struct pawl_worker *worker_of(struct pawl *pawl)
+{
+    pthread_mutex_lock(&pawl->mutex);
+    struct pawl_worker *worker = pawl->worker;
+    if (worker != NULL)
+        worker_hold(worker);
+    pthread_mutex_unlock(&pawl->mutex);
+    return worker;
+}
+
+void pool_take(struct pawl *pawl, const struct client_output *output)
+{
+    const struct msg_handout *handout = &output->handout;
+    struct pawl_worker *worker = worker_of(pawl);
+    const struct handler *handler = worker != NULL ? handler_find(worker, handout->type) : NULL;
+    struct pawl_task *task = handler != NULL ? task_new(worker, handler, handout) : NULL;
+    if (task != NULL) {
+        task->late_at_ms = output->late_at_ms;
+        worker_hold(worker); /* the task's */
+        task_enter(pawl, worker, task);
+    } else {
+        handout_drop(pawl, handout);
+    }
+    if (worker != NULL)
+        worker_release(worker);
+}
+
+/* Hand-outs are withdrawn */
+
+static bool is_fence(const struct pawl_task *task, const struct msg_fence *fence)
+{
+    const struct msg_fence *own = &task->handout.fence;
+    return own->partition == fence->partition && own->term == fence->term &&
+           own->index == fence->index && own->ordinal == fence->ordinal;
+}
+
+void pool_withdraw(struct pawl *pawl, const struct msg_fence *fence)
+{
+    struct pawl_worker *worker = worker_of(pawl);
+    if (worker == NULL)
+        return;
+    pthread_mutex_lock(&worker->mutex);
+    struct pawl_task *task = worker->open.first;
+    while (task != NULL && !is_fence(task, fence))
+        task = task->open_link.next;
+    const bool is_waiting = task != NULL && queue_remove(worker, task);
+    if (task != NULL && !is_waiting)
+        task_hold(task);
+    pthread_mutex_unlock(&worker->mutex);
+    if (is_waiting) {
+        task_return(task);
+    } else if (task != NULL) {
+        task_withdraw(task);
+        task_release(task);
+    }
+    worker_release(worker);
+}
+
+void pool_forget_returned(struct pawl *pawl, struct pawl_worker *worker)
+{
+    struct pawl_task *task;
+    do {
+        struct client_input input = {.kind = CLIENT_IN_DROP};
+        pthread_mutex_lock(&worker->mutex);
+        task = worker->open.first;
+        while (task != NULL && (task->is_forgotten || !atomic_load(&task->is_returned)))
+            task = task->open_link.next;
+        if (task != NULL) {
+            task->is_forgotten = true;
+            input.fence = task->handout.fence;
+        }
+        pthread_mutex_unlock(&worker->mutex);
+        if (task != NULL)
+            (void)handle_step(pawl, input);
+    } while (task != NULL);
+}
+
+void pool_stop(struct pawl_worker *worker)
+{
+    pthread_mutex_lock(&worker->mutex);
+    struct pawl_task *task = worker->waiting.first;
+    worker->waiting.first = worker->waiting.last = NULL;
+    worker->is_stopping = true;
+    pthread_mutex_unlock(&worker->mutex);
+    while (task != NULL) {
+        struct pawl_task *next = task->waiting_link.next;
+        task_return(task);
+        task = next;
+    }
+}
+
+void pool_resume(struct pawl *pawl)
+{
+    struct pawl_worker *worker = worker_of(pawl);
+    struct pawl_task *task = NULL;
+    bool is_waiting;
+    if (worker == NULL)
+        return;
+    do {
+        if (task != NULL)
+            run_here(pawl, task);
+        pawl->now_ms = handle_now_ms(); /* its handler may have outlasted the lease */
+        pthread_mutex_lock(&worker->mutex);
+        pthread_cond_broadcast(&worker->work);
+        is_waiting = worker->is_inline && worker->waiting.first != NULL;
+        task = is_waiting && may_begin_here(pawl) ? queue_take(worker) : NULL;
+        pthread_mutex_unlock(&worker->mutex);
+    } while (task != NULL);
+    if (is_waiting)
+        handle_renew(pawl);
+    worker_release(worker);
+}
+
+/* The threads */
+
+/* The worker's mutex is held. */
+static bool has_lease(const struct pawl_worker *worker, uint64_t now_ms)
+{
+    return worker->pawl == NULL || now_ms < atomic_load(&worker->pawl->lease_until_ms);
+}
+
+static void wait_for_lease(struct pawl_worker *worker)
+{
+    const struct timespec deadline = deadline_after(LAPSED_MS);
+    handle_renew(worker->pawl);
+    (void)pthread_cond_timedwait(&worker->work, &worker->mutex, &deadline);
+}
+
+/* The next that may begin; *is_late_out: its time is up. NULL: the threads are ending. */
+static struct pawl_task *task_next(struct pawl_worker *worker, bool *is_late_out)
+{
+    uint64_t now_ms = 0;
+    pthread_mutex_lock(&worker->mutex);
+    while (!worker->is_ending &&
+           (worker->waiting.first == NULL || !has_lease(worker, now_ms = handle_now_ms())))
+        if (worker->waiting.first == NULL)
+            pthread_cond_wait(&worker->work, &worker->mutex);
+        else
+            wait_for_lease(worker);
+    struct pawl_task *task = queue_take(worker);
+    if (task != NULL)
+        *is_late_out = worker->is_ending || worker->pawl == NULL || task->late_at_ms <= now_ms;
+    pthread_mutex_unlock(&worker->mutex);
+    return task;
+}
+
+static void *thread_run(void *self)
+{
+    struct pawl_worker *worker = self;
+    bool is_late = false;
+    for (struct pawl_task *task; (task = task_next(worker, &is_late)) != NULL;)
+        if (is_late || pawl_task_is_withdrawn(task))
+            task_return(task);
+        else
+            task_handle(task);
+    return NULL;
+}
+
+void pool_end(struct pawl_worker *worker)
+{
+    pthread_mutex_lock(&worker->mutex);
+    worker->is_ending = worker->is_stopping = true;
+    pthread_cond_broadcast(&worker->work);
+    pthread_mutex_unlock(&worker->mutex);
+    for (size_t i = 0; i < worker->started_count; i++)
+        pthread_join(worker->threads[i], NULL);
+    worker->started_count = 0;
+}
+
+/* Signals belong to the program, so the threads of the pool take none. */
+bool pool_start(struct pawl_worker *worker)
+{
+    sigset_t all, before;
+    worker->threads = calloc(worker->thread_count + 1, sizeof *worker->threads);
+    if (worker->threads == NULL)
+        return false;
+    sigfillset(&all);
+    pthread_sigmask(SIG_SETMASK, &all, &before);
+    while (worker->started_count < worker->thread_count &&
+           pthread_create(&worker->threads[worker->started_count], NULL, thread_run, worker) == 0)
+        worker->started_count++;
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    return worker->started_count == worker->thread_count;
+}

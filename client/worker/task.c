@@ -1,0 +1,388 @@
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/lib/options.h"
+#include "client/worker/task.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
+
+static void report_answered(struct pawl *pawl, struct call *call, struct pawl_answer *answer);
+
+static const char *text_copy(char **at, struct bytes text)
+{
+    char *copy = *at;
+    if (text.size > 0)
+        memcpy(copy, text.data, text.size);
+    copy[text.size] = '\0';
+    *at += text.size + 1;
+    return copy;
+}
+
+static void texts_copy(struct pawl_task *task, const struct msg_handout *handout)
+{
+    char *at = task->texts;
+    task->type = text_copy(&at, handout->type);
+    task->namespace_name = text_copy(&at, handout->namespace_name);
+    task->workflow_id = text_copy(&at, handout->workflow_id);
+    task->idempotency_key = text_copy(&at, handout->idempotency_key);
+    if (handout->input.size > 0)
+        memcpy(at, handout->input.data, handout->input.size);
+    task->handout = *handout;
+    task->handout.input = bytes_of(at, handout->input.size);
+    task->handout.type = bytes_string(task->type);
+    task->handout.namespace_name = bytes_string(task->namespace_name);
+    task->handout.workflow_id = bytes_string(task->workflow_id);
+    task->handout.idempotency_key = bytes_string(task->idempotency_key);
+}
+
+static char *decimal_put(char *at, uint64_t number)
+{
+    char digits[20];
+    size_t count = 0;
+    do
+        digits[count++] = (char)('0' + number % 10);
+    while ((number /= 10) > 0);
+    while (count > 0)
+        *at++ = digits[--count];
+    return at;
+}
+
+/* partition-term-index-ordinal. */
+static void fence_format(const struct msg_fence *fence, char text_out[FENCE_TEXT_BYTES])
+{
+    const uint64_t numbers[] = {fence->partition, fence->term, fence->index, fence->ordinal};
+    char *at = text_out;
+    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+        if (i > 0)
+            *at++ = '-';
+        at = decimal_put(at, numbers[i]);
+    }
+    *at = '\0';
+}
+
+struct pawl_task *task_new(struct pawl_worker *worker, const struct handler *handler,
+                           const struct msg_handout *handout)
+{
+    enum { STRINGS = 4 };
+    const struct msg_fence *fence = &handout->fence;
+    size_t bytes = handout->type.size + handout->namespace_name.size + handout->workflow_id.size +
+                   handout->idempotency_key.size + STRINGS + handout->input.size;
+    struct pawl_task *task = calloc(1, sizeof *task + bytes);
+    if (task == NULL)
+        return NULL;
+    task->worker = worker;
+    task->handler = handler;
+    atomic_init(&task->reference_count, 2);
+    texts_copy(task, handout);
+    id128_format(handout->run, task->run);
+    fence_format(fence, task->fence);
+    task->report.submission.run = call_run;
+    task->report.answered = report_answered;
+    task->report.request.kind = REQUEST_REPORT;
+    task->report.request.fence = *fence;
+    return task;
+}
+
+void task_hold(struct pawl_task *task)
+{
+    atomic_fetch_add(&task->reference_count, 1);
+}
+
+void task_release(struct pawl_task *task)
+{
+    if (atomic_fetch_sub(&task->reference_count, 1) != 1)
+        return;
+    buffer_done(&task->input_json);
+    buffer_done(&task->report.body);
+    free(atomic_load(&task->refusal));
+    worker_release(task->worker);
+    free(task);
+}
+
+void task_open(struct pawl_task *task)
+{
+    LIST_PREPEND(&task->worker->open, task, open_link);
+    task->worker->running_count++;
+}
+
+/* Its report was answered, or never will be. */
+static void task_close(struct pawl_task *task)
+{
+    struct pawl_worker *worker = task->worker;
+    pthread_mutex_lock(&worker->mutex);
+    LIST_REMOVE(&worker->open, task, open_link);
+    worker->running_count--;
+    if (worker->running_count == 0)
+        pthread_cond_broadcast(&worker->idle);
+    pthread_mutex_unlock(&worker->mutex);
+}
+
+static void report_answered(struct pawl *pawl, struct call *call, struct pawl_answer *answer)
+{
+    (void)pawl;
+    struct pawl_task *task = (struct pawl_task *)call;
+    struct pawl_worker *worker = task->worker;
+    if (worker->acknowledged != NULL && !atomic_load(&task->is_returned))
+        worker->acknowledged(task, pawl_answer_error(answer), worker->acknowledged_user);
+    task_close(task);
+    task_release(task);
+}
+
+/* Submit the report; the task has ended. */
+static enum pawl_error report_submit(struct pawl_task *task)
+{
+    struct pawl_worker *worker = task->worker;
+    pthread_mutex_lock(&worker->mutex);
+    bool is_taken = worker->pawl != NULL && handle_enter(worker->pawl) == PAWL_OK &&
+                    handle_submit(worker->pawl, &task->report.submission);
+    pthread_mutex_unlock(&worker->mutex);
+    if (is_taken)
+        return PAWL_OK;
+    task_close(task);
+    task_release(task);
+    return PAWL_E_CLOSED;
+}
+
+static enum pawl_error task_end(struct pawl_task *task, const struct msg_report *report,
+                                struct pawl_diag *diag)
+{
+    struct buffer body = {0};
+    codec_encode(&schema_report, report, &body);
+    if (body.is_failed) {
+        buffer_done(&body);
+        return codec_explain(&schema_report, report, diag);
+    }
+    if (atomic_exchange(&task->is_ended, true)) {
+        buffer_done(&body);
+        return diag_fail(diag, PAWL_E_CONFLICT, "the task has ended already");
+    }
+    task->report.body = body;
+    enum pawl_error error = report_submit(task);
+    return error == PAWL_OK ? error : diag_fail(diag, error, "the handle is closed");
+}
+
+static struct msg_report report_of(const struct pawl_task *task, enum report_outcome outcome)
+{
+    return (struct msg_report){.run = task->handout.run,
+                               .step = task->handout.step,
+                               .fence = task->handout.fence,
+                               .outcome = (uint8_t)outcome};
+}
+
+/* An output that cannot be taken. Not every handler looks: its step shall fail for that reason. */
+static enum pawl_error output_refuse(struct pawl_task *task, enum pawl_error error,
+                                     const struct pawl_diag *diag)
+{
+    atomic_store(&task->is_too_large, error == PAWL_E_LIMIT);
+    free(atomic_exchange(&task->refusal, strdup(diag->text)));
+    return error;
+}
+
+enum pawl_error pawl_task_complete_msgpack(struct pawl_task *task, const void *output, size_t size,
+                                           struct pawl_diag *diag)
+{
+    struct pawl_diag own;
+    struct msg_report report = report_of(task, REPORT_COMPLETED);
+    report.output = size == 0 ? value_null : bytes_of(output, size);
+    diag = diag != NULL ? diag : &own;
+    const enum pawl_error error = value_check(report.output, NULL, diag);
+    return error == PAWL_OK ? task_end(task, &report, diag) : output_refuse(task, error, diag);
+}
+
+enum pawl_error pawl_task_complete_json(struct pawl_task *task, const char *output,
+                                        struct pawl_diag *diag)
+{
+    struct pawl_diag own;
+    struct buffer value = {0};
+    struct msg_report report = report_of(task, REPORT_COMPLETED);
+    diag = diag != NULL ? diag : &own;
+    enum pawl_error error =
+        json_read(bytes_string(output != NULL ? output : "null"), NULL, &value, diag);
+    if (error == PAWL_OK) {
+        report.output = buffer_bytes(&value);
+        error = task_end(task, &report, diag);
+    } else {
+        error = output_refuse(task, error, diag);
+    }
+    buffer_done(&value);
+    return error;
+}
+
+/* What a program says is text in a report: repaired, and cut to its limit. */
+static struct bytes words(const char *text, size_t bytes_max, struct buffer *storage)
+{
+    const struct bytes given = bytes_string(text);
+    if (given.size <= bytes_max && utf8_is_valid(given))
+        return given;
+    utf8_keep_first(given, bytes_max, storage);
+    return buffer_bytes(storage);
+}
+
+enum pawl_error pawl_task_fail_as(struct pawl_task *task, const struct pawl_problem *given,
+                                  struct pawl_diag *diag)
+{
+    enum { TYPE_BYTES_MAX = 512, TITLE_BYTES_MAX = 1024 };
+    struct buffer type = {0}, title = {0}, detail = {0};
+    struct msg_report report = report_of(task, REPORT_FAILED);
+    struct pawl_problem problem = {.size = sizeof problem};
+    TRY(options_take(&problem, sizeof problem, given, diag));
+    report.fault = (struct msg_fault){
+        .type = words(problem.type != NULL ? problem.type : "runtime", TYPE_BYTES_MAX, &type),
+        .status = problem.status,
+        .title = words(problem.title, TITLE_BYTES_MAX, &title),
+        .detail = words(problem.detail, FAULT_TEXT_BYTES_MAX, &detail),
+        .is_final = problem.is_final,
+        .retry_after_ms = problem.retry_after_ms,
+    };
+    enum pawl_error error = task_end(task, &report, diag);
+    buffer_done(&type);
+    buffer_done(&title);
+    buffer_done(&detail);
+    return error;
+}
+
+enum pawl_error pawl_task_fail(struct pawl_task *task, const char *type, uint32_t status,
+                               const char *detail, bool is_final)
+{
+    const struct pawl_problem problem = {.size = sizeof problem,
+                                         .type = type,
+                                         .status = status,
+                                         .detail = detail,
+                                         .is_final = is_final};
+    return pawl_task_fail_as(task, &problem, NULL);
+}
+
+void task_report_give(const struct pawl_task *task, enum report_outcome outcome, struct call *call)
+{
+    const struct msg_report report = report_of(task, outcome);
+    call->request.kind = REQUEST_REPORT;
+    call->request.fence = task->handout.fence;
+    codec_encode(&schema_report, &report, &call->body);
+}
+
+enum pawl_error pawl_task_hand_over(struct pawl_task *task)
+{
+    const struct msg_report report = report_of(task, REPORT_HANDED_OVER);
+    return task_end(task, &report, NULL);
+}
+
+void task_return(struct pawl_task *task)
+{
+    const struct msg_report report = report_of(task, REPORT_RETURNED);
+    atomic_store(&task->is_returned, true);
+    if (task_end(task, &report, NULL) == PAWL_E_LIMIT) { /* no memory: its lease ends it */
+        task_close(task);
+        task_release(task);
+    }
+    task_release(task);
+}
+
+/* The handler is done, and nothing was reported. An output that is too large would be as large in
+ * another attempt, which would do the step's work again. */
+static void task_end_unended(struct pawl_task *task)
+{
+    char detail[sizeof((struct pawl_diag *)NULL)->text + 64];
+    const char *refusal = atomic_load(&task->refusal);
+    if (refusal == NULL)
+        snprintf(detail, sizeof detail, "the handler returned without ending its task");
+    else
+        snprintf(detail, sizeof detail, "the output of the handler cannot be taken: %s", refusal);
+    (void)pawl_task_fail(task, NULL, 0, detail, atomic_load(&task->is_too_large));
+}
+
+void task_handle(struct pawl_task *task)
+{
+    enum pawl_task_state state = task->handler->run(task, task->handler->user);
+    if (state == PAWL_TASK_DONE && !atomic_load(&task->is_ended))
+        task_end_unended(task);
+    task_release(task);
+}
+
+void task_withdraw(struct pawl_task *task)
+{
+    const struct pawl_worker *worker = task->worker;
+    if (!atomic_exchange(&task->is_withdrawn, true) && !atomic_load(&task->is_ended) &&
+        worker->withdrawn != NULL)
+        worker->withdrawn(task, worker->withdrawn_user);
+}
+
+/* What a handler may ask */
+
+const char *pawl_task_type(const struct pawl_task *task)
+{
+    return task->type;
+}
+
+const char *pawl_task_namespace(const struct pawl_task *task)
+{
+    return task->namespace_name;
+}
+
+const char *pawl_task_workflow_id(const struct pawl_task *task)
+{
+    return task->workflow_id;
+}
+
+const char *pawl_task_run(const struct pawl_task *task)
+{
+    return task->run;
+}
+
+uint32_t pawl_task_step(const struct pawl_task *task)
+{
+    return task->handout.step;
+}
+
+uint32_t pawl_task_attempt(const struct pawl_task *task)
+{
+    return task->handout.attempt;
+}
+
+struct pawl_fence pawl_task_fence(const struct pawl_task *task)
+{
+    const struct msg_fence *fence = &task->handout.fence;
+    return (struct pawl_fence){.partition = fence->partition,
+                               .term = fence->term,
+                               .index = fence->index,
+                               .ordinal = fence->ordinal};
+}
+
+const char *pawl_task_fence_text(const struct pawl_task *task)
+{
+    return task->fence;
+}
+
+const char *pawl_task_idempotency_key(const struct pawl_task *task)
+{
+    return task->idempotency_key;
+}
+
+uint64_t pawl_task_deadline_ms(const struct pawl_task *task)
+{
+    return task->handout.deadline_ms;
+}
+
+bool pawl_task_is_withdrawn(const struct pawl_task *task)
+{
+    return atomic_load(&task->is_withdrawn);
+}
+
+const char *pawl_task_input_json(struct pawl_task *task)
+{
+    if (task->input_json.size == 0) {
+        struct bytes input = task->handout.input;
+        json_write(input.size > 0 ? input : value_null, JSON_COMPACT, &task->input_json);
+        buffer_append(&task->input_json, "", 1);
+    }
+    return task->input_json.is_failed ? NULL : (const char *)task->input_json.data;
+}
+
+const void *pawl_task_input_msgpack(const struct pawl_task *task, size_t *size_out)
+{
+    struct bytes input = task->handout.input.size > 0 ? task->handout.input : value_null;
+    *size_out = input.size;
+    return input.data;
+}

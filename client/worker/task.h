@@ -1,0 +1,45 @@
+/* A task: one hand-out, from the moment it arrives until its report is answered. */
+#ifndef PAWL_CLIENT_TASK_H
+#define PAWL_CLIENT_TASK_H
+
+#include "client/worker/worker.h"
+
+enum { FENCE_TEXT_BYTES = 10 + 20 + 20 + 10 + 3 + 1 }; /* four numbers and what parts them */
+
+struct pawl_task {
+    struct call report; /* once it has ended */
+    LIST_LINK(struct pawl_task) waiting_link, open_link;
+    struct pawl_worker *worker;
+    const struct handler *handler;
+    _Atomic uint32_t reference_count; /* its handler, and its end */
+    _Atomic bool is_ended, is_withdrawn;
+    _Atomic bool is_returned;   /* it was never given to its handler */
+    _Atomic bool is_too_large;  /* its output was not taken for that */
+    _Atomic(char *) refusal;    /* why its output was not taken; NULL: none was refused */
+    bool is_forgotten;          /* by the core, before the goodbye */
+    uint64_t late_at_ms;        /* it does not begin from then on; UINT64_MAX: no limit */
+    struct msg_handout handout; /* views into texts */
+    char run[37];
+    char fence[FENCE_TEXT_BYTES];
+    const char *type, *namespace_name, *workflow_id, *idempotency_key;
+    struct buffer input_json;
+    char texts[]; /* the strings, each with its NUL, then the input */
+};
+
+/* A copy of a hand-out, with two references; NULL: no memory. */
+struct pawl_task *task_new(struct pawl_worker *worker, const struct handler *handler,
+                           const struct msg_handout *handout);
+void task_hold(struct pawl_task *task);
+void task_release(struct pawl_task *task);
+/* It is one of its worker's from now on. The worker's mutex is held. */
+void task_open(struct pawl_task *task);
+/* Run the handler of a task, and see to its end. */
+void task_handle(struct pawl_task *task);
+/* Its handler is told, once. On the library's thread. */
+void task_withdraw(struct pawl_task *task);
+/* It never began: give it back, and both references with it. */
+void task_return(struct pawl_task *task);
+/* Make call a report on it that tells of no outcome. */
+void task_report_give(const struct pawl_task *task, enum report_outcome outcome, struct call *call);
+
+#endif

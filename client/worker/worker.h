@@ -1,0 +1,62 @@
+/* The worker: handlers for step types, and what its threads and tasks share.
+ *
+ * 1. A task is open, and counts as running, from the hand-out until its report is answered;
+ * stopping waits for that.
+ * 2. A worker outlives pawl_worker_free while tasks are open: each holds a reference to it.
+ * 3. Locks: the worker's mutex, then the handle's.
+ */
+#ifndef PAWL_CLIENT_WORKER_H
+#define PAWL_CLIENT_WORKER_H
+
+#include "client/lib/handle.h"
+#include "proto/base/list.h"
+
+struct handler {
+    char *type;
+    pawl_handler run;
+    void *user;
+};
+
+enum worker_state { WORKER_NEW, WORKER_STARTED, WORKER_STOPPED };
+
+struct pawl_worker {
+    pthread_mutex_t mutex;
+    pthread_cond_t work; /* tasks wait, or the end of the threads */
+    pthread_cond_t idle; /* running_count fell to 0, or leave was taken */
+    struct pawl *pawl;   /* NULL: closed, or the worker was freed */
+    enum worker_state state;
+    _Atomic uint32_t reference_count;
+    uint32_t running_count;
+    LIST_OF(struct pawl_task) waiting; /* for a thread */
+    LIST_OF(struct pawl_task) open;    /* all of them */
+    uint32_t handover_count;           /* steps being handed over to others */
+    bool is_stopping;                  /* nothing begins any more */
+    bool is_ending;                    /* the threads */
+    bool is_leave_taken;
+
+    /* Unchanged once started. */
+    struct handler *handlers;
+    size_t handler_count;
+    uint32_t concurrency;
+    pthread_t *threads;
+    size_t thread_count, started_count;
+    bool is_inline;
+    pawl_acknowledged acknowledged;
+    void *acknowledged_user;
+    pawl_withdrawn withdrawn;
+    void *withdrawn_user;
+    pawl_refused refused;
+    void *refused_user;
+};
+
+const struct handler *handler_find(const struct pawl_worker *worker, struct bytes type);
+void worker_hold(struct pawl_worker *worker);
+void worker_release(struct pawl_worker *worker);
+/* On the library's thread: the cluster gives it nothing any more. */
+void worker_refused(struct pawl *pawl, enum pawl_error error, struct bytes detail);
+/* On the library's thread: the goodbye of the one that is leaving is said, or never will be. */
+void worker_left(struct pawl *pawl);
+/* The handle is closed. worker may be NULL. */
+void worker_orphan(struct pawl_worker *worker);
+
+#endif
