@@ -40,5 +40,7 @@ install(FILES ${pawl_h} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/pawl COMPONENT d
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/pawl.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig
   COMPONENT development)
 
+add_subdirectory(shell)
+add_subdirectory(exec)
 add_subdirectory(cli)
 add_subdirectory(connect)

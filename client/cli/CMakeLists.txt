@@ -12,10 +12,11 @@ const uint8_t definition_schema[] = {@bytes@};
 const size_t definition_schema_size = sizeof definition_schema;\n" @ONLY)
 
 pawl_room(cli
+  FOLDERS workflow definition admin .
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/definition_schema.c
-  ROOMS client trial tasks definition expression proto
+  ROOMS exec shell client trial tasks definition expression proto
   LIBRARIES Threads::Threads PkgConfig::ZSTD)
-set_source_files_properties(session.c version.c PROPERTIES COMPILE_DEFINITIONS
+set_source_files_properties(version.c PROPERTIES COMPILE_DEFINITIONS
   PAWL_VERSION="${PROJECT_VERSION}")
 
 add_executable(pawl_command main.c)

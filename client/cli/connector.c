@@ -1,6 +1,6 @@
 /* pawl connect: a program of its own, since only it needs what it calls services with. */
-#include "client/cli/print.h"
-#include "client/cli/sibling.h"
+#include "client/shell/print.h"
+#include "client/shell/sibling.h"
 
 enum exit_code connector_become(const struct arguments *arguments)
 {

@@ -4,8 +4,8 @@
 #include <sodium.h>
 #include <stdlib.h>
 
-#include "client/cli/context_files.h"
-#include "client/cli/print.h"
+#include "client/shell/context_files.h"
+#include "client/shell/print.h"
 #include "proto/value/value.h"
 
 static enum exit_code fail(const struct arguments *arguments, enum pawl_error error,

@@ -16,11 +16,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "client/cli/context_files.h"
+#include "client/cli/admin/pawld.h"
 #include "client/cli/dev_place.h"
-#include "client/cli/pawld.h"
-#include "client/cli/session.h"
-#include "client/cli/sibling.h"
+#include "client/shell/context_files.h"
+#include "client/shell/session.h"
+#include "client/shell/sibling.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/join_token.h"
 #include "proto/value/value.h"

@@ -14,7 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "client/cli/context_files.h"
+#include "client/shell/context_files.h"
 
 static const char passing[] = "pawl-dev.";
 

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/cli/command.h"
+#include "client/shell/command.h"
 
 /* Its letter; 0: it has none, or one of the options `own` takes it. */
 static char letter_of(size_t option, uint64_t own)

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/cli/print.h"
 #include "client/cli/table.h"
+#include "client/shell/print.h"
 
 /* given: the texts as they were, for a program that is begun with them. */
 static enum exit_code run(int count, char **texts, char **given)

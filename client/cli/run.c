@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "client/cli/outcome.h"
-#include "client/cli/program.h"
-#include "client/cli/serving.h"
-#include "client/cli/step_program.h"
+#include "client/exec/outcome.h"
+#include "client/exec/program.h"
+#include "client/exec/serving.h"
+#include "client/exec/step_program.h"
 #include "proto/base/arena.h"
 #include "proto/base/limits.h"
 

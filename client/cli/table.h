@@ -3,7 +3,7 @@
 #ifndef PAWL_CLI_TABLE_H
 #define PAWL_CLI_TABLE_H
 
-#include "client/cli/command.h"
+#include "client/shell/command.h"
 
 /* A row without a noun ends it. */
 extern const struct command commands[];

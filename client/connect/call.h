@@ -3,9 +3,9 @@
 #ifndef PAWL_CONNECT_CALL_H
 #define PAWL_CONNECT_CALL_H
 
-#include "client/cli/running.h"
 #include "client/connect/reach.h"
 #include "client/connect/secrets.h"
+#include "client/exec/running.h"
 
 struct client;
 struct kept;

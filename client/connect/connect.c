@@ -2,12 +2,12 @@
 
 #include <stdio.h>
 
-#include "client/cli/serving.h"
 #include "client/connect/exchange.h"
 #include "client/connect/http.h"
 #include "client/connect/kept.h"
 #include "client/connect/openapi.h"
 #include "client/connect/process.h"
+#include "client/exec/serving.h"
 
 struct connection {
     const char *type;

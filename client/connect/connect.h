@@ -2,7 +2,7 @@
 #ifndef PAWL_CONNECT_CONNECT_H
 #define PAWL_CONNECT_CONNECT_H
 
-#include "client/cli/command.h"
+#include "client/shell/command.h"
 
 /* The whole command, in the program that it becomes. */
 enum exit_code connect_run(const struct arguments *arguments);

@@ -4,7 +4,7 @@
 #ifndef PAWL_CONNECT_FETCH_H
 #define PAWL_CONNECT_FETCH_H
 
-#include "client/cli/command.h"
+#include "client/shell/command.h"
 
 /* allow: where it may reach, as with `pawl connect`; NULL: the open internet, over TLS. */
 enum exit_code fetch_run(const char *allow);

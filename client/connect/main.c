@@ -2,10 +2,10 @@
  * no other command has to load what it needs. */
 #include <stdio.h>
 
-#include "client/cli/print.h"
 #include "client/cli/table.h"
 #include "client/connect/connect.h"
 #include "client/connect/fetch.h"
+#include "client/shell/print.h"
 
 int main(int count, char **texts)
 {

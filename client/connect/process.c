@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "client/cli/outcome.h"
-#include "client/cli/step_program.h"
 #include "client/connect/resource.h"
+#include "client/exec/outcome.h"
+#include "client/exec/step_program.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"

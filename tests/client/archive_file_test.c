@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "client/cli/archive_file.h"
+#include "client/cli/workflow/archive_file.h"
 
 static struct stat awaited;
 static int synced; /* how often the awaited one was */

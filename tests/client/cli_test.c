@@ -12,9 +12,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "client/cli/outcome.h"
-#include "client/cli/program.h"
 #include "client/cli/table.h"
+#include "client/exec/outcome.h"
+#include "client/exec/program.h"
 #include "client/pawl.h"
 #include "fake_node.h"
 

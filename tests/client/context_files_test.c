@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "client/cli/context_files.h"
+#include "client/shell/context_files.h"
 #include "tests/node/killed.h"
 
 static char home[] = "/tmp/pawl-contexts.XXXXXX";

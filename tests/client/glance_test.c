@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "client/cli/glance.h"
-#include "client/cli/screen.h"
+#include "client/cli/admin/glance.h"
+#include "client/shell/screen.h"
 #include "proto/text/json.h"
 
 static struct bytes read(const char *text, struct buffer *out)

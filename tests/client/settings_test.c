@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "client/cli/settings.h"
+#include "client/shell/settings.h"
 #include "proto/text/json.h"
 
 enum { WORDS_MAX = 8 };

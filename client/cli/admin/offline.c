@@ -1,0 +1,25 @@
+/* pawl offline ...: with the data directory of a node that is stopped. */
+#include "client/cli/admin/pawld.h"
+#include "client/shell/print.h"
+
+static enum exit_code ask(const struct arguments *arguments, const char *what)
+{
+    static const enum option passed[] = {OPTION_DATA, OPTION_ABANDON};
+    const struct pawld_words words = {
+        .word = {what}, .passed = passed, .passed_count = sizeof passed / sizeof passed[0]};
+    if (arguments->values[OPTION_DATA] != NULL)
+        return pawld_ask(arguments, &words);
+    (void)error_print(arguments, PAWL_E_INVALID,
+                      "--data is missing: the data directory of the stopped node", NULL);
+    return EXIT_USAGE;
+}
+
+enum exit_code offline_check(const struct arguments *arguments)
+{
+    return ask(arguments, "--check");
+}
+
+enum exit_code offline_recover(const struct arguments *arguments)
+{
+    return ask(arguments, "--recover");
+}

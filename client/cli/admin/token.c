@@ -1,0 +1,122 @@
+/* pawl cluster token ...: one line by which a new node finds the cluster, knows that it is the
+ * right one, and is let in. */
+#include <sodium.h>
+#include <stdio.h>
+
+#include "client/cli/admin/credential.h"
+#include "proto/messages/join_token.h"
+#include "proto/value/value.h"
+
+enum { LIFE_MS = 3600 * 1000 };
+
+static enum pawl_error line_make(const struct new_credential *drawn, struct buffer *out)
+{
+    struct join_token token = {.addresses = bytes_string(drawn->line.nodes)};
+    memcpy(token.cluster, drawn->line.cluster, sizeof token.cluster);
+    memcpy(token.secret, drawn->line.secret, sizeof token.secret);
+    join_token_write(&token, out);
+    sodium_memzero(&token, sizeof token);
+    return out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+/* The line alone on standard output, so that it can be handed on. */
+static void created_print(const struct session *session, struct bytes line)
+{
+    const struct arguments *arguments = session->arguments;
+    struct bytes expires = {NULL, 0};
+    const bool is_json = wants_json(arguments);
+    (void)value_map_get(session_value(session), BYTES_LITERAL("expiresAt"), &expires);
+    if (is_json) {
+        struct buffer out = {0};
+        pack_map(&out, 3);
+        pack_pair_string(&out, "name",
+                         value_map_string(session_value(session), BYTES_LITERAL("name")));
+        pack_pair_string(&out, "token", line);
+        pack_text(&out, "expiresAt");
+        buffer_append(&out, expires.data, expires.size);
+        json_print(buffer_bytes(&out));
+        buffer_done(&out);
+        return;
+    }
+    printf("%.*s\n", (int)line.size, (const char *)line.data);
+    fprintf(stderr, "on the new node: pawl cluster join 'pawl1...'; %s\n",
+            arguments->word_count > 1 ? "it lets in the nodes of these names, until it is deleted"
+                                      : "it lets in one node");
+}
+
+static enum exit_code create(struct session *session)
+{
+    const struct arguments *arguments = session->arguments;
+    const size_t node_count = arguments->word_count - 1;
+    struct new_credential drawn;
+    struct buffer line = {0};
+    enum pawl_error error =
+        credential_draw(session, arguments->values[OPTION_NAME], "token", &drawn);
+    const struct pawl_credential credential = {
+        .size = sizeof credential,
+        .name = drawn.name,
+        .kind = PAWL_CREDENTIAL_TOKEN,
+        .key = drawn.open,
+        .can = "join",
+        .life_ms = credential_life_ms(arguments, node_count > 0 ? 0 : LIFE_MS),
+        .nodes = (const char *const *)(arguments->words + 1),
+        .node_count = node_count};
+    if (error == PAWL_OK)
+        error = line_make(&drawn, &line);
+    if (error == PAWL_OK)
+        error =
+            pawl_credential_create(session->pawl, &credential, &session->answer, &session->diag);
+    if (error == PAWL_OK)
+        created_print(session, buffer_bytes(&line));
+    sodium_memzero(&drawn, sizeof drawn);
+    if (line.data != NULL)
+        sodium_memzero(line.data, line.size);
+    buffer_done(&line);
+    if (error == PAWL_OK)
+        return EXIT_OK;
+    const char *hint = error == PAWL_E_NOT_BOOTSTRAPPED
+                           ? "begin a cluster at one node first: pawl cluster init"
+                           : NULL;
+    return session_fail(session, error, hint);
+}
+
+static enum exit_code list(struct session *session)
+{
+    const struct pawl_list tokens = {
+        .size = sizeof tokens, .status = "token", .limit = CREDENTIALS_MAX - 24};
+    const enum pawl_error error =
+        pawl_credential_list(session->pawl, &tokens, &session->answer, &session->diag);
+    return session_answered(session, error, credentials_print);
+}
+
+/* others: options that only another act takes. */
+static enum exit_code act_run(const struct arguments *arguments, uint64_t others,
+                              enum exit_code (*run)(struct session *session))
+{
+    char what[32];
+    struct pawl_diag diag;
+    snprintf(what, sizeof what, "cluster token %s", arguments->words[0]);
+    if (options_refuse(arguments, others, what, &diag) == PAWL_OK)
+        return with_session(arguments, run);
+    (void)error_print(arguments, PAWL_E_INVALID, diag.text,
+                      "--ttl and --name go with create, --request with delete");
+    return EXIT_USAGE;
+}
+
+enum exit_code cluster_token(const struct arguments *arguments)
+{
+    const uint64_t of_create = TAKES(OPTION_TTL) | TAKES(OPTION_NAME);
+    const uint64_t of_delete = TAKES(OPTION_REQUEST);
+    const char *act = arguments->words[0];
+    if (strcmp(act, "create") == 0)
+        return act_run(arguments, of_delete, create);
+    if (strcmp(act, "ls") == 0 && arguments->word_count == 1)
+        return act_run(arguments, of_create | of_delete, list);
+    if (strcmp(act, "delete") == 0 && arguments->word_count == 2)
+        return act_run(arguments, of_create, credential_delete);
+    (void)error_print(arguments, PAWL_E_INVALID,
+                      "a token is made, listed or deleted: pawl cluster token create [NODE...], "
+                      "ls, or delete NAME",
+                      NULL);
+    return EXIT_USAGE;
+}

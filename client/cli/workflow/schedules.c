@@ -1,0 +1,99 @@
+/* pawl schedule ... */
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "client/shell/session.h"
+#include "proto/value/value.h"
+
+static void schedules_print(struct bytes answer)
+{
+    static const struct column columns[] = {
+        {"NAMESPACE", "namespace"}, {"DEFINITION", "definition"},
+        {"KIND", "kind"},           {"WHEN", "when"},
+        {"TIME ZONE", "timeZone"},  {"NEXT", "nextAt"},
+        {"PAUSED", "isPaused"},     {"STARTED", "started"},
+        {"MISSED", "missed"},       {0}};
+    struct bytes schedules;
+    if (value_map_get(answer, BYTES_LITERAL("schedules"), &schedules))
+        table_print(schedules, columns);
+    if (value_map_is_true(answer, BYTES_LITERAL("areMore")))
+        puts("(there are more: name a namespace)");
+}
+
+static void told(struct bytes answer)
+{
+    const struct bytes next = value_map_string(answer, BYTES_LITERAL("nextAt"));
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("definition")));
+    if (value_map_is_true(answer, BYTES_LITERAL("isPaused")))
+        fputs(" begins by itself no more until it is resumed", stdout);
+    else if (next.size > 0)
+        printf(" begins next at %.*s", (int)next.size, (const char *)next.data);
+    else if (bytes_equal(value_map_string(answer, BYTES_LITERAL("kind")), BYTES_LITERAL("on")))
+        fputs(" begins with the next event", stdout);
+    else
+        fputs(" begins next when the one that runs has ended", stdout);
+    putchar('\n');
+}
+
+enum exit_code schedule_ls(const struct arguments *arguments)
+{
+    struct session session;
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error = pawl_schedules(session.pawl, &session.answer, &session.diag);
+    code = session_answered(&session, error, schedules_print);
+    session_close(&session);
+    return code;
+}
+
+static enum exit_code ask(const struct arguments *arguments, struct pawl_schedule schedule)
+{
+    struct session session;
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    schedule.size = sizeof schedule;
+    schedule.definition = arguments->words[0];
+    schedule.request_id = arguments->values[OPTION_REQUEST];
+    const enum pawl_error error =
+        pawl_schedule(session.pawl, &schedule, &session.answer, &session.diag);
+    code = session_answered(&session, error, told);
+    session_close(&session);
+    return code;
+}
+
+enum exit_code schedule_pause(const struct arguments *arguments)
+{
+    return ask(arguments, (struct pawl_schedule){.act = PAWL_SCHEDULE_PAUSE});
+}
+
+enum exit_code schedule_resume(const struct arguments *arguments)
+{
+    return ask(arguments, (struct pawl_schedule){.act = PAWL_SCHEDULE_RESUME});
+}
+
+enum exit_code schedule_trigger(const struct arguments *arguments)
+{
+    return ask(arguments, (struct pawl_schedule){.act = PAWL_SCHEDULE_TRIGGER});
+}
+
+/* 0: it is no moment such as 2026-11-01T00:00:00Z. */
+static uint64_t moment_us(const char *text)
+{
+    struct tm parts = {0};
+    const char *end = strptime(text, "%Y-%m-%dT%H:%M:%SZ", &parts);
+    return end != NULL && *end == '\0' ? (uint64_t)timegm(&parts) * 1000000 : 0;
+}
+
+enum exit_code schedule_backfill(const struct arguments *arguments)
+{
+    const struct pawl_schedule schedule = {.act = PAWL_SCHEDULE_BACKFILL,
+                                           .from_us = moment_us(arguments->words[1]),
+                                           .until_us = moment_us(arguments->words[2])};
+    if (schedule.from_us != 0 && schedule.until_us != 0)
+        return ask(arguments, schedule);
+    fputs("pawl: a moment is written as 2026-11-01T00:00:00Z, in UTC\n", stderr);
+    return EXIT_USAGE;
+}

@@ -1,0 +1,3 @@
+pawl_room(exec
+  ROOMS shell client proto
+  LIBRARIES Threads::Threads)
