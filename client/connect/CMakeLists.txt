@@ -1,6 +1,7 @@
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 
 pawl_room(connect
+  FOLDERS call http .
   ROOMS cli client proto
   LIBRARIES Threads::Threads PkgConfig::CURL)
 

@@ -2,10 +2,10 @@
 
 #include <stdio.h>
 
-#include "client/connect/exchange.h"
-#include "client/connect/http.h"
-#include "client/connect/kept.h"
-#include "client/connect/openapi.h"
+#include "client/connect/http/exchange.h"
+#include "client/connect/http/http.h"
+#include "client/connect/http/kept.h"
+#include "client/connect/http/openapi.h"
 #include "client/connect/process.h"
 #include "client/exec/serving.h"
 

@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
-#include "client/connect/authenticate.h"
-#include "client/connect/exchange.h"
-#include "client/connect/kept.h"
+#include "client/connect/http/authenticate.h"
+#include "client/connect/http/exchange.h"
+#include "client/connect/http/kept.h"
 #include "proto/base/limits.h"
 
 static bool input_read(struct buffer *input)

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "client/connect/resource.h"
+#include "client/connect/http/resource.h"
 #include "client/exec/outcome.h"
 #include "client/exec/step_program.h"
 #include "proto/base/array.h"

@@ -2,7 +2,7 @@
 #ifndef PAWL_CONNECT_PROCESS_H
 #define PAWL_CONNECT_PROCESS_H
 
-#include "client/connect/call.h"
+#include "client/connect/call/call.h"
 
 /* As http_run. An exit code that the definition does not ask for fails the step if it is not 0. */
 MUST_USE enum pawl_error process_run(struct call *call, struct buffer *output);

@@ -2,8 +2,8 @@
  * comes of it is a value, or an error that says why. */
 #include <assert.h>
 
-#include "client/connect/operation.h"
-#include "client/connect/secrets.h"
+#include "client/connect/call/secrets.h"
+#include "client/connect/http/operation.h"
 #include "proto/text/json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

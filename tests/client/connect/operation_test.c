@@ -1,4 +1,4 @@
-#include "client/connect/operation.h"
+#include "client/connect/http/operation.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,4 +1,4 @@
-#include "client/connect/reach.h"
+#include "client/connect/call/reach.h"
 
 #include <arpa/inet.h>
 #include <setjmp.h>

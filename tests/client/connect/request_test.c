@@ -1,4 +1,4 @@
-#include "client/connect/request.h"
+#include "client/connect/http/request.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "client/connect/content.h"
+#include "client/connect/http/content.h"
 #include "proto/text/json.h"
 
 static enum pawl_error read_text(struct call *call, const char *arguments, struct request *request)

@@ -9,7 +9,7 @@
 #ifndef PAWL_CONNECT_EXCHANGE_H
 #define PAWL_CONNECT_EXCHANGE_H
 
-#include "client/connect/request.h"
+#include "client/connect/http/request.h"
 
 struct answer {
     long status;

@@ -1,4 +1,4 @@
-#include "client/connect/secrets.h"
+#include "client/connect/call/secrets.h"
 
 #include <ctype.h>
 #include <fcntl.h>

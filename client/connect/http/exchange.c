@@ -1,4 +1,4 @@
-#include "client/connect/exchange.h"
+#include "client/connect/http/exchange.h"
 
 #include <curl/curl.h>
 #include <netdb.h>
@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "client/connect/content.h"
+#include "client/connect/http/content.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"

@@ -1,8 +1,8 @@
-#include "client/connect/http.h"
+#include "client/connect/http/http.h"
 
-#include "client/connect/authenticate.h"
-#include "client/connect/content.h"
-#include "client/connect/exchange.h"
+#include "client/connect/http/authenticate.h"
+#include "client/connect/http/content.h"
+#include "client/connect/http/exchange.h"
 #include "proto/base/utf8.h"
 
 /* ---- what comes of an answer ---- */

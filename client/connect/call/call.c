@@ -1,4 +1,4 @@
-#include "client/connect/call.h"
+#include "client/connect/call/call.h"
 
 #include <stdarg.h>
 #include <stdio.h>

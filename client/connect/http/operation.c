@@ -1,8 +1,8 @@
-#include "client/connect/operation.h"
+#include "client/connect/http/operation.h"
 
 #include <ctype.h>
 
-#include "client/connect/content.h"
+#include "client/connect/http/content.h"
 #include "proto/base/suggestion.h"
 #include "proto/base/utf8.h"
 

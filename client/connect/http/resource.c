@@ -1,7 +1,7 @@
-#include "client/connect/resource.h"
+#include "client/connect/http/resource.h"
 
-#include "client/connect/authenticate.h"
-#include "client/connect/exchange.h"
+#include "client/connect/http/authenticate.h"
+#include "client/connect/http/exchange.h"
 #include "proto/value/value.h"
 
 enum pawl_error resource_fetch(struct call *call, struct bytes resource, struct bytes *content_out,

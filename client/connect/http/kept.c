@@ -1,4 +1,4 @@
-#include "client/connect/kept.h"
+#include "client/connect/http/kept.h"
 
 #include <stdlib.h>
 

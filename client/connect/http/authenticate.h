@@ -3,7 +3,7 @@
 #ifndef PAWL_CONNECT_AUTHENTICATE_H
 #define PAWL_CONNECT_AUTHENTICATE_H
 
-#include "client/connect/request.h"
+#include "client/connect/http/request.h"
 
 /* policy: {basic: ...} and so on; empty: none. */
 MUST_USE enum pawl_error authenticate(struct call *call, struct bytes policy,

@@ -1,10 +1,10 @@
-#include "client/connect/authenticate.h"
+#include "client/connect/http/authenticate.h"
 
 #include <stdio.h>
 
-#include "client/connect/content.h"
-#include "client/connect/exchange.h"
-#include "client/connect/kept.h"
+#include "client/connect/http/content.h"
+#include "client/connect/http/exchange.h"
+#include "client/connect/http/kept.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
 

@@ -2,7 +2,7 @@
 #ifndef PAWL_CONNECT_HTTP_H
 #define PAWL_CONNECT_HTTP_H
 
-#include "client/connect/request.h"
+#include "client/connect/http/request.h"
 
 /* Append the result of a step, from its arguments. PAWL_E_EXPRESSION: it has failed, and the call
  * says why; PAWL_E_CANCELLED: it is over. */

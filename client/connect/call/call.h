@@ -3,8 +3,8 @@
 #ifndef PAWL_CONNECT_CALL_H
 #define PAWL_CONNECT_CALL_H
 
-#include "client/connect/reach.h"
-#include "client/connect/secrets.h"
+#include "client/connect/call/reach.h"
+#include "client/connect/call/secrets.h"
 #include "client/exec/running.h"
 
 struct client;

@@ -2,7 +2,7 @@
 #ifndef PAWL_CONNECT_RESOURCE_H
 #define PAWL_CONNECT_RESOURCE_H
 
-#include "client/connect/call.h"
+#include "client/connect/call/call.h"
 
 enum { RESOURCE_BYTES_MAX = 8 << 20 };
 

@@ -2,7 +2,7 @@
 #ifndef PAWL_CONNECT_REQUEST_H
 #define PAWL_CONNECT_REQUEST_H
 
-#include "client/connect/call.h"
+#include "client/connect/call/call.h"
 
 struct header {
     const char *name, *value;

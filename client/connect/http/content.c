@@ -1,4 +1,4 @@
-#include "client/connect/content.h"
+#include "client/connect/http/content.h"
 
 #include <strings.h>
 

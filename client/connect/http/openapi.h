@@ -2,7 +2,7 @@
 #ifndef PAWL_CONNECT_OPENAPI_H
 #define PAWL_CONNECT_OPENAPI_H
 
-#include "client/connect/call.h"
+#include "client/connect/call/call.h"
 
 /* As http_run. */
 MUST_USE enum pawl_error openapi_run(struct call *call, struct buffer *output);

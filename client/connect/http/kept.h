@@ -3,7 +3,7 @@
 #ifndef PAWL_CONNECT_KEPT_H
 #define PAWL_CONNECT_KEPT_H
 
-#include "client/connect/call.h"
+#include "client/connect/call/call.h"
 
 /* A copy in the call's arena, as a text too; data NULL: there is none that is good. question: all
  * by which one answer differs from another. */

@@ -1,10 +1,10 @@
-#include "client/connect/request.h"
+#include "client/connect/http/request.h"
 
 #include <ctype.h>
 #include <stdio.h>
 #include <strings.h>
 
-#include "client/connect/content.h"
+#include "client/connect/http/content.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
