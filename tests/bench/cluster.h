@@ -15,7 +15,7 @@
 #include "tests/bench/actor.h"
 #include "tests/bench/mailbox.h"
 #include "tests/bench/memory_disk.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum { CLUSTER_NODES = 3 };
 

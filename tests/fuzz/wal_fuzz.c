@@ -10,7 +10,7 @@
 #include "node/log/crc32c.h"
 #include "node/log/format.h"
 #include "node/log/wal.h"
-#include "tests/sim/disk.h"
+#include "tests/sim/world/disk.h"
 
 enum { SEGMENTS_MAX = 3, SEGMENT_BYTES = 4096 };
 

@@ -1,4 +1,4 @@
-set(SIM_DISK ${PROJECT_SOURCE_DIR}/tests/sim/disk.c ${PROJECT_SOURCE_DIR}/tests/sim/random.c)
+set(SIM_DISK ${PROJECT_SOURCE_DIR}/tests/sim/world/disk.c ${PROJECT_SOURCE_DIR}/tests/sim/world/random.c)
 
 pawl_test(node_arrivals_test SOURCES arrivals_test.c ROOMS node)
 pawl_test(node_gather_test SOURCES gather_test.c ROOMS node)
@@ -7,7 +7,7 @@ pawl_test(node_pages_test SOURCES pages_test.c ROOMS node)
 pawl_test(node_runner_test SOURCES runner_test.c ${SIM_DISK} ROOMS node)
 foreach(name compaction storage rescue)
   pawl_test(node_${name}_test SOURCES ${name}_test.c killed.c
-    ${PROJECT_SOURCE_DIR}/tests/sim/random.c ROOMS node TIMEOUT 1500)
+    ${PROJECT_SOURCE_DIR}/tests/sim/world/random.c ROOMS node TIMEOUT 1500)
   foreach(call pwrite write renameat mkdir mkdirat fsync unlinkat)
     target_link_options(node_${name}_test PRIVATE -Wl,--wrap=${call})
   endforeach()

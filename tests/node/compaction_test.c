@@ -23,7 +23,7 @@
 #include "node/store/rows_map.h"
 #include "node/store/rows_sum.h"
 #include "tests/node/killed.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum { KEYS = 600, WRITES = 60, PIECE_BYTES = 16 << 10, LARGEST_BYTES = 3000 };
 

@@ -11,7 +11,7 @@
 
 #include "node/daemon/runner.h"
 #include "node/store/rows_map.h"
-#include "tests/sim/disk.h"
+#include "tests/sim/world/disk.h"
 
 enum { PATIENCE_MS = 30000 };
 

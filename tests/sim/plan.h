@@ -4,7 +4,7 @@
 #ifndef PAWL_SIM_PLAN_H
 #define PAWL_SIM_PLAN_H
 
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum {
     SIM_NODES_MAX = 9, /* that there ever are; */

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "tests/sim/actors.h"
-#include "tests/sim/definitions.h"
-#include "tests/sim/rot.h"
+#include "tests/sim/actors/actors.h"
+#include "tests/sim/actors/definitions.h"
+#include "tests/sim/world/rot.h"
 
 #define SECONDS(n) ((uint64_t)(n)*1000000)
 

@@ -1,4 +1,4 @@
-set(SIM ${PROJECT_SOURCE_DIR}/tests/sim/disk.c ${PROJECT_SOURCE_DIR}/tests/sim/random.c)
+set(SIM ${PROJECT_SOURCE_DIR}/tests/sim/world/disk.c ${PROJECT_SOURCE_DIR}/tests/sim/world/random.c)
 set(WORLD world.c trace.c suites.c lost_log.c refused_groups.c summaries.c ${SIM})
 
 pawl_test(wal_crash_test SOURCES wal_crash_test.c ${WORLD} ROOMS log proto TIMEOUT 300)

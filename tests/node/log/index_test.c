@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "node/log/index.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum { ENTRIES_MAX = 4096 };
 

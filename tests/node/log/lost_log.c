@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "node/log/wal.h"
-#include "tests/sim/disk.h"
+#include "tests/sim/world/disk.h"
 
 enum { SEGMENT_BYTES = 4096, LIVES = 12 };
 

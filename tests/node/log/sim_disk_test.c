@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "tests/sim/disk.h"
+#include "tests/sim/world/disk.h"
 
 static struct sim_disk *disk;
 static struct disk_port port;

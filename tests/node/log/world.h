@@ -12,8 +12,8 @@
 #define PAWL_TESTS_NODE_WAL_WORLD_H
 
 #include "node/log/wal.h"
-#include "tests/sim/disk.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/disk.h"
+#include "tests/sim/world/random.h"
 
 enum { WORLD_PARTITIONS = 3, WORLD_RECORDS_MAX = 512 };
 

@@ -1,4 +1,4 @@
-set(SIM_DISK ${PROJECT_SOURCE_DIR}/tests/sim/disk.c ${PROJECT_SOURCE_DIR}/tests/sim/random.c)
+set(SIM_DISK ${PROJECT_SOURCE_DIR}/tests/sim/world/disk.c ${PROJECT_SOURCE_DIR}/tests/sim/world/random.c)
 
 pawl_test(node_callers_test SOURCES callers_test.c single.c ROOMS replica)
 pawl_test(node_passing_test SOURCES passing_test.c single.c ROOMS replica)

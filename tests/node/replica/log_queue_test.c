@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "node/replica/io/log_queue.h"
-#include "tests/sim/disk.h"
+#include "tests/sim/world/disk.h"
 
 enum { SEGMENT_BYTES = 64 << 10, PAYLOAD_BYTES = 1000 };
 

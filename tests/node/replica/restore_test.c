@@ -10,7 +10,7 @@
 
 #include "node/replica/replica.h"
 #include "node/store/rows_map.h"
-#include "tests/sim/disk.h"
+#include "tests/sim/world/disk.h"
 
 enum { ENTRIES = 3 };
 

@@ -1,4 +1,4 @@
-set(RANDOM ${PROJECT_SOURCE_DIR}/tests/sim/random.c)
+set(RANDOM ${PROJECT_SOURCE_DIR}/tests/sim/world/random.c)
 
 pawl_test(store_memory_model_test SOURCES memory_model_test.c memory_model.c ${RANDOM} ROOMS store
   proto)

@@ -16,7 +16,7 @@
 #include "node/store/lmdb/rows_lmdb.h"
 #include "node/store/rows_sum.h"
 #include "tests/node/store/scratch.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 static const struct rows_sum_key sum_key = {"of one cluster"};
 

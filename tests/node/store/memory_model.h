@@ -12,7 +12,7 @@
 #include "node/store/memory/memory.h"
 #include "node/store/net_change.h"
 #include "node/store/rows_map.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum {
     MODEL_TABLES = 3,

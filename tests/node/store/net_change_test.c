@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include "node/store/net_change.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum { ENTRIES = 24, WRITES = 6, TABLES = 3, KEYS = 9 };
 

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "node/store/memory/pool.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 /* Blocks of all sizes, each filled with its own byte for as long as it lives. */
 static void test_pool_blocks_never_share_bytes(void **state)

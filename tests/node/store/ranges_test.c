@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "node/store/memory/ranges.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum { BYTES = 40, POINTS = 2 * BYTES };
 

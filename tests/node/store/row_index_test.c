@@ -5,7 +5,7 @@
 #include <cmocka.h>
 
 #include "node/store/memory/memory_rows.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum { ROWS = 3000, STEPS = 60000 };
 

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include "node/store/memory/memory_rows.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum { ROWS = 6000, KEY_BYTES = 12 };
 

@@ -8,7 +8,7 @@
 
 #include "node/store/rows_sum.h"
 #include "tests/node/store/subject.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum { PARTITIONS = SUBJECT_PARTITIONS, TABLES = 3, KEYS = 200, SNAPSHOTS = 4, VALUE_MAX = 40 };
 

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include "node/store/rows_map.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum { TABLES = 3, KEYS = 30, ROUNDS = 400, QUESTIONS = 40, ROWS_ASKED_MAX = 12 };
 

@@ -10,7 +10,7 @@
 #include "node/store/rows_sum.h"
 #include "node/store/walk.h"
 #include "tests/node/store/subject.h"
-#include "tests/sim/random.h"
+#include "tests/sim/world/random.h"
 
 enum { TABLES = 3, KEYS = 120, VALUE_MAX = 60, ENTRIES = 400, WRITES_MAX = 8, PAGES_MAX = 2000 };
 

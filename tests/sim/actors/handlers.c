@@ -1,0 +1,37 @@
+/* What the handler of a step does, attempt by attempt. */
+#include "tests/sim/actors/workload.h"
+
+static uint64_t hash_of(struct bytes bytes, uint64_t hash)
+{
+    for (size_t i = 0; i < bytes.size; i++)
+        hash = (hash ^ bytes.data[i]) * 0x100000001b3u;
+    return hash;
+}
+
+static uint32_t duration_us(struct random *random, struct bytes type)
+{
+    if (bytes_equal(type, BYTES_LITERAL("f.slow")))
+        return (uint32_t)random_between(random, 200000, 4000000);
+    return (uint32_t)random_between(random, 500, random_chance(random, 100000) ? 3000000 : 300000);
+}
+
+struct step_script step_script_of(const struct random *root, const struct plan *plan,
+                                  const struct msg_handout *handout)
+{
+    struct random random =
+        random_fork(root, hash_of(handout->idempotency_key, 0xcbf29ce484222325u));
+    const bool is_undo = bytes_have_prefix(handout->type, BYTES_LITERAL("undo."));
+    const uint32_t faults =
+        random_chance(&random, 250000) ? (uint32_t)random_between(&random, 1, 5) : 0;
+    const bool is_final = random_chance(&random, 200000) && !is_undo;
+    struct step_script script = {.outcome = REPORT_COMPLETED};
+    for (uint32_t i = 0; i < handout->attempt % 64; i++)
+        script.duration_us = duration_us(&random, handout->type);
+    if (plan->is_enabled[FAULT_STEP_FAULT] && handout->attempt <= (is_undo ? faults / 2 : faults))
+        script.outcome = REPORT_FAILED;
+    if (plan->is_enabled[FAULT_STEP_FAULT_FINAL] && is_final && handout->attempt == faults + 1) {
+        script.outcome = REPORT_FAILED;
+        script.is_final = true;
+    }
+    return script;
+}

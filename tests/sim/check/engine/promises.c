@@ -1,0 +1,738 @@
+#include "tests/sim/check/engine/promises.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tests/sim/actors/definitions.h"
+#include "tests/sim/must.h"
+#include "tests/sim/sim.h"
+#include "workflow/rows/state.h"
+
+typedef unsigned long long ull;
+
+/* For the news of a withdrawal to reach the worker. */
+enum { WITHDRAWAL_US_MAX = 1000000 };
+/* For a child to hear that nobody waits for it, whatever befalls the nodes meanwhile. */
+enum { CHILD_US_MAX = 60000000 };
+
+struct page { /* one entry while it is read */
+    struct promises *promises;
+    struct sim *sim;
+    uint64_t index;
+    const struct entry *entry;
+};
+
+void promises_begin(struct promises *promises)
+{
+    *promises = (struct promises){.engine = engine_new()};
+    assert(promises->engine != NULL);
+}
+
+void promises_done(struct promises *promises)
+{
+    for (size_t i = 0; i < promises->story_count; i++) {
+        free(promises->stories[i].steps);
+        free(promises->stories[i].ends);
+        free(promises->stories[i].undos);
+        free(promises->stories[i].reports);
+    }
+    free(promises->stories);
+    arena_done(&promises->arena);
+    engine_free(promises->engine);
+}
+
+/* ---- stories ---- */
+
+static struct story *story_find(const struct promises *promises, struct id128 run)
+{
+    for (size_t i = 0; i < promises->story_count; i++)
+        if (id128_equal(promises->stories[i].run, run))
+            return &promises->stories[i];
+    return NULL;
+}
+
+/* The run that does the step; NULL: a worker does, or it has not begun. */
+static struct story *child_of(const struct promises *promises, const struct story_step *step)
+{
+    for (size_t i = 0; i < promises->story_count && !id128_is_none(step->child); i++)
+        if (id128_equal(promises->stories[i].request, step->child))
+            return &promises->stories[i];
+    return NULL;
+}
+
+static struct story_step *step_find(struct story *story, uint32_t number)
+{
+    for (size_t i = 0; i < story->step_count; i++)
+        if (story->steps[i].number == number)
+            return &story->steps[i];
+    if (story->step_count == story->step_capacity) {
+        story->step_capacity = story->step_capacity * 2 + 8;
+        story->steps = must_resize(story->steps, story->step_capacity * sizeof *story->steps);
+    }
+    struct story_step *step = &story->steps[story->step_count++];
+    *step = (struct story_step){.number = number};
+    return step;
+}
+
+/* The row that this entry writes; false: it writes no such row. */
+static bool written(const struct page *page, enum row_table table, struct bytes key,
+                    struct bytes *value_out)
+{
+    for (size_t i = 0; i < page->entry->write_count; i++) {
+        const struct row_write *write = &page->entry->writes[i];
+        if (write->table != table || write->is_deleted || !bytes_equal(write->key, key))
+            continue;
+        *value_out = write->value;
+        return true;
+    }
+    return false;
+}
+
+static bool header_written(const struct page *page, struct id128 run, struct run_row *row_out)
+{
+    struct arena *arena = &page->promises->arena;
+    struct bytes value;
+    return written(page, TABLE_INSTANCE, key_run(arena, run), &value) &&
+           run_row_read(value, arena, row_out) == PAWL_OK;
+}
+
+static bool awaited_written(const struct page *page, struct id128 run, uint32_t number,
+                            struct step_row *row_out)
+{
+    struct run_row header;
+    if (!header_written(page, run, &header))
+        return false;
+    const struct step_row *awaited = awaited_step(&header, number);
+    if (awaited != NULL)
+        *row_out = *awaited;
+    return awaited != NULL;
+}
+
+/* ---- runs ---- */
+
+static void run_started(const struct page *page, struct id128 run)
+{
+    struct promises *promises = page->promises;
+    struct run_row row;
+    if (!header_written(page, run, &row)) {
+        sim_fail(page->sim, "P1", "entry %llu starts a run without a row", (ull)page->index);
+        return;
+    }
+    if (promises->story_count == promises->story_capacity) {
+        promises->story_capacity = promises->story_capacity * 2 + 64;
+        promises->stories =
+            must_resize(promises->stories, promises->story_capacity * sizeof *promises->stories);
+    }
+    struct story story = {.run = run,
+                          .request = row.request,
+                          .has_parent = !id128_is_none(row.parent.run),
+                          .is_scheduled = row.is_scheduled,
+                          .is_awaited = row.parent.step != 0};
+    snprintf(story.workflow_id, sizeof story.workflow_id, "%.*s", (int)row.workflow_id.size,
+             (const char *)row.workflow_id.data);
+    for (size_t i = 0; i < promises->story_count; i++) {
+        const struct story *other = &promises->stories[i];
+        if (id128_equal(other->request, story.request) || id128_equal(other->run, story.run))
+            sim_fail(page->sim, "P2", "entry %llu starts %s a second time for one request",
+                     (ull)page->index, story.workflow_id);
+        if (!other->is_ended && strcmp(other->workflow_id, story.workflow_id) == 0)
+            sim_fail(page->sim, "P2", "entry %llu starts %s while it runs", (ull)page->index,
+                     story.workflow_id);
+    }
+    if (story.is_scheduled)
+        totals_count(&page->sim->totals, TOTAL_SCHEDULED);
+    if (story.has_parent)
+        totals_count(&page->sim->totals, TOTAL_CHILDREN);
+    promises->stories[promises->story_count++] = story;
+}
+
+static void run_ended(const struct page *page, struct story *story)
+{
+    story->is_ended = true;
+    for (size_t i = 0; i < story->step_count; i++)
+        if (story->steps[i].is_out)
+            sim_fail(page->sim, "P1", "entry %llu ends %s while its step %u is out",
+                     (ull)page->index, story->workflow_id, (unsigned)story->steps[i].number);
+}
+
+/* All that it has done is undone, and so is what was done for it. */
+static void children_undone(const struct page *page, const struct story *story)
+{
+    for (size_t i = 0; i < story->step_count; i++) {
+        const struct story *child = child_of(page->promises, &story->steps[i]);
+        if (child != NULL && child->undo_count > 0 && !child->is_given_up)
+            sim_fail(page->sim, "P8", "entry %llu ends %s with %zu effects of %s, which it ran",
+                     (ull)page->index, story->workflow_id, child->undo_count, child->workflow_id);
+    }
+}
+
+static void run_cancelled(const struct page *page, struct story *story)
+{
+    children_undone(page, story);
+    if (story->undo_count > 0)
+        sim_fail(page->sim, "P9", "entry %llu ends %s, which was cancelled, with %zu effects",
+                 (ull)page->index, story->workflow_id, story->undo_count);
+    run_ended(page, story);
+}
+
+/* Of a fork: what its past has done is its own to undo. */
+static bool undoes(const struct journal_event *event)
+{
+    struct bytes value;
+    return value_map_get(event->value, BYTES_LITERAL("undoes"), &value) &&
+           bytes_equal(value, bytes_of("\xc3", 1));
+}
+
+static void undo_forget(struct story *story, struct bytes task);
+
+/* What a fork has taken over is not asked of the other run any more, nor are its children. */
+static void heir_follow(const struct page *page, const struct story *heir,
+                        const struct journal_event *event)
+{
+    struct id128 from = {{0}};
+    (void)id128_parse(value_map_string(event->value, BYTES_LITERAL("from")), &from);
+    struct story *old = story_find(page->promises, from);
+    struct run_row row;
+    if (old == NULL || heir->undo_count == 0 || !header_written(page, heir->run, &row))
+        return;
+    for (size_t i = 0; i < heir->undo_count; i++)
+        undo_forget(old, bytes_string(heir->undos[i]));
+    for (size_t i = 0; i < old->step_count; i++) {
+        struct story *child = child_of(page->promises, &old->steps[i]);
+        if (child != NULL && old->steps[i].number <= row.step_last)
+            child->is_given_up = true;
+    }
+}
+
+/* What a person has asked of it takes effect in that very entry. One that has failed goes on. */
+static void run_controlled(const struct page *page, struct story *story,
+                           const struct journal_event *event)
+{
+    const struct bytes act = event->type;
+    struct run_row row;
+    if (bytes_equal(act, BYTES_LITERAL("fork"))) {
+        story->undo_count = undoes(event) ? story->undo_count : 0;
+        heir_follow(page, story, event);
+        return;
+    }
+    if (story->has_failed && header_written(page, story->run, &row)) /* it may have another id */
+        snprintf(story->workflow_id, sizeof story->workflow_id, "%.*s", (int)row.workflow_id.size,
+                 (const char *)row.workflow_id.data);
+    if (bytes_equal(act, BYTES_LITERAL("migrate")) || bytes_equal(act, BYTES_LITERAL("set")))
+        return;
+    if (story->is_ended)
+        totals_count(&page->sim->totals, TOTAL_RUNS_MENDED);
+    story->is_ended = story->has_failed = false;
+    if (bytes_equal(act, BYTES_LITERAL("cancel")))
+        story->is_cancelled = true;
+    story->is_paused = bytes_equal(act, BYTES_LITERAL("pause"));
+    if (!story->is_paused)
+        story->resumed_index = page->index;
+}
+
+static void run_faulted(const struct page *page, struct story *story)
+{
+    story->has_failed = true;
+    struct run_row row;
+    if (story->undo_count > 0 && header_written(page, story->run, &row) &&
+        bytes_have_prefix(row.definition, BYTES_LITERAL("saga")))
+        sim_fail(page->sim, "P8", "entry %llu ends %s with %zu effects that were not undone",
+                 (ull)page->index, story->workflow_id, story->undo_count);
+    if (header_written(page, story->run, &row) &&
+        bytes_have_prefix(row.definition, BYTES_LITERAL("saga")))
+        children_undone(page, story);
+    run_ended(page, story);
+}
+
+/* ---- steps ---- */
+
+static void step_handed_out(const struct page *page, struct story *story,
+                            const struct journal_event *event)
+{
+    struct step_row row;
+    struct story_step *step = step_find(story, event->step);
+    const struct msg_fence *fence = &event->fence;
+    if (!awaited_written(page, story->run, event->step, &row)) {
+        sim_fail(page->sim, "P4", "entry %llu hands out a step without writing it",
+                 (ull)page->index);
+        return;
+    }
+    step->is_undo = row.is_undo;
+    step->child = row.is_child ? row.session : (struct id128){.byte = {0}};
+    struct story *child = child_of(page->promises, step);
+    if (child != NULL && !step->is_undo) /* it goes on with its parent */
+        child->unwanted_us = 0;
+    if (story->unwanted_us != 0 && !step->is_undo &&
+        page->sim->events.now_us > story->unwanted_us + CHILD_US_MAX)
+        sim_fail(page->sim, "P9", "entry %llu hands out a step of %s, for which nobody waits",
+                 (ull)page->index, story->workflow_id);
+    step->is_at_most_once = row.is_at_most_once;
+    if (story->is_paused || (story->is_cancelled && !step->is_undo))
+        sim_fail(page->sim, "P9", "entry %llu hands out step %u of %s, which is %s",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id,
+                 story->is_paused ? "paused" : "cancelled");
+    if (fence->index != page->index || fence->term != page->sim->chain.entries[page->index].term)
+        sim_fail(page->sim, "P4", "entry %llu hands out a step under fence (%llu, %llu)",
+                 (ull)page->index, (ull)fence->term, (ull)fence->index);
+    if (step->is_out)
+        sim_fail(page->sim, "P4", "entry %llu hands out step %u of %s, which is out",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id);
+    if (step->is_completed)
+        sim_fail(page->sim, "P3", "entry %llu hands out step %u of %s, which is completed",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id);
+    if (step->is_at_most_once && step->begin_count > 0)
+        sim_fail(page->sim, "P5", "entry %llu hands out step %u of %s again", (ull)page->index,
+                 (unsigned)step->number, story->workflow_id);
+    for (size_t i = 0; i < story->step_count && step->is_undo; i++)
+        if (&story->steps[i] != step && story->steps[i].is_undo && story->steps[i].is_out)
+            sim_fail(page->sim, "P8", "entry %llu undoes two steps of %s at a time",
+                     (ull)page->index, story->workflow_id);
+    if (step->is_given_back && step->attempt != event->attempt)
+        sim_fail(page->sim, "P4", "entry %llu: step %u of %s was given back, and spent an attempt",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id);
+    step->is_given_back = false;
+    step->attempt = event->attempt;
+    step->is_out = true;
+    step->begin_count++;
+    step->fence = *fence;
+}
+
+static void report_accepted(const struct page *page, struct story *story,
+                            const struct journal_event *event)
+{
+    if (story->report_count == story->report_capacity) {
+        story->report_capacity = story->report_capacity * 2 + 8;
+        story->reports =
+            must_resize(story->reports, story->report_capacity * sizeof *story->reports);
+    }
+    story->reports[story->report_count++] = (struct story_report){
+        .fence = event->fence,
+        .outcome = event->kind == EV_STEP_COMPLETED ? REPORT_COMPLETED : REPORT_FAILED,
+        .index = page->index};
+}
+
+bool promises_know(const struct promises *promises, struct id128 run)
+{
+    return story_find(promises, run) != NULL;
+}
+
+bool promises_forgotten(const struct promises *promises, struct id128 run)
+{
+    const struct story *story = story_find(promises, run);
+    return story != NULL && story->is_forgotten;
+}
+
+uint64_t promises_accepted(const struct promises *promises, const struct msg_report *report)
+{
+    const struct story *story = story_find(promises, report->run);
+    for (size_t i = 0; story != NULL && i < story->report_count; i++)
+        if (story->reports[i].outcome == report->outcome &&
+            fence_equal(&story->reports[i].fence, &report->fence))
+            return story->reports[i].index;
+    return 0;
+}
+
+static void step_reported(const struct page *page, struct story *story,
+                          const struct journal_event *event)
+{
+    struct story_step *step = step_find(story, event->step);
+    if (!step->is_out || !fence_equal(&step->fence, &event->fence))
+        sim_fail(page->sim, "P4",
+                 "entry %llu takes a report on step %u of %s under fence "
+                 "(%llu, %llu, %u), which is not out",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id,
+                 (ull)event->fence.term, (ull)event->fence.index, (unsigned)event->fence.ordinal);
+    if (event->fence.index <= page->sim->chain.first && id128_is_none(step->child))
+        sim_fail(page->sim, "P4",
+                 "entry %llu takes a report on step %u of %s, which was handed out at %llu, in the "
+                 "cluster before this one",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id,
+                 (ull)event->fence.index);
+    step->is_out = false;
+    step->is_completed = event->kind == EV_STEP_COMPLETED;
+    report_accepted(page, story, event);
+}
+
+/* The entry has the child told that nobody waits for it. */
+static bool is_told(const struct page *page, struct id128 child)
+{
+    struct timer_row row;
+    for (size_t i = 0; i < page->entry->write_count; i++) {
+        const struct row_write *write = &page->entry->writes[i];
+        if (write->table == TABLE_TIMER && !write->is_deleted &&
+            codec_decode(&schema_timer_row, write->value, &page->promises->arena, &row, NULL) ==
+                PAWL_OK &&
+            row.kind == TIMER_ERRAND && id128_equal(row.errand.child, child) &&
+            (row.errand.kind == ERRAND_CANCEL || row.errand.kind == ERRAND_TERMINATE))
+            return true;
+    }
+    return false;
+}
+
+static void step_taken_back(const struct page *page, struct story *story,
+                            const struct journal_event *event)
+{
+    struct story_step *step = step_find(story, event->step);
+    const struct plan *plan = &page->sim->plan;
+    if (event->kind == EV_LEASE_LOST && plan->is_calm && plan->has_mover)
+        sim_fail(page->sim, "P5", "entry %llu: step %u of %s is taken from its worker",
+                 (ull)page->index, (unsigned)event->step, story->workflow_id);
+    struct story *child = child_of(page->promises, step);
+    if (step->is_out && child != NULL) {
+        child->unwanted_us = page->sim->events.now_us;
+        if (!step->is_undo && !is_told(page, step->child))
+            sim_fail(page->sim, "P9", "entry %llu does not tell %s that nobody waits for it",
+                     (ull)page->index, child->workflow_id);
+    }
+    if (step->is_out) {
+        story->ends = must_resize(story->ends, (story->end_count + 1) * sizeof *story->ends);
+        story->ends[story->end_count++] =
+            (struct story_end){.fence = step->fence,
+                               .at_us = page->sim->events.now_us,
+                               .is_lost = event->kind == EV_LEASE_LOST};
+    }
+    step->is_out = false;
+}
+
+static void step_given_back(const struct page *page, struct story *story,
+                            const struct journal_event *event)
+{
+    struct story_step *step = step_find(story, event->step);
+    if (!step->is_out || !fence_equal(&step->fence, &event->fence))
+        sim_fail(page->sim, "P4", "entry %llu takes back step %u of %s, which is not out",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id);
+    step->is_out = false;
+    step->is_given_back = true;
+    step->begin_count -= event->kind == EV_STEP_RETURNED;
+}
+
+void promises_begun(struct sim *sim, struct id128 run, const struct msg_fence *fence)
+{
+    const struct story *story = story_find(&sim->promises, run);
+    for (size_t i = 0; story != NULL && i < story->end_count; i++) {
+        const struct story_end *end = &story->ends[i];
+        const uint64_t ago_us = sim->events.now_us - end->at_us;
+        if (fence_equal(&end->fence, fence) && (end->is_lost || ago_us > WITHDRAWAL_US_MAX))
+            sim_fail(sim, "P4", "a step of %s begins under (%llu, %llu, %u), %s %.3f s ago",
+                     story->workflow_id, (ull)fence->term, (ull)fence->index,
+                     (unsigned)fence->ordinal, end->is_lost ? "lost" : "withdrawn",
+                     (double)ago_us / 1e6);
+    }
+}
+
+/* ---- timers ---- */
+
+static void wait_started(const struct page *page, struct story *story,
+                         const struct journal_event *event)
+{
+    const uint64_t expected_us = page->entry->clock_us + sim_task_wait_us(event->task);
+    if (sim_task_wait_us(event->task) == 0)
+        return;
+    story->wait_began_us = page->entry->clock_us;
+    story->wait_due_us = event->due_us;
+    story->wait_began_at_us = page->sim->chain.entries[page->index].decided_at_us;
+    if (event->due_us != expected_us)
+        sim_fail(page->sim, "P6", "entry %llu begins a wait of %s until %llu, not %llu",
+                 (ull)page->index, story->workflow_id, (ull)event->due_us, (ull)expected_us);
+}
+
+/* The timer of the story's run that this entry takes away. */
+static bool timer_removed(const struct page *page, const struct story *story, uint64_t *due_out)
+{
+    for (size_t i = 0; i < page->entry->write_count; i++) {
+        const struct row_write *write = &page->entry->writes[i];
+        struct id128 run;
+        uint32_t number;
+        if (write->table == TABLE_TIMER && write->is_deleted &&
+            key_timer_parse(write->key, due_out, &run, &number) && id128_equal(run, story->run) &&
+            *due_out <= page->entry->clock_us)
+            return true;
+    }
+    return false;
+}
+
+/* Whatever became of the leaders and their clocks meanwhile. */
+static void wait_lasted(const struct page *page, const struct story *story, uint64_t wait_us)
+{
+    const uint64_t at_us = page->sim->chain.entries[page->index].decided_at_us;
+    const uint64_t lasted_us = at_us - story->wait_began_at_us;
+    const uint64_t early_us = lasted_us < wait_us ? wait_us - lasted_us : 0;
+    const uint64_t early_us_max = plan_clock_us_max(&page->sim->plan);
+    if (early_us_max != 0 && early_us > early_us_max)
+        sim_fail(page->sim, "P6", "entry %llu ends a wait of %s of %llu us after %llu us",
+                 (ull)page->index, story->workflow_id, (ull)wait_us, (ull)lasted_us);
+}
+
+static void timer_fired(const struct page *page, struct story *story,
+                        const struct journal_event *event)
+{
+    uint64_t due_us;
+    totals_count(&page->sim->totals, TOTAL_TIMERS);
+    if (story->resumed_index != page->index && !timer_removed(page, story, &due_us))
+        sim_fail(page->sim, "P6", "entry %llu of %llu us fires a timer of %s that is not due",
+                 (ull)page->index, (ull)page->entry->clock_us, story->workflow_id);
+    const uint64_t wait_us = sim_task_wait_us(event->task);
+    if (!bytes_equal(event->detail, BYTES_LITERAL("wait")) || wait_us == 0)
+        return;
+    if (page->entry->clock_us < story->wait_began_us + wait_us)
+        sim_fail(page->sim, "P6", "entry %llu ends a wait of %s early", (ull)page->index,
+                 story->workflow_id);
+    wait_lasted(page, story, wait_us);
+}
+
+/* ---- undoing ---- */
+
+/* The last effect of the task, if it has any. */
+static void undo_forget(struct story *story, struct bytes task)
+{
+    size_t behind = story->undo_count;
+    while (behind > 0 && !bytes_equal(bytes_string(story->undos[behind - 1]), task))
+        behind--;
+    if (behind == 0)
+        return;
+    memmove(story->undos[behind - 1], story->undos[behind],
+            (story->undo_count - behind) * sizeof story->undos[0]);
+    story->undo_count--;
+}
+
+/* The definitions have no loops: a task that is captured again was retried, and replaces its first
+ * capture. */
+static void undo_captured(struct story *story, const struct journal_event *event)
+{
+    const struct bytes task = sim_task_name(event->task);
+    const bool is_child = event->type.size > 0 && memchr(event->type.data, ':', event->type.size);
+    if (!is_child) /* what is done again has one effect, but another run has its own */
+        undo_forget(story, task);
+    if (story->undo_count == story->undo_capacity) {
+        story->undo_capacity = story->undo_capacity * 2 + 4;
+        story->undos = must_resize(story->undos, story->undo_capacity * sizeof *story->undos);
+    }
+    char *name = story->undos[story->undo_count++];
+    snprintf(name, sizeof story->undos[0], "%.*s", (int)task.size, (const char *)task.data);
+}
+
+static void undo_completed(const struct page *page, struct story *story,
+                           const struct journal_event *event)
+{
+    totals_count(&page->sim->totals, TOTAL_UNDONE);
+    if (story->undo_count == 0 ||
+        !bytes_equal(bytes_string(story->undos[story->undo_count - 1]), sim_task_name(event->task)))
+        sim_fail(page->sim, "P8", "entry %llu undoes %.*s of %s, but the last effect is that of %s",
+                 (ull)page->index, (int)event->task.size, (const char *)event->task.data,
+                 story->workflow_id,
+                 story->undo_count == 0 ? "nothing" : story->undos[story->undo_count - 1]);
+    else
+        story->undo_count--;
+}
+
+static void step_skipped(const struct page *page, struct story *story,
+                         const struct journal_event *event)
+{
+    step_taken_back(page, story, event);
+    const struct story_step *step = step_find(story, event->step);
+    struct story *child = child_of(page->promises, step);
+    if (child != NULL)
+        child->is_given_up = true;
+    if (step->is_undo)
+        undo_forget(story, sim_task_name(event->task));
+}
+
+/* ---- events ---- */
+
+static void story_goes_on(const struct page *page, struct story *story,
+                          const struct journal_event *event)
+{
+    if (story->is_ended && story->is_awaited && event->kind == EV_WORKFLOW_RESUMED) {
+        story->is_ended = false; /* to undo what it has done */
+        story->is_cancelled = true;
+        return;
+    }
+    if (story->is_ended && event->kind != EV_REPORT_REJECTED && event->kind != EV_START_REFUSED &&
+        !(story->has_failed && event->kind == EV_CONTROLLED)) {
+        sim_fail(page->sim, "P3", "entry %llu: %s in %s, which has ended", (ull)page->index,
+                 event_name(event->kind), story->workflow_id);
+        return;
+    }
+    if (event->kind == EV_WORKFLOW_COMPLETED || event->kind == EV_WORKFLOW_TERMINATED)
+        run_ended(page, story);
+    else if (event->kind == EV_WORKFLOW_FAULTED)
+        run_faulted(page, story);
+    else if (event->kind == EV_WORKFLOW_CANCELLED)
+        run_cancelled(page, story);
+    else if (event->kind == EV_CONTROLLED)
+        run_controlled(page, story, event);
+    else if (event->kind == EV_STEP_HANDED_OUT)
+        step_handed_out(page, story, event);
+    else if (event->kind == EV_STEP_COMPLETED || event->kind == EV_STEP_FAILED)
+        step_reported(page, story, event);
+    else if (event->kind == EV_LEASE_LOST || event->kind == EV_STEP_ABANDONED)
+        step_taken_back(page, story, event);
+    else if (event->kind == EV_STEP_RETURNED || event->kind == EV_STEP_HANDED_OVER)
+        step_given_back(page, story, event);
+    else if (event->kind == EV_WAIT_STARTED)
+        wait_started(page, story, event);
+    else if (event->kind == EV_TIMER_FIRED &&
+             bytes_equal(event->detail, BYTES_LITERAL("breaker-open")))
+        totals_count(&page->sim->totals, TOTAL_SHED);
+    else if (event->kind == EV_TIMER_FIRED)
+        timer_fired(page, story, event);
+    else if (event->kind == EV_COMPENSATION_CAPTURED)
+        undo_captured(story, event);
+    else if (event->kind == EV_UNDO_COMPLETED)
+        undo_completed(page, story, event);
+    else if (event->kind == EV_STEP_SKIPPED)
+        step_skipped(page, story, event);
+}
+
+/* It has happened in another run, whose past this one has: what was completed stays so. */
+static void past_lived(const struct page *page, struct story *story,
+                       const struct journal_event *event)
+{
+    const bool is_left = event->kind == EV_CONTROLLED &&
+                         bytes_equal(event->type, BYTES_LITERAL("fork")) && !undoes(event);
+    if (event->kind == EV_STEP_COMPLETED)
+        step_find(story, event->step)->is_completed = true;
+    else if (event->kind == EV_COMPENSATION_CAPTURED)
+        undo_captured(story, event);
+    else if (event->kind == EV_UNDO_COMPLETED && story->undo_count > 0)
+        story->undo_count--;
+    else if (is_left)
+        story->undo_count = 0;
+    if (event->kind == EV_WORKFLOW_STARTED)
+        totals_count(&page->sim->totals, TOTAL_RUNS_FORKED);
+}
+
+/* Records go with their run. */
+static void record_deleted(const struct page *page, const struct row_write *write)
+{
+    const struct chain *chain = &page->sim->chain;
+    struct journal_record record;
+    struct bytes value;
+    const struct story *story = NULL;
+    if (chain->port.get(chain->port.self, chain_snapshot(chain, page->index - 1), TABLE_JOURNAL,
+                        write->key, &value) == PAWL_OK &&
+        journal_record_read(value, &page->promises->arena, &record) == PAWL_OK)
+        story = story_find(page->promises, record.run);
+    if (story == NULL || !story->is_forgotten)
+        sim_fail(page->sim, "P1", "entry %llu deletes a record of %s", (ull)page->index,
+                 story != NULL ? story->workflow_id : "no run");
+}
+
+static void record_read(const struct page *page, const struct row_write *write)
+{
+    struct journal_record record;
+    if (write->is_deleted) {
+        record_deleted(page, write);
+        return;
+    }
+    if (be64_get(write->key.data) != page->index ||
+        journal_record_read(write->value, &page->promises->arena, &record) != PAWL_OK) {
+        sim_fail(page->sim, "P13", "entry %llu writes a journal row that is none",
+                 (ull)page->index);
+        return;
+    }
+    if (record.is_past ? record.time_us > page->entry->clock_us
+                       : record.time_us != page->entry->clock_us)
+        sim_fail(page->sim, "P6", "entry %llu of %llu us tells of %llu us", (ull)page->index,
+                 (ull)page->entry->clock_us, (ull)record.time_us);
+    const struct journal_event *events = record.events.elements;
+    for (size_t i = 0; i < record.events.count && !sim_has_failed(page->sim); i++) {
+        if (events[i].kind == EV_WORKFLOW_STARTED)
+            run_started(page, record.run);
+        struct story *story = story_find(page->promises, record.run);
+        if (story != NULL && record.is_past)
+            past_lived(page, story, &events[i]);
+        else if (story != NULL)
+            story_goes_on(page, story, &events[i]);
+    }
+}
+
+/* ---- rows ---- */
+
+static void handout_recorded(const struct page *page, const struct row_write *write)
+{
+    struct id128 session;
+    struct msg_fence fence;
+    if (!handout_key_parse(write->key, &session, &fence)) {
+        sim_fail(page->sim, "P4", "entry %llu has a hand-out with a key that is none",
+                 (ull)page->index);
+        return;
+    }
+    if (!write->is_deleted &&
+        (fence.index != page->index || fence.term != page->sim->chain.entries[page->index].term))
+        sim_fail(page->sim, "P4", "entry %llu records a hand-out under fence (%llu, %llu)",
+                 (ull)page->index, (ull)fence.term, (ull)fence.index);
+}
+
+/* A row that is taken away was there: nothing is fired or handed back twice. */
+static void was_there(const struct page *page, const struct row_write *write)
+{
+    const struct chain *chain = &page->sim->chain;
+    struct bytes value;
+    if (write->is_deleted &&
+        chain->port.get(chain->port.self, chain_snapshot(chain, page->index - 1),
+                        (enum row_table)write->table, write->key, &value) != PAWL_OK)
+        sim_fail(page->sim, write->table == TABLE_TIMER ? "P6" : "P4",
+                 "entry %llu takes a row of table %u away that is not there", (ull)page->index,
+                 (unsigned)write->table);
+}
+
+static void run_forgotten(const struct page *page, struct id128 run)
+{
+    struct story *story = story_find(page->promises, run);
+    if (story == NULL || !story->is_ended)
+        sim_fail(page->sim, "P1", "entry %llu forgets %s, which has not ended", (ull)page->index,
+                 story != NULL ? story->workflow_id : "a run");
+    else if (!story->is_forgotten)
+        totals_count(&page->sim->totals, TOTAL_RUNS_FORGOTTEN);
+    if (story != NULL)
+        story->is_forgotten = true;
+}
+
+/* What an entry leaves of a run is sound. */
+static void run_checked(const struct page *page, const struct row_write *write)
+{
+    const struct chain *chain = &page->sim->chain;
+    struct rows_view over = {.rows = &chain->port, .snapshot = chain_snapshot(chain, page->index)};
+    const struct view view = rows_view_of(&over);
+    struct id128 run;
+    struct run_row row;
+    memcpy(run.byte, write->key.data, sizeof run.byte);
+    if (write->is_deleted || (run_row_read(write->value, &page->promises->arena, &row) == PAWL_OK &&
+                              row.status == RUN_FORGOTTEN))
+        run_forgotten(page, run);
+    if (!write->is_deleted)
+        wf_check(page->promises->engine, &view, run);
+}
+
+static int key_order(const void *a, const void *b)
+{
+    const struct row_write *const *left = a, *const *right = b;
+    return bytes_compare((*left)->key, (*right)->key);
+}
+
+void promises_entry(struct promises *promises, struct sim *sim, uint64_t index,
+                    const struct entry *entry)
+{
+    const struct page page = {promises, sim, index, entry};
+    size_t record_count = 0;
+    arena_reset(&promises->arena);
+    const struct row_write **records =
+        arena_array(&promises->arena, entry->write_count, sizeof *records);
+    for (size_t i = 0; i < entry->write_count; i++) {
+        const struct row_write *write = &entry->writes[i];
+        if (write->table == TABLE_JOURNAL)
+            records[record_count++] = write;
+        if (write->table == TABLE_HANDOUT)
+            handout_recorded(&page, write);
+        if (write->table == TABLE_HANDOUT || write->table == TABLE_TIMER)
+            was_there(&page, write);
+        if (write->table == TABLE_INSTANCE)
+            run_checked(&page, write);
+    }
+    if (record_count > 0)
+        qsort(records, record_count, sizeof *records, key_order);
+    for (size_t i = 0; i < record_count && !sim_has_failed(sim); i++)
+        record_read(&page, records[i]);
+}

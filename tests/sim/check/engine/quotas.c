@@ -1,0 +1,164 @@
+#include "tests/sim/check/engine/quotas.h"
+
+#include <assert.h>
+
+#include "proto/text/json.h"
+#include "tests/sim/actors/definitions.h"
+#include "tests/sim/sim.h"
+#include "workflow/rows/quota.h"
+
+typedef unsigned long long ull;
+
+enum { RECOUNT_ENTRIES = 256 }; /* a sum that is wrong stays so */
+
+struct page { /* one entry while it is read */
+    struct sim *sim;
+    uint64_t index;
+    struct arena *arena;
+    struct quota_row before, after;
+};
+
+static const struct bytes space = BYTES_INITIAL(SIM_NAMESPACE);
+
+void quotas_encode(size_t which, struct buffer *out)
+{
+    static const char *const documents[SIM_QUOTAS] = {
+        "{\"open\": 1000000}",
+        "{\"open\": 2}",
+        "{\"open\": 10, \"starts\": \"5/s\"}",
+        "{\"starts\": \"2/s\", \"burst\": 1}",
+        "{\"stored\": \"20KiB\"}",
+        "{\"stored\": \"100KiB\", \"open\": 20}",
+        "{\"payload\": 400}", /* the others remove it */
+    };
+    struct buffer document = {0};
+    if (documents[which] != NULL) {
+        const enum pawl_error error =
+            json_read(bytes_string(documents[which]), NULL, &document, NULL);
+        assert(error == PAWL_OK);
+    }
+    codec_encode(&schema_quota, &(struct msg_quota){space, buffer_bytes(&document)}, out);
+    buffer_done(&document);
+}
+
+static bool quota_get(const struct sim *sim, uint64_t index, struct quota_row *row_out)
+{
+    const struct chain *chain = &sim->chain;
+    struct arena arena = {0};
+    struct bytes value;
+    const bool is_there = chain->port.get(chain->port.self, chain_snapshot(chain, index),
+                                          TABLE_QUOTA, space, &value) == PAWL_OK &&
+                          codec_decode(&schema_quota_row, value, &arena, row_out, NULL) == PAWL_OK;
+    arena_done(&arena);
+    return is_there;
+}
+
+/* ---- counted ---- */
+
+static void row_count(const struct page *page, enum row_table table, const struct row *row,
+                      struct quota_use *use)
+{
+    const struct chain *chain = &page->sim->chain;
+    struct journal_link link = {.time_us = 0};
+    struct ending run;
+    struct bytes header;
+    if (table != TABLE_JOURNAL)
+        memcpy(link.run.byte, row->key.data, sizeof link.run.byte);
+    else if (codec_decode(&schema_journal_link, row->value, page->arena, &link, NULL) != PAWL_OK)
+        return;
+    if (chain->port.get(chain->port.self, chain_snapshot(chain, page->index), TABLE_INSTANCE,
+                        id128_bytes(&link.run), &header) != PAWL_OK ||
+        codec_decode(&schema_ending, header, page->arena, &run, NULL) != PAWL_OK ||
+        run.status == RUN_FORGOTTEN || !bytes_equal(run.namespace_name, space))
+        return;
+    use->open_count += table == TABLE_INSTANCE && run_status_is_open(run.status);
+    use->stored_bytes += (int64_t)row->value.size;
+}
+
+static void table_count(const struct page *page, enum row_table table, struct quota_use *use)
+{
+    enum { PAGE = 64 };
+    const struct chain *chain = &page->sim->chain;
+    const struct bytes none = {NULL, 0};
+    struct bytes begin = none;
+    struct row rows[PAGE];
+    for (size_t count = PAGE; count == PAGE;) {
+        if (chain->port.scan(chain->port.self, chain_snapshot(chain, page->index), table, begin,
+                             none, false, PAGE, rows, &count) != PAWL_OK)
+            return;
+        for (size_t i = 0; i < count; i++)
+            row_count(page, table, &rows[i], use);
+        if (count > 0)
+            begin = arena_next(page->arena, rows[count - 1].key);
+    }
+}
+
+static void count_check(const struct page *page)
+{
+    const struct quota_use *said = &page->after.used;
+    struct quota_use use = {0, 0};
+    table_count(page, TABLE_INSTANCE, &use);
+    table_count(page, TABLE_VALUE, &use);
+    table_count(page, TABLE_JOURNAL, &use);
+    const bool is_more = said->open_count > use.open_count || said->stored_bytes > use.stored_bytes;
+    const bool is_less = said->open_count < use.open_count || said->stored_bytes < use.stored_bytes;
+    if (is_more || (is_less && quota_is_counted(&page->after)))
+        sim_fail(page->sim, "quota",
+                 "entry %llu counts %llu open runs and %llu bytes, there are %llu and %llu",
+                 (ull)page->index, (ull)said->open_count, (ull)said->stored_bytes,
+                 (ull)use.open_count, (ull)use.stored_bytes);
+}
+
+/* ---- held ---- */
+
+static void rate_check(const struct page *page, uint64_t now_us)
+{
+    const struct quota_rule *rule = &page->before.rule;
+    struct quotas *quotas = &page->sim->quotas;
+    const double regained =
+        (double)(now_us - quotas->spent_us) * rule->starts / (double)rule->starts_us;
+    quotas->spent = (quotas->spent > regained ? quotas->spent - regained : 0) + 1;
+    quotas->spent_us = now_us;
+    if (quotas->spent > rule->burst + 0.001)
+        sim_fail(page->sim, "quota", "entry %llu begins a run too early", (ull)page->index);
+}
+
+static void start_check(const struct page *page, struct bytes header, uint64_t now_us)
+{
+    const struct quota_rule *rule = &page->before.rule;
+    const struct quota_use *used = &page->before.used;
+    struct run_row run;
+    if (run_row_read(header, page->arena, &run) != PAWL_OK ||
+        !bytes_equal(run.namespace_name, space))
+        return;
+    totals_count(&page->sim->totals, TOTAL_QUOTA_STARTS);
+    if ((rule->open_count > 0 && (uint64_t)used->open_count >= rule->open_count) ||
+        (rule->stored_bytes > 0 && (uint64_t)used->stored_bytes >= rule->stored_bytes))
+        sim_fail(page->sim, "quota", "entry %llu begins a run beside %llu open ones and %llu bytes",
+                 (ull)page->index, (ull)used->open_count, (ull)used->stored_bytes);
+    if (rule->starts > 0 && id128_is_none(run.parent.run))
+        rate_check(page, now_us);
+}
+
+void quotas_entry(struct sim *sim, uint64_t index, const struct entry *entry)
+{
+    struct arena arena = {0};
+    struct page page = {.sim = sim, .index = index, .arena = &arena};
+    if (!quota_get(sim, index, &page.after))
+        return;
+    (void)quota_get(sim, index - 1, &page.before);
+    if (page.before.rule.starts != page.after.rule.starts || sim->quotas.first != sim->chain.first)
+        sim->quotas = (struct quotas){.first = sim->chain.first};
+    for (size_t i = 0; i < entry->write_count; i++)
+        if (entry->writes[i].table == TABLE_INSTANCE && entry->writes[i].is_new)
+            start_check(&page, entry->writes[i].value, entry->clock_us);
+    if (index % RECOUNT_ENTRIES == 0 || page.before.census.index != page.after.census.index)
+        count_check(&page);
+    arena_done(&arena);
+}
+
+bool quotas_are_counted(const struct sim *sim)
+{
+    struct quota_row row;
+    return !quota_get(sim, chain_last_index(&sim->chain), &row) || quota_is_counted(&row);
+}
