@@ -42,14 +42,14 @@ LONG_FILES = {
     "tests/node/replica/replica_test.c": SUITE,
     "tests/proto/value_test.c": SUITE,
     "tests/raft/step_test.c": SUITE,
-    "tests/workflow/definition_test.c": SUITE,
+    "tests/workflow/definition/definition_test.c": SUITE,
     "tests/raft/world.c": "one world: its network, its hosts and their faults",
     "tests/sim/check/cluster/chain.c": "the checks of consensus, which share what the cluster has committed",
     "tests/sim/world/node.c": "one machine, with all that may befall it",
     "tests/sim/check/engine/promises.c": "the story of each run, a function for each kind of event",
     "tests/sim/world/disk.c": "one disk, with all that it may do to a program",
     "tests/wire/wire_test.c": SUITE,
-    "tests/workflow/film.c": "a table of commands, a function for each",
+    "tests/workflow/support/film.c": "a table of commands, a function for each",
     "workflow/dispatch/dispatch.c": "one structure, whose invariants all of its functions keep",
 }
 

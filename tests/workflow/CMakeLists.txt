@@ -1,52 +1,52 @@
-pawl_test(workflow_cron_test SOURCES cron_test.c ROOMS workflow)
-pawl_test(workflow_gate_test SOURCES gate_test.c ROOMS gate)
-pawl_test(workflow_limit_test SOURCES limit_test.c ROOMS definition)
-pawl_test(workflow_shares_test SOURCES shares_test.c world.c ROOMS workflow)
-pawl_test(workflow_definition_test SOURCES definition_test.c world.c ROOMS workflow)
-pawl_test(workflow_lint_test SOURCES lint_test.c ROOMS workflow)
-pawl_test(workflow_trial_test SOURCES trial_test.c ROOMS trial)
-pawl_test(workflow_chart_test SOURCES chart_test.c ROOMS workflow)
-pawl_test(workflow_difference_test SOURCES difference_test.c world.c ROOMS workflow)
-pawl_test(workflow_counterpart_test SOURCES counterpart_test.c ROOMS workflow)
-pawl_test(workflow_dispatch_test SOURCES dispatch_test.c ROOMS workflow)
-pawl_test(workflow_parts_test SOURCES parts_test.c ROOMS workflow)
-pawl_test(workflow_changes_test SOURCES changes_test.c ROOMS workflow)
-pawl_test(workflow_handout_test SOURCES handout_test.c world.c ROOMS workflow)
-pawl_test(workflow_credential_test SOURCES credential_test.c world.c ROOMS workflow)
-pawl_test(workflow_fork_test SOURCES fork_test.c world.c ROOMS workflow)
-pawl_test(workflow_forget_test SOURCES forget_test.c world.c ROOMS workflow)
-pawl_test(workflow_quota_test SOURCES quota_test.c world.c ROOMS workflow)
-pawl_test(workflow_tokens_test SOURCES tokens_test.c world.c ROOMS workflow)
-pawl_test(workflow_greed_test SOURCES greed_test.c world.c ROOMS workflow)
-pawl_test(workflow_heavy_test SOURCES heavy_test.c world.c ROOMS workflow)
-pawl_test(workflow_event_expiry_test SOURCES event_expiry_test.c world.c ROOMS workflow)
-pawl_test(workflow_event_limits_test SOURCES event_limits_test.c world.c ROOMS workflow)
-pawl_test(workflow_query_show_test SOURCES query_show_test.c world.c ROOMS workflow)
-pawl_test(workflow_why_test SOURCES why_test.c ROOMS workflow)
-pawl_test(workflow_why_rescue_test SOURCES why_rescue_test.c world.c ROOMS workflow)
-pawl_test(workflow_query_list_test SOURCES query_list_test.c ROOMS workflow)
-pawl_test(workflow_query_steps_test SOURCES query_steps_test.c ROOMS workflow)
-pawl_test(workflow_query_incidents_test SOURCES query_incidents_test.c world.c ROOMS workflow)
-pawl_test(workflow_query_find_test SOURCES query_find_test.c world.c ROOMS workflow)
-pawl_test(workflow_query_filter_test SOURCES query_filter_test.c ROOMS workflow)
-pawl_test(workflow_query_events_test SOURCES query_events_test.c world.c ROOMS workflow)
-pawl_test(workflow_query_history_test SOURCES query_history_test.c world.c ROOMS workflow TIMEOUT
+pawl_test(workflow_cron_test SOURCES definition/cron_test.c ROOMS workflow)
+pawl_test(workflow_gate_test SOURCES run/gate_test.c ROOMS gate)
+pawl_test(workflow_limit_test SOURCES definition/limit_test.c ROOMS definition)
+pawl_test(workflow_shares_test SOURCES run/shares_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_definition_test SOURCES definition/definition_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_lint_test SOURCES definition/lint_test.c ROOMS workflow)
+pawl_test(workflow_trial_test SOURCES definition/trial_test.c ROOMS trial)
+pawl_test(workflow_chart_test SOURCES definition/chart_test.c ROOMS workflow)
+pawl_test(workflow_difference_test SOURCES definition/difference_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_counterpart_test SOURCES definition/counterpart_test.c ROOMS workflow)
+pawl_test(workflow_dispatch_test SOURCES run/dispatch_test.c ROOMS workflow)
+pawl_test(workflow_parts_test SOURCES run/parts_test.c ROOMS workflow)
+pawl_test(workflow_changes_test SOURCES run/changes_test.c ROOMS workflow)
+pawl_test(workflow_handout_test SOURCES run/handout_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_credential_test SOURCES run/credential_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_fork_test SOURCES run/fork_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_forget_test SOURCES run/forget_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_quota_test SOURCES run/quota_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_tokens_test SOURCES run/tokens_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_greed_test SOURCES run/greed_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_heavy_test SOURCES run/heavy_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_event_expiry_test SOURCES run/event_expiry_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_event_limits_test SOURCES run/event_limits_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_query_show_test SOURCES query/query_show_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_why_test SOURCES query/why_test.c ROOMS workflow)
+pawl_test(workflow_why_rescue_test SOURCES query/why_rescue_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_query_list_test SOURCES query/query_list_test.c ROOMS workflow)
+pawl_test(workflow_query_steps_test SOURCES query/query_steps_test.c ROOMS workflow)
+pawl_test(workflow_query_incidents_test SOURCES query/query_incidents_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_query_find_test SOURCES query/query_find_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_query_filter_test SOURCES query/query_filter_test.c ROOMS workflow)
+pawl_test(workflow_query_events_test SOURCES query/query_events_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_query_history_test SOURCES query/query_history_test.c support/world.c ROOMS workflow TIMEOUT
   120)
-pawl_test(workflow_transcript_test SOURCES transcript_test.c ../transcripts/transcript.c film.c
-  film_show.c world.c
+pawl_test(workflow_transcript_test SOURCES run/transcript_test.c ../transcripts/transcript.c support/film.c
+  support/film_show.c support/world.c
           ROOMS workflow ARGS tests/transcripts/workflow)
-pawl_test(workflow_language_test SOURCES language_test.c world.c ROOMS workflow ARGS
+pawl_test(workflow_language_test SOURCES definition/language_test.c support/world.c ROOMS workflow ARGS
   docs/language.md)
 
-pawl_test(workflow_schema_test SOURCES schema_test.c ROOMS workflow ARGS tests/vectors/json-schema)
+pawl_test(workflow_schema_test SOURCES definition/schema_test.c ROOMS workflow ARGS tests/vectors/json-schema)
 
 find_package(Python3 COMPONENTS Interpreter)
 if(Python3_FOUND AND NOT PAWL_FUZZ)
   add_test(NAME workflow_linter_test
-           COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/linter_test.py
+           COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/definition/linter_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   add_test(NAME workflow_editor_schema_test
-           COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/editor_schema_test.py
+           COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/definition/editor_schema_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   set_tests_properties(workflow_linter_test workflow_editor_schema_test PROPERTIES TIMEOUT 600)
 endif()
@@ -65,8 +65,8 @@ if(PAWL_SANITIZE)
 else()
   set(random_seeds 300)
 endif()
-pawl_test(workflow_random_test SOURCES engine_random_test.c play.c play_person.c play_work.c
-          author.c deeds.c taken.c world.c
+pawl_test(workflow_random_test SOURCES run/engine_random_test.c support/play.c support/play_person.c support/play_work.c
+          support/author.c support/deeds.c support/taken.c support/world.c
           ROOMS workflow ARGS --seeds ${random_seeds} TIMEOUT 120)
 add_test(NAME workflow_random_migrating_test
          COMMAND workflow_random_test --migrating --seeds ${random_seeds})

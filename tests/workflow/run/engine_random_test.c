@@ -1,0 +1,199 @@
+/* Random plays: random definitions, random commands in random order, every decision made twice (see
+ * world.h), and a model of what has been promised (play.h).
+ *
+ *   workflow_random_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating]
+ *
+ * With --migrating runs come to other versions all the time, whatever they are doing.
+ * With a mutant the test succeeds when some seed finds it. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tests/workflow/support/play.h"
+#include "workflow/rows/mutant.h"
+
+/* Timers take it to those who listen. */
+static void event_deliver(struct play *play)
+{
+    const struct shelf_row *row;
+    play_publish(play);
+    for (int i = 0; i < 8 && (row = world_first(&play->world, TABLE_TIMER)) != NULL &&
+                    timer_key_due_us(row->key) <= play->world.now_us;
+         i++)
+        play_timer(play);
+}
+
+static void play_once(struct play *play)
+{
+    uint64_t kind = play_draw(play, play->is_forked ? 26 : play->is_controlled ? 24 : 20);
+    if (play->is_migrating && play_draw(play, 4) == 0)
+        play_migrate(play);
+    else if (play->is_migrating && play_draw(play, 6) == 0)
+        event_deliver(play);
+    else if (play_draw(play, 12) == 0)
+        play_publish(play);
+    else if (kind < 3)
+        play_start(play);
+    else if (kind < 4)
+        play_start_again(play);
+    else if (kind < 10)
+        play_report(play);
+    else if (kind < 14)
+        play_timer(play);
+    else if (kind < 16)
+        play_dispatch(play);
+    else if (kind < 18)
+        play_lease(play);
+    else if (kind < 19)
+        play_session(play);
+    else if (kind == 20)
+        play_forget(play);
+    else if (kind > 23)
+        play_fork(play);
+    else if (kind > 20)
+        play_control(play);
+    else
+        play->world.now_us += play_draw(play, 100000);
+}
+
+static void totals_take(struct play *play)
+{
+    struct arena arena = {.limit = 0};
+    for (size_t i = 0; i < play->world.shelf.count; i++) {
+        struct run_row row;
+        if (play->world.shelf.row[i].table != TABLE_INSTANCE ||
+            run_row_read(play->world.shelf.row[i].value, &arena, &row) != PAWL_OK)
+            continue;
+        play->completed += row.status == RUN_COMPLETED;
+        play->faulted += row.status == RUN_FAULTED;
+        play->paused += row.status == RUN_PAUSED;
+        play->migrated += row.past_versions.count > 0;
+    }
+    arena_done(&arena);
+}
+
+/* The violation is in play; false: there is one. */
+static bool play_run(struct play *play, uint64_t seed)
+{
+    world_init(&play->world);
+    deeds_init(&play->deeds);
+    play->violation[0] = '\0';
+    play->fate_count = play->start_count = play->controlled_count = play->fork_count = 0;
+    play->is_controlled = seed % 2 == 0;
+    play->is_forked = seed % 4 == 0;
+    play->is_mapped = play->is_migrating && seed % 3 == 0;
+    play->request_last = 0;
+    memset(play->has_session, 0, sizeof play->has_session);
+    play->world.random = seed * 0x9e3779b97f4a7c15u;
+    play->world.is_checked_inside = play->world.misses_rows = !play->is_mutant;
+    play_deploy(play);
+    play_session(play);
+    for (int i = 0; i < COMMANDS && play->violation[0] == '\0'; i++) {
+        play_once(play);
+        (void)play_rows_check(play);
+    }
+    totals_take(play);
+    free(play->fates);
+    free(play->outcomes);
+    play->fates = NULL;
+    play->outcomes = NULL;
+    deeds_done(&play->deeds);
+    play->taken_count += play->taken.count;
+    taken_done(&play->taken);
+    arena_done(&play->lasting);
+    play->lasting = (struct arena){.limit = 0};
+    world_done(&play->world);
+    return play->violation[0] == '\0';
+}
+
+#ifdef PAWL_MUTANTS
+static bool choose_mutant(const char *name)
+{
+    static const struct {
+        const char *name;
+        enum wf_mutant mutant;
+    } mutants[] = {
+        {"fence-unchecked", WF_MUTANT_FENCE_UNCHECKED},
+        {"request-forgotten", WF_MUTANT_REQUEST_FORGOTTEN},
+        {"step-handed-out-twice", WF_MUTANT_STEP_HANDED_OUT_TWICE},
+        {"undo-forward", WF_MUTANT_UNDO_FORWARD},
+        {"timer-early", WF_MUTANT_TIMER_EARLY},
+        {"attempt-forgotten", WF_MUTANT_ATTEMPT_FORGOTTEN},
+        {"undo-doubled", WF_MUTANT_UNDO_DOUBLED},
+        {"loop-uncounted", WF_MUTANT_LOOP_UNCOUNTED},
+        {"round-unnamed", WF_MUTANT_ROUND_UNNAMED},
+        {"paused-run-goes-on", WF_MUTANT_PAUSED_RUN_GOES_ON},
+        {"cancel-forgets-to-undo", WF_MUTANT_CANCEL_FORGETS_TO_UNDO},
+        {"failure-uncounted", WF_MUTANT_FAILURE_UNCOUNTED},
+        {"event-repeated", WF_MUTANT_EVENT_REPEATED},
+    };
+    for (size_t i = 0; i < sizeof mutants / sizeof mutants[0]; i++) {
+        if (strcmp(mutants[i].name, name) == 0) {
+            wf_mutant = mutants[i].mutant;
+            return true;
+        }
+    }
+    return false;
+}
+#else
+static bool choose_mutant(const char *name)
+{
+    (void)name;
+    return false;
+}
+#endif
+
+struct plan {
+    uint64_t first_seed, seed_count;
+    const char *mutant;
+    bool is_shown, is_migrating;
+};
+
+static bool plan_read(struct plan *plan, int argc, char **argv)
+{
+    *plan = (struct plan){.first_seed = 1, .seed_count = 200};
+    for (int i = 1; i < argc; i++) {
+        bool has_value = i + 1 < argc;
+        if (strcmp(argv[i], "--show") == 0)
+            plan->is_shown = true;
+        else if (strcmp(argv[i], "--migrating") == 0)
+            plan->is_migrating = true;
+        else if (strcmp(argv[i], "--seeds") == 0 && has_value)
+            plan->seed_count = strtoull(argv[++i], NULL, 0);
+        else if (strcmp(argv[i], "--mutant") == 0 && has_value)
+            plan->mutant = argv[++i];
+        else if (strcmp(argv[i], "--seed") == 0 && has_value)
+            plan->first_seed = strtoull(argv[++i], NULL, 0), plan->seed_count = 1;
+        else
+            return false;
+    }
+    return plan->mutant == NULL || choose_mutant(plan->mutant);
+}
+
+int main(int argc, char **argv)
+{
+    static struct play play;
+    struct plan plan;
+    if (!plan_read(&plan, argc, argv)) {
+        fprintf(stderr,
+                "usage: %s [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating]\n",
+                argv[0]);
+        return 2;
+    }
+    play.is_mutant = plan.mutant != NULL;
+    play.is_shown = plan.is_shown;
+    play.is_migrating = plan.is_migrating;
+    for (uint64_t i = 0; i < plan.seed_count; i++) {
+        uint64_t seed = plan.first_seed + i;
+        if (play_run(&play, seed))
+            continue;
+        printf("seed %" PRIu64 ": %s\n", seed, play.violation);
+        return play.is_mutant ? 0 : 1;
+    }
+    printf("%" PRIu64 " seeds: %" PRIu64 " decisions, %" PRIu64 " runs completed, %" PRIu64
+           " faulted, %" PRIu64 " paused, %" PRIu64 " under another version, %" PRIu64 " forked, "
+           "%" PRIu64 " events taken\n",
+           plan.seed_count, play.decisions, play.completed, play.faulted, play.paused,
+           play.migrated, play.forked, play.taken_count);
+    return plan.mutant != NULL ? 1 : 0;
+}
