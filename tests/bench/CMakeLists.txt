@@ -1,32 +1,32 @@
 find_package(Threads REQUIRED)
 
-add_executable(floor floor.c)
+add_executable(floor rivals/floor.c)
 target_link_libraries(floor PRIVATE pawl_wire Threads::Threads)
 
 # The load, which whoever measures a running cluster shares.
-add_library(bench_load STATIC load.c crew.c)
+add_library(bench_load STATIC load/load.c load/crew.c)
 target_link_libraries(bench_load PUBLIC pawl_client Threads::Threads)
 
-add_executable(steps steps.c)
+add_executable(steps load/steps.c)
 target_link_libraries(steps PRIVATE bench_load)
 
-add_executable(failover failover.c)
+add_executable(failover load/failover.c)
 target_link_libraries(failover PRIVATE bench_load)
 
-add_executable(scale scale.c fill.c paced.c)
+add_executable(scale load/scale.c load/fill.c load/paced.c)
 target_link_libraries(scale PRIVATE bench_load)
 
-add_executable(gates gates.c fill.c)
+add_executable(gates load/gates.c load/fill.c)
 target_link_libraries(gates PRIVATE bench_load)
 
-add_executable(keep keep.c fill.c)
+add_executable(keep load/keep.c load/fill.c)
 target_link_libraries(keep PRIVATE bench_load)
 
 # Three nodes and a client in one thread: what a step costs, counted.
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb)
 add_executable(budget
-  actor.c budget.c cluster.c cluster_client.c mailbox.c memory_disk.c meter.c ../sim/world/random.c)
+  budget/actor.c budget/budget.c budget/cluster.c budget/cluster_client.c budget/mailbox.c budget/memory_disk.c budget/meter.c ../sim/world/random.c)
 target_link_libraries(budget PRIVATE pawl_replica pawl_store_lmdb pawl_client PkgConfig::LMDB)
 foreach(function malloc calloc realloc mdb_put mdb_cursor_put mdb_del mdb_cursor_del mdb_get
   mdb_cursor_get
@@ -45,7 +45,7 @@ endif()
 # For comparison, where its library is installed: scripts/bench etcd, scripts/bench restate.
 pkg_check_modules(NGHTTP2 QUIET IMPORTED_TARGET libnghttp2)
 if(NGHTTP2_FOUND)
-  add_library(bench_calls STATIC EXCLUDE_FROM_ALL calls.c)
+  add_library(bench_calls STATIC EXCLUDE_FROM_ALL rivals/calls.c)
   target_link_libraries(bench_calls PUBLIC bench_load PRIVATE PkgConfig::NGHTTP2)
   foreach(program etcd_puts restate_steps)
     add_executable(${program} EXCLUDE_FROM_ALL ${program}.c)

@@ -12,8 +12,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tests/bench/crew.h"
-#include "tests/bench/load.h"
+#include "tests/bench/load/crew.h"
+#include "tests/bench/load/load.h"
 
 struct options {
     struct load_options load;

@@ -4,7 +4,7 @@
 #ifndef PAWL_BENCH_PACED_H
 #define PAWL_BENCH_PACED_H
 
-#include "tests/bench/fill.h"
+#include "tests/bench/load/fill.h"
 
 enum paced_kind {
     PACED_HANDOUT,

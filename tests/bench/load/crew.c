@@ -1,9 +1,9 @@
-#include "tests/bench/crew.h"
+#include "tests/bench/load/crew.h"
 
 #include <pthread.h>
 #include <stdlib.h>
 
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
 
 enum { STOP_MS = 10000, REACH_MS = 120000, HANDS = 32 };
 

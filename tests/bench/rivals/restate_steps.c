@@ -1,5 +1,5 @@
 /* Steps per second of a Restate server, for comparison: invocations of a handler that makes three
- * durable steps (tests/bench/restate/worker.mjs), with payloads of 200 bytes or as many as
+ * durable steps (tests/bench/rivals/restate/worker.mjs), with payloads of 200 bytes or as many as
  * --payload says, each waited for to its end, through the server's HTTP ingress.
  *
  *   restate_steps --port PORT --pids SERVER,WORKER [--concurrency C] [--seconds S]
@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tests/bench/calls.h"
+#include "tests/bench/rivals/calls.h"
 
 /* A JSON string. */
 static size_t input_write(uint8_t *body, unsigned payload_bytes)

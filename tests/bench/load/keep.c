@@ -13,8 +13,8 @@
 #include <string.h>
 
 #include "proto/value/value.h"
-#include "tests/bench/fill.h"
-#include "tests/bench/load.h"
+#include "tests/bench/load/fill.h"
+#include "tests/bench/load/load.h"
 
 enum { PARTS = 20 };
 

@@ -20,8 +20,8 @@
 #include <unistd.h>
 
 #include "client/pawl.h"
-#include "tests/bench/crew.h"
-#include "tests/bench/load.h"
+#include "tests/bench/load/crew.h"
+#include "tests/bench/load/load.h"
 
 enum {
     KILLS_MAX = 1000,

@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "proto/base/bytes.h"
-#include "tests/bench/calls.h"
+#include "tests/bench/rivals/calls.h"
 
 enum {
     KEY_BYTES = 12,

@@ -1,4 +1,4 @@
-#include "tests/bench/meter.h"
+#include "tests/bench/budget/meter.h"
 
 #include <lmdb.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-#include "tests/bench/memory_disk.h"
+#include "tests/bench/budget/memory_disk.h"
 
 #include <errno.h>
 #include <stdio.h>

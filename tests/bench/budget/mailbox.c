@@ -1,4 +1,4 @@
-#include "tests/bench/mailbox.h"
+#include "tests/bench/budget/mailbox.h"
 
 #include <stdlib.h>
 

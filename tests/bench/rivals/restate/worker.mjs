@@ -1,4 +1,4 @@
-// What scripts/bench restate measures, beside tests/bench/load.c: a handler of three durable steps,
+// What scripts/bench restate measures, beside tests/bench/load/load.c: a handler of three durable steps,
 // each of which gives back what it got. Usage: node worker.mjs PORT (of loopback)
 import * as http2 from "node:http2";
 import { createEndpointHandler, service } from "@restatedev/restate-sdk";

@@ -12,9 +12,9 @@
 #include "client/core/core.h"
 #include "node/replica/replica.h"
 #include "node/store/lmdb/rows_lmdb.h"
-#include "tests/bench/actor.h"
-#include "tests/bench/mailbox.h"
-#include "tests/bench/memory_disk.h"
+#include "tests/bench/budget/actor.h"
+#include "tests/bench/budget/mailbox.h"
+#include "tests/bench/budget/memory_disk.h"
 #include "tests/sim/world/random.h"
 
 enum { CLUSTER_NODES = 3 };

@@ -1,4 +1,4 @@
-#include "tests/bench/fill.h"
+#include "tests/bench/load/fill.h"
 
 #include <inttypes.h>
 #include <pthread.h>
@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
 
 enum { OPEN_MAX = 900, KEEP_EVERY = 97, BUSY_WAIT_US = 10000 };
 

@@ -21,9 +21,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "tests/bench/crew.h"
-#include "tests/bench/load.h"
-#include "tests/bench/paced.h"
+#include "tests/bench/load/crew.h"
+#include "tests/bench/load/load.h"
+#include "tests/bench/load/paced.h"
 
 enum { FINISHED, READY, WAITING, FILL_COUNT };
 enum {

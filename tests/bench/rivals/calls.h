@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
 
 /* What is called, and how an answer is told from a failure. */
 struct calls_kind {

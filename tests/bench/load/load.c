@@ -1,4 +1,4 @@
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
 
 #include <pthread.h>
 #include <stdio.h>
@@ -7,7 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "tests/bench/crew.h"
+#include "tests/bench/load/crew.h"
 
 enum { LATENCIES_MAX = 1 << 22 };
 

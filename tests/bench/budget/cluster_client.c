@@ -1,4 +1,4 @@
-#include "tests/bench/cluster_client.h"
+#include "tests/bench/budget/cluster_client.h"
 
 #include <assert.h>
 #include <stdio.h>

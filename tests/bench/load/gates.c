@@ -12,8 +12,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tests/bench/fill.h"
-#include "tests/bench/load.h"
+#include "tests/bench/load/fill.h"
+#include "tests/bench/load/load.h"
 
 static const char one[] = "{\"running\": 1000}";
 static const char five[] =

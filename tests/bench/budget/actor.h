@@ -5,7 +5,7 @@
 #ifndef PAWL_BENCH_ACTOR_H
 #define PAWL_BENCH_ACTOR_H
 
-#include "tests/bench/meter.h"
+#include "tests/bench/budget/meter.h"
 
 enum actor {
     /* of the leader; in the same order of the other nodes */

@@ -1,4 +1,4 @@
-#include "tests/bench/paced.h"
+#include "tests/bench/load/paced.h"
 
 #include <inttypes.h>
 #include <pthread.h>
@@ -8,7 +8,7 @@
 #include <time.h>
 
 #include "proto/value/value.h"
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
 
 enum { SAMPLES_MAX = 1 << 20, TICK_US = 500, SHOWS_PER_S = 100, LISTS_PER_S = 20, LIST_ROWS = 50 };
 

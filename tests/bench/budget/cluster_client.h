@@ -5,7 +5,7 @@
 #ifndef PAWL_BENCH_CLUSTER_CLIENT_H
 #define PAWL_BENCH_CLUSTER_CLIENT_H
 
-#include "tests/bench/cluster.h"
+#include "tests/bench/budget/cluster.h"
 
 enum { DIALS_MAX = 16 };
 

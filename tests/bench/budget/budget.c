@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "proto/base/limits.h"
-#include "tests/bench/cluster_client.h"
+#include "tests/bench/budget/cluster_client.h"
 
 enum {
     PAYLOAD_MAX = 65536,

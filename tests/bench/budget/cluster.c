@@ -1,4 +1,4 @@
-#include "tests/bench/cluster.h"
+#include "tests/bench/budget/cluster.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "node/replica/io/log_queue.h"
-#include "tests/bench/cluster_client.h"
+#include "tests/bench/budget/cluster_client.h"
 #include "tests/sim/must.h"
 
 enum {

@@ -1,4 +1,4 @@
-#include "tests/bench/calls.h"
+#include "tests/bench/rivals/calls.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

@@ -1,4 +1,4 @@
-#include "tests/bench/actor.h"
+#include "tests/bench/budget/actor.h"
 
 #include <stddef.h>
 
