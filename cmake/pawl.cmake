@@ -9,7 +9,8 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
 # Assertions stay on in every build, so no configuration may add NDEBUG.
 set(CMAKE_C_FLAGS_RELEASE "-O2 -g1 -fstack-protector-strong -D_FORTIFY_SOURCE=2")
-set(CMAKE_C_FLAGS_RELWITHDEBINFO "-O2 -g")
+set(PAWL_OPTIMIZE "-O2 -g1" CACHE STRING "Optimisation and debug flags of RelWithDebInfo builds")
+set(CMAKE_C_FLAGS_RELWITHDEBINFO "${PAWL_OPTIMIZE}")
 # A step crosses many rooms.
 include(CheckIPOSupported)
 check_ipo_supported(RESULT HAS_IPO OUTPUT IPO_DETAIL LANGUAGES C)
@@ -19,6 +20,7 @@ set(PAWL_SANITIZE "" CACHE STRING
   "Sanitizers, as -fsanitize takes them: address,undefined or thread")
 option(PAWL_FUZZ "Build the fuzz targets with libFuzzer (needs clang)" OFF)
 option(PAWL_MUTANTS "Compile the run-time mutants in; test builds only" OFF)
+option(PAWL_FAILPOINTS "Compile the failpoints in; test builds only" OFF)
 
 add_compile_definitions(_GNU_SOURCE)
 add_compile_options(-Wall -Wextra -Wpedantic -Werror -Wshadow -Wconversion -Wstrict-prototypes
@@ -30,6 +32,9 @@ if(PAWL_SANITIZE)
 endif()
 if(PAWL_MUTANTS)
   add_compile_definitions(PAWL_MUTANTS=1)
+endif()
+if(PAWL_FAILPOINTS)
+  add_compile_definitions(PAWL_FAILPOINTS=1)
 endif()
 
 # pawl_room(NAME FOLDERS ... SOURCES ... ROOMS ... LIBRARIES ...): one static library per module,
@@ -51,6 +56,15 @@ function(pawl_room name)
   if(PAWL_FUZZ)
     target_compile_options(pawl_${name} PRIVATE -fsanitize=fuzzer-no-link)
   endif()
+endfunction()
+
+# pawl_support(NAME SOURCES ... ROOMS ...): code that several tests share. A test lists
+# support_NAME under LIBRARIES.
+function(pawl_support name)
+  cmake_parse_arguments(SUPPORT "" "" "SOURCES;ROOMS" ${ARGN})
+  add_library(support_${name} STATIC EXCLUDE_FROM_ALL ${SUPPORT_SOURCES})
+  list(TRANSFORM SUPPORT_ROOMS PREPEND pawl_)
+  target_link_libraries(support_${name} PUBLIC ${SUPPORT_ROOMS} cmocka)
 endfunction()
 
 # pawl_test(NAME SOURCES ... ROOMS ... LIBRARIES ...): one cmocka program, one ctest.

@@ -1,5 +1,8 @@
 find_package(cmocka REQUIRED)
 
+# The simulated disk and its random numbers, which many unit tests use.
+pawl_support(disk SOURCES sim/world/disk.c sim/world/random.c ROOMS proto)
+
 foreach(room raft proto workflow workflow/regex workflow/expression node/log node/store node/backup
   node/replica node/host node/http node/cluster node wire client sim fuzz process bench architecture
   style)

@@ -26,7 +26,8 @@ target_link_libraries(keep PRIVATE bench_load)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb)
 add_executable(budget
-  budget/actor.c budget/budget.c budget/cluster.c budget/cluster_client.c budget/mailbox.c budget/memory_disk.c budget/meter.c ../sim/world/random.c)
+  budget/actor.c budget/budget.c budget/cluster.c budget/cluster_client.c budget/mailbox.c
+  budget/memory_disk.c budget/meter.c ../sim/world/random.c)
 target_link_libraries(budget PRIVATE pawl_replica pawl_store_lmdb pawl_client PkgConfig::LMDB)
 foreach(function malloc calloc realloc mdb_put mdb_cursor_put mdb_del mdb_cursor_del mdb_get
   mdb_cursor_get

@@ -1,6 +1,8 @@
-pawl_test(client_core_test SOURCES core_test.c core_rig.c ROOMS client)
-pawl_test(client_core_lease_test SOURCES core_lease_test.c core_rig.c ROOMS client)
-pawl_test(client_core_ways_test SOURCES core_ways_test.c core_rig.c ROOMS client)
+pawl_support(client SOURCES core_rig.c fake_node.c ROOMS client)
+
+pawl_test(client_core_test SOURCES core_test.c ROOMS client LIBRARIES support_client)
+pawl_test(client_core_lease_test SOURCES core_lease_test.c ROOMS client LIBRARIES support_client)
+pawl_test(client_core_ways_test SOURCES core_ways_test.c ROOMS client LIBRARIES support_client)
 pawl_test(client_core_random_test SOURCES core_random_test.c ROOMS client TIMEOUT 120)
 pawl_test(client_access_test SOURCES access_test.c ROOMS client)
 pawl_test(client_connection_line_test SOURCES connection_line_test.c ROOMS client)
@@ -16,10 +18,10 @@ pawl_test(client_context_files_test SOURCES context_files_test.c
 foreach(call pwrite write renameat mkdir mkdirat fsync unlinkat linkat symlink rename unlink)
   target_link_options(client_context_files_test PRIVATE -Wl,--wrap=${call})
 endforeach()
-pawl_test(client_pawl_test SOURCES pawl_test.c fake_node.c ROOMS client TIMEOUT 120)
+pawl_test(client_pawl_test SOURCES pawl_test.c ROOMS client LIBRARIES support_client TIMEOUT 120)
 target_link_options(client_pawl_test PRIVATE -Wl,--wrap=madvise)
-pawl_test(client_cli_test SOURCES cli_test.c fake_node.c ROOMS cli client
-  ARGS $<TARGET_FILE:pawl_command> TIMEOUT 120)
+pawl_test(client_cli_test SOURCES cli_test.c ROOMS cli client LIBRARIES support_client ARGS
+  $<TARGET_FILE:pawl_command> TIMEOUT 120)
 add_dependencies(client_cli_test pawl_command)
 
 add_executable(client_shared_test shared_test.c)

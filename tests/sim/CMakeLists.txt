@@ -16,11 +16,16 @@ if(GIT_FOUND)
 endif()
 
 add_executable(sim
-  actors/actors.c check/engine/batching.c check/engine/beginnings.c check/cluster/chain.c actors/definitions.c world/disk.c world/events.c world/faults.c actors/follower.c
-  check/engine/gating.c actors/guest.c check/cluster/handover.c check/engine/hearing.c actors/host.c world/host_clock.c check/engine/incidents.c actors/keeper.c world/lanes.c check/cluster/ledger.c
-  actors/limits.c main.c check/cluster/membership.c actors/mender.c actors/mover.c mutants.c world/network.c world/node.c actors/operator.c check/cluster/passes.c
-  world/places.c plan.c check/engine/promises.c check/engine/quotas.c world/random.c actors/reader.c check/cluster/reads.c world/restoration.c world/rot.c sim.c world/staging.c
-  actors/starter.c totals.c check/cluster/trail.c check/engine/versions.c actors/worker.c actors/workload.c actors/handlers.c)
+  actors/actors.c check/engine/batching.c check/engine/beginnings.c check/cluster/chain.c
+  actors/definitions.c world/disk.c world/events.c world/faults.c actors/follower.c
+  check/engine/gating.c actors/guest.c check/cluster/handover.c check/engine/hearing.c actors/host.c
+  world/host_clock.c check/engine/incidents.c actors/keeper.c world/lanes.c check/cluster/ledger.c
+  actors/limits.c main.c check/cluster/membership.c actors/mender.c actors/mover.c mutants.c
+  world/network.c world/node.c actors/operator.c check/cluster/passes.c
+  world/places.c plan.c check/engine/promises.c check/engine/quotas.c world/random.c actors/reader.c
+  check/cluster/reads.c world/restoration.c world/rot.c sim.c world/staging.c
+  actors/starter.c totals.c check/cluster/trail.c check/engine/versions.c actors/worker.c
+  actors/workload.c actors/handlers.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_backup pawl_client)
 
 # Two halves, for two cores.

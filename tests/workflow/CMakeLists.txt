@@ -1,44 +1,58 @@
+pawl_support(workflow SOURCES support/world.c ROOMS workflow)
+
 pawl_test(workflow_cron_test SOURCES definition/cron_test.c ROOMS workflow)
 pawl_test(workflow_gate_test SOURCES run/gate_test.c ROOMS gate)
 pawl_test(workflow_limit_test SOURCES definition/limit_test.c ROOMS definition)
-pawl_test(workflow_shares_test SOURCES run/shares_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_definition_test SOURCES definition/definition_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_shares_test SOURCES run/shares_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_definition_test SOURCES definition/definition_test.c ROOMS workflow LIBRARIES
+  support_workflow)
 pawl_test(workflow_lint_test SOURCES definition/lint_test.c ROOMS workflow)
 pawl_test(workflow_trial_test SOURCES definition/trial_test.c ROOMS trial)
 pawl_test(workflow_chart_test SOURCES definition/chart_test.c ROOMS workflow)
-pawl_test(workflow_difference_test SOURCES definition/difference_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_difference_test SOURCES definition/difference_test.c ROOMS workflow LIBRARIES
+  support_workflow)
 pawl_test(workflow_counterpart_test SOURCES definition/counterpart_test.c ROOMS workflow)
 pawl_test(workflow_dispatch_test SOURCES run/dispatch_test.c ROOMS workflow)
 pawl_test(workflow_parts_test SOURCES run/parts_test.c ROOMS workflow)
 pawl_test(workflow_changes_test SOURCES run/changes_test.c ROOMS workflow)
-pawl_test(workflow_handout_test SOURCES run/handout_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_credential_test SOURCES run/credential_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_fork_test SOURCES run/fork_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_forget_test SOURCES run/forget_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_quota_test SOURCES run/quota_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_tokens_test SOURCES run/tokens_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_greed_test SOURCES run/greed_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_heavy_test SOURCES run/heavy_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_event_expiry_test SOURCES run/event_expiry_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_event_limits_test SOURCES run/event_limits_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_query_show_test SOURCES query/query_show_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_handout_test SOURCES run/handout_test.c ROOMS workflow LIBRARIES
+  support_workflow)
+pawl_test(workflow_credential_test SOURCES run/credential_test.c ROOMS workflow LIBRARIES
+  support_workflow)
+pawl_test(workflow_fork_test SOURCES run/fork_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_forget_test SOURCES run/forget_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_quota_test SOURCES run/quota_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_tokens_test SOURCES run/tokens_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_greed_test SOURCES run/greed_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_heavy_test SOURCES run/heavy_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_event_expiry_test SOURCES run/event_expiry_test.c ROOMS workflow LIBRARIES
+  support_workflow)
+pawl_test(workflow_event_limits_test SOURCES run/event_limits_test.c ROOMS workflow LIBRARIES
+  support_workflow)
+pawl_test(workflow_query_show_test SOURCES query/query_show_test.c ROOMS workflow LIBRARIES
+  support_workflow)
 pawl_test(workflow_why_test SOURCES query/why_test.c ROOMS workflow)
-pawl_test(workflow_why_rescue_test SOURCES query/why_rescue_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_why_rescue_test SOURCES query/why_rescue_test.c ROOMS workflow LIBRARIES
+  support_workflow)
 pawl_test(workflow_query_list_test SOURCES query/query_list_test.c ROOMS workflow)
 pawl_test(workflow_query_steps_test SOURCES query/query_steps_test.c ROOMS workflow)
-pawl_test(workflow_query_incidents_test SOURCES query/query_incidents_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_query_find_test SOURCES query/query_find_test.c support/world.c ROOMS workflow)
+pawl_test(workflow_query_incidents_test SOURCES query/query_incidents_test.c ROOMS workflow
+  LIBRARIES support_workflow)
+pawl_test(workflow_query_find_test SOURCES query/query_find_test.c ROOMS workflow LIBRARIES
+  support_workflow)
 pawl_test(workflow_query_filter_test SOURCES query/query_filter_test.c ROOMS workflow)
-pawl_test(workflow_query_events_test SOURCES query/query_events_test.c support/world.c ROOMS workflow)
-pawl_test(workflow_query_history_test SOURCES query/query_history_test.c support/world.c ROOMS workflow TIMEOUT
-  120)
-pawl_test(workflow_transcript_test SOURCES run/transcript_test.c ../transcripts/transcript.c support/film.c
-  support/film_show.c support/world.c
-          ROOMS workflow ARGS tests/transcripts/workflow)
-pawl_test(workflow_language_test SOURCES definition/language_test.c support/world.c ROOMS workflow ARGS
-  docs/language.md)
+pawl_test(workflow_query_events_test SOURCES query/query_events_test.c ROOMS workflow LIBRARIES
+  support_workflow)
+pawl_test(workflow_query_history_test SOURCES query/query_history_test.c ROOMS workflow LIBRARIES
+  support_workflow TIMEOUT 120)
+pawl_test(workflow_transcript_test SOURCES run/transcript_test.c ../transcripts/transcript.c
+  support/film.c support/film_show.c ROOMS workflow LIBRARIES support_workflow ARGS
+  tests/transcripts/workflow)
+pawl_test(workflow_language_test SOURCES definition/language_test.c ROOMS workflow LIBRARIES
+  support_workflow ARGS docs/language.md)
 
-pawl_test(workflow_schema_test SOURCES definition/schema_test.c ROOMS workflow ARGS tests/vectors/json-schema)
+pawl_test(workflow_schema_test SOURCES definition/schema_test.c ROOMS workflow ARGS
+  tests/vectors/json-schema)
 
 find_package(Python3 COMPONENTS Interpreter)
 if(Python3_FOUND AND NOT PAWL_FUZZ)
@@ -46,7 +60,8 @@ if(Python3_FOUND AND NOT PAWL_FUZZ)
            COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/definition/linter_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   add_test(NAME workflow_editor_schema_test
-           COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/definition/editor_schema_test.py
+           COMMAND Python3::Interpreter -B
+  ${CMAKE_CURRENT_SOURCE_DIR}/definition/editor_schema_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   set_tests_properties(workflow_linter_test workflow_editor_schema_test PROPERTIES TIMEOUT 600)
 endif()
@@ -65,9 +80,9 @@ if(PAWL_SANITIZE)
 else()
   set(random_seeds 300)
 endif()
-pawl_test(workflow_random_test SOURCES run/engine_random_test.c support/play.c support/play_person.c support/play_work.c
-          support/author.c support/deeds.c support/taken.c support/world.c
-          ROOMS workflow ARGS --seeds ${random_seeds} TIMEOUT 120)
+pawl_test(workflow_random_test SOURCES run/engine_random_test.c support/play.c support/play_person.c
+  support/play_work.c support/author.c support/deeds.c support/taken.c ROOMS workflow LIBRARIES
+  support_workflow ARGS --seeds ${random_seeds} TIMEOUT 120)
 add_test(NAME workflow_random_migrating_test
          COMMAND workflow_random_test --migrating --seeds ${random_seeds})
 set_tests_properties(workflow_random_migrating_test PROPERTIES TIMEOUT 120)
