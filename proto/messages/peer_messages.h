@@ -46,7 +46,7 @@ enum {
     LEVEL_RUN_BY = 5,
     LEVEL_HELD_FORKS = 5,
     LEVEL_CHILDREN_GO_ON = 6,
-    RELEASE_LEVEL = 6,
+    RELEASE_LEVEL = 7,
 };
 
 struct msg_peer_hello {
