@@ -10,7 +10,8 @@
  * the view knows what was missing; it is decided afresh once that is loaded.
  * 4. A decision is valid at exactly context.term and context.index.
  * 5. Fuel bounds the work. An expression that runs out of it is wanted from elsewhere
- * (run/computation.h); a decide that runs out at a task boundary records a CONTINUE timer due now.
+ * (run/eval/computation.h); a decide that runs out at a task boundary records a CONTINUE timer due
+ * now.
  */
 #ifndef PAWL_WORKFLOW_ENGINE_H
 #define PAWL_WORKFLOW_ENGINE_H

@@ -1,7 +1,8 @@
 /* Joining a cluster: whom to ask next, and what the answer means.
  *
  * 1. Any member can be asked; who does not lead names who does, and that one is asked at once.
- * 2. Asking again is harmless: the same data gets the same answer (node/replica/membership/configuration.h).
+ * 2. Asking again is harmless: the same data gets the same answer
+ * (node/replica/membership/configuration.h).
  * 3. What may pass is tried again. The rest ends a request of a person with a reason in words; a
  * node that joins by itself goes on trying, and says what stands in its way.
  *

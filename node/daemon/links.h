@@ -19,7 +19,7 @@ enum link_tag {
     LINK_PEER_DIAL, /* to another member */
     LINK_CLIENT_PORT,
     LINK_LOCAL_SOCKET,
-    LINK_PASSING_DIAL, /* to another member, for a client (replica/passing.h) */
+    LINK_PASSING_DIAL, /* to another member, for a client (replica/sessions/passing.h) */
     LINK_JOIN_DIAL,    /* to a cluster that this node wants to join */
 };
 

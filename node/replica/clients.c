@@ -281,8 +281,8 @@ static void answer_unformed(struct replica *replica, struct origin origin)
     connection_respond(replica, origin, error, bytes_string(diag.text), (struct bytes){NULL, 0}, 0);
 }
 
-/* From which level on all nodes know what it writes (proto/messages/peer_messages.h): one of them may lead
- * next. */
+/* From which level on all nodes know what it writes (proto/messages/peer_messages.h): one of them
+ * may lead next. */
 static uint32_t level_of(const struct command *command)
 {
     if (command->kind == CMD_CONTROL && command->control.act == CONTROL_GIVE_UP)

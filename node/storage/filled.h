@@ -26,7 +26,8 @@ MUST_USE enum pawl_error filling_open(const struct filled_place *place,
 /* It was closed, and has everything. PAWL_E_IO. */
 MUST_USE enum pawl_error filling_done(const struct filled_place *place, struct pawl_diag *diag);
 
-/* The one that grows while a node runs (node/replica/consensus/filling.h); zeroed but for its place. */
+/* The one that grows while a node runs (node/replica/consensus/filling.h); zeroed but for its
+ * place. */
 struct filling_store {
     struct filled_place place;
     struct rows_lmdb *store; /* NULL: it is not open */

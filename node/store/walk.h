@@ -31,7 +31,7 @@ static inline bool walk_has_passed(const struct walk *walk, uint8_t table, struc
 }
 
 struct walk_page {
-    struct bytes rows; /* the payload of an entry (proto/messages/peer_messages.h) that writes them */
+    struct bytes rows; /* the payload of an entry (messages/peer_messages.h) that writes them */
     size_t row_count;
     struct rows_sum sums[TABLE_COUNT]; /* of the last page: as of `newest` */
 };

@@ -1,8 +1,8 @@
 /* A credential, as a row holds it under the open half of its key: whose it is, and what he may do
  * who proves to hold the secret half. No node ever sees that one.
  *
- * Each node has all of these rows in memory (node/replica/sessions/credentials.h). An entry that changes one
- * begins with it.
+ * Each node has all of these rows in memory (node/replica/sessions/credentials.h). An entry that
+ * changes one begins with it.
  */
 #ifndef PAWL_PROTO_CREDENTIAL_H
 #define PAWL_PROTO_CREDENTIAL_H

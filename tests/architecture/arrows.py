@@ -224,7 +224,8 @@ def check_includes(build, source):
                 errors.append(f"{target} reads {line.strip()}: {why}")
     if count < 1000:
         errors.append(f"only {count} headers were found: this check sees nothing")
-    wrong = [judge_include("raft", "proto/value/value.h"), judge_include("wire", "client/core/core.h"),
+    wrong = [judge_include("raft", "proto/value/value.h"),
+             judge_include("wire", "client/core/core.h"),
              judge_include("workflow", "node/replica/replica.h"),
              judge_include("workflow/rows", "workflow/run/decision/decide.h"),
              judge_system_header("workflow", "/usr/include/lmdb.h"),

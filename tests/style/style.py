@@ -44,7 +44,8 @@ LONG_FILES = {
     "tests/raft/step_test.c": SUITE,
     "tests/workflow/definition/definition_test.c": SUITE,
     "tests/raft/world.c": "one world: its network, its hosts and their faults",
-    "tests/sim/check/cluster/chain.c": "the checks of consensus, which share what the cluster has committed",
+    "tests/sim/check/cluster/chain.c":
+        "the checks of consensus, which share what the cluster has committed",
     "tests/sim/world/node.c": "one machine, with all that may befall it",
     "tests/sim/check/engine/promises.c": "the story of each run, a function for each kind of event",
     "tests/sim/world/disk.c": "one disk, with all that it may do to a program",

@@ -2,7 +2,8 @@
  *
  * 1. A page ends between two entries, so that its reader's place is an index.
  * 2. Nothing is told of a run that was deleted, though it may still have rows. How far such runs
- *    have reached stands in the rules of their namespace (run/retention.h), written by the decision
+ *    have reached stands in the rules of their namespace (run/state/retention.h), written by the
+ * decision
  *    that deletes them: a reader whose place is before that may have missed something, and is told.
  * 3. A place names its cluster. One that was made of a backup of it has the same log up to some
  *    entry, and another one from there on: its readers begin again behind that entry, and are told.

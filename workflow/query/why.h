@@ -23,7 +23,8 @@ enum wait_cause {
     WAIT_CAUSES,
 };
 
-/* What a person can do about a wait: what the engine takes from him there (run/mend.c, run/move.c).
+/* What a person can do about a wait: what the engine takes from him there (run/control/mend.c,
+ * run/control/move.c).
  */
 enum wait_help {
     HELP_NONE,  /* nothing, as far as is known */

@@ -37,8 +37,8 @@ struct batch_row {
     struct batch_progress end; /* state 0: it has not ended */
 };
 
-/* Where a batch goes on, as a reader has found it (query/batching.c): the next run, or only that
- * there is none for a while. */
+/* Where a batch goes on, as a reader has found it (query/scan/batching.c): the next run, or only
+ * that there is none for a while. */
 struct batch_step {
     struct bytes namespace_name;
     struct id128 batch;

@@ -1,6 +1,6 @@
-/* What a reader has found in the store (query/expired.c) for a decision on it: runs whose time may
- * be over, with all their rows (run/forget.c), and runs that rules set later apply to
- * (run/retain.c).
+/* What a reader has found in the store (query/scan/expired.c) for a decision on it: runs whose time
+ * may be over, with all their rows (run/control/forget.c), and runs that rules set later apply to
+ * (run/commands/retain.c).
  */
 #ifndef PAWL_WORKFLOW_ROWS_EXPIRED_H
 #define PAWL_WORKFLOW_ROWS_EXPIRED_H

@@ -1,6 +1,7 @@
-/* What a reader has found in the journal of a run (query/past.c), for another run that is to have
- * the same past (run/fork.c): what came from outside, up to a step. Of what followed from it only a
- * fault of configuration has its value: that is how a workflow is refused to one that runs it. */
+/* What a reader has found in the journal of a run (query/scan/past.c), for another run that is to
+ * have the same past (run/control/fork.c): what came from outside, up to a step. Of what followed
+ * from it only a fault of configuration has its value: that is how a workflow is refused to one
+ * that runs it. */
 #ifndef PAWL_WORKFLOW_ROWS_PAST_H
 #define PAWL_WORKFLOW_ROWS_PAST_H
 

@@ -47,7 +47,7 @@ struct task_frame {
     uint32_t attempt_timer;
     /* of a task that runs its list in rounds: */
     uint32_t items; /* value: what the rounds are for; of a listen: what it hands on so far; of the
-                       workflow: its corrections (run/correction.h) */
+                       workflow: its corrections (run/state/correction.h) */
     uint32_t round; /* that runs now, from 0; of a try: of its catch */
     uint32_t at;    /* where its item begins in that value */
     /* of a task with branches, in each token its own: */
@@ -221,7 +221,7 @@ struct run_row {
     struct list undos;               /* struct pending_undo, ascending */
     struct list tokens;              /* struct token_row; of a run that has failed: where it did */
     struct list past_versions;       /* struct past_version, the first one first */
-    uint32_t names;    /* value: those of tasks that are not called by their place (run/name.c) */
+    uint32_t names;    /* value: those of tasks that are not called by their place (state/name.c) */
     struct id128 heir; /* run that undoes what this one has done, if need be; none: this one */
     struct parent parent;
     struct list arrivals;  /* struct pending_event, in the order in which they came */

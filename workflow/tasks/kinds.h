@@ -1,4 +1,5 @@
-/* The table of all kinds of tasks, for whoever reads or runs definitions (definition/kind.h). */
+/* The table of all kinds of tasks, for whoever reads or runs definitions
+ * (definition/clauses/kind.h). */
 #ifndef PAWL_WORKFLOW_TASKS_KINDS_H
 #define PAWL_WORKFLOW_TASKS_KINDS_H
 

@@ -1,6 +1,6 @@
-/* Batches go on: what a person asks of many runs (workflow/run/commands/batch_step.c). A reader finds in the
- * store to which runs they come in the next second; each is decided when it is its turn, like
- * everything else, and is one entry. Whoever leads next reads how far they have come.
+/* Batches go on: what a person asks of many runs (workflow/run/commands/batch_step.c). A reader
+ * finds in the store to which runs they come in the next second; each is decided when it is its
+ * turn, like everything else, and is one entry. Whoever leads next reads how far they have come.
  */
 #ifndef PAWL_NODE_REPLICA_BATCHES_H
 #define PAWL_NODE_REPLICA_BATCHES_H

@@ -1,5 +1,5 @@
-/* What has ended is forgotten when its time is over (workflow/run/control/forget.c). A reader finds it in
- * the store, piece by piece; each piece is decided like everything else, and is one entry.
+/* What has ended is forgotten when its time is over (workflow/run/control/forget.c). A reader finds
+ * it in the store, piece by piece; each piece is decided like everything else, and is one entry.
  * On the same round it looks at the quotas, and counts for a new one (workflow/rows/quota.h).
  */
 #ifndef PAWL_NODE_REPLICA_FORGETTING_H

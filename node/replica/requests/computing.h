@@ -1,4 +1,5 @@
-/* Commands whose decision wants something computed beside the loop (workflow/run/eval/computation.h).
+/* Commands whose decision wants something computed beside the loop
+ * (workflow/run/eval/computation.h).
  *
  * 1. They stand in one line for each namespace, and the lines take turns, a command each.
  * 2. Only the command whose turn it is has copies and results, all in one job. The others have

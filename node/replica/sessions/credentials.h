@@ -2,8 +2,8 @@
  *
  * 1. Committed rows come with the entries that are applied. What a leader has decided lies over
  *    them until it is applied, and goes with the role.
- * 2. An entry that changes a credential begins with that row (proto/messages/credential.h), so that no
- *    other one needs a look.
+ * 2. An entry that changes a credential begins with that row (proto/messages/credential.h), so that
+ *    no other one needs a look.
  * 3. One that has expired by the cluster's clock is not known any more.
  */
 #ifndef PAWL_NODE_REPLICA_CREDENTIALS_H

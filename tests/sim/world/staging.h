@@ -1,5 +1,5 @@
-/* What a simulated node is filled into, and how that takes the place of its store: node/storage/filled.c
- * without files, cut short at any of its steps.
+/* What a simulated node is filled into, and how that takes the place of its store:
+ * node/storage/filled.c without files, cut short at any of its steps.
  */
 #ifndef PAWL_SIM_STAGING_H
 #define PAWL_SIM_STAGING_H

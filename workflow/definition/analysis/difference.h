@@ -1,5 +1,5 @@
 /* Differences: what another version of a definition changes, and where it stops runs from going on
- * under it. run/migrate.c asks the same of one run, and knows what that has begun. */
+ * under it. run/control/migrate.c asks the same of one run, and knows what that has begun. */
 #ifndef PAWL_WORKFLOW_DEFINITION_DIFFERENCE_H
 #define PAWL_WORKFLOW_DEFINITION_DIFFERENCE_H
 

@@ -1,5 +1,5 @@
 /* What batches come to next: the loop asks itself, and each step is a decision
- * (run/batch_step.c).
+ * (run/commands/batch_step.c).
  */
 #ifndef PAWL_WORKFLOW_QUERY_BATCHING_H
 #define PAWL_WORKFLOW_QUERY_BATCHING_H

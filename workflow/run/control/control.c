@@ -166,7 +166,7 @@ static bool has_gone_on(const struct msg_control *control, const struct run_row 
     return control->seen.size > 0 && !bytes_have_prefix(control->seen, bytes_string(last));
 }
 
-/* Its rows go as soon as they are found (query/expired.c). */
+/* Its rows go as soon as they are found (query/scan/expired.c). */
 static enum pawl_error run_delete(struct decide *decide, struct run *run)
 {
     bool is_needed;

@@ -1,8 +1,8 @@
 /* A run goes on under another version of its definition.
  *
  * 1. Wherever it is, and for all that it could still undo, the other version must have a task: the
- * counterpart (definition/counterpart.h). All that is in the way is told at once, and then nothing
- * changes.
+ * counterpart (definition/analysis/counterpart.h). All that is in the way is told at once, and then
+ * nothing changes.
  * 2. What has begun goes on as it began: the step that a worker has, a wait until its moment, a
  * loop over its items, a time limit, what a compensation will be called with.
  * 3. A call that no worker has begins anew if the other version calls otherwise; but not while

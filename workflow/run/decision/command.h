@@ -54,7 +54,7 @@ struct command {
     uint8_t verb;         /* enum verb: that it needs */
     struct id128 request; /* mutating requests of clients */
     struct id128 session; /* whose request this is; none: internal */
-    struct {              /* CMD_CONTROL, FORK: what a reader has answered (query/past.c) */
+    struct {              /* CMD_CONTROL, FORK: what a reader has answered (query/scan/past.c) */
         uint32_t error;   /* enum pawl_error */
         struct bytes detail, found;
     } past;

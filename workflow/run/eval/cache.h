@@ -13,7 +13,8 @@
 
 struct engine;
 
-/* An engine that runs the kinds of tasks of a table (definition/kind.h). NULL: no memory. */
+/* An engine that runs the kinds of tasks of a table (definition/clauses/kind.h). NULL: no
+ * memory. */
 struct engine *engine_of_kinds(const struct task_kind *const kinds[]);
 const struct task_kind *const *engine_kinds(const struct engine *engine);
 const struct zones *engine_zones(const struct engine *engine);

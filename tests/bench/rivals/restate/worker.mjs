@@ -1,5 +1,5 @@
-// What scripts/bench restate measures, beside tests/bench/load/load.c: a handler of three durable steps,
-// each of which gives back what it got. Usage: node worker.mjs PORT (of loopback)
+// What scripts/bench restate measures, beside tests/bench/load/load.c: a handler of three durable
+// steps, each of which gives back what it got. Usage: node worker.mjs PORT (of loopback)
 import * as http2 from "node:http2";
 import { createEndpointHandler, service } from "@restatedev/restate-sdk";
 
