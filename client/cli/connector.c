@@ -1,4 +1,5 @@
 /* pawl connect: a program of its own, since only it needs what it calls services with. */
+#include "client/cli/commands.h"
 #include "client/shell/print.h"
 #include "client/shell/sibling.h"
 

@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "client/cli/commands.h"
 #include "client/shell/context_files.h"
 #include "client/shell/print.h"
 #include "proto/value/value.h"

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "client/cli/admin/pawld.h"
+#include "client/cli/commands.h"
 #include "client/cli/dev_place.h"
 #include "client/shell/context_files.h"
 #include "client/shell/session.h"

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "client/cli/commands.h"
 #include "client/exec/outcome.h"
 #include "client/exec/program.h"
 #include "client/exec/serving.h"
@@ -42,39 +43,60 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
     return PAWL_TASK_DONE;
 }
 
+/* Splits the comma-separated list in place. types_out ends with NULL. */
+static enum pawl_error types_split(char *list, const char *types_out[SESSION_TYPES_MAX + 1],
+                                   struct pawl_diag *diag)
+{
+    size_t count = 0;
+    for (char *type; (type = strsep(&list, ",")) != NULL;) {
+        type += strspn(type, " ");
+        if (type[0] == '\0')
+            return diag_fail(diag, PAWL_E_INVALID,
+                             "--type has an empty entry; remove the extra comma");
+        if (strchr(type, '*') != NULL)
+            return diag_fail(diag, PAWL_E_INVALID,
+                             "--type does not match patterns such as \"%s\"; list the step types "
+                             "by their exact names, separated by commas",
+                             type);
+        size_t known = 0;
+        while (known < count && strcmp(types_out[known], type) != 0)
+            known++;
+        if (known == SESSION_TYPES_MAX)
+            return diag_fail(diag, PAWL_E_INVALID, "--type takes at most %d step types",
+                             SESSION_TYPES_MAX);
+        if (known == count)
+            types_out[count++] = type;
+    }
+    types_out[count] = NULL;
+    return PAWL_OK;
+}
+
 enum exit_code worker_run(const struct arguments *arguments)
 {
     struct runner runner = {.words = arguments->rest, .running = RUNNING_LIST_EMPTY};
-    const char *const types[] = {arguments->values[OPTION_TYPE], NULL};
+    const char *given = arguments->values[OPTION_TYPE], *types[SESSION_TYPES_MAX + 1];
+    char list[LISTS_BYTES];
+    struct pawl_diag diag = {0};
     const uint32_t concurrency = option_number(arguments, OPTION_CONCURRENCY);
     const struct serving serving = {.types = types,
                                     .handler = task_execute,
                                     .user = &runner,
                                     .running = &runner.running,
                                     .concurrency = concurrency > 0 ? concurrency : 1};
-    if (types[0] == NULL) {
-        (void)error_print(arguments, PAWL_E_INVALID, "--type is missing: the step type to serve",
-                          NULL);
+    enum pawl_error error;
+    if (given == NULL)
+        error = diag_fail(&diag, PAWL_E_INVALID, "missing step type; pass --type TYPE");
+    else if ((size_t)snprintf(list, sizeof list, "%s", given) >= sizeof list)
+        error =
+            diag_fail(&diag, PAWL_E_INVALID, "--type is longer than %zu bytes", sizeof list - 1);
+    else
+        error = types_split(list, types, &diag);
+    if (error != PAWL_OK) {
+        (void)error_print(arguments, error, diag.text, NULL);
         return EXIT_USAGE;
     }
-    struct pawl_diag diag = {0};
-    const enum pawl_error error = program_find(arguments->rest[0], &diag);
+    error = program_find(arguments->rest[0], &diag);
     if (error != PAWL_OK)
         return error_print(arguments, error, diag.text, NULL);
     return serving_run(arguments, &serving);
-}
-
-void worker_explain(void)
-{
-    printf("\nThe command runs once for each step. Its arguments are JSON on standard input; "
-           "PAWL_TYPE,\nPAWL_NAMESPACE, PAWL_WORKFLOW_ID, PAWL_RUN, PAWL_ATTEMPT, PAWL_FENCE and "
-           "PAWL_IDEMPOTENCY_KEY\nsay which step it is. Exit code 0 completes the step with the "
-           "JSON on standard output.\n\nAny other exit code fails it, with the end of standard "
-           "error as the detail. These mean more:\n");
-    for (const struct outcome_code *row = outcome_codes; row->name != NULL; row++)
-        printf("  %d %-15s %s error%s\n", row->exit_code, row->name, row->type,
-               row->is_final ? ", final: it is not tried again" : "");
-    printf("\nA command that fails may say more in a problem object (RFC 9457) on standard "
-           "output:\n  {\"type\": \"https://example.com/declined\", \"status\": 402, "
-           "\"detail\": \"no money\", \"final\": true}\n");
 }

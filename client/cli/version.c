@@ -1,6 +1,7 @@
 /* pawl version */
 #include <stdio.h>
 
+#include "client/cli/commands.h"
 #include "client/shell/print.h"
 
 enum exit_code version_show(const struct arguments *arguments)

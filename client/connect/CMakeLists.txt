@@ -2,7 +2,7 @@ pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 
 pawl_room(connect
   FOLDERS call http .
-  ROOMS cli client proto
+  ROOMS exec shell client proto
   LIBRARIES Threads::Threads PkgConfig::CURL)
 
 add_executable(pawl_connector main.c)

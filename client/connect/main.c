@@ -2,10 +2,12 @@
  * no other command has to load what it needs. */
 #include <stdio.h>
 
-#include "client/cli/table.h"
 #include "client/connect/connect.h"
 #include "client/connect/fetch.h"
+#include "client/exec/connect_command.h"
 #include "client/shell/print.h"
+
+static const struct command commands[] = {CONNECT_COMMAND(connect_run), {0}};
 
 int main(int count, char **texts)
 {
@@ -15,10 +17,9 @@ int main(int count, char **texts)
     struct pawl_diag diag = {0};
     const bool is_parsed =
         arguments_parse(commands, count - 1, texts + 1, &arguments, &diag) == PAWL_OK;
-    if (!is_parsed || arguments.command == NULL ||
-        strcmp(arguments.command->noun, "connect") != 0) {
-        fprintf(stderr, "this program is for 'pawl connect'\n");
+    if (!is_parsed || arguments.command == NULL) {
+        fprintf(stderr, "pawl-connect is started by pawl; see pawl connect --help\n");
         return EXIT_USAGE;
     }
-    return connect_run(&arguments);
+    return arguments.command->run(&arguments);
 }

@@ -14,7 +14,6 @@ enum {
 struct server {
     const struct serving *serving;
     struct session session;
-    const char *namespace_name;
     char types[TYPES_BYTES]; /* "http, shell" */
     uint32_t grace_ms;
     sigset_t awaited;
@@ -57,7 +56,7 @@ static void greeting_answered(struct pawl_answer *answer, void *user)
     if (error == PAWL_OK) {
         fprintf(stderr,
                 "serving %s in namespace %s; Ctrl-C stops when the steps at hand are done\n",
-                server->types, server->namespace_name);
+                server->types, pawl_namespace(server->session.pawl));
         return;
     }
     if (strcmp(detail, server->trouble) != 0)
@@ -140,13 +139,12 @@ static enum pawl_error worker_make(struct server *server, struct pawl_worker **w
 enum exit_code serving_run(const struct arguments *arguments, const struct serving *serving)
 {
     struct server server = {.serving = serving,
-                            .namespace_name = arguments->values[OPTION_NAMESPACE],
+
                             .grace_ms = GRACE_MS};
     struct pawl_worker *worker = NULL;
     if (arguments->values[OPTION_GRACE] != NULL)
         server.grace_ms = option_number(arguments, OPTION_GRACE);
-    if (server.namespace_name == NULL)
-        server.namespace_name = "default";
+
     for (const char *const *type = serving->types; *type != NULL; type++) {
         const size_t size = strlen(server.types);
         snprintf(server.types + size, sizeof server.types - size, "%s%s", size > 0 ? ", " : "",

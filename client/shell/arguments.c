@@ -10,125 +10,8 @@
 #include "proto/base/suggestion.h"
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
-#include "proto/messages/client_messages.h"
-#include "proto/value/value.h"
 
-const struct option_row option_rows[OPTION_COUNT] = {
-    [OPTION_CONTEXT] = {"context", 'c', KIND_TEXT, 0, "NAME",
-                        "connect by this context (default: the one in use)"},
-    [OPTION_CONNECTION] = {"connection", 0, KIND_TEXT, 0, "PATH|pawl://...",
-                           "connect by this file, node's socket or line (or set PAWL_CONNECTION)"},
-    [OPTION_NODES] = {"nodes", 's', KIND_TEXT, 0, "HOST:PORT,...",
-                      "client addresses of nodes, in the place of the connection's own"},
-    [OPTION_NAMESPACE] = {"namespace", 'n', KIND_TEXT, 0, "NAME",
-                          "namespace (default: the connection's, else \"default\"; of lists: all)"},
-    [OPTION_OUTPUT] = {"output", 'o', KIND_CHOICE, 0, "table|json",
-                       "form of the output (default: table)"},
-    [OPTION_TIMEOUT] = {"timeout", 0, KIND_DURATION, 0, "DURATION",
-                        "give up after 500ms, 10s, 2m (default: 30s; waiting for an end: never)"},
-    [OPTION_HELP] = {"help", 'h', KIND_FLAG, 0, NULL, "this help"},
-    [OPTION_INPUT] = {"input", 'i', KIND_TEXT, 0, "JSON|@FILE|-",
-                      "input, from a file or standard input"},
-    [OPTION_ID] = {"id", 0, KIND_TEXT, 0, "ID",
-                   "id of the workflow, or of the event (start draws one; fork keeps it)"},
-    [OPTION_WAIT] = {"wait", 0, KIND_FLAG, 0, NULL, "wait for the end and print the output"},
-    [OPTION_VERSION] =
-        {"version", 0, KIND_TEXT, 0, "VERSION",
-         "version of the definition (default: the newest release; of a fork: the same)"},
-    [OPTION_ON_CONFLICT] = {"on-conflict", 0, KIND_CHOICE, 0, "fail|use-existing|terminate",
-                            "when the workflow id runs (default: fail)"},
-    [OPTION_ON_REUSE] = {"on-reuse", 0, KIND_CHOICE, 0, "allow|allow-if-failed|reject",
-                         "when the workflow id has ended (default: allow)"},
-    [OPTION_REQUEST] = {"request", 0, KIND_TEXT, 0, "UUID",
-                        "request id of an earlier try, to try it again"},
-    [OPTION_STATUS] = {"status", 0, KIND_CHOICE, 0,
-                       "running|waiting|paused|completed|failed|faulted|cancelled|terminated",
-                       "only those with this status"},
-    [OPTION_DEFINITION] = {"definition", 0, KIND_TEXT, 0, "NAME", "only those of this definition"},
-    [OPTION_LIMIT] = {"limit", 0, KIND_NUMBER, 1000, "N", "at most so many (default: 50)"},
-    [OPTION_AFTER] = {"after", 0, KIND_TEXT, 0, "NEXT", "go on behind an earlier page"},
-    [OPTION_TYPE] = {"type", 0, KIND_TEXT, 0, "TYPE",
-                     "step type to serve; of events: only these, a comma between two"},
-    [OPTION_CONCURRENCY] = {"concurrency", 0, KIND_NUMBER, 256, "N",
-                            "steps at once (default: 1; of connect: 64)"},
-    [OPTION_GRACE] = {"grace", 0, KIND_DURATION, 0, "DURATION",
-                      "steps at hand may take so long to end (default: 25s)"},
-    [OPTION_VOTERS] = {"voters", 0, KIND_NUMBER, 9, "N",
-                       "voters that the cluster is to have: 1, 3, 5, 7 or 9 (of a new one: 3)"},
-    [OPTION_BY] = {"by", 0, KIND_CHOICE, 0, "id|run",
-                   "what ID is: that of a workflow, whose newest run is meant, or that of one run "
-                   "(default: whichever there is)"},
-    [OPTION_DATA] = {"data", 0, KIND_TEXT, 0, "DIR|JSON",
-                     "data directory of the node; of an event: what it says, as JSON, @FILE or -"},
-    [OPTION_NAME] = {"name", 0, KIND_TEXT, 0, "NAME", "name of the node (default: n1)"},
-    [OPTION_PEER] = {"peer", 0, KIND_TEXT, 0, "HOST:PORT",
-                     "where other nodes will reach it (default: 127.0.0.1:4771)"},
-    [OPTION_CLIENT] = {"client", 0, KIND_TEXT, 0, "HOST:PORT",
-                       "where clients will reach it (default: 127.0.0.1:4770)"},
-    [OPTION_REASON] = {"reason", 0, KIND_TEXT, 0, "TEXT", "why, for its history"},
-    [OPTION_DRY_RUN] = {"dry-run", 0, KIND_FLAG, 0, NULL, "say what would be, and change nothing"},
-    [OPTION_TASK] =
-        {"task", 0, KIND_TEXT, 0, "NAME",
-         "only there, when it is at several tasks: a name, or a pointer like /do/0/pay"},
-    [OPTION_RESULT] = {"result", 0, KIND_TEXT, 0, "JSON|@FILE|-",
-                       "what the step would have returned (default: null)"},
-    [OPTION_ABANDON] = {"abandon", 0, KIND_TEXT, 0, "CLUSTER",
-                        "id of the cluster that is given up; without it nothing is done"},
-    [OPTION_BOOT] = {"boot", 0, KIND_FLAG, 0, NULL,
-                     "start a node of it aside for a moment, and check what it has afterwards"},
-    [OPTION_NEW_KEY] = {"new-key", 0, KIND_FLAG, 0, NULL,
-                        "the old cluster's key is in wrong hands: draw another one; every client "
-                        "needs a new connection line"},
-    [OPTION_CAN] = {"can", 0, KIND_TEXT, 0, "RIGHT,...",
-                    "what it may do: start, signal, control, read, deploy, serve:TYPE, admin"},
-    [OPTION_KIND] = {"kind", 0, KIND_CHOICE, 0, "person|service|worker", "whom it is for"},
-    [OPTION_TTL] =
-        {"ttl", 0, KIND_DURATION, 0, "DURATION",
-         "it is valid for so long: 90s, 8h; of an event: kept for who listens later (default: 1h)"},
-    [OPTION_OUT] = {"out", 0, KIND_TEXT, 0, "FILE",
-                    "where the credential is written (default: its name, and .pawl)"},
-    [OPTION_OVER] = {"over", 0, KIND_FLAG, 0, NULL, "it is drained no more"},
-    [OPTION_VARIABLES] = {"variables", 0, KIND_TEXT, 0, "JSON|@FILE|-",
-                          "its variables, $context in expressions: those that change"},
-    [OPTION_TO] = {"to", 0, KIND_TEXT, 0, "TASK|VERSION",
-                   "where it goes on: a task by its name or place, or a version of its definition"},
-    [OPTION_ATTRIBUTES] = {"attributes", 0, KIND_TEXT, 0, "JSON|@FILE|-",
-                           "what it is found by, as {\"customer\": \"acme\"}"},
-    [OPTION_PRIORITY] = {"priority", 0, KIND_NUMBER, PRIORITY_LAST, "N",
-                         "its steps go first (1) or last (5) (default: its definition's, or 3)"},
-    [OPTION_EVERY] = {"every", 0, KIND_DURATION, 0, "DURATION", "look again after (default: 1s)"},
-    [OPTION_ONCE] = {"once", 0, KIND_FLAG, 0, NULL, "print it once, as without a terminal"},
-    [OPTION_FOLLOW] = {"follow", 'f', KIND_FLAG, 0, NULL,
-                       "go on with what happens from now on; as JSON, an event a line"},
-    [OPTION_OLDER_THAN] = {"older-than", 0, KIND_TEXT, 0, "DURATION",
-                           "that ended so long ago, or longer: 12h, 30d"},
-    [OPTION_MAP] =
-        {"map", 0, KIND_PAIR, 0, "TASK=TASK",
-         "a task that has another name or place in that version; several times for more"},
-    [OPTION_ARG] = {"arg", 0, KIND_NAMED, 0, "NAME VALUE", "$NAME is this text"},
-    [OPTION_ARGJSON] = {"argjson", 0, KIND_NAMED, 0, "NAME JSON", "$NAME is this value"},
-    [OPTION_SLURP] = {"slurp", 's', KIND_FLAG, 0, NULL,
-                      "one array of all the input, not one value after the other"},
-    [OPTION_RAW_OUTPUT] = {"raw-output", 'r', KIND_FLAG, 0, NULL, "print texts without quotes"},
-    [OPTION_COMPACT] = {"compact", 'c', KIND_FLAG, 0, NULL, "print each value on one line"},
-    [OPTION_FROM] = {"from", 0, KIND_TEXT, 0, "STEP",
-                     "the step from which it goes on: by name, by place, or by its number in the "
-                     "history"},
-    [OPTION_STRICT] = {"strict", 0, KIND_FLAG, 0, NULL, "a warning fails, too"},
-    [OPTION_JUNIT] = {"junit", 0, KIND_TEXT, 0, "FILE", "write the results there, as JUnit does"},
-    [OPTION_SECRETS] = {"secrets", 0, KIND_TEXT, 0, "DIR",
-                        "secrets are files in it (or set PAWL_SECRET_NAME)"},
-    [OPTION_ALLOW] = {"allow", 0, KIND_TEXT, 0, "WHERE,...",
-                      "reach these, too: private (this machine and its networks), a host, an "
-                      "address, a network"},
-    [OPTION_SOURCE] = {"source", 0, KIND_TEXT, 0, "URI",
-                       "where the event comes from (default: its namespace)"},
-    [OPTION_SUBJECT] = {"subject", 0, KIND_TEXT, 0, "TEXT", "what the event is about"},
-    [OPTION_QUERY] = {"query", 0, KIND_TEXT, 0, "QUERY", "which workflows, as of pawl wf ls"},
-    [OPTION_RATE] = {"rate", 0, KIND_TEXT, 0, "N/s|N/m|N/h",
-                     "at most so many workflows in a second, a minute or an hour (default: 100/s)"},
-    [OPTION_YES] = {"yes", 0, KIND_FLAG, 0, NULL, "begin; without it you are told how many it is"},
-};
+#include "proto/value/value.h"
 
 /* Numbers */
 
@@ -140,7 +23,7 @@ enum pawl_error cli_number(const char *text, uint32_t most, uint32_t *number_out
     unsigned long long number = strtoull(text, &end, 10);
     if (text[0] < '0' || text[0] > '9' || *end != '\0' || errno != 0 || number == 0 ||
         number > most)
-        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no number from 1 to %u", text, most);
+        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is not a number from 1 to %u", text, most);
     *number_out = (uint32_t)number;
     return PAWL_OK;
 }
@@ -165,32 +48,42 @@ enum pawl_error cli_duration(const char *text, uint32_t *ms_out, struct pawl_dia
 
 /* Suggestions */
 
-/* The one of names (NULL at the end) that was probably meant; NULL: none is near. */
-static const char *nearest_name(const char *text, const char *const *names)
+/* Tracks the candidate that is closest to a mistyped word. */
+struct nearest {
+    const char *typed;
+    const char *best; /* NULL: no candidate is close */
+    size_t distance;
+};
+
+static struct nearest nearest_begin(const char *typed)
 {
-    const char *best = NULL;
-    size_t best_distance = strlen(text) <= 3 ? 2 : 3; /* nearer than that */
-    for (size_t i = 0; names[i] != NULL; i++) {
-        size_t apart = word_distance(bytes_string(text), bytes_string(names[i]));
-        bool is_prefix = strlen(text) >= 2 && strncmp(text, names[i], strlen(text)) == 0;
-        if (is_prefix)
-            apart = 1;
-        if (apart < best_distance) {
-            best = names[i];
-            best_distance = apart;
-        }
-    }
-    return best;
+    return (struct nearest){.typed = typed, .distance = strlen(typed) <= 3 ? 2 : 3};
 }
 
-static enum pawl_error unknown(const char *kind, const char *text, const char *const *names,
-                               struct pawl_diag *diag)
+static void nearest_offer(struct nearest *nearest, const char *candidate)
 {
-    const char *meant = nearest_name(text, names);
-    if (meant != NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "there is no %s \"%s\"; did you mean \"%s\"?", kind,
-                         text, meant);
-    return diag_fail(diag, PAWL_E_INVALID, "there is no %s \"%s\"", kind, text);
+    const size_t size = strlen(nearest->typed);
+    const bool is_prefix = size >= 2 && strncmp(nearest->typed, candidate, size) == 0;
+    const size_t distance =
+        is_prefix ? 1 : word_distance(bytes_string(nearest->typed), bytes_string(candidate));
+    if (distance >= nearest->distance)
+        return;
+    nearest->best = candidate;
+    nearest->distance = distance;
+}
+
+/* Returns pawl's word for one that other tools use, or the word itself. */
+static const char *synonym_of(const char *word)
+{
+    static const char *const pairs[][2] = {
+        {"workflow", "wf"},  {"workflows", "wf"},  {"definition", "def"}, {"definitions", "def"},
+        {"list", "ls"},      {"describe", "show"}, {"get", "show"},       {"remove", "rm"},
+        {"delete", "rm"},    {"rm", "delete"},     {"validate", "lint"},  {"apply", "deploy"},
+        {"logs", "history"}, {"kill", "terminate"}};
+    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++)
+        if (strcmp(word, pairs[i][0]) == 0)
+            return pairs[i][1];
+    return word;
 }
 
 /* Options */
@@ -204,6 +97,11 @@ static bool is_named(const struct command *command, const struct arguments *argu
             (count > 1 && strcmp(command->verb, arguments->words[1]) == 0));
 }
 
+static bool is_accepted(const struct command *command, enum option option)
+{
+    return options_contain(global_options, option) || options_contain(command->options, option);
+}
+
 /* What a byte order mark takes at the beginning of a text. */
 static size_t mark_bytes(const char *text)
 {
@@ -211,36 +109,33 @@ static size_t mark_bytes(const char *text)
     return whole.size - text_unmarked(whole).size;
 }
 
-static enum pawl_error option_unknown(const char *text, struct pawl_diag *diag)
+/* command may be NULL. */
+static enum pawl_error option_unknown(const char *text, const struct command *command,
+                                      struct pawl_diag *diag)
 {
-    const char *names[OPTION_COUNT + 1] = {NULL};
-    for (size_t i = 0; i < OPTION_COUNT; i++)
-        names[i] = option_rows[i].name;
-    const char *meant = nearest_name(text + strspn(text, "-"), names);
-    if (meant != NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "there is no option \"%s\"; did you mean \"--%s\"?",
-                         text, meant);
+    if (command != NULL && command->takes_rest && text[1] != '-')
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "unknown option \"%s\"; put -- before the program and its arguments",
+                         text);
+    struct nearest nearest = nearest_begin(text + strspn(text, "-"));
+    for (enum option option = 0; option < OPTION_COUNT; option++)
+        if (command == NULL || is_accepted(command, option))
+            nearest_offer(&nearest, option_rows[option].name);
+    if (nearest.best != NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "unknown option \"%s\"; did you mean \"--%s\"?",
+                         text, nearest.best);
     return diag_fail(diag, PAWL_E_INVALID,
-                     "there is no option \"%s\"; if it is a name, put -- before it", text);
+                     "unknown option \"%s\"; if it is an argument, put -- before it", text);
 }
 
-/* The options of the command that the words so far name. */
-static uint64_t own_options(const struct command *table, const struct arguments *arguments)
+/* Returns the command that the words so far name, or NULL. */
+static const struct command *command_named(const struct command *table,
+                                           const struct arguments *arguments)
 {
     for (const struct command *at = table; at->noun != NULL; at++)
         if (is_named(at, arguments))
-            return at->options;
-    return 0;
-}
-
-static enum option letter_find(char letter, uint64_t own)
-{
-    enum option found = OPTION_COUNT;
-    for (size_t i = OPTION_COUNT; i-- > 0;)
-        if (option_rows[i].letter == letter &&
-            (found == OPTION_COUNT || (own & TAKES(i)) || !(own & TAKES(found))))
-            found = (enum option)i;
-    return found;
+            return at;
+    return NULL;
 }
 
 static enum option name_find(const char *name, size_t length)
@@ -253,24 +148,26 @@ static enum option name_find(const char *name, size_t length)
 }
 
 /* The option of a text that begins with a hyphen; value_out: what stands behind '=', or behind the
- * letter, or NULL. own: what the command takes. OPTION_COUNT: it is none. */
-static enum option option_find(const char *text, uint64_t own, const char **value_out)
+ * letter, or NULL. command may be NULL. OPTION_COUNT: it is none. */
+static enum option option_find(const char *text, const struct command *command,
+                               const char **value_out)
 {
     const bool is_long = text[1] == '-';
     const char *name = text + (is_long ? 2 : 1);
     const size_t length = is_long ? strcspn(name, "=") : 1;
-    const enum option option = is_long ? name_find(name, length) : letter_find(name[0], own);
+    const enum option option =
+        is_long ? name_find(name, length) : option_of_letter(name[0], command);
     if (option != OPTION_COUNT)
         *value_out = name[length] == '\0' ? NULL : name + length + (is_long ? 1 : 0);
     return option;
 }
 
 /* A forgotten value would swallow the next option. What only begins like one may be a name. */
-static bool is_option(const char *text, uint64_t own)
+static bool is_option(const char *text, const struct command *command)
 {
     const char *value;
     return text[0] == '-' && text[1] != '\0' && (text[1] == '-' || text[2] == '\0') &&
-           option_find(text, own, &value) != OPTION_COUNT;
+           option_find(text, command, &value) != OPTION_COUNT;
 }
 
 /* The place of a word among words that are parted by '|'; -1: it is none of them. */
@@ -286,13 +183,13 @@ static int choice_find(const char *choices, const char *word)
     return -1;
 }
 
-enum pawl_error options_refuse(const struct arguments *arguments, uint64_t options,
+enum pawl_error options_refuse(const struct arguments *arguments, const enum option *options,
                                const char *what, struct pawl_diag *diag)
 {
-    for (size_t i = 0; i < OPTION_COUNT; i++)
-        if (arguments->values[i] != NULL && (options & TAKES(i)))
-            return diag_fail(diag, PAWL_E_INVALID, "%s takes no --%s: nothing was done", what,
-                             option_rows[i].name);
+    for (; *options != OPTION_COUNT; options++)
+        if (arguments->values[*options] != NULL)
+            return diag_fail(diag, PAWL_E_INVALID, "%s takes no --%s; nothing was changed", what,
+                             option_rows[*options].name);
     return PAWL_OK;
 }
 
@@ -322,7 +219,7 @@ static enum pawl_error value_of_kind(const struct option_row *row, const char *v
     struct pawl_diag why = {0};
     enum pawl_error error = PAWL_OK;
     if (value[0] == '\0')
-        return diag_fail(diag, PAWL_E_INVALID, "--%s is empty: give it a value, or leave it out",
+        return diag_fail(diag, PAWL_E_INVALID, "--%s is empty; pass a value or omit the option",
                          row->name);
     /* A file may have any name. */
     if (value[0] != '@' && !utf8_is_valid(bytes_string(value)))
@@ -330,11 +227,12 @@ static enum pawl_error value_of_kind(const struct option_row *row, const char *v
     switch ((enum option_kind)row->kind) {
     case KIND_FLAG:
     case KIND_TEXT:
+    case KIND_LIST:
     case KIND_NAMED:
         break;
     case KIND_CHOICE:
         if (choice_find(row->value, value) < 0)
-            return diag_fail(diag, PAWL_E_INVALID, "--%s is one of %s, and not \"%s\"", row->name,
+            return diag_fail(diag, PAWL_E_INVALID, "--%s must be one of %s, not \"%s\"", row->name,
                              row->value, value);
         break;
     case KIND_NUMBER:
@@ -345,8 +243,8 @@ static enum pawl_error value_of_kind(const struct option_row *row, const char *v
         break;
     case KIND_PAIR:
         if (value[0] == '=' || strchr(value, '=') == NULL || strchr(value, '=')[1] == '\0')
-            return diag_fail(diag, PAWL_E_INVALID, "--%s is %s, and not \"%s\"", row->name,
-                             row->value, value);
+            return diag_fail(diag, PAWL_E_INVALID, "--%s must have the form %s, not \"%s\"",
+                             row->name, row->value, value);
         break;
     }
     return error == PAWL_OK ? error : diag_fail(diag, error, "--%s: %s", row->name, why.text);
@@ -356,9 +254,25 @@ static enum pawl_error pair_add(struct arguments *arguments, enum option option,
                                 struct pawl_diag *diag)
 {
     if (arguments->pair_count == PAIRS_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "--%s can be given %d times at most",
+        return diag_fail(diag, PAWL_E_LIMIT, "--%s can be repeated at most %d times",
                          option_rows[option].name, PAIRS_MAX);
     arguments->pairs[arguments->pair_count++] = arguments->values[option];
+    return PAWL_OK;
+}
+
+/* Sets the option's value to the earlier value, a comma and the current one. */
+static enum pawl_error list_append(struct arguments *arguments, enum option option,
+                                   const char *earlier, struct pawl_diag *diag)
+{
+    char *joined = arguments->lists + arguments->lists_size;
+    const size_t room = sizeof arguments->lists - arguments->lists_size;
+    const size_t size = (size_t)snprintf(joined, room, "%s,%s", earlier, arguments->values[option]);
+    if (size >= room)
+        return diag_fail(diag, PAWL_E_LIMIT,
+                         "--%s is repeated too often; separate the values with commas instead",
+                         option_rows[option].name);
+    arguments->values[option] = joined;
+    arguments->lists_size += size + 1;
     return PAWL_OK;
 }
 
@@ -366,7 +280,7 @@ static enum pawl_error pair_add(struct arguments *arguments, enum option option,
 struct reading {
     char **texts;
     size_t at;
-    uint64_t own; /* options of the command, as far as it is known */
+    const struct command *command; /* NULL until the words name one */
     struct arguments *arguments;
     struct pawl_diag *diag;
 };
@@ -384,7 +298,7 @@ static enum pawl_error named_take(struct reading *reading, enum option option)
     if (!utf8_is_valid(bytes_string(name)) || !utf8_is_valid(bytes_string(value)))
         return diag_fail(reading->diag, PAWL_E_INVALID, "--%s is not UTF-8", row->name);
     if (arguments->named_count == PAIRS_MAX)
-        return diag_fail(reading->diag, PAWL_E_LIMIT, "--%s can be given %d times at most",
+        return diag_fail(reading->diag, PAWL_E_LIMIT, "--%s can be repeated at most %d times",
                          row->name, PAIRS_MAX);
     arguments->named[arguments->named_count++] =
         (struct named){option, name, value + mark_bytes(value)};
@@ -400,9 +314,9 @@ static enum pawl_error option_value_take(struct reading *reading, enum option op
     const struct option_row *row = &option_rows[option];
     const char *next = reading->texts[reading->at + 1];
     if (value == NULL && next != NULL) {
-        if (is_option(next, reading->own))
+        if (is_option(next, reading->command))
             return diag_fail(reading->diag, PAWL_E_INVALID,
-                             "--%s needs a value; if \"%s\" is meant to be it, write --%s=%s",
+                             "--%s needs a value; to use \"%s\" as the value, write --%s=%s",
                              row->name, next, row->name, next);
         value = next;
         reading->at++;
@@ -411,9 +325,17 @@ static enum pawl_error option_value_take(struct reading *reading, enum option op
         return diag_fail(reading->diag, PAWL_E_INVALID, "--%s needs a value: %s", row->name,
                          row->value);
     value += mark_bytes(value);
+    const char *earlier = reading->arguments->values[option];
     reading->arguments->values[option] = value;
     TRY(value_of_kind(row, value, reading->diag));
-    return row->kind == KIND_PAIR ? pair_add(reading->arguments, option, reading->diag) : PAWL_OK;
+    if (row->kind == KIND_PAIR)
+        return pair_add(reading->arguments, option, reading->diag);
+    if (earlier != NULL && row->kind == KIND_LIST)
+        return list_append(reading->arguments, option, earlier, reading->diag);
+    /* Wrapper scripts set global options that their callers override on purpose. */
+    if (earlier != NULL && strcmp(earlier, value) != 0 && !options_contain(global_options, option))
+        reading->arguments->overridden = row->name;
+    return PAWL_OK;
 }
 
 /* Flags of one letter may stand together: what follows the first is read like another option. */
@@ -421,9 +343,9 @@ static enum pawl_error option_take(struct reading *reading)
 {
     for (const char *text = reading->texts[reading->at];; text++) {
         const char *value = NULL;
-        const enum option option = option_find(text, reading->own, &value);
+        const enum option option = option_find(text, reading->command, &value);
         if (option == OPTION_COUNT)
-            return option_unknown(reading->texts[reading->at], reading->diag);
+            return option_unknown(reading->texts[reading->at], reading->command, reading->diag);
         const struct option_row *row = &option_rows[option];
         if (row->kind == KIND_NAMED && value == NULL)
             return named_take(reading, option);
@@ -439,26 +361,65 @@ static enum pawl_error option_take(struct reading *reading)
 
 /* Commands */
 
-static enum pawl_error noun_unknown(const struct command *table, const char *noun,
-                                    struct pawl_diag *diag)
+/* Returns the verb of the noun that a word probably means, or NULL. */
+static const char *verb_nearest(const struct command *table, const char *noun, const char *word)
 {
-    const char *names[32] = {NULL};
-    for (size_t i = 0, count = 0; table[i].noun != NULL && count < 31; i++)
-        if (count == 0 || strcmp(names[count - 1], table[i].noun) != 0)
-            names[count++] = table[i].noun;
-    return unknown("command", noun, names, diag);
+    struct nearest nearest = nearest_begin(word);
+    for (const struct command *at = table; at->noun != NULL; at++) {
+        if (at->verb == NULL || strcmp(noun, at->noun) != 0)
+            continue;
+        if (strcmp(at->verb, word) == 0 || strcmp(at->verb, synonym_of(word)) == 0)
+            return at->verb;
+        nearest_offer(&nearest, at->verb);
+    }
+    return nearest.best;
 }
 
-static enum pawl_error verb_unknown(const struct command *table, const char *noun, const char *verb,
+/* Finds the command whose verb was typed first: "start wf", or "deploy" without its noun. */
+static const struct command *command_by_verb(const struct command *table, const char *verb,
+                                             const char *next)
+{
+    const struct command *found = NULL;
+    size_t count = 0;
+    for (const struct command *at = table; at->noun != NULL; at++) {
+        if (at->verb == NULL ||
+            (strcmp(at->verb, verb) != 0 && strcmp(at->verb, synonym_of(verb)) != 0))
+            continue;
+        if (strcmp(at->noun, synonym_of(next)) == 0)
+            return at;
+        found = at;
+        count++;
+    }
+    return count == 1 ? found : NULL;
+}
+
+static enum pawl_error noun_unknown(const struct command *table, const struct arguments *arguments,
                                     struct pawl_diag *diag)
 {
-    const char *names[32] = {NULL};
-    char kind[64];
-    snprintf(kind, sizeof kind, "command of \"%s\" like", noun);
-    for (size_t i = 0, count = 0; table[i].noun != NULL && count < 31; i++)
-        if (strcmp(noun, table[i].noun) == 0)
-            names[count++] = table[i].verb;
-    return unknown(kind, verb, names, diag);
+    const char *word = arguments->words[0];
+    const char *next = arguments->word_count > 1 ? arguments->words[1] : "";
+    const struct command *command = command_by_verb(table, word, next);
+    struct nearest nearest = nearest_begin(synonym_of(word));
+    for (const struct command *at = table; at->noun != NULL; at++)
+        nearest_offer(&nearest, at->noun);
+    const char *noun = command != NULL ? command->noun : nearest.best;
+    if (noun == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "unknown command \"%s\"", word);
+    const char *verb = command != NULL   ? command->verb
+                       : next[0] != '\0' ? verb_nearest(table, noun, next)
+                                         : NULL;
+    return diag_fail(diag, PAWL_E_INVALID, "unknown command \"%s\"; did you mean \"%s%s%s\"?", word,
+                     noun, verb != NULL ? " " : "", verb != NULL ? verb : "");
+}
+
+static enum pawl_error verb_unknown(const struct command *table, const char *noun, const char *word,
+                                    struct pawl_diag *diag)
+{
+    const char *verb = verb_nearest(table, noun, word);
+    if (verb == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "unknown command \"%s %s\"", noun, word);
+    return diag_fail(diag, PAWL_E_INVALID, "unknown command \"%s %s\"; did you mean \"%s\"?", noun,
+                     word, verb);
 }
 
 /* Words that name the command are no arguments of it. */
@@ -481,38 +442,48 @@ static enum pawl_error command_find(const struct command *table, struct argument
         return PAWL_OK;
     }
     if (!is_noun)
-        return noun_unknown(table, arguments->words[0], diag);
+        return noun_unknown(table, arguments, diag);
     arguments->noun = arguments->words[0];
     if (arguments->word_count > 1)
         return verb_unknown(table, arguments->words[0], arguments->words[1], diag);
     return PAWL_OK;
 }
 
-static enum pawl_error command_check(const struct arguments *arguments, struct pawl_diag *diag)
+static enum pawl_error words_check(const struct arguments *arguments, struct pawl_diag *diag)
 {
     const struct command *command = arguments->command;
-    const char *space = command->verb != NULL ? " " : "";
-    const char *verb = command->verb != NULL ? command->verb : "";
-    const char *takes = command->arguments[0] != '\0' ? command->arguments : "[options]";
     const bool takes_files = strncmp(command->arguments, "FILE", 4) == 0;
-    for (size_t i = 0; i < OPTION_COUNT; i++)
-        if (arguments->values[i] != NULL && !((command->options | OPTIONS_GLOBAL) & TAKES(i)))
-            return diag_fail(diag, PAWL_E_INVALID, "%s%s%s takes no --%s", command->noun, space,
-                             verb, option_rows[i].name);
+    char usage[COMMAND_TEXT_BYTES];
+    (void)command_usage(command, usage);
     for (size_t i = 0; i < arguments->word_count; i++) {
         const char *word = arguments->words[i];
         const bool is_text = takes_files || utf8_is_valid(bytes_string(word));
         if (word[0] == '\0' || !is_text)
-            return diag_fail(diag, PAWL_E_INVALID, "an argument %s; usage: pawl %s%s%s %s",
-                             is_text ? "is empty" : "is not UTF-8", command->noun, space, verb,
-                             takes);
+            return diag_fail(diag, PAWL_E_INVALID, "an argument %s; usage: %s",
+                             is_text ? "is empty" : "is not UTF-8", usage);
     }
-    bool is_short = arguments->word_count < command->words_min;
-    bool has_rest = arguments->rest != NULL && arguments->rest[0] != NULL;
-    if (is_short || arguments->word_count > command->words_max || command->takes_rest != has_rest)
-        return diag_fail(diag, PAWL_E_INVALID, "usage: pawl %s%s%s %s", command->noun, space, verb,
-                         takes);
+    const bool has_rest = arguments->rest != NULL && arguments->rest[0] != NULL;
+    if (command->takes_rest && !has_rest)
+        return diag_fail(diag, PAWL_E_INVALID, "put -- before the program to run; usage: %s",
+                         usage);
+    if (arguments->word_count < command->words_min)
+        return diag_fail(diag, PAWL_E_INVALID, "missing argument; usage: %s", usage);
+    if (arguments->word_count > command->words_max) {
+        const struct bytes extra = utf8_cut(bytes_string(arguments->words[command->words_max]), 60);
+        return diag_fail(diag, PAWL_E_INVALID, "unexpected argument \"%.*s\"; usage: %s",
+                         (int)extra.size, (const char *)extra.data, usage);
+    }
     return PAWL_OK;
+}
+
+static enum pawl_error command_check(const struct arguments *arguments, struct pawl_diag *diag)
+{
+    char name[COMMAND_TEXT_BYTES];
+    for (enum option option = 0; option < OPTION_COUNT; option++)
+        if (arguments->values[option] != NULL && !is_accepted(arguments->command, option))
+            return diag_fail(diag, PAWL_E_INVALID, "%s takes no --%s",
+                             command_name(arguments->command, name), option_rows[option].name);
+    return words_check(arguments, diag);
 }
 
 /* What stands behind -- is words like any others, which may even name the command. */
@@ -530,6 +501,7 @@ static void help_take(struct arguments *arguments)
     if (arguments->word_count == 0 || strcmp(arguments->words[0], "help") != 0)
         return;
     arguments->values[OPTION_HELP] = "";
+    arguments->is_help_command = true;
     arguments->words++;
     arguments->word_count--;
 }
@@ -546,8 +518,12 @@ enum pawl_error arguments_parse(const struct command *table, int count, char **t
         if (strcmp(text, "--") == 0) {
             rest = texts + reading.at + 1;
         } else if (text[0] == '-' && text[1] != '\0') {
-            reading.own = own_options(table, arguments);
-            TRY(option_take(&reading));
+            reading.command = command_named(table, arguments);
+            const enum pawl_error error = option_take(&reading);
+            if (error != PAWL_OK) {
+                arguments->command = reading.command;
+                return error;
+            }
         } else {
             arguments->words[arguments->word_count++] = text;
         }

@@ -75,14 +75,10 @@ enum option {
     OPTION_COUNT,
 };
 
-#define TAKES(option) (UINT64_C(1) << (option))
-#define OPTIONS_GLOBAL                                                                             \
-    (TAKES(OPTION_CONTEXT) | TAKES(OPTION_CONNECTION) | TAKES(OPTION_NODES) |                      \
-     TAKES(OPTION_NAMESPACE) | TAKES(OPTION_OUTPUT) | TAKES(OPTION_TIMEOUT) | TAKES(OPTION_HELP))
-
 enum option_kind {
     KIND_FLAG, /* takes no value */
     KIND_TEXT,
+    KIND_LIST,   /* comma-separated; repeating the option appends to its value */
     KIND_CHOICE, /* one of the words of `value`, parted by '|' */
     KIND_NUMBER, /* from 1 to `most` */
     KIND_DURATION,
@@ -96,13 +92,12 @@ struct option_row {
     uint8_t kind;     /* enum option_kind */
     uint32_t most;
     const char *value; /* what stands for its value in help */
-    const char *help;
 };
 extern const struct option_row option_rows[OPTION_COUNT];
 
 struct command;
 
-enum { PAIRS_MAX = 64 };
+enum { PAIRS_MAX = 64, LISTS_BYTES = 8192 };
 
 struct named {
     enum option option;
@@ -117,7 +112,11 @@ struct arguments {
     size_t pair_count;
     struct named named[PAIRS_MAX]; /* in their order */
     size_t named_count;
-    char **words; /* none is empty */
+    char lists[LISTS_BYTES]; /* storage for the values of repeated list options */
+    size_t lists_size;
+    const char *overridden; /* name of an option whose earlier value was discarded, or NULL */
+    bool is_help_command;   /* `pawl help`, as opposed to --help */
+    char **words;           /* none is empty */
     size_t word_count;
     char *const *rest; /* of a command that runs another one: behind --, NULL-terminated */
     char **given; /* main's: all texts in their order, the program's name first, NULL-terminated */
@@ -126,15 +125,17 @@ struct arguments {
 /* table: of the commands there are, as in table.h. The NULL-terminated texts are put into another
  * order, and arguments keeps using them. What stands behind -- is no option. Values are of their
  * kind and never empty, later options win, and a byte order mark before a text is dropped.
- * PAWL_E_INVALID: the sentence in diag says what is right. */
+ * PAWL_E_INVALID: the sentence in diag says what is right, and `command` or `noun` is set if the
+ * words name one. */
 MUST_USE enum pawl_error arguments_parse(const struct command *table, int count, char **texts,
                                          struct arguments *arguments, struct pawl_diag *diag);
 /* A number, or the milliseconds of a duration; 0 when it is absent. */
 uint32_t option_number(const struct arguments *arguments, enum option option);
 /* For a command of which only some forms take these options. what: the form, as "cluster token
- * ls". PAWL_E_INVALID: one of them is given. */
-MUST_USE enum pawl_error options_refuse(const struct arguments *arguments, uint64_t options,
-                                        const char *what, struct pawl_diag *diag);
+ * ls". options ends with OPTION_COUNT. PAWL_E_INVALID: one of them is given. */
+MUST_USE enum pawl_error options_refuse(const struct arguments *arguments,
+                                        const enum option *options, const char *what,
+                                        struct pawl_diag *diag);
 /* The place of a value among the choices of its option; 0 when it is absent. */
 unsigned option_choice(const struct arguments *arguments, enum option option);
 

@@ -113,6 +113,20 @@ static void test_arguments_pairs_are_all_kept(void **state)
     assert_string_equal(arguments.pairs[1], "/do/0/c=d");
 }
 
+static void test_arguments_repeated_options_accumulate_or_are_noted(void **state)
+{
+    struct arguments arguments;
+    struct pawl_diag diag = {0};
+    (void)state;
+    assert_int_equal(parse("events --type a --type b,c --type d -n x -n y", &arguments, &diag),
+                     PAWL_OK);
+    assert_string_equal(arguments.values[OPTION_TYPE], "a,b,c,d");
+    assert_null(arguments.overridden);
+    assert_int_equal(parse("wf ls --status failed --status paused", &arguments, &diag), PAWL_OK);
+    assert_string_equal(arguments.values[OPTION_STATUS], "paused");
+    assert_string_equal(arguments.overridden, "status");
+}
+
 static void test_arguments_that_are_named_take_any_value(void **state)
 {
     struct arguments arguments;
@@ -154,37 +168,40 @@ static void test_arguments_mistakes_are_explained(void **state)
         const char *line, *says;
     } cases[] = {
         {"wf strat x", "did you mean \"start\""},
-        {"workflow", "there is no command \"workflow\""},
-        {"clutser status", "did you mean \"cluster\""},
+        {"workflow list", "unknown command \"workflow\"; did you mean \"wf ls\""},
+        {"start wf", "did you mean \"wf start\""},
+        {"deploy a.yaml", "did you mean \"def deploy\""},
+        {"wf describe a", "did you mean \"show\""},
+        {"clutser status", "did you mean \"cluster status\""},
         {"cluster stat", "did you mean \"status\""},
         {"wf ls --limti 3", "did you mean \"--limit\""},
         {"wf ls --id 3", "wf ls takes no --id"},
         {"wf ls --limit", "--limit needs a value"},
         {"wf start a --wait=1", "--wait takes no value"},
         {"wf start", "usage: pawl wf start NAME"},
-        {"wf start a b", "usage: pawl wf start NAME"},
+        {"wf start a b", "unexpected argument \"b\"; usage: pawl wf start NAME"},
         {"run --type x", "usage: pawl run"},
         {"run --type x --", "usage: pawl run"},
         {"def ls -- x", "usage: pawl def ls"},
         {"wf ls --status done",
-         "--status is one of running|waiting|paused|completed|failed|faulted|"},
-        {"wf ls --limit 0", "--limit: \"0\" is no number from 1 to 1000"},
+         "--status must be one of running|waiting|paused|completed|failed|faulted|"},
+        {"wf ls --limit 0", "--limit: \"0\" is not a number from 1 to 1000"},
         {"wf ls --timeout soon", "--timeout: \"soon\" is no duration"},
         {"wf start a --id=", "--id is empty"},
-        {"wf start a --on-reuse never", "--on-reuse is one of allow|allow-if-failed|reject"},
-        {"wf migrate a --to 2 --map pay", "--map is TASK=TASK, and not \"pay\""},
-        {"wf migrate a --to 2 --map =pay", "--map is TASK=TASK"},
+        {"wf start a --on-reuse never", "--on-reuse must be one of allow|allow-if-failed|reject"},
+        {"wf migrate a --to 2 --map pay", "--map must have the form TASK=TASK, not \"pay\""},
+        {"wf migrate a --to 2 --map =pay", "--map must have the form TASK=TASK"},
         {"wf start a --id --wait",
-         "--id needs a value; if \"--wait\" is meant to be it, write --id=--wait"},
-        {"wf start a --id -o json", "--id needs a value; if \"-o\" is meant"},
+         "--id needs a value; to use \"--wait\" as the value, write --id=--wait"},
+        {"wf start a --id -o json", "--id needs a value; to use \"-o\" as the value"},
         {"wf show ''", "an argument is empty"},
-        {"wf show -5x", "if it is a name, put -- before it"},
+        {"wf show -5x", "if it is an argument, put -- before it"},
         {"run --type= -- cat", "--type is empty"},
         {"expr", "usage: pawl expr EXPRESSION"},
         {"expr . --arg a", "--arg needs a name and a value: NAME VALUE"},
-        {"expr . -rz", "there is no option \"-rz\""},
+        {"expr . -rz", "unknown option \"-rz\""},
         {"wf ls -r", "wf ls takes no --raw-output"},
-        {"wf ls -z", "there is no option \"-z\"; if it is a name, put -- before it"},
+        {"wf ls -z", "unknown option \"-z\"; if it is an argument, put -- before it"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct arguments arguments;
@@ -407,7 +424,7 @@ static void test_cli_failures_have_their_exit_codes(void **state)
     expect_run(NULL, "run --type t -- ./CMakeLists.txt", NULL, 3, "", "is no program");
     expect_run(NULL, "wf ls --nodes nonsense", NULL, 2, "", "nonsense");
     expect_run(NULL, "wf ls -o yaml", NULL, 2, "",
-               "--output is one of table|json, and not \"yaml\"");
+               "--output must be one of table|json, not \"yaml\"");
 }
 
 /* More than are asked at once, of which few are answered. */
@@ -483,7 +500,7 @@ static void test_cli_version_and_help(void **state)
     struct program program;
     expect_run(NULL, "version", NULL, 0, "pawl 0.1.0\n", "");
     expect_run(NULL, "--version", NULL, 0, "pawl 0.1.0\n", "");
-    assert_int_equal(run(NULL, "--help", NULL, &program), 0);
+    assert_int_equal(run(NULL, "help", NULL, &program), 0);
     for (const struct command *at = commands; at->noun != NULL; at++)
         assert_non_null(strstr((const char *)program.output.data, at->help));
     program_done(&program);
@@ -507,7 +524,9 @@ static void test_cli_exit_codes_of_programs_are_documented(void **state)
         snprintf(row, sizeof row, "| %d | `%s` | `%s` | %s|", code->exit_code, code->name,
                  code->type, code->is_final ? "yes " : "");
         assert_non_null(strstr(page, row));
-        assert_non_null(strstr((const char *)program.output.data, code->name));
+        snprintf(row, sizeof row, "  %d %-15s %s%s\n", code->exit_code, code->name, code->type,
+                 code->is_final ? ", final" : "");
+        assert_non_null(strstr((const char *)program.output.data, row));
     }
     program_done(&program);
 }
@@ -592,6 +611,7 @@ int main(int count, char **texts)
         cmocka_unit_test(test_table_commands_of_a_noun_stand_together),
         cmocka_unit_test(test_arguments_options_stand_anywhere),
         cmocka_unit_test(test_arguments_pairs_are_all_kept),
+        cmocka_unit_test(test_arguments_repeated_options_accumulate_or_are_noted),
         cmocka_unit_test(test_arguments_that_are_named_take_any_value),
         cmocka_unit_test(test_arguments_letters_are_first_those_of_the_command),
         cmocka_unit_test(test_arguments_mistakes_are_explained),

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "client/cli/admin/commands.h"
 #include "client/cli/admin/credential.h"
 #include "client/shell/context_files.h"
 #include "proto/messages/rights.h"

@@ -9,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "client/cli/admin/commands.h"
 #include "client/cli/admin/pawld.h"
 #include "client/shell/session.h"
 #include "proto/value/value.h"

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "client/cli/admin/cluster.h"
+#include "client/cli/admin/commands.h"
 #include "client/cli/admin/credential.h"
 #include "client/cli/admin/report.h"
 #include "client/shell/session.h"

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/cli/admin/commands.h"
 #include "client/shell/session.h"
 #include "client/shell/settings.h"
 #include "client/shell/text_file.h"
@@ -192,19 +193,6 @@ static enum exit_code ask(const struct arguments *arguments, enum pawl_limit_act
     buffer_done(&json);
     session_close(&session);
     return code;
-}
-
-void limit_explain(void)
-{
-    puts("\nwhat can be set; what is not named limits nothing any more\n"
-         "  running=20                                     so many at once\n"
-         "  rate=100/s burst=10                            so many in a while, and at one moment\n"
-         "  breaker.failures=50%                           none while so many fail, or a number\n"
-         "  breaker.wait=10s breaker.slow=2s               how long it lasts; what takes longer "
-         "fails\n"
-         "  key=.customer                                  an expression over a step's input\n"
-         "  each.running=2                                 the same as above for each key\n"
-         "  keys.acme.weight=3 keys.acme.running=5         what is different for one of them");
 }
 
 enum exit_code limit_set(const struct arguments *arguments)

@@ -1,4 +1,5 @@
 /* pawl offline ...: with the data directory of a node that is stopped. */
+#include "client/cli/admin/commands.h"
 #include "client/cli/admin/pawld.h"
 #include "client/shell/print.h"
 

@@ -1,6 +1,7 @@
 /* pawl quota ... */
 #include <stdio.h>
 
+#include "client/cli/admin/commands.h"
 #include "client/cli/admin/credential.h"
 #include "client/shell/session.h"
 #include "client/shell/settings.h"
@@ -172,15 +173,6 @@ static enum exit_code own_remove(struct session *session)
 }
 
 /* ---- the commands ---- */
-
-void quota_explain(void)
-{
-    puts("\nwhat can be set; what is not named has no bound any more\n"
-         "  open=1000               workflows that have not ended\n"
-         "  starts=100/s burst=10   workflows that begin in a while, and at one moment\n"
-         "  stored=10GiB            state, data and histories of all that are not deleted\n"
-         "  payload=64KiB           one input, result of a step, signal or event");
-}
 
 enum exit_code quota_set(const struct arguments *arguments)
 {

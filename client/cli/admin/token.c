@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "client/cli/admin/commands.h"
 #include "client/cli/admin/credential.h"
 #include "proto/messages/join_token.h"
 #include "proto/value/value.h"
@@ -90,7 +91,7 @@ static enum exit_code list(struct session *session)
 }
 
 /* others: options that only another act takes. */
-static enum exit_code act_run(const struct arguments *arguments, uint64_t others,
+static enum exit_code act_run(const struct arguments *arguments, const enum option *others,
                               enum exit_code (*run)(struct session *session))
 {
     char what[32];
@@ -105,13 +106,14 @@ static enum exit_code act_run(const struct arguments *arguments, uint64_t others
 
 enum exit_code cluster_token(const struct arguments *arguments)
 {
-    const uint64_t of_create = TAKES(OPTION_TTL) | TAKES(OPTION_NAME);
-    const uint64_t of_delete = TAKES(OPTION_REQUEST);
+    static const enum option of_create[] = {OPTION_TTL, OPTION_NAME, OPTION_COUNT};
+    static const enum option of_delete[] = {OPTION_REQUEST, OPTION_COUNT};
+    static const enum option of_both[] = {OPTION_TTL, OPTION_NAME, OPTION_REQUEST, OPTION_COUNT};
     const char *act = arguments->words[0];
     if (strcmp(act, "create") == 0)
         return act_run(arguments, of_delete, create);
     if (strcmp(act, "ls") == 0 && arguments->word_count == 1)
-        return act_run(arguments, of_create | of_delete, list);
+        return act_run(arguments, of_both, list);
     if (strcmp(act, "delete") == 0 && arguments->word_count == 2)
         return act_run(arguments, of_create, credential_delete);
     (void)error_print(arguments, PAWL_E_INVALID,

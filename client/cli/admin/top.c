@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "client/cli/admin/cluster.h"
+#include "client/cli/admin/commands.h"
 #include "client/cli/admin/glance.h"
 #include "client/exec/ending.h"
 #include "client/shell/screen.h"

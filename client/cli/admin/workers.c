@@ -1,6 +1,7 @@
 /* pawl worker ...; pawl wf why */
 #include <stdio.h>
 
+#include "client/cli/admin/commands.h"
 #include "client/shell/target.h"
 #include "proto/value/value.h"
 #include "workflow/definition/read/node.h"

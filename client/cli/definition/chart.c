@@ -1,6 +1,7 @@
 /* pawl def graph: draws a definition. */
 #include <stdio.h>
 
+#include "client/cli/definition/commands.h"
 #include "client/cli/definition/lint.h"
 #include "client/shell/print.h"
 #include "proto/value/value.h"

@@ -1,6 +1,7 @@
 /* pawl def ... */
 #include <stdio.h>
 
+#include "client/cli/definition/commands.h"
 #include "client/cli/definition/functions.h"
 #include "client/cli/definition/lint.h"
 #include "client/shell/session.h"

@@ -1,6 +1,7 @@
 /* pawl def diff: what another version of a definition changes. */
 #include <stdio.h>
 
+#include "client/cli/definition/commands.h"
 #include "client/cli/definition/lint.h"
 #include "client/shell/print.h"
 #include "proto/value/value.h"

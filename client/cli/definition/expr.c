@@ -4,6 +4,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "client/cli/definition/commands.h"
 #include "client/shell/session.h"
 #include "client/shell/text_file.h"
 #include "proto/base/limits.h"

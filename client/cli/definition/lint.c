@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "client/cli/definition/commands.h"
 #include "client/cli/definition/functions.h"
 #include "client/shell/print.h"
 #include "client/shell/text_file.h"

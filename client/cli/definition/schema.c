@@ -1,6 +1,7 @@
 /* pawl def schema: what a definition can be, for editors. */
 #include <stdio.h>
 
+#include "client/cli/definition/commands.h"
 #include "client/shell/print.h"
 #include "proto/text/json.h"
 #include "proto/text/yaml.h"

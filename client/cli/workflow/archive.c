@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "client/cli/workflow/archive_file.h"
+#include "client/cli/workflow/commands.h"
 #include "client/cli/workflow/history.h"
 #include "proto/base/array.h"
 #include "proto/text/json.h"

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/cli/workflow/commands.h"
 #include "client/shell/json_given.h"
 #include "client/shell/session.h"
 #include "proto/base/limits.h"
@@ -109,7 +110,8 @@ enum exit_code batch_move(const struct arguments *arguments)
                                                        : PAWL_BATCH_STOP,
                                .batch = arguments->words[0],
                                .request_id = arguments->values[OPTION_REQUEST]};
-    const uint64_t of_query = TAKES(OPTION_DRY_RUN) | TAKES(OPTION_RATE) | TAKES(OPTION_REASON);
+    static const enum option of_query[] = {OPTION_DRY_RUN, OPTION_RATE, OPTION_REASON,
+                                           OPTION_COUNT};
     struct pawl_diag diag;
     struct session session;
     if (options_refuse(arguments, of_query, "a batch that has begun", &diag) != PAWL_OK) {

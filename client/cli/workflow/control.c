@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/cli/workflow/commands.h"
 #include "client/cli/workflow/history.h"
 #include "client/shell/json_given.h"
 #include "client/shell/target.h"

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/cli/workflow/commands.h"
 #include "client/shell/session.h"
 #include "proto/value/value.h"
 

@@ -4,6 +4,7 @@
  */
 #include <stdio.h>
 
+#include "client/cli/workflow/commands.h"
 #include "client/shell/session.h"
 #include "proto/value/value.h"
 

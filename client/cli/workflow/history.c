@@ -7,6 +7,7 @@
  */
 #include <stdio.h>
 
+#include "client/cli/workflow/commands.h"
 #include "client/cli/workflow/history.h"
 #include "client/shell/target.h"
 #include "proto/text/json.h"

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "client/cli/workflow/commands.h"
 #include "client/exec/ending.h"
 #include "client/shell/json_given.h"
 #include "client/shell/session.h"

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/cli/workflow/commands.h"
 #include "client/shell/session.h"
 #include "proto/value/value.h"
 

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "client/cli/workflow/commands.h"
 #include "client/shell/session.h"
 #include "proto/value/value.h"
 

@@ -1,6 +1,7 @@
 /* pawl wf ... */
 #include <stdio.h>
 
+#include "client/cli/workflow/commands.h"
 #include "client/cli/workflow/wait.h"
 #include "client/shell/json_given.h"
 #include "client/shell/target.h"

@@ -1,0 +1,17 @@
+/* The functions that commands.def of this folder refers to. */
+#ifndef PAWL_CLI_COMMANDS_H
+#define PAWL_CLI_COMMANDS_H
+
+#include "client/shell/command.h"
+
+enum exit_code context_add(const struct arguments *arguments);
+enum exit_code context_choose(const struct arguments *arguments);
+enum exit_code context_ls(const struct arguments *arguments);
+enum exit_code context_rm(const struct arguments *arguments);
+enum exit_code context_show(const struct arguments *arguments);
+enum exit_code dev_run(const struct arguments *arguments);
+enum exit_code worker_run(const struct arguments *arguments);
+enum exit_code connector_become(const struct arguments *arguments);
+enum exit_code version_show(const struct arguments *arguments);
+
+#endif
