@@ -10,6 +10,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/maintenance/backups.h"
+#include "node/replica/maintenance/compacting.h"
 #include "node/replica/membership/configuration.h"
 #include "node/replica/membership/members.h"
 #include "node/replica/requests/commands.h"

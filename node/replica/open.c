@@ -4,7 +4,10 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "node/replica/admin/backlog.h"
+#include "node/replica/admin/batches.h"
 #include "node/replica/admin/forgetting.h"
+#include "node/replica/admin/surveys.h"
 #include "node/replica/base/entry_cache.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/base/tally.h"
@@ -27,6 +30,7 @@
 #include "node/replica/requests/reads.h"
 #include "node/replica/requests/timers.h"
 #include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/credentials.h"
 #include "node/replica/sessions/sessions.h"
 
 enum {

@@ -3,6 +3,8 @@
 
 #include <assert.h>
 
+#include "node/replica/admin/backlog.h"
+#include "node/replica/admin/batches.h"
 #include "node/replica/admin/changes.h"
 #include "node/replica/admin/forgetting.h"
 #include "node/replica/admin/surveys.h"
@@ -19,6 +21,7 @@
 #include "node/replica/consensus/window.h"
 #include "node/replica/io/loads.h"
 #include "node/replica/maintenance/backups.h"
+#include "node/replica/maintenance/compacting.h"
 #include "node/replica/maintenance/comparing.h"
 #include "node/replica/maintenance/flush.h"
 #include "node/replica/maintenance/quarantine.h"
@@ -26,6 +29,7 @@
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/commands.h"
+#include "node/replica/requests/computing.h"
 #include "node/replica/requests/forks.h"
 #include "node/replica/requests/leases.h"
 #include "node/replica/requests/outcomes.h"

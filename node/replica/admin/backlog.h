@@ -4,15 +4,10 @@
 #ifndef PAWL_NODE_REPLICA_BACKLOG_H
 #define PAWL_NODE_REPLICA_BACKLOG_H
 
+#include "node/replica/admin/types.h"
 #include "node/replica/io/jobs.h"
 
 struct partition;
-
-struct backlog {
-    bool is_under_way; /* the reader looks */
-    struct job *seen;  /* by it, last; NULL: nothing */
-    uint64_t due_us;   /* when it looks again */
-};
 
 /* The reader is back. */
 void backlog_seen(struct partition *partition, struct job *job_take);

@@ -3,6 +3,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/window.h"
+#include "node/replica/maintenance/flush.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/commands.h"
 

@@ -5,18 +5,10 @@
 #ifndef PAWL_NODE_REPLICA_BATCHES_H
 #define PAWL_NODE_REPLICA_BATCHES_H
 
+#include "node/replica/admin/types.h"
 #include "node/replica/io/jobs.h"
 
 struct partition;
-
-struct batches {
-    bool is_under_way;  /* the reader looks */
-    struct job *found;  /* it has, and brought steps; NULL: there are none */
-    size_t taken_count; /* of them */
-    uint64_t due_us;    /* when it looks again, if it has found nothing */
-    uint64_t
-        wanted_index; /* it looks once the store has this entry: the last step is up to there */
-};
 
 /* The reader is back. */
 void batches_found(struct partition *partition, struct job *job_take);

@@ -10,19 +10,10 @@
 #ifndef PAWL_NODE_REPLICA_CHANGES_H
 #define PAWL_NODE_REPLICA_CHANGES_H
 
+#include "node/replica/admin/types.h"
 #include "node/replica/sessions/connections.h"
 
 struct partition;
-
-enum { CHANGES_ASKED_MAX = 32 };
-
-struct changes {
-    struct change_asked {
-        struct origin origin; /* of a node that joins only the connection */
-        uint64_t node;        /* the new member's id; 0: a person asked */
-    } asked[CHANGES_ASKED_MAX];
-    size_t asked_count;
-};
 
 /* A node asks over this connection to be let in, if whoever it is may do so. */
 void changes_join(struct partition *partition, struct bytes body, uint64_t connection);

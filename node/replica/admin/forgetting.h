@@ -5,19 +5,10 @@
 #ifndef PAWL_NODE_REPLICA_FORGETTING_H
 #define PAWL_NODE_REPLICA_FORGETTING_H
 
+#include "node/replica/admin/types.h"
 #include "node/replica/io/jobs.h"
 
 struct partition;
-
-struct forgetting {
-    bool is_under_way;     /* the reader looks */
-    struct job *found;     /* it has; NULL: nothing is to be decided */
-    struct job *last;      /* what it found before; NULL: it has never looked */
-    struct buffer after;   /* where it goes on; empty: from the earliest due */
-    uint64_t due_us;       /* when it looks again */
-    uint64_t looked_index; /* the last entry when it last looked: earlier pieces are up to there */
-    uint64_t broken_count; /* runs that were passed over, at each try */
-};
 
 /* The reader is back. */
 void forgetting_found(struct partition *partition, struct job *job_take);

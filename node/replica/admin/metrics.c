@@ -1,4 +1,6 @@
 #include "node/replica/admin/metrics.h"
+#include "node/replica/admin/forgetting.h"
+#include "node/replica/consensus/consensus.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -349,6 +351,7 @@ static void write_partition(const struct partition *partition, struct buffer *ou
     print_head(out, #name, type, help);                                                            \
     write(#name, partition, out);
 #define NODE(name, type, help, value)
+#include "node/replica/admin/forgetting.h"
 #include "node/replica/admin/metrics.def"
 #undef GROUP
 #undef METRIC

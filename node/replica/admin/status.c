@@ -3,6 +3,8 @@
 #include <stdio.h>
 
 #include "node/replica/base/partition.h"
+#include "node/replica/base/tally.h"
+#include "node/replica/consensus/consensus.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/window.h"
 #include "node/replica/membership/fitness.h"

@@ -8,6 +8,7 @@
 #ifndef PAWL_NODE_REPLICA_SURVEYS_H
 #define PAWL_NODE_REPLICA_SURVEYS_H
 
+#include "node/replica/admin/types.h"
 #include "node/replica/sessions/connections.h"
 #include "proto/base/arena.h"
 #include "proto/base/limits.h"
@@ -24,13 +25,6 @@ struct survey {
         struct bytes status;
     } told[MEMBERS_MAX];
     size_t told_count;
-};
-
-struct surveys {
-    LIST_OF(struct survey) open; /* oldest first */
-    size_t count;
-    uint64_t last_number;
-    uint64_t gone[MEMBERS_MAX]; /* members to whom no link leads; 0: nobody */
 };
 
 /* Somebody wants to know. */

@@ -11,23 +11,11 @@
 #ifndef PAWL_NODE_REPLICA_TRANSFER_H
 #define PAWL_NODE_REPLICA_TRANSFER_H
 
+#include "node/replica/admin/types.h"
 #include "node/replica/sessions/connections.h"
 
 struct configuration;
 struct partition;
-
-enum { TRANSFERS_ASKED_MAX = 32 };
-
-struct transfer {
-    struct transfer_asked {
-        struct origin origin;
-        bool is_drain;
-    } asked[TRANSFERS_ASKED_MAX];
-    size_t asked_count;
-    uint64_t
-        moved_us;   /* when one was begun last, or this node was handed the leadership; 0: never */
-    bool is_ending; /* this node is */
-};
 
 /* A person asks, of the leader. */
 void transfer_take(struct partition *partition, const struct msg_request *request,

@@ -14,21 +14,10 @@
 
 #include <stdbool.h>
 
+#include "node/replica/base/types.h"
 #include "proto/base/bytes.h"
 
 struct entry_chunk;
-
-struct entry_cache {
-    struct cached_entry {
-        uint64_t term;
-        uint8_t kind;
-        struct bytes payload;
-    } * ring;
-    size_t capacity;                  /* a power of two, or 0 */
-    uint64_t first_index, last_index; /* last < first: empty */
-    size_t bytes;
-    struct entry_chunk *chunks, *chunks_last; /* oldest first */
-};
 
 /* An empty cache whose first entry will be first_index. */
 void entry_cache_init(struct entry_cache *cache, uint64_t first_index);

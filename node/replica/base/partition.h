@@ -1,51 +1,19 @@
-/* What the parts of a replica share: each part's own state, defined in its header and assigned by
- * its file alone, and what is made once. Reading another part's state is free, changing it is that
- * part's: call it.
+/* What the parts of a replica share: each part's own state, defined in its folder's types.h and
+ * assigned by its file alone, and what is made once. Reading another part's state is free, changing
+ * it is that part's: call it.
  */
 #ifndef PAWL_NODE_REPLICA_PARTITION_H
 #define PAWL_NODE_REPLICA_PARTITION_H
 
-#include "node/replica/admin/backlog.h"
-#include "node/replica/admin/batches.h"
-#include "node/replica/admin/changes.h"
-#include "node/replica/admin/forgetting.h"
-#include "node/replica/admin/surveys.h"
-#include "node/replica/admin/transfer.h"
-#include "node/replica/base/entry_cache.h"
-#include "node/replica/base/rounds.h"
-#include "node/replica/base/tally.h"
-#include "node/replica/consensus/consensus.h"
-#include "node/replica/consensus/filling.h"
-#include "node/replica/consensus/flows.h"
-#include "node/replica/consensus/role.h"
-#include "node/replica/consensus/stopped.h"
-#include "node/replica/consensus/window.h"
-#include "node/replica/io/loads.h"
-#include "node/replica/maintenance/compacting.h"
-#include "node/replica/maintenance/comparing.h"
-#include "node/replica/maintenance/flush.h"
-#include "node/replica/maintenance/quarantine.h"
-#include "node/replica/maintenance/scrubbing.h"
-#include "node/replica/membership/fitness.h"
-#include "node/replica/membership/held_log.h"
-#include "node/replica/membership/members.h"
-#include "node/replica/membership/timekeeper.h"
+#include "node/replica/admin/types.h"
+#include "node/replica/base/types.h"
+#include "node/replica/consensus/types.h"
+#include "node/replica/io/types.h"
+#include "node/replica/maintenance/types.h"
+#include "node/replica/membership/types.h"
 #include "node/replica/replica.h"
-#include "node/replica/requests/commands.h"
-#include "node/replica/requests/computing.h"
-#include "node/replica/requests/feeds.h"
-#include "node/replica/requests/leases.h"
-#include "node/replica/requests/outcomes.h"
-#include "node/replica/requests/reads.h"
-#include "node/replica/requests/timers.h"
-#include "node/replica/sessions/attaching.h"
-#include "node/replica/sessions/connections.h"
-#include "node/replica/sessions/credentials.h"
-#include "node/replica/sessions/handouts.h"
-#include "node/replica/sessions/heartbeats.h"
-#include "node/replica/sessions/registry.h"
-#include "node/replica/sessions/sessions.h"
-#include "node/replica/sessions/withdrawn.h"
+#include "node/replica/requests/types.h"
+#include "node/replica/sessions/types.h"
 
 struct partition {
     struct replica *replica;

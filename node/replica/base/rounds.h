@@ -9,14 +9,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct partition;
+#include "node/replica/base/types.h"
 
-struct rounds {
-    uint64_t started;   /* the last; what comes now waits for the next */
-    uint64_t confirmed; /* and every one before it */
-    uint64_t index;     /* what a read of a confirmed round must see applied */
-    bool is_wanted;     /* something in this turn waits for a new one */
-};
+struct partition;
 
 /* A leadership begins, which has confirmed nothing. */
 void rounds_begin(struct partition *partition);

@@ -8,42 +8,16 @@
 #ifndef PAWL_NODE_REPLICA_TALLY_H
 #define PAWL_NODE_REPLICA_TALLY_H
 
+#include "node/replica/base/types.h"
 #include "node/replica/io/jobs.h"
 
 struct partition;
-
-enum { TALLY_TYPES_MAX = 100, TALLY_SLOTS = 256, TALLY_ERRORS = 100 };
-
-/* How long something took: bucket i has what took 2^(i + 8) microseconds at most, the last one the
- * rest. */
-enum { HISTOGRAM_BUCKETS = 16, HISTOGRAM_LEAST_BITS = 8 };
-struct histogram {
-    uint64_t counts[HISTOGRAM_BUCKETS + 1];
-    uint64_t sum_us;
-};
 
 struct step_type {
     uint8_t name[STEP_TYPE_NAME_BYTES_MAX]; /* as dispatch has it */
     size_t name_bytes;                      /* 0: all that have no place of their own */
     uint64_t hash;
     uint64_t events[EV_COUNT];
-};
-
-struct tally {
-    uint64_t events[EV_COUNT]; /* that decisions of this node told */
-    struct {
-        struct step_type *at; /* the first is of all others */
-        size_t count, capacity;
-        uint8_t slots[TALLY_SLOTS]; /* by hash: a place in `at`; 0: free */
-        uint64_t seed;              /* of the hash */
-    } types;
-    uint64_t refusals[TALLY_ERRORS]; /* by the error's number */
-    uint64_t leader_changes;
-    uint64_t breakers_opened;
-    uint64_t turn_longest_us;
-    struct histogram answers; /* from a decision to its answer */
-    struct histogram appends; /* from the hand-over to the log until it is on disk */
-    struct histogram flushes;
 };
 
 void tally_init(struct partition *partition, uint64_t map_seed);

@@ -11,7 +11,6 @@
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/stopped.h"
 #include "node/replica/consensus/window.h"
-#include "node/replica/maintenance/flush.h"
 #include "node/replica/membership/configuration.h"
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/members.h"

@@ -6,23 +6,13 @@
 #ifndef PAWL_NODE_REPLICA_CONSENSUS_H
 #define PAWL_NODE_REPLICA_CONSENSUS_H
 
+#include "node/replica/consensus/types.h"
 #include "node/replica/io/jobs.h"
 #include "raft/raft.h"
 
 struct configuration;
 struct partition;
 struct replica_restored;
-
-struct consensus {
-    bool is_vote_withheld;
-    bool is_elsewhere; /* ... only because this node was started at another address */
-    bool is_readmission_asked;
-    uint64_t incarnation;          /* of the log */
-    struct raft_synced last_token; /* of the newest append handed out */
-    uint32_t appends_out;          /* to the log, and not reported yet */
-    uint32_t appends_unadmitted;   /* of those, up to the one that says that the vote is back */
-    uint64_t sync_count;
-};
 
 /* As people are told it: whoever waits for this node before he stops the next one must be able to
  * count on it after a power cut too. */

@@ -11,21 +11,10 @@
 #ifndef PAWL_NODE_REPLICA_FILLING_H
 #define PAWL_NODE_REPLICA_FILLING_H
 
+#include "node/replica/consensus/types.h"
 #include "node/replica/io/jobs.h"
 
 struct partition;
-
-struct filling {
-    bool is_wanted;
-    bool is_done;          /* this replica is to be closed */
-    bool is_staging;       /* a job is under way */
-    bool is_known;         /* how far what is staged has come: */
-    struct walk walk;      /* ... to here */
-    bool has_leavings;     /* something may be staged, also by an earlier life */
-    uint64_t wanted_index; /* its store had all up to here when it was wanted last */
-    uint64_t number;       /* of the page that was asked for; 0: none */
-    uint64_t ask_us;       /* not before */
-};
 
 void filling_init(struct partition *partition);
 /* Whether this node has to be filled, as its leader says. In quarantine it wants that by itself. */

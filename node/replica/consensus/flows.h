@@ -11,18 +11,10 @@
 #define PAWL_NODE_REPLICA_FLOWS_H
 
 #include "node/replica/consensus/flow.h"
+#include "node/replica/consensus/types.h"
 #include "proto/base/limits.h"
 
 struct partition;
-
-struct flows {
-    struct peer_flow { /* to and from one other node */
-        uint64_t node;
-        struct outflow out, pages_out;
-        struct inflow in, pages_in;
-    } at[MEMBERS_MAX];
-    size_t count;
-};
 
 void flows_done(struct partition *partition);
 /* This node does not lead any more. */

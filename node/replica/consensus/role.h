@@ -8,20 +8,10 @@
 
 #include <stdbool.h>
 
+#include "node/replica/consensus/types.h"
 #include "raft/raft.h"
 
 struct partition;
-
-struct role {
-    enum raft_role kind;
-    uint64_t term, leader; /* leader 0: nobody is known */
-    uint64_t noop_index;   /* of this leadership; 0: it is none */
-    bool is_active;        /* leads, and its no-op and the recorded hand-outs are known */
-    struct {
-        bool is_leading;
-        uint64_t term, leader;
-    } told; /* what role_news has said */
-};
 
 void role_init(struct partition *partition);
 void role_change(struct partition *partition, enum raft_role kind, uint64_t term, uint64_t leader);

@@ -8,18 +8,11 @@
 #ifndef PAWL_NODE_REPLICA_STOPPED_H
 #define PAWL_NODE_REPLICA_STOPPED_H
 
+#include "node/replica/consensus/types.h"
 #include "proto/messages/peer_messages.h"
 #include "raft/raft.h"
 
 struct partition;
-
-enum { STOPPED_WHY_BYTES = 320 };
-
-struct stopped {
-    uint64_t node, term; /* of a leader that seems to lack what is committed here; 0: none */
-    uint64_t since_us;
-    char why[STOPPED_WHY_BYTES]; /* not empty: it does, and this node takes no part */
-};
 
 bool stopped_is(const struct partition *partition);
 void stopped_begin(struct partition *partition, struct bytes why);

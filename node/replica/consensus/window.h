@@ -12,22 +12,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct partition;
+#include "node/replica/consensus/types.h"
 
-struct window {
-    uint64_t flushed_index, applied_index; /* it begins behind the first and ends with the second */
-    uint64_t remembered_index;             /* a leader's memory has the window up to here */
-    size_t bytes;                          /* of payloads */
-    uint64_t head_first; /* entries from here on were decided here and are in memory's head; 0:
-                             none */
-    size_t head_bytes;   /* of those that are not committed yet */
-    /* The first entry of each minute is a common one: a flush ends there on every node. */
-    uint64_t common_index;  /* the newest */
-    uint64_t common_due_us; /* the next is the first with this clock or a later one; 0: there was no
-                               entry yet */
-    uint64_t lent_index;    /* queries read entries behind this; UINT64_MAX: none */
-    bool is_failed;         /* a committed entry cannot be read: this node has stopped */
-};
+struct partition;
 
 /* The store has everything up to here, and so has the log that was found. */
 void window_init(struct partition *partition, uint64_t flushed_index);

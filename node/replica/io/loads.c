@@ -3,7 +3,6 @@
 #include <assert.h>
 
 #include "node/replica/base/partition.h"
-#include "node/replica/consensus/role.h"
 
 static bool copy_missing(struct job *job, const struct memory_reader *reader)
 {

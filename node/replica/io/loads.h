@@ -4,17 +4,9 @@
 #define PAWL_NODE_REPLICA_LOADS_H
 
 #include "node/replica/io/jobs.h"
+#include "node/replica/io/types.h"
 
 struct partition;
-
-/* What the loop itself loads, one of each at a time. */
-enum own_load { LOAD_TIMERS, LOAD_HANDOUTS, LOAD_LOST, OWN_LOAD_COUNT };
-
-struct loads {
-    uint64_t next_token;          /* of jobs whose answer somebody waits for */
-    uint64_t own[OWN_LOAD_COUNT]; /* tokens of those under way; 0: none */
-    uint64_t count;
-};
 
 uint64_t loads_new_token(struct partition *partition);
 /* Everything that reader misses. The token of the load; 0: no memory. */

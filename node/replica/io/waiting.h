@@ -12,7 +12,7 @@
 #define PAWL_NODE_REPLICA_WAITING_H
 
 #include "node/replica/base/id_map.h"
-#include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/types.h"
 #include "workflow/engine.h"
 
 struct waiting {

@@ -5,17 +5,11 @@
 #ifndef PAWL_NODE_REPLICA_COMPACTING_H
 #define PAWL_NODE_REPLICA_COMPACTING_H
 
+#include "node/replica/maintenance/types.h"
 #include "node/replica/sessions/connections.h"
 #include "node/store/rows_port.h"
 
 struct partition;
-
-struct compacting {
-    struct rows_size size; /* after the last flush */
-    bool is_wanted;        /* by the next round */
-    bool is_under_way;
-    uint64_t again_us; /* by itself not before */
-};
 
 /* After each flush. */
 void compacting_measured(struct partition *partition, const struct rows_size *size);

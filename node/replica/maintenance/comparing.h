@@ -11,26 +11,11 @@
 #ifndef PAWL_NODE_REPLICA_COMPARING_H
 #define PAWL_NODE_REPLICA_COMPARING_H
 
+#include "node/replica/maintenance/types.h"
 #include "node/store/rows_sum.h"
 #include "proto/base/limits.h"
 
 struct partition;
-
-enum { COMPARED_MAX = 4 };
-
-struct comparing {
-    struct compared { /* the newest common entries */
-        uint64_t index;
-        struct sums_told {
-            uint64_t node;
-            struct rows_sum sums[TABLE_COUNT];
-        } told[MEMBERS_MAX];
-        size_t told_count;
-    } at[COMPARED_MAX];
-    uint64_t again_us;     /* when this node tells its sums again; 0: a quorum has the same */
-    uint64_t agreed_index; /* the newest at which a quorum was seen to have what this node has */
-    char dispute[160];     /* not empty: nobody knows whose rows are right */
-};
 
 /* This node's store has everything up to a common entry, and these sums. */
 void comparing_stored(struct partition *partition, uint64_t index,

@@ -11,31 +11,9 @@
 #define PAWL_NODE_REPLICA_FLUSH_H
 
 #include "node/replica/io/jobs.h"
+#include "node/replica/maintenance/types.h"
 
 struct partition;
-
-struct flush {
-    bool is_under_way;
-    uint64_t index;           /* of the one under way */
-    struct net_change change; /* of the one under way */
-    uint64_t due_us;          /* 0: nothing to flush */
-    uint64_t planned_index;   /* applied, and counted in due_us */
-    uint64_t wanted_index;    /* a snapshot reader waits for the store to have this; 0: none */
-    uint64_t retry_us;        /* not before, after a full disk */
-    uint64_t cut_index;       /* the log begins behind this */
-    uint64_t lag_index;       /* whose store has less than this is not waited for */
-    uint64_t lag_bytes;       /* of the entries behind that, up to ... */
-    uint64_t measured_index;
-    uint64_t free_bytes; /* of this node's disk; UINT64_MAX: not known */
-    bool is_store_full;  /* the last flush found no room */
-    uint64_t count;
-    uint64_t row_counts[TABLE_COUNT]; /* of the store, after the last one */
-};
-/* The disk is full, or nearly. */
-static inline bool flush_lacks_space(const struct flush *flush, uint64_t free_bytes_low)
-{
-    return flush->is_store_full || flush->free_bytes < free_bytes_low;
-}
 
 void flush_init(struct partition *partition, uint64_t flushed_index, uint64_t cut_index);
 void flush_done(struct partition *partition);

@@ -9,14 +9,10 @@
 #ifndef PAWL_NODE_REPLICA_QUARANTINE_H
 #define PAWL_NODE_REPLICA_QUARANTINE_H
 
+#include "node/replica/maintenance/types.h"
 #include "proto/base/bytes.h"
 
 struct partition;
-
-struct quarantine {
-    bool is_in_force;
-    char why[320];
-};
 
 /* found: what is wrong with the store, for people. */
 void quarantine_begin(struct partition *partition, struct bytes found);

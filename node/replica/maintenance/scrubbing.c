@@ -1,6 +1,7 @@
 #include "node/replica/maintenance/scrubbing.h"
 
 #include "node/replica/base/partition.h"
+#include "node/replica/maintenance/compacting.h"
 
 enum {
     PAUSE_US = 64 * 1000, /* between two pieces, later on */

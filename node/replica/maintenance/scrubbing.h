@@ -8,16 +8,9 @@
 #define PAWL_NODE_REPLICA_SCRUBBING_H
 
 #include "node/replica/io/jobs.h"
+#include "node/replica/maintenance/types.h"
 
 struct partition;
-
-struct scrubbing {
-    bool is_under_way;       /* a piece is */
-    bool is_in_round;        /* else the next piece is a first one */
-    uint64_t due_us;         /* when that is read */
-    uint64_t quick_until_us; /* at full speed */
-    uint64_t round_count;
-};
 
 void scrubbing_init(struct partition *partition);
 void scrubbing_due(struct partition *partition);

@@ -15,17 +15,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct partition;
+#include "node/replica/membership/types.h"
 
-struct fitness {
-    struct disk_watch {
-        uint64_t done_count; /* when it was looked at last */
-        uint64_t since_us;   /* nothing was finished */
-        bool is_still;
-    } log, store;
-    uint64_t looked_us;
-    bool is_drained;
-};
+struct partition;
 
 /* Once a turn. */
 void fitness_look(struct partition *partition);

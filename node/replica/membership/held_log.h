@@ -8,17 +8,9 @@
 
 #include <stdint.h>
 
+#include "node/replica/membership/types.h"
+
 struct partition;
-
-enum { HELD_LOGS_MAX = 4 };
-
-struct held_log {
-    struct {
-        uint64_t index; /* entries behind it are needed ... */
-        uint64_t until_us;
-        uint64_t bytes, measured_index; /* of these entries, up to here */
-    } at[HELD_LOGS_MAX];
-};
 
 /* Entries behind this one are kept for a while; it is kept itself now. */
 void held_log_keep(struct partition *partition, uint64_t index);

@@ -4,9 +4,6 @@
 
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
-#include "node/replica/consensus/role.h"
-#include "node/replica/consensus/window.h"
-#include "node/replica/maintenance/flush.h"
 #include "node/replica/membership/held_log.h"
 
 /* Who stays keeps what is known of it. */

@@ -9,30 +9,12 @@
 #define PAWL_NODE_REPLICA_MEMBERS_H
 
 #include "node/replica/membership/configuration.h"
+#include "node/replica/membership/types.h"
 #include "proto/base/limits.h"
 #include "proto/messages/client_messages.h"
 #include "proto/messages/peer_messages.h"
 
 struct partition;
-
-struct members {
-    struct member {
-        struct msg_member who;
-        bool is_heard;          /* else it has not said yet: */
-        uint64_t free_bytes;    /* of its disk, as it said last */
-        uint64_t flushed_index; /* its store has all up to here */
-        uint32_t level;         /* what its release understands, as it said last */
-        bool is_unfit;          /* it had better not lead, as it said last */
-    } at[MEMBERS_MAX];          /* this node included, of whom nothing is heard */
-    size_t count;
-    uint64_t stored_index_heard; /* the leader says that every member's store has all up to here */
-    struct held_configuration {
-        struct configuration is;
-        struct arena arena;           /* of its texts */
-    } latest, before;                 /* in force; and what the log may fall back to */
-    uint64_t change_count;            /* how often it was another one */
-    const struct configuration *next; /* that Raft is asked to take on just now; NULL: none */
-};
 
 struct replica_restored;
 

@@ -2,7 +2,6 @@
 
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
-#include "node/replica/consensus/role.h"
 #include "node/replica/membership/configuration.h"
 
 enum { WALL_HEARD_US_MAX = 10 * 1000 * 1000 };

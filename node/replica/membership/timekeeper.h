@@ -5,18 +5,10 @@
 #define PAWL_NODE_REPLICA_TIMEKEEPER_H
 
 #include "node/replica/membership/cluster_clock.h"
+#include "node/replica/membership/types.h"
 #include "proto/messages/peer_messages.h"
 
 struct partition;
-
-struct timekeeper {
-    struct cluster_clock clock;
-    uint64_t jump_us;                 /* how far it has jumped here; to be put on record */
-    uint64_t agreed_us, agreed_at_us; /* the time that a quorum's wall clocks agree on, 0: none;
-                                         and when that was, monotonic */
-    struct clock_watch watch;
-    uint64_t members_seen; /* see members.h: change_count */
-};
 
 /* stamp_us: the newest that the store knows. */
 void timekeeper_init(struct partition *partition, uint64_t stamp_us);

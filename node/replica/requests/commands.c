@@ -14,6 +14,8 @@
 #include "node/replica/io/loads.h"
 #include "node/replica/membership/members.h"
 #include "node/replica/membership/timekeeper.h"
+#include "node/replica/requests/computing.h"
+#include "node/replica/requests/feeds.h"
 #include "node/replica/requests/outcomes.h"
 #include "node/replica/requests/pressure.h"
 #include "node/replica/requests/timers.h"

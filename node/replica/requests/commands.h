@@ -12,16 +12,10 @@
 #define PAWL_NODE_REPLICA_COMMANDS_H
 
 #include "node/replica/io/waiting.h"
+#include "node/replica/requests/types.h"
 #include "raft/raft.h"
 
 struct partition;
-
-struct commands {
-    struct raft_entry *batch; /* decided in this turn, not proposed yet */
-    size_t batch_count, batch_capacity;
-    struct waiting_list waiting;
-    uint64_t decision_count, rejection_count;
-};
 
 void commands_init(struct partition *partition, uint64_t map_seed);
 void commands_done(struct partition *partition);

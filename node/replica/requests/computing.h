@@ -14,16 +14,9 @@
 
 #include "node/replica/io/jobs.h"
 #include "node/replica/io/waiting.h"
+#include "node/replica/requests/types.h"
 
 struct partition;
-
-struct computing {
-    LIST_OF(struct computing_line) lines; /* none is empty; the first of the first has its turn */
-    struct job *job;                      /* of that command; NULL: it has asked for nothing yet */
-    bool is_out;                          /* the job */
-    size_t waiting_count;
-    uint64_t count; /* of computations, ever */
-};
 
 /* It wakes when that is computed, or when its turn comes. PAWL_E_BUSY: too much waits, and its
  * client has to ask again. PAWL_E_NO_MEMORY. */

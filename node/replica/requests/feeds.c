@@ -1,6 +1,7 @@
 #include "node/replica/requests/feeds.h"
 
 #include "node/replica/base/partition.h"
+#include "node/replica/requests/reads.h"
 #include "node/store/place_hash.h"
 
 /* Between two looks at those that wait: what happens meanwhile is told in one answer. */

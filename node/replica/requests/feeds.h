@@ -10,12 +10,11 @@
 #define PAWL_NODE_REPLICA_FEEDS_H
 
 #include "node/replica/io/jobs.h"
+#include "node/replica/requests/types.h"
 #include "proto/base/list.h"
 
 struct partition;
 struct reading;
-
-enum { FEEDS_MAX = 16384, FEED_PLACES = 64 };
 
 /* What one of them follows, and for how long. */
 struct following {
@@ -23,20 +22,6 @@ struct following {
     uint32_t place;      /* of his namespace, in struct feeds; 0: all of them */
     uint64_t until_us;   /* 0: he has just come */
     uint64_t wake_index; /* an entry that tells of it; 0: none is known */
-};
-
-struct feeds {
-    LIST_OF(struct reading) ready;   /* to be answered, the oldest first */
-    LIST_OF(struct reading) waiting; /* for something to happen */
-    LIST_OF(struct reading) awake;   /* it has, or their time is up */
-    struct reading *asked;           /* the reader has his query; NULL: nobody's */
-    size_t count;                    /* all there are, wherever they are */
-    uint64_t due_us;                 /* nobody is answered before */
-    uint64_t look_us;                /* when those that wait are looked at; 0: nobody waits */
-    uint64_t unknown_index;          /* what entries tell up to here was not noted */
-    /* The newest entry that tells of a kind, [0]: of any, in the namespaces of a place, [0]: in all
-     * of them. */
-    uint64_t told[FEED_PLACES + 1][EV_COUNT];
 };
 
 /* One more has come, and one has gone. */

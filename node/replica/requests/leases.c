@@ -11,6 +11,7 @@
 #include "node/replica/sessions/attaching.h"
 #include "node/replica/sessions/handouts.h"
 #include "node/replica/sessions/heartbeats.h"
+#include "node/replica/sessions/registry.h"
 #include "node/replica/sessions/sessions.h"
 #include "node/replica/sessions/withdrawn.h"
 

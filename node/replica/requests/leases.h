@@ -7,14 +7,11 @@
 #ifndef PAWL_NODE_REPLICA_LEASES_H
 #define PAWL_NODE_REPLICA_LEASES_H
 
+#include "node/replica/requests/types.h"
 #include "node/replica/sessions/connections.h"
 #include "proto/base/bytes.h"
 
 struct partition;
-
-struct leases {
-    struct buffer cursor; /* recorded hand-outs from this key on are still to be found */
-};
 
 void leases_done(struct partition *partition);
 /* This node leads, in a new term. */

@@ -4,6 +4,7 @@
 #ifndef PAWL_NODE_REPLICA_OUTCOMES_H
 #define PAWL_NODE_REPLICA_OUTCOMES_H
 
+#include "node/replica/requests/types.h"
 #include "node/replica/sessions/connections.h"
 #include "workflow/engine.h"
 
@@ -30,15 +31,6 @@ struct outcome {
     struct id128 *closed; /* runs that ended */
     size_t closed_count;
     struct arena arena; /* of handouts, withdrawn and closed */
-};
-
-struct outcomes {
-    struct outcome_queue {
-        struct outcome *first, **last_next;
-    } decided,                  /* by index */
-        quiet;                  /* wrote nothing: by round */
-    struct outcome *free_first; /* for decisions to come */
-    size_t free_count;
 };
 
 /* What leaves of a decision when index is committed, and round (0: none) confirmed. NULL: no

@@ -1,6 +1,7 @@
 #include "node/replica/requests/pressure.h"
 
 #include "node/replica/base/partition.h"
+#include "node/replica/consensus/window.h"
 
 enum {
     UNCOMMITTED_BYTES_MAX = 16 << 20,

@@ -8,12 +8,10 @@
 #include "node/replica/base/id_map.h"
 #include "node/replica/io/jobs.h"
 #include "node/replica/requests/feeds.h"
+#include "node/replica/requests/types.h"
 #include "node/replica/sessions/connections.h"
 
 struct partition;
-
-/* No more queries than this are with the reader, and hold a window of their own, at once. */
-enum { QUERIES_AT_ONCE = 4, CLOSINGS_MAX = 4096 };
 
 /* A read until its round is confirmed; then, for RESULT, until its run has ended. */
 struct reading {
@@ -30,30 +28,6 @@ struct reading {
     struct job *found;          /* ... and what was found; or NULL */
     size_t body_bytes;
     uint8_t body[];
-};
-
-struct reading_queue {
-    struct reading *first, *last;
-};
-
-struct reads {
-    struct reading_queue readings;  /* for their round, oldest first */
-    struct reading_queue snapshots; /* for a flush, or for the reader */
-    struct reading_queue found;     /* for their command to be decided (forks.c) */
-    struct query_out {              /* that the reader has */
-        uint64_t token;             /* of its job */
-        struct reading *reading;    /* NULL: it was given up with the role */
-        uint64_t window_index; /* the job reads entries of the window behind this; UINT64_MAX: none
-                                */
-    } queries[QUERIES_AT_ONCE];
-    size_t query_count;
-    struct id_map watched_runs;   /* run -> the first RESULT that waits for its end */
-    size_t count, watching_count; /* watching ones are counted in both */
-    struct closing {
-        struct id128 run;
-        uint64_t index;
-    } * closings;         /* the last CLOSINGS_MAX runs that ended while this node led; a ring */
-    size_t closing_count; /* ever */
 };
 
 MUST_USE enum pawl_error reads_init(struct partition *partition, uint64_t map_seed);

@@ -16,20 +16,9 @@
 #define PAWL_NODE_REPLICA_TIMERS_H
 
 #include "node/replica/requests/timer_lines.h"
+#include "node/replica/requests/types.h"
 
 struct partition;
-
-struct timers {
-    struct timer_lines lines;
-    bool has_gathered;
-    struct timer_key gathered; /* the last row that gathering has passed */
-    struct timer_heap strays;  /* set before that since, and not in their lines yet */
-    struct timer_heap stuck;   /* they become strays ... */
-    uint64_t stuck_until_us;   /* ... then */
-    uint64_t stuck_count;      /* ever */
-    uint64_t slice_ends_us;    /* of the first line; 0: it begins with the next one that fires */
-    uint64_t gather_us;        /* when the next page is; 0: a slice after the next one that fires */
-};
 
 void timers_init(struct partition *partition, uint64_t map_seed);
 /* A new leader tries all of them. No memory is held then. */

@@ -5,12 +5,13 @@
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/base/rounds.h"
-#include "node/replica/consensus/role.h"
+#include "node/replica/base/tally.h"
 #include "node/replica/io/loads.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/handouts.h"
+#include "node/replica/sessions/registry.h"
 #include "node/replica/sessions/withdrawn.h"
 
 enum { SESSIONS_MAX = 4096 };

@@ -10,10 +10,7 @@
 #define PAWL_NODE_REPLICA_ATTACHING_H
 
 #include "node/replica/sessions/sessions.h"
-
-struct attaching {
-    size_t count; /* attaches that wait */
-};
+#include "node/replica/sessions/types.h"
 
 void attaching_take(struct partition *partition, const struct msg_attach *attach,
                     const struct client_connection *connection);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "node/replica/base/partition.h"
+#include "node/replica/base/tally.h"
 #include "proto/base/utf8.h"
 
 struct client_connection *connection_find(const struct replica *replica, uint64_t number)

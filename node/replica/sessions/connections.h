@@ -4,6 +4,7 @@
 #define PAWL_NODE_REPLICA_CONNECTIONS_H
 
 #include "node/replica/base/id_map.h"
+#include "node/replica/sessions/types.h"
 #include "proto/base/list.h"
 #include "proto/messages/client_messages.h"
 
@@ -31,21 +32,6 @@ struct client_connection {
     bool awaits_welcome; /* passed on, and the other node has not answered yet */
     LIST_OF(struct reading) watching; /* reads.c: its RESULTs of runs that have not ended */
     LIST_LINK(struct client_connection) link;
-};
-
-struct connections {
-    struct id_map map; /* by number */
-    LIST_OF(struct client_connection) all;
-    uint64_t
-        expelled_of; /* clients.c: all of them are known after so many changes of credentials */
-    uint64_t members_told; /* see replica_member_changes */
-};
-
-/* Who waits for an answer. */
-struct origin {
-    uint64_t connection;  /* 0: nobody, an internal command */
-    uint64_t correlation; /* of a timer: the number of its line (timers.h) */
-    uint64_t attachment;  /* under which it came */
 };
 
 void connections_init(struct replica *replica, uint64_t map_seed);

@@ -10,6 +10,7 @@
 #define PAWL_NODE_REPLICA_CREDENTIALS_H
 
 #include "node/replica/base/id_map.h"
+#include "node/replica/sessions/types.h"
 #include "proto/base/limits.h"
 #include "proto/base/list.h"
 #include "proto/messages/credential.h"
@@ -25,14 +26,6 @@ struct credential {
     uint64_t index; /* of the entry that wrote it */
     bool is_deleted;
     struct credential_row row;
-};
-
-struct credentials {
-    struct id_map map;                  /* of the committed ones, by half of their keys */
-    LIST_OF(struct credential) all;     /* the committed ones */
-    LIST_OF(struct credential) decided; /* by this leader, the newest first */
-    uint64_t change_count;              /* what was found before the last change may be void */
-    uint64_t expires_us;                /* the first does then, by the cluster's clock */
 };
 
 MUST_USE enum pawl_error credentials_init(struct partition *partition, uint64_t map_seed,

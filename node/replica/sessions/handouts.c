@@ -4,7 +4,6 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/base/rounds.h"
-#include "node/replica/consensus/role.h"
 #include "node/replica/io/loads.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/sessions/connections.h"

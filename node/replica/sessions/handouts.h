@@ -8,6 +8,7 @@
 
 #include "node/replica/base/fences.h"
 #include "node/replica/sessions/sessions.h"
+#include "node/replica/sessions/types.h"
 #include "node/store/memory/memory.h"
 #include "proto/base/list.h"
 #include "workflow/engine.h"
@@ -19,10 +20,6 @@ struct resend {
     struct msg_fence fence;
     uint64_t round;
     uint64_t load; /* token of the load it waits for; 0: none */
-};
-
-struct handouts {
-    LIST_OF(struct resend) resends;
 };
 
 /* Append the frame of a hand-out to out, as it is for its session's attachment of now; its bytes,

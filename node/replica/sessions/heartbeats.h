@@ -6,6 +6,7 @@
 #define PAWL_NODE_REPLICA_HEARTBEATS_H
 
 #include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/types.h"
 #include "proto/base/list.h"
 
 struct partition;
@@ -14,10 +15,6 @@ struct heartbeat {
     LIST_LINK(struct heartbeat) link;
     uint64_t connection, round;
     struct msg_heartbeat message;
-};
-
-struct heartbeats {
-    LIST_OF(struct heartbeat) waiting; /* oldest first */
 };
 
 void heartbeats_take(struct partition *partition, const struct msg_heartbeat *message,

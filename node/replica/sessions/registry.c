@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "node/replica/base/partition.h"
+#include "node/replica/membership/timekeeper.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 

@@ -10,6 +10,7 @@
 #define PAWL_NODE_REPLICA_REGISTRY_H
 
 #include "node/replica/sessions/sessions.h"
+#include "node/replica/sessions/types.h"
 #include "workflow/engine.h"
 
 struct partition;
@@ -19,12 +20,6 @@ struct past {
     LIST_LINK(struct past) link;
     struct past_worker worker; /* at_us: monotonic; its texts are behind */
     uint8_t texts[];
-};
-
-struct registry {
-    LIST_OF(struct past) past; /* newest first */
-    size_t past_count;
-    uint64_t since_us; /* monotonic: this node leads */
 };
 
 /* This node leads, in a new term. */

@@ -5,7 +5,6 @@
 
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
-#include "node/replica/consensus/role.h"
 
 uint64_t sessions_grace_us(const struct partition *partition)
 {

@@ -9,6 +9,7 @@
 #include "node/replica/base/fences.h"
 #include "node/replica/base/id_map.h"
 #include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/types.h"
 
 struct partition;
 
@@ -33,13 +34,6 @@ struct client_session {
         uint64_t since_us;  /* monotonic */
         bool is_leaving, is_drained;
     } worker; /* registry.c */
-};
-
-struct sessions {
-    LIST_OF(struct client_session) all; /* in the order of their appearance */
-    struct id_map map;
-    size_t count, lost_count;
-    uint64_t due_us; /* none expires before */
 };
 
 void sessions_init(struct partition *partition, uint64_t map_seed);

@@ -4,8 +4,6 @@
 
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
-#include "node/replica/consensus/role.h"
-#include "node/replica/consensus/window.h"
 #include "node/replica/sessions/connections.h"
 #include "proto/base/array.h"
 

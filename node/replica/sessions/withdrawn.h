@@ -11,11 +11,8 @@
 
 #include "node/replica/base/fences.h"
 #include "node/replica/sessions/sessions.h"
+#include "node/replica/sessions/types.h"
 #include "workflow/engine.h"
-
-struct withdrawn {
-    size_t count; /* of all sessions together */
-};
 
 /* A decision has ended it. */
 void withdrawn_keep(struct partition *partition, const struct decision_release *release);

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "node/replica/base/partition.h"
+#include "node/replica/requests/commands.h"
 #include "tests/node/replica/single.h"
 
 #define HEAD(space, name)                                                                          \

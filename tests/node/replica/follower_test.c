@@ -11,6 +11,7 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/membership/configuration.h"
+#include "node/replica/membership/fitness.h"
 #include "node/store/rows_map.h"
 #include "raft/raft.h"
 

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/replica/base/partition.h"
+#include "node/replica/membership/timekeeper.h"
 #include "tests/node/replica/single.h"
 
 static const char patient[] =

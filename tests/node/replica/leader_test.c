@@ -9,7 +9,10 @@
 #include <cmocka.h>
 
 #include "node/replica/base/partition.h"
+#include "node/replica/consensus/flows.h"
 #include "node/replica/consensus/pages.h"
+#include "node/replica/maintenance/comparing.h"
+#include "node/replica/membership/held_log.h"
 #include "node/store/rows_lost.h"
 #include "tests/node/replica/single.h"
 

@@ -9,6 +9,7 @@
 
 #include "node/replica/admin/metrics.h"
 #include "node/replica/base/partition.h"
+#include "node/replica/base/tally.h"
 
 static int make(void **state)
 {

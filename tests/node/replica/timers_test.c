@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/replica/base/partition.h"
+#include "node/replica/requests/timers.h"
 #include "tests/node/replica/single.h"
 
 #define HEAD(space, name)                                                                          \

@@ -1,0 +1,68 @@
+/* The state that partition.h embeds for membership changes and background jobs. */
+#ifndef PAWL_NODE_REPLICA_ADMIN_TYPES_H
+#define PAWL_NODE_REPLICA_ADMIN_TYPES_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "node/replica/sessions/types.h"
+#include "proto/base/arena.h"
+#include "proto/base/limits.h"
+
+enum { CHANGES_ASKED_MAX = 32 };
+
+struct changes {
+    struct change_asked {
+        struct origin origin; /* of a node that joins only the connection */
+        uint64_t node;        /* the new member's id; 0: a person asked */
+    } asked[CHANGES_ASKED_MAX];
+    size_t asked_count;
+};
+
+enum { TRANSFERS_ASKED_MAX = 32 };
+
+struct transfer {
+    struct transfer_asked {
+        struct origin origin;
+        bool is_drain;
+    } asked[TRANSFERS_ASKED_MAX];
+    size_t asked_count;
+    uint64_t
+        moved_us;   /* when one was begun last, or this node was handed the leadership; 0: never */
+    bool is_ending; /* this node is */
+};
+
+struct surveys {
+    LIST_OF(struct survey) open; /* oldest first */
+    size_t count;
+    uint64_t last_number;
+    uint64_t gone[MEMBERS_MAX]; /* members to whom no link leads; 0: nobody */
+};
+
+struct forgetting {
+    bool is_under_way;     /* the reader looks */
+    struct job *found;     /* it has; NULL: nothing is to be decided */
+    struct job *last;      /* what it found before; NULL: it has never looked */
+    struct buffer after;   /* where it goes on; empty: from the earliest due */
+    uint64_t due_us;       /* when it looks again */
+    uint64_t looked_index; /* the last entry when it last looked: earlier pieces are up to there */
+    uint64_t broken_count; /* runs that were passed over, at each try */
+};
+
+struct backlog {
+    bool is_under_way; /* the reader looks */
+    struct job *seen;  /* by it, last; NULL: nothing */
+    uint64_t due_us;   /* when it looks again */
+};
+
+struct batches {
+    bool is_under_way;  /* the reader looks */
+    struct job *found;  /* it has, and brought steps; NULL: there are none */
+    size_t taken_count; /* of them */
+    uint64_t due_us;    /* when it looks again, if it has found nothing */
+    uint64_t
+        wanted_index; /* it looks once the store has this entry: the last step is up to there */
+};
+
+#endif

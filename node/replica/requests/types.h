@@ -1,0 +1,102 @@
+/* The state that partition.h embeds for commands, reads and timers. */
+#ifndef PAWL_NODE_REPLICA_REQUESTS_TYPES_H
+#define PAWL_NODE_REPLICA_REQUESTS_TYPES_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "node/replica/base/id_map.h"
+#include "node/replica/io/waiting.h"
+#include "node/replica/requests/timer_lines.h"
+#include "proto/base/bytes.h"
+#include "proto/base/list.h"
+#include "raft/raft.h"
+#include "workflow/engine.h"
+
+struct reading;
+
+struct leases {
+    struct buffer cursor; /* recorded hand-outs from this key on are still to be found */
+};
+
+struct timers {
+    struct timer_lines lines;
+    bool has_gathered;
+    struct timer_key gathered; /* the last row that gathering has passed */
+    struct timer_heap strays;  /* set before that since, and not in their lines yet */
+    struct timer_heap stuck;   /* they become strays ... */
+    uint64_t stuck_until_us;   /* ... then */
+    uint64_t stuck_count;      /* ever */
+    uint64_t slice_ends_us;    /* of the first line; 0: it begins with the next one that fires */
+    uint64_t gather_us;        /* when the next page is; 0: a slice after the next one that fires */
+};
+
+struct commands {
+    struct raft_entry *batch; /* decided in this turn, not proposed yet */
+    size_t batch_count, batch_capacity;
+    struct waiting_list waiting;
+    uint64_t decision_count, rejection_count;
+};
+
+struct computing {
+    LIST_OF(struct computing_line) lines; /* none is empty; the first of the first has its turn */
+    struct job *job;                      /* of that command; NULL: it has asked for nothing yet */
+    bool is_out;                          /* the job */
+    size_t waiting_count;
+    uint64_t count; /* of computations, ever */
+};
+
+struct outcomes {
+    struct outcome_queue {
+        struct outcome *first, **last_next;
+    } decided,                  /* by index */
+        quiet;                  /* wrote nothing: by round */
+    struct outcome *free_first; /* for decisions to come */
+    size_t free_count;
+};
+
+struct reading_queue {
+    struct reading *first, *last;
+};
+
+/* No more queries than this are with the reader, and hold a window of their own, at once. */
+enum { QUERIES_AT_ONCE = 4, CLOSINGS_MAX = 4096 };
+
+struct reads {
+    struct reading_queue readings;  /* for their round, oldest first */
+    struct reading_queue snapshots; /* for a flush, or for the reader */
+    struct reading_queue found;     /* for their command to be decided (forks.c) */
+    struct query_out {              /* that the reader has */
+        uint64_t token;             /* of its job */
+        struct reading *reading;    /* NULL: it was given up with the role */
+        uint64_t window_index; /* the job reads entries of the window behind this; UINT64_MAX: none
+                                */
+    } queries[QUERIES_AT_ONCE];
+    size_t query_count;
+    struct id_map watched_runs;   /* run -> the first RESULT that waits for its end */
+    size_t count, watching_count; /* watching ones are counted in both */
+    struct closing {
+        struct id128 run;
+        uint64_t index;
+    } * closings;         /* the last CLOSINGS_MAX runs that ended while this node led; a ring */
+    size_t closing_count; /* ever */
+};
+
+enum { FEEDS_MAX = 16384, FEED_PLACES = 64 };
+
+struct feeds {
+    LIST_OF(struct reading) ready;   /* to be answered, the oldest first */
+    LIST_OF(struct reading) waiting; /* for something to happen */
+    LIST_OF(struct reading) awake;   /* it has, or their time is up */
+    struct reading *asked;           /* the reader has his query; NULL: nobody's */
+    size_t count;                    /* all there are, wherever they are */
+    uint64_t due_us;                 /* nobody is answered before */
+    uint64_t look_us;                /* when those that wait are looked at; 0: nobody waits */
+    uint64_t unknown_index;          /* what entries tell up to here was not noted */
+    /* The newest entry that tells of a kind, [0]: of any, in the namespaces of a place, [0]: in all
+     * of them. */
+    uint64_t told[FEED_PLACES + 1][EV_COUNT];
+};
+
+#endif

@@ -1,0 +1,70 @@
+/* The state that partition.h embeds for client connections and worker sessions. */
+#ifndef PAWL_NODE_REPLICA_SESSIONS_TYPES_H
+#define PAWL_NODE_REPLICA_SESSIONS_TYPES_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "node/replica/base/id_map.h"
+#include "node/store/memory/memory.h"
+#include "proto/base/limits.h"
+#include "proto/base/list.h"
+#include "proto/messages/client_messages.h"
+#include "proto/messages/credential.h"
+#include "proto/messages/rows.h"
+#include "workflow/engine.h"
+
+/* Who waits for an answer. */
+struct origin {
+    uint64_t connection;  /* 0: nobody, an internal command */
+    uint64_t correlation; /* of a timer: the number of its line (timers.h) */
+    uint64_t attachment;  /* under which it came */
+};
+
+struct credentials {
+    struct id_map map;                  /* of the committed ones, by half of their keys */
+    LIST_OF(struct credential) all;     /* the committed ones */
+    LIST_OF(struct credential) decided; /* by this leader, the newest first */
+    uint64_t change_count;              /* what was found before the last change may be void */
+    uint64_t expires_us;                /* the first does then, by the cluster's clock */
+};
+
+struct sessions {
+    LIST_OF(struct client_session) all; /* in the order of their appearance */
+    struct id_map map;
+    size_t count, lost_count;
+    uint64_t due_us; /* none expires before */
+};
+
+struct registry {
+    LIST_OF(struct past) past; /* newest first */
+    size_t past_count;
+    uint64_t since_us; /* monotonic: this node leads */
+};
+
+struct heartbeats {
+    LIST_OF(struct heartbeat) waiting; /* oldest first */
+};
+
+struct attaching {
+    size_t count; /* attaches that wait */
+};
+
+struct handouts {
+    LIST_OF(struct resend) resends;
+};
+
+struct withdrawn {
+    size_t count; /* of all sessions together */
+};
+
+struct connections {
+    struct id_map map; /* by number */
+    LIST_OF(struct client_connection) all;
+    uint64_t
+        expelled_of; /* clients.c: all of them are known after so many changes of credentials */
+    uint64_t members_told; /* see replica_member_changes */
+};
+
+#endif
