@@ -22,6 +22,18 @@ option(PAWL_FUZZ "Build the fuzz targets with libFuzzer (needs clang)" OFF)
 option(PAWL_MUTANTS "Compile the run-time mutants in; test builds only" OFF)
 option(PAWL_FAILPOINTS "Compile the failpoints in; test builds only" OFF)
 
+# Test builds link about 200 programs, which mold does several times faster.
+find_program(PAWL_MOLD mold)
+if(PAWL_MOLD AND PAWL_FAILPOINTS)
+  add_link_options(-fuse-ld=mold)
+endif()
+# Paths relative to the source tree let all clones share one cache.
+find_program(PAWL_CCACHE ccache)
+if(PAWL_CCACHE AND NOT CMAKE_C_COMPILER_LAUNCHER)
+  set(CMAKE_C_COMPILER_LAUNCHER
+    env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${PAWL_CCACHE})
+endif()
+
 add_compile_definitions(_GNU_SOURCE)
 add_compile_options(-Wall -Wextra -Wpedantic -Werror -Wshadow -Wconversion -Wstrict-prototypes
                     -Wmissing-prototypes -Wcast-qual -Wformat=2 -Wundef -Wvla -Wwrite-strings
@@ -79,18 +91,46 @@ function(pawl_test name)
   endif()
 endfunction()
 
-# pawl_fuzz(NAME SOURCES ... ROOMS ...): a libFuzzer program in fuzz builds, nothing otherwise.
+# pawl_mutants(FAMILY PROGRAM MUTANT...): the randomised test PROGRAM must kill each mutant.
+function(pawl_mutants family program)
+  if(PAWL_MUTANTS)
+    add_test(NAME ${family}_mutants
+      COMMAND ${PROJECT_SOURCE_DIR}/tests/mutants/kill.py ${family} $<TARGET_FILE:${program}>
+              ${ARGN})
+    set_tests_properties(${family}_mutants PROPERTIES LABELS search TIMEOUT 3600)
+  endif()
+endfunction()
+
+# pawl_failing_seeds(PROGRAM): one test for each line of arguments in failing_seeds.txt of the
+# current folder.
+function(pawl_failing_seeds program)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS failing_seeds.txt)
+  file(STRINGS failing_seeds.txt lines REGEX "^--")
+  foreach(line IN LISTS lines)
+    string(REGEX REPLACE " *#.*" "" line "${line}")
+    string(REGEX REPLACE "[- ]+" "_" suffix "${line}")
+    separate_arguments(line)
+    add_test(NAME ${program}${suffix} COMMAND ${program} ${line})
+  endforeach()
+endfunction()
+
+# pawl_fuzz(NAME SOURCES ... ROOMS ...): a libFuzzer program in fuzz builds. In other builds, a
+# test that replays the target's corpus.
 function(pawl_fuzz name)
   cmake_parse_arguments(FUZZ "" "" "SOURCES;ROOMS" ${ARGN})
+  add_executable(${name} ${FUZZ_SOURCES})
+  list(TRANSFORM FUZZ_ROOMS PREPEND pawl_)
+  target_link_libraries(${name} PRIVATE ${FUZZ_ROOMS})
   if(PAWL_FUZZ)
-    add_executable(${name} ${FUZZ_SOURCES})
-    list(TRANSFORM FUZZ_ROOMS PREPEND pawl_)
     target_compile_options(${name} PRIVATE -fsanitize=fuzzer)
     target_link_options(${name} PRIVATE -fsanitize=fuzzer)
-    target_link_libraries(${name} PRIVATE ${FUZZ_ROOMS})
-    if(NOT TARGET fuzz_targets)
-      add_custom_target(fuzz_targets)
-    endif()
-    add_dependencies(fuzz_targets ${name})
+  else()
+    target_link_libraries(${name} PRIVATE fuzz_replay)
+    add_test(NAME ${name} COMMAND ${name} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
+    set_tests_properties(${name} PROPERTIES LABELS corpus TIMEOUT 600)
   endif()
+  if(NOT TARGET fuzz_targets)
+    add_custom_target(fuzz_targets)
+  endif()
+  add_dependencies(fuzz_targets ${name})
 endfunction()

@@ -1,4 +1,6 @@
-# One program per decoder. They exist in fuzz builds only; scripts/test runs each for a short while.
+# One program per decoder. scripts/test replays its corpus, and scripts/hunt grows it.
+add_library(fuzz_replay STATIC replay.c)
+
 pawl_fuzz(value_fuzz SOURCES value_fuzz.c ROOMS proto)
 pawl_fuzz(json_fuzz SOURCES json_fuzz.c ROOMS proto)
 pawl_fuzz(yaml_fuzz SOURCES yaml_fuzz.c ROOMS proto)

@@ -27,17 +27,17 @@ pawl_test(raft_explore_test
           ROOMS raft ARGS ${explore_bounds} TIMEOUT 1800)
 pawl_test(raft_failover_test SOURCES failover_test.c host.c ROOMS raft TIMEOUT 300)
 
-# Each mutant must be found.
-if(PAWL_MUTANTS)
-  foreach(mutant commit-prior-term count-self-early late-sync-counts read-early read-round-reused
-          vote-unsynced vote-older-log vote-of-earlier-term stranger-ignored change-early
-          configuration-kept configuration-forgotten joint-half joint-left-early learner-counts
-          leaver-leads removed-campaigns resigned-campaigns transfer-proposes transfer-late
-          probe-waited-for window-bytes-kept window-lost uncommitted-kept configuration-cut)
-    add_test(NAME raft_mutant_${mutant} COMMAND raft_random_test --mutant ${mutant} --seeds 20000)
-    set_tests_properties(raft_mutant_${mutant} PROPERTIES TIMEOUT 300)
-  endforeach()
+set_tests_properties(raft_random_test raft_explore_test PROPERTIES LABELS random)
+pawl_failing_seeds(raft_random_test)
 
+pawl_mutants(raft raft_random_test
+  commit-prior-term count-self-early late-sync-counts read-early read-round-reused
+  vote-unsynced vote-older-log vote-of-earlier-term stranger-ignored change-early
+  configuration-kept configuration-forgotten joint-half joint-left-early learner-counts
+  leaver-leads removed-campaigns resigned-campaigns transfer-proposes transfer-late
+  probe-waited-for window-bytes-kept window-lost uncommitted-kept configuration-cut)
+
+if(PAWL_MUTANTS)
   # Those of elections and membership also by the shortest way to them.
   set(explored_elections commit-prior-term count-self-early late-sync-counts vote-unsynced
       vote-older-log vote-of-earlier-term)
@@ -52,7 +52,7 @@ if(PAWL_MUTANTS)
       add_test(NAME raft_explore_mutant_${mutant}
                COMMAND raft_explore_test ${scenario} --mutant ${mutant}
                        ${explored_${scenario}_bounds})
-      set_tests_properties(raft_explore_mutant_${mutant} PROPERTIES TIMEOUT 600)
+      set_tests_properties(raft_explore_mutant_${mutant} PROPERTIES LABELS search TIMEOUT 600)
     endforeach()
   endforeach()
 endif()

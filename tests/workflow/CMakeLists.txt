@@ -85,15 +85,11 @@ pawl_test(workflow_random_test SOURCES run/engine_random_test.c support/play.c s
   support_workflow ARGS --seeds ${random_seeds} TIMEOUT 120)
 add_test(NAME workflow_random_migrating_test
          COMMAND workflow_random_test --migrating --seeds ${random_seeds})
-set_tests_properties(workflow_random_migrating_test PROPERTIES TIMEOUT 120)
+set_tests_properties(workflow_random_test workflow_random_migrating_test PROPERTIES
+  LABELS random TIMEOUT 600)
+pawl_failing_seeds(workflow_random_test)
 
-# Each mutant must be found.
-if(PAWL_MUTANTS)
-  foreach(mutant fence-unchecked request-forgotten step-handed-out-twice undo-forward timer-early
-          attempt-forgotten undo-doubled loop-uncounted round-unnamed
-          paused-run-goes-on cancel-forgets-to-undo failure-uncounted event-repeated)
-    add_test(NAME workflow_mutant_${mutant}
-             COMMAND workflow_random_test --mutant ${mutant} --seeds 12000)
-    set_tests_properties(workflow_mutant_${mutant} PROPERTIES TIMEOUT 120)
-  endforeach()
-endif()
+pawl_mutants(workflow workflow_random_test
+  fence-unchecked request-forgotten step-handed-out-twice undo-forward timer-early
+  attempt-forgotten undo-doubled loop-uncounted round-unnamed
+  paused-run-goes-on cancel-forgets-to-undo failure-uncounted event-repeated)
