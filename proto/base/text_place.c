@@ -30,6 +30,8 @@ void text_place_tell(struct bytes text, size_t offset, struct pawl_diag *diag)
 struct bytes text_unmarked(struct bytes text)
 {
     const struct bytes mark = BYTES_LITERAL("\xef\xbb\xbf");
+    if (text.size == 0) /* its pointer may be NULL, on which libyaml aborts */
+        return BYTES_LITERAL("");
     return bytes_have_prefix(text, mark) ? bytes_of(text.data + mark.size, text.size - mark.size)
                                          : text;
 }

@@ -184,6 +184,16 @@ static void test_yaml_of_a_text_is_the_value_of_its_json(void **state)
     }
 }
 
+static void test_empty_text_without_a_pointer_is_null(void **state)
+{
+    struct buffer value = {0};
+    (void)state;
+    assert_int_equal(json_read(bytes_of(NULL, 0), NULL, &value, NULL), PAWL_E_INVALID);
+    assert_int_equal(yaml_read(bytes_of(NULL, 0), NULL, NULL, &value, NULL, NULL), PAWL_OK);
+    assert_true(bytes_equal(buffer_bytes(&value), value_null));
+    buffer_done(&value);
+}
+
 static const struct {
     const char *text;
     int line, column;
@@ -511,6 +521,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_yaml_of_a_text_is_the_value_of_its_json),
+        cmocka_unit_test(test_empty_text_without_a_pointer_is_null),
         cmocka_unit_test(test_yaml_read_of_anything_else_says_where_and_what),
         cmocka_unit_test(test_yaml_read_past_a_limit_is_a_limit),
         cmocka_unit_test(test_yaml_read_of_a_bomb_is_refused),
