@@ -1,0 +1,142 @@
+"""Run clang-tidy, ruff, shellcheck and mypy on every file added after EXEMPT_COMMIT.
+
+A file that existed at that commit is exempt, also after a move. mypy skips tests. Each tool must
+also reject a deliberately wrong file, so a broken configuration cannot pass unnoticed.
+"""
+import collections
+import concurrent.futures
+import hashlib
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+
+EXEMPT_COMMIT = "337e0ff2"
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+BUILD = ROOT / "build" / "sim"
+VENV = ROOT / "build" / "tools" / "venv" / "bin"
+
+Tool = collections.namedtuple("Tool", "command wrong_name wrong_text finding")
+TOOLS = {
+    "clang-tidy": Tool(
+        ["clang-tidy", "--quiet", f"--config-file={ROOT}/.clang-tidy", f"-p={BUILD}",
+         "--extra-arg-before=-xc", "--extra-arg=-w", f"--extra-arg=-I{ROOT}"],
+        "wrong.c", "int wrong(void)\n{\n    int *none = 0;\n    return *none;\n}\n",
+        "NullDereference"),
+    "ruff": Tool(
+        [VENV / "ruff", "check", "--quiet", "--no-cache", f"--config={ROOT}/ruff.toml"],
+        "wrong.py", "import os\n", "F401"),
+    "mypy": Tool(
+        [VENV / "mypy", "--strict", "--scripts-are-modules", f"--cache-dir={ROOT}/build/mypy"],
+        "wrong.py", "def untyped(value):\n    return value\n", "no-untyped-def"),
+    "shellcheck": Tool(
+        ["shellcheck", "--external-sources"], "wrong.sh", "#!/bin/sh\nrm $1\n", "SC2086"),
+}
+
+
+def git(*words):
+    result = subprocess.run(["git", "-c", "core.quotePath=off", *words], cwd=ROOT,
+                            capture_output=True, text=True, check=False)
+    if result.returncode != 0:
+        sys.exit(f"lint needs the git history back to {EXEMPT_COMMIT} (in a shallow clone, run "
+                 f"git fetch --unshallow): {result.stderr.strip()}")
+    return result.stdout
+
+
+def follow_moves(exempt, changes):
+    """Update the exempt paths by one commit's `--name-status` lines."""
+    rows = [line.split("\t") for line in changes.splitlines() if line]
+    deleted = {row[1] for row in rows if row[0] == "D"} & exempt
+    moved = {row[1]: row[2] for row in rows if row[0].startswith("R") and row[1] in exempt}
+    # Git does not recognise the move of a short file whose include paths changed with it.
+    names = {os.path.basename(path) for path in deleted}
+    added = {row[1] for row in rows if row[0] == "A" and os.path.basename(row[1]) in names}
+    return (exempt - deleted - set(moved)) | set(moved.values()) | added
+
+
+def new_files():
+    exempt = set(git("ls-tree", "-r", "--name-only", EXEMPT_COMMIT).splitlines())
+    options = ["--name-status", "-M", "-l0", "--diff-filter=ADR"]
+    history = git("log", "--reverse", "--first-parent", "--format=%x00", *options,
+                  f"{EXEMPT_COMMIT}..HEAD")
+    for changes in [*history.split("\0"), git("diff", *options, "HEAD")]:
+        exempt = follow_moves(exempt, changes)
+    paths = git("ls-files", "--cached", "--others", "--exclude-standard").splitlines()
+    return sorted(path for path in set(paths) - exempt
+                  if (ROOT / path).is_file() and "/corpus/" not in path)
+
+
+def tools_for(path):
+    first_line = (ROOT / path).read_bytes().partition(b"\n")[0]
+    interpreter = first_line if first_line.startswith(b"#!") else b""
+    if path.endswith((".c", ".h")):
+        return ["clang-tidy"]
+    if path.endswith(".py") or b"python" in interpreter:
+        return ["ruff"] if path.startswith("tests/") else ["ruff", "mypy"]
+    return ["shellcheck"] if path.endswith(".sh") or interpreter.endswith(b"sh") else []
+
+
+def run(tool, paths):
+    """Return the tool's findings; empty if there are none."""
+    try:
+        result = subprocess.run([*TOOLS[tool].command, *paths], cwd=ROOT, text=True, check=False,
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    except FileNotFoundError:
+        return f"{tool} is not installed: run scripts/install --tests\n"
+    return (result.stdout or f"{tool} failed\n") if result.returncode != 0 else ""
+
+
+def run_clang_tidy(path):
+    """Skip a file that has passed with the same text, project headers and configuration."""
+    texts, waiting = {}, [path, ".clang-tidy"]
+    while waiting:
+        name = waiting.pop()
+        if name not in texts and (ROOT / name).is_file():
+            texts[name] = (ROOT / name).read_text()
+            for header in re.findall(r'^#include "(.+)"', texts[name], re.M):
+                waiting += [header, os.path.join(os.path.dirname(name), header)]
+    digest = hashlib.sha256(repr((path, sorted(texts.items()))).encode()).hexdigest()
+    stamp = ROOT / "build" / "clang-tidy" / digest
+    findings = "" if stamp.exists() else run("clang-tidy", [path])
+    if not findings:
+        stamp.parent.mkdir(exist_ok=True)
+        stamp.touch()
+    return findings
+
+
+def check_can_fail(name):
+    tool = TOOLS[name]
+    with tempfile.TemporaryDirectory() as directory:
+        wrong = pathlib.Path(directory, tool.wrong_name)
+        wrong.write_text(tool.wrong_text)
+        findings = run(name, [wrong])
+    return "" if tool.finding in findings else f"{name} accepts a wrong file\n{findings}"
+
+
+def main():
+    paths = new_files()
+    if sys.argv[1:]:
+        named = {os.path.relpath(path, ROOT) for path in sys.argv[1:]}
+        for path in sorted(named):
+            if not (ROOT / path).is_file():
+                sys.exit(f"lint: {path} is not a file")
+        paths = [path for path in paths if path in named]
+    failed = False
+    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        for tool in TOOLS:
+            files = [path for path in paths if tool in tools_for(path)]
+            jobs = [] if sys.argv[1:] else [pool.submit(check_can_fail, tool)]
+            if tool == "clang-tidy":
+                jobs += [pool.submit(run_clang_tidy, path) for path in files]
+            elif files:
+                jobs.append(pool.submit(run, tool, files))
+            findings = "".join(job.result() for job in jobs)
+            print(f"{findings}{tool}: {len(files)} files, {'FAILED' if findings else 'clean'}")
+            failed = failed or bool(findings)
+    return int(failed)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
