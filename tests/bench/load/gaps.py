@@ -1,11 +1,11 @@
 """Not a test: how long nothing is acknowledged while a cluster grows from one node to three and to
 five, and shrinks to three, beside the same load without changes.
 
-    python3 tests/process/gaps.py [--seconds 20]
+    /usr/bin/python3 -m pytest tests/bench/load/gaps.py -s --build build/release [--seconds 20]
 """
 import time
 
-from cluster import main, wait_until
+from cluster import wait_until
 from shop import Shop
 
 
@@ -77,6 +77,3 @@ def case_gaps(test):
                   f'after {at_s:.1f} s')
     shop.orders.end()
     test.check('every order ended', shop.feed.wait(180) == 0, shop.feed.log())
-
-
-main([case_gaps])

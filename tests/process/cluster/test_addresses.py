@@ -4,9 +4,11 @@ import os
 import socket
 import threading
 
-from cluster import free_ports, main, wait_until
+import pytest
 
-HOLD = os.path.join(os.path.dirname(__file__), 'hold.yaml')
+from cluster import SUPPORT, free_ports, wait_until
+
+HOLD = os.path.join(SUPPORT, 'hold.yaml')
 
 
 def _pass_on(source, target):
@@ -59,6 +61,8 @@ def _start(test, workflow, **where):
 
 def case_relayed(test):
     """Nodes listen at all addresses of their machines, and are reached through relays alone."""
+    if not test.is_isolated:
+        pytest.skip('needs the permission to create namespaces')
     cluster = test.cluster(3)
     relays = []
     for node in cluster.nodes:
@@ -80,7 +84,7 @@ def case_relayed(test):
     _start(test, 'after-a-kill', nodes=cluster.addresses)
     killed.start()
     cluster.wait_level()
-    test.check('a killed leader is followed by another, and comes back', True)
+    test.note('a killed leader is followed by another, and comes back')
 
 
 def _name(node):
@@ -102,9 +106,8 @@ def _listen_at(node, host):
 def case_renamed(test):
     """One node after the other goes to another machine, and its name with it; nobody else is told,
     nor restarted."""
-    if os.geteuid() != 0:
-        print('skipped: only root can give nodes names of their own', flush=True)
-        return
+    if not test.is_isolated:
+        pytest.skip('needs the permission to create namespaces')
     cluster, places = test.cluster(3), {}
     _hosts(test, cluster, places)
     for node in cluster.nodes:
@@ -125,7 +128,7 @@ def case_renamed(test):
         _start(test, f'moved-{node.name}', at=node)
         wait_until('all to be heard', lambda: all(
             member['lastHeardMs'] < 5000 for member in cluster.leader().status()['members']))
-        test.check(f'{node.name} is found where its name leads now', True)
+        test.note(f'{node.name} is found where its name leads now')
 
 
 def case_status_by_one_address(test):
@@ -162,7 +165,3 @@ def case_status_by_one_address(test):
     paused.resume()
     test.check('so is who says nothing',
                [node['name'] for node in told['nodes'] if not node['up']] == [paused.name], told)
-
-
-if __name__ == '__main__':
-    main([case_relayed, case_renamed, case_status_by_one_address])

@@ -5,7 +5,9 @@ import socket
 import struct
 import time
 
-from cluster import Cluster, copy_directory, main, wait_until
+import pytest
+
+from cluster import SUPPORT, Cluster, copy_directory, wait_until
 from stranger import Gone, Stranger
 
 
@@ -20,7 +22,7 @@ def case_init(test):
     def is_told(outcome):
         return outcome.code == 5 and 'PAWL_NOT_BOOTSTRAPPED' in outcome.err
 
-    early = test.pawl_soon(is_told, '-o', 'json', 'wf', 'ls', at=cluster.nodes[0])
+    early = test.pawl_expiring('-o', 'json', 'wf', 'ls', at=cluster.nodes[0])
     test.check('a request before init is told to try again', is_told(early), early)
     met = test.pawl('--timeout', '1s', 'wf', 'ls')
     test.check('and at the ports nobody is met', met.code == 5, met)
@@ -38,7 +40,7 @@ def case_init(test):
         node.stop()
         node.start(wait=False)
     cluster.leader()
-    test.check('the cluster comes back from its directories', True)
+    test.note('the cluster comes back from its directories')
 
 
 def _known_leader(cluster):
@@ -87,6 +89,7 @@ def _send(address, data):
             pass
 
 
+@pytest.mark.random
 def case_strangers(test):
     """Bytes from whoever finds the ports, and where frames are read without a seal."""
     cluster = test.cluster(3).form()
@@ -121,7 +124,7 @@ def case_quorum_lost(test):
                       lambda: '1 of 3 nodes answers, 2 are needed' in last.status().get(
         'waitingFor', '') and last.status()['waitingFor'])
     test.check('the status says that the quorum is lost', 'quorum' in text, text)
-    asked = test.pawl_soon(lambda outcome: '1 of 3 nodes' in outcome.err, 'wf', 'ls')
+    asked = test.pawl_expiring('wf', 'ls')
     test.check('so does any command',
                asked.code == 5 and '1 of 3 nodes answers, 2 are needed' in asked.err, asked)
     first.start()
@@ -129,6 +132,7 @@ def case_quorum_lost(test):
                     lambda: 'waitingFor' not in cluster.leader().status())
 
 
+@pytest.mark.quick
 def case_one_node(test):
     cluster = test.cluster(1).form()
     test.check('a cluster of one is its own quorum', cluster.leader() is cluster.nodes[0])
@@ -137,6 +141,7 @@ def case_one_node(test):
     test.check('and leads again after a kill', cluster.leader() is cluster.nodes[0])
 
 
+@pytest.mark.quick
 def case_data_directory(test):
     cluster = test.cluster(1).form()
     node = cluster.nodes[0]
@@ -162,7 +167,8 @@ def case_data_directory(test):
         known = test.pawl('cluster', command, '--help')
         test.check(f'what --help says to run next exists: {command}',
                    f'pawl cluster {command}' in said.log() and known.code == 0, said.log())
-    nowhere = test.spawn('nowhere', [test.pawld, '--data', test.path('missing', 'deeper')])
+    nowhere = test.spawn('nowhere', [test.pawld, '--data', test.path('missing', 'deeper'), '--peer',
+                                     test.unused_address(), '--client', test.unused_address()])
     test.check('a directory that cannot be made is an error',
                nowhere.wait() == 1 and 'PAWL_IO' in nowhere.log(), nowhere.log())
 
@@ -179,7 +185,7 @@ def case_other_cluster(test):
     gone.peer, gone.client = impostor.peer, impostor.client
     cluster.connect()
     cluster.form()
-    test.pawl_ok('def', 'deploy', os.path.join(os.path.dirname(__file__), 'hold.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
     members = [node for node in cluster.nodes if node is not gone]
     known = ','.join(node.client for node in members)
     gone.stop()
@@ -198,7 +204,7 @@ def case_other_cluster(test):
     gone.start()
     other.start()
     cluster.wait_level()
-    test.check('the member is taken back', True)
+    test.note('the member is taken back')
     gone.stop()
     node = gone
     with open(impostor.path('identity.json')) as file:
@@ -220,7 +226,3 @@ def case_who_was_there_before(test):
     wait_until('it to wait', lambda: 'not serving a yet' in worker.log())
     test.pawl_ok('cluster', 'init', '--voters', 1, at=node)
     test.check_soon('it serves once there is a cluster', lambda: 'serving a in' in worker.log())
-
-
-main([case_who_was_there_before, case_init, case_init_cut_short, case_strangers,
-      case_quorum_lost, case_one_node, case_data_directory, case_other_cluster])

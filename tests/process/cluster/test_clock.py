@@ -2,7 +2,7 @@
 leads."""
 import time
 
-from cluster import main, wait_until
+from cluster import wait_until
 
 WAIT_S = 6  # longer than all that is done meanwhile
 DOWN_S = 4
@@ -53,6 +53,3 @@ def case_lead_after_a_while_away(test):
     test.check('the wait lasted as long as it says', lasted >= WAIT_S, f'{lasted:.3f} s')
     test.check('nobody was told to set a clock',
                all('clock of this node' not in node.log() for node in cluster.nodes))
-
-
-main([case_lead_after_a_while_away])

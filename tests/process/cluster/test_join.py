@@ -5,9 +5,9 @@ import os
 import shutil
 import time
 
-from cluster import Failed, main, wait_until
+from cluster import SUPPORT, Failed, wait_until
 
-HOLD = os.path.join(os.path.dirname(__file__), 'hold.yaml')
+HOLD = os.path.join(SUPPORT, 'hold.yaml')
 
 
 def _report(test, node):
@@ -94,7 +94,8 @@ def case_refusals(test):
                and 'WRONG_CLUSTER' in other.err and 'empty data directory' in other.err, other)
     token = first.token()
     for who, address in (('one without a cluster', early.client), ('itself', third.client),
-                         ('one of another cluster', second.client), ('nobody', '127.0.0.1:1')):
+                         ('one of another cluster', second.client),
+                         ('nobody', test.unused_address())):
         outcome = test.pawl('cluster', 'join', _at(token, address), at=third)
         test.check(f'a node that asks {who} does not join, and says where it has asked',
                    outcome.code == 5 and address in outcome.err, outcome)
@@ -220,7 +221,3 @@ def case_down_together(test):
     for node in down:
         wait_until(f'{node.name} to follow the new ones',
                    lambda: len(_voters(test, node)) == 5 and node.status()['role'] == 'follower')
-
-
-main([case_three_join, case_refusals, case_join_cut_short, case_grow_and_shrink, case_replaced,
-      case_down_together])

@@ -3,9 +3,11 @@ one vote."""
 import os
 import shutil
 
-from cluster import Node, copy_directory, free_ports, main, wait_until
+import pytest
 
-HOLD = os.path.join(os.path.dirname(__file__), 'hold.yaml')
+from cluster import SUPPORT, Node, copy_directory, free_ports, wait_until
+
+HOLD = os.path.join(SUPPORT, 'hold.yaml')
 
 
 def _begin(test):
@@ -38,7 +40,7 @@ def _check_moved(test, cluster, what):
         wait_until(f'{node.name} to know where all are', lambda: _knows(node, cluster))
     cluster.wait_level()
     _start(test, cluster, what)
-    test.check(f'{what}: all vote, and know where the others are', True)
+    test.note(f'{what}: all vote, and know where the others are')
 
 
 def case_moved(test):
@@ -114,6 +116,7 @@ def case_copies(test):
     _ends(test, original, 'who comes back after another has taken its place')
 
 
+@pytest.mark.quick
 def case_copy_of_the_only_node(test):
     cluster = test.cluster(1).form()
     original = cluster.nodes[0]
@@ -126,8 +129,4 @@ def case_copy_of_the_only_node(test):
     original.stop()
     copy.start()
     wait_until('it to lead where the original is gone', lambda: copy.status()['role'] == 'leader')
-    test.check('alone it moves', True)
-
-
-if __name__ == '__main__':
-    main([case_moved, case_moved_while_one_is_down, case_copies, case_copy_of_the_only_node])
+    test.note('alone it moves')

@@ -1,9 +1,7 @@
 """A shop over networks that are slow, lose, cut one way, flap and swallow: a leader that is heard
 goes on to lead, and a node whose only fault is its link catches up."""
-import os
-import sys
+import pytest
 
-from cluster import main
 from network import BAD, BLACK_HOLE, CUT, FLAPPING, TEST, machines
 from shop import Shop
 
@@ -14,6 +12,8 @@ class Troubled:
     """A shop on three machines. One trouble of its links follows the other."""
 
     def __init__(self, test):
+        if not test.is_isolated:
+            pytest.skip('needs the permission to create namespaces')
         self.test = test
         self.network, self.cluster = machines(test, 3)
         self.cluster.form()
@@ -54,8 +54,7 @@ class Troubled:
         self.network.heal()
         self.shop.finish()
         self.cluster.wait_level()
-        self.test.check('every node is level again', True)
-        self.network.close()
+        self.test.note('every node is level again')
 
 
 def case_slow_links(test):
@@ -88,9 +87,3 @@ def case_cuts(test):
         for node in (shop.leader, shop.follower):
             shop.check_catches_up(node)
     shop.finish()
-
-
-if os.geteuid() != 0:
-    print('skipped: only root can make machines', flush=True)
-    sys.exit(0)
-main([case_slow_links, case_cuts])

@@ -4,7 +4,9 @@ import fcntl
 import os
 import time
 
-from cluster import main, wait_until
+import pytest
+
+from cluster import wait_until
 from shop import Shop
 
 
@@ -13,6 +15,8 @@ def _open_shop(test, open_max=30, delay_ms=20, nodes=3):
     return cluster, Shop(test, cluster, open_max, delay_ms).open().start_feed()
 
 
+@pytest.mark.quick
+@pytest.mark.tsan
 def case_kill_the_leader(test):
     cluster, shop = _open_shop(test)
     shop.wait_ended(30)
@@ -27,7 +31,7 @@ def case_kill_the_leader(test):
     second.start()
     shop.finish()
     cluster.wait_level()
-    test.check('every node is level again', True)
+    test.note('every node is level again')
 
 
 def case_kill_a_follower(test):
@@ -41,7 +45,7 @@ def case_kill_a_follower(test):
     test.check('orders were open at the kills', all(kill[3] > 0 for kill in shop.kills))
     shop.finish()
     cluster.wait_level()
-    test.check('every node is level again', True)
+    test.note('every node is level again')
 
 
 def case_kill_all_at_once(test):
@@ -56,7 +60,7 @@ def case_kill_all_at_once(test):
     test.check('orders were open at the kills', all(kill[3] > 0 for kill in shop.kills))
     shop.finish()
     cluster.wait_level()
-    test.check('every node is level again', True)
+    test.note('every node is level again')
 
 
 def case_kill_two_of_five(test):
@@ -72,7 +76,7 @@ def case_kill_two_of_five(test):
     follower.start()
     shop.finish()
     cluster.wait_level()
-    test.check('every node is level again', True)
+    test.note('every node is level again')
 
 
 def case_pause_the_leader(test):
@@ -94,7 +98,7 @@ def case_pause_the_leader(test):
     test.check('another node led during the pause', new is not old)
     shop.finish()
     cluster.wait_level()
-    test.check('every node is level again', True)
+    test.note('every node is level again')
 
 
 def _stop_reading(test, node):
@@ -186,6 +190,7 @@ def _kill_and_cut_the_log(test, cluster, shop):
     wait_until('the vote to be back', lambda: not node.status()['voteWithheld'])
 
 
+@pytest.mark.random
 def case_random_faults(test):
     cluster, shop = _open_shop(test, open_max=20, delay_ms=30)
     faults = {_kill_and_start: 6, _kill_two: 2, _kill_all: 1, _pause_and_resume: 4,
@@ -201,8 +206,4 @@ def case_random_faults(test):
     test.check('there were faults', count > 0)
     shop.finish(deadline_s=240)
     cluster.wait_level()
-    test.check('every node is level again', True)
-
-
-main([case_kill_the_leader, case_kill_a_follower, case_kill_all_at_once, case_kill_two_of_five,
-      case_pause_the_leader, case_nobody_reads_the_log, case_random_faults])
+    test.note('every node is level again')

@@ -2,9 +2,8 @@
 import os
 import re
 
-from cluster import main, wait_until
+from cluster import SUPPORT, wait_until
 
-HERE = os.path.dirname(os.path.abspath(__file__))
 STEPS = 4
 
 
@@ -13,7 +12,7 @@ def _open(test, count=3):
     cluster = test.cluster(count).form()
     wait_until('all to have looked through their stores',
                lambda: all(node.status()['scrubs'] > 0 for node in cluster.nodes))
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'once.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'once.yaml'))
     return cluster
 
 
@@ -144,6 +143,3 @@ def case_remove_the_leader(test):
     test.check('and another one leads', cluster.leader() not in (leader, other))
     wait_until('it to know that it has left',
                lambda: 'has left the cluster' in leader.status().get('stoppedBecause', ''))
-
-
-main([case_asked_for, case_rolling_restart, case_drain, case_drain_all, case_remove_the_leader])

@@ -2,11 +2,15 @@
 while. One from before nodes had keys becomes it by way of a backup."""
 import os
 
-from cluster import ROOT, Failed, Node, main, wait_until
+import pytest
+
+from cluster import ROOT, SUPPORT, Failed, Node, wait_until
 from earlier import KEYLESS, PROGRAMS, Earlier, level_of
 from shop import SERVICES, Shop
 
-HOLD = os.path.join(os.path.dirname(__file__), 'hold.yaml')
+HOLD = os.path.join(SUPPORT, 'hold.yaml')
+
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(1500)]  # the first case builds old commits
 
 
 class Release:
@@ -78,7 +82,7 @@ def case_node_by_node(test):
             shop.wait_more(20)
     shop.finish()
     cluster.wait_level()
-    test.check('every node is level again', True)
+    test.note('every node is level again')
 
 
 def case_services_of_both(test):
@@ -140,7 +144,7 @@ def case_there_and_back(test):
     else:
         _restart_with(third, old)
     cluster.wait_level()
-    test.check('no harm was done', True)
+    test.note('no harm was done')
 
 
 def _let_lead(test, cluster, nodes):
@@ -178,7 +182,7 @@ def case_half_way(test):
                 _use_everything(test, f'{count}-{leader.name}-{commands.name}',
                                 [cluster.nodes[0], cluster.nodes[2]])  # one of each release
         new.use(test)
-        test.check(f'{count} of 3 are upgraded, and every command works, whoever leads', True)
+        test.note(f'{count} of 3 are upgraded, and every command works, whoever leads')
 
 
 def _leave_held(test, node):
@@ -222,7 +226,3 @@ def case_from_before_there_were_keys(test):
     for words in (('wf', 'result', 'held'), ('wf', 'start', 'hold', '--wait')):
         test.pawl_ok(*words, namespace='shop')
     test.check('what waited there ends here, and more is taken on', worker.is_running())
-
-
-main([case_from_before_there_were_keys, case_node_by_node, case_services_of_both,
-      case_there_and_back, case_half_way])

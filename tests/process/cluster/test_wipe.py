@@ -4,7 +4,9 @@ takes part in that is killed at any moment of it."""
 import shutil
 import time
 
-from cluster import Failed, main, wait_until
+import pytest
+
+from cluster import Failed, wait_until
 from shop import Shop
 
 WIPES = 24
@@ -52,6 +54,7 @@ def _kill_at_random(test, cluster, shop, newcomer):
         node.start(wait=False)
 
 
+@pytest.mark.random
 def case_wiped_again_and_again(test):
     cluster = test.cluster(3).form()
     shop = Shop(test, cluster, open_max=30, delay_ms=20).open().start_feed()
@@ -68,7 +71,4 @@ def case_wiped_again_and_again(test):
     wait_until('all to vote', lambda: _survives(test), deadline_s=120)
     shop.finish()
     cluster.wait_level()
-    test.check('every node is level again', True)
-
-
-main([case_wiped_again_and_again])
+    test.note('every node is level again')

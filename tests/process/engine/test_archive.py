@@ -4,7 +4,7 @@ import os
 import signal
 import subprocess
 
-from cluster import main, wait_until
+from cluster import wait_until
 
 FLOW = '''
 document: { dsl: '1.0.3', namespace: shop, name: NAME, version: '1.0.0' }
@@ -165,6 +165,3 @@ def case_what_is_still_needed(test):
     late = test.pawl_ok('archive', folder, *OLD, '--definition', 'part', namespace='shop')
     test.check('it goes once nobody needs it', '1 workflows archived, 1 deleted' in late.out
                and len(_lines(folder)) == 1, late)
-
-
-main([case_what_is_written, case_what_is_still_needed, case_killed_at_any_moment])

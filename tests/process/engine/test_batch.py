@@ -4,7 +4,7 @@ import json
 import os
 import time
 
-from cluster import main, wait_until
+from cluster import wait_until
 
 RUNS, RATE = 600, 100
 
@@ -57,6 +57,3 @@ def case_many_are_cancelled_while_the_leader_dies(test):
     asked = _asked(test)
     test.check('each was asked once', len(asked) == len(set(asked)) == RUNS, len(asked))
     test.note(f'{RUNS} in {passed_s:.1f} s, over the death of a leader')
-
-
-main([case_many_are_cancelled_while_the_leader_dies])

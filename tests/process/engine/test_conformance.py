@@ -1,7 +1,8 @@
 """Scenarios in Gherkin, as the language's conformance kit has them, played with a node and its
 connector. PAWL_FEATURES names their directory (default: tests/conformance).
 
-Services are asked over the network in them. The hosts in STANDS_FOR are our own web server here.
+Services are asked over the network in them. The hosts in STANDS_FOR are our own web server here;
+the private network of the case keeps all others out of reach.
 """
 import json
 import os
@@ -10,12 +11,12 @@ import re
 import textwrap
 import urllib.parse
 
+import pytest
 import yaml
 
-from cluster import Failed, main
+from cluster import ROOT, Failed
 from stub import Stub, basic
 
-HERE = pathlib.Path(__file__).resolve().parent
 STANDS_FOR = r'https://(pets\.example\.com|petstore\.swagger\.io|httpbin\.org)(?=/)'
 PETS = {'1': {'id': 1, 'name': 'Rex', 'status': 'available'},
         '2': {'id': 2, 'name': 'Tom', 'status': 'sold'}}
@@ -177,11 +178,13 @@ def play(run, steps):
 
 
 def case_features(test):
+    if 'PAWL_FEATURES' in os.environ and not test.is_isolated:
+        pytest.skip('outside scenarios may call any host: they need a private network namespace')
     stub = Stub({})
     stub.answers = Services()
     test.cluster(1).form()
     test.spawn('connector', test.words('connect', 'http', 'openapi', '--allow', 'private'))
-    folder = pathlib.Path(os.environ.get('PAWL_FEATURES', HERE.parent / 'conformance'))
+    folder = pathlib.Path(os.environ.get('PAWL_FEATURES', f'{ROOT}/tests/conformance'))
     failed, count = [], 0
     for path in sorted(folder.rglob('*.feature')):
         for name, steps in scenarios_of(path):
@@ -194,7 +197,3 @@ def case_features(test):
                 print(f'FAILED {path.name}: {name}: {error}', flush=True)
     stub.close()
     test.check(f'{count} scenarios', count > 0 and not failed, f'{len(failed)} of them failed')
-
-
-if __name__ == '__main__':
-    main([case_features])

@@ -10,7 +10,9 @@ import subprocess
 import threading
 import time
 
-from cluster import main, wait_until
+import pytest
+
+from cluster import wait_until
 from stub import Stub, basic, is_digest
 
 PETS = {1: {'id': 1, 'name': 'Rex', 'status': 'available'}, 2: {'id': 2, 'name': 'Tom',
@@ -126,6 +128,7 @@ def case_conformance(test):
     test.check('and goes on when it has another one', missed['status'] == 404, missed)
 
 
+@pytest.mark.quick
 def case_requests(test):
     shop = Shop(test, {
         '/echo': lambda asked: (200, {}, {'method': asked.method, 'query': asked.query,
@@ -341,7 +344,7 @@ def case_hostile(test):
     test.check('half an answer is none', half['type'].endswith('communication'), half)
     wrong = shop.error([{'get': _get(at('/json'))}])
     test.check('nor is half of JSON', 'no JSON' in wrong['detail'], wrong)
-    nobody = shop.error([{'get': _get('http://127.0.0.1:1/')}])
+    nobody = shop.error([{'get': _get(f'http://{test.unused_address()}/')}])
     test.check('nobody is there', nobody['type'].endswith('communication'), nobody)
     patient = {'retry': {'delay': 'PT0.01S', 'limit': {'attempt': {'count': 3}}}}
     shop.result([{'wait': {'try': [{'get': _get(at('/busy'))}], 'catch': patient}}])
@@ -512,7 +515,7 @@ def case_openapi(test):
 
 def case_nobody_connects(test):
     test.cluster(1).form()
-    for kind, task in (('http', _get('https://example.com')), ('shell', {'run': {'shell': {
+    for kind, task in (('http', _get('https://shop.invalid')), ('shell', {'run': {'shell': {
             'command': 'ls'}}})):
         path = test.write(f'{kind}.json', json.dumps({
             'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': kind, 'version': '1.0.0'},
@@ -572,9 +575,3 @@ def case_functions_from_elsewhere(test):
     shown = test.pawl_ok('-o', 'json', 'def', 'show', 'far').out
     test.check('and is kept with where it came from',
                at('/pet.yaml') in shown and 'sha256' in shown, shown)
-
-
-main([case_conformance, case_functions_from_elsewhere, case_requests, case_secrets,
-      case_authentication, case_certificates, case_redirects, case_hostile, case_inside_is_closed,
-      case_killed_in_the_middle, case_under_faults, case_programs, case_containers, case_openapi,
-      case_nobody_connects])

@@ -2,9 +2,9 @@
 import os
 import uuid
 
-from cluster import main, wait_until
+import pytest
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+from cluster import SUPPORT, wait_until
 
 
 def _worker(test, kind, script='cat >/dev/null; echo {}'):
@@ -24,7 +24,7 @@ def _lines(path):
 
 def _shop(test):
     cluster = test.cluster(3).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'saga.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'saga.yaml'))
     notes = {kind: _worker(test, kind)[1]
              for kind in ('room.book', 'car.book', 'room.cancel', 'car.cancel')}
     return cluster, notes
@@ -48,6 +48,7 @@ def _waits_for_approval(test, name):
                lambda: _shown(test, name)['position'] == '/do/2/approve')
 
 
+@pytest.mark.quick
 def case_cancel_while_the_leader_dies(test):
     cluster, notes = _shop(test)
     _start(test, 'trip')
@@ -126,7 +127,7 @@ def case_skip_a_workflow_that_it_runs(test):
 
 def case_retry_what_has_failed(test):
     cluster, notes = _shop(test)
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'mended.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'mended.yaml'))
     mended = test.path('mended')
     _, approved = _worker(test, 'trip.approve', f'test -e {mended} && echo {{}}')
     for name in ('trip', 'tour'):
@@ -173,7 +174,3 @@ def case_set_and_move(test):
                and _shown(test, 'trip')['status'] == 'faulted')
     test.check('what was before is not done again', _lines(notes['room.book']) == ['trip']
                and len(_lines(approved)) == 2, notes)
-
-
-main([case_cancel_while_the_leader_dies, case_pause_and_resume, case_skip_what_nobody_does,
-      case_skip_a_workflow_that_it_runs, case_retry_what_has_failed, case_set_and_move])

@@ -2,7 +2,7 @@
 clusters, and honest about what is missing."""
 import json
 
-from cluster import main
+import pytest
 
 FLOW = '''
 document: { dsl: '1.0.3', namespace: NAMESPACE, name: NAME, version: '1.0.0' }
@@ -118,6 +118,7 @@ def case_what_is_missing(test):
                _ask(test, '--after', place, namespace='lab')[-1]['missingUpTo'] is None)
 
 
+@pytest.mark.quick
 def case_a_restored_cluster(test):
     cluster = _open(test, 1)
     _start(test, 'order', 'before')
@@ -138,7 +139,3 @@ def case_a_restored_cluster(test):
                    {event['workflowId'] for event in _events(lines)} == {'after'}, lines)
         test.check('and says what has not happened', (lines[-1]['setBackTo'] is not None) ==
                    is_set_back, lines)
-
-
-main([case_what_is_followed, case_followed_over_failovers, case_what_is_missing,
-      case_a_restored_cluster])

@@ -2,8 +2,6 @@
 import json
 import signal
 
-from cluster import main
-
 WAITS = '''
 document: { dsl: '1.0.3', namespace: shop, name: waits, version: '1.0.0' }
 do:
@@ -84,6 +82,3 @@ def case_what_ends_otherwise(test):
     test.check('however it ends, following it went well', lasting.wait() == 0, lasting.log())
     rows = test.pawl_ok('wf', 'history', 'four', namespace='shop').out.splitlines()
     test.check('the table has one head', lasting.log().splitlines() == rows, lasting.log())
-
-
-main([case_a_workflow_over_failovers, case_what_ends_otherwise])

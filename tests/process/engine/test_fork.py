@@ -2,8 +2,6 @@
 import os
 import uuid
 
-from cluster import main
-
 ORDER = """
 document: { dsl: '1.0.3', namespace: shop, name: order, version: '%s' }
 do:
@@ -106,7 +104,3 @@ def case_failed_one_whose_id_is_taken(test):
     shown = test.pawl('-o', 'json', 'wf', 'show', run, namespace='shop')
     test.check('its run id names it still', shown.code == 0 and 'cancelled' in shown.out, shown)
     test.check('and it is undone under that', _lines(notes['stock.release']) == [run], notes)
-
-
-main([case_another_version_from_a_step_on, case_beside_one_that_runs,
-      case_failed_one_whose_id_is_taken])

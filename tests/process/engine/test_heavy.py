@@ -1,7 +1,7 @@
 """Large data goes through expressions and schemas, whoever leads, and nobody else waits for it."""
 import json
 
-from cluster import main, wait_until
+from cluster import wait_until
 
 RUNS = 24
 PRICES = {f'article-{i * 7919 % 65537}': i for i in range(32000)}
@@ -124,7 +124,3 @@ def case_tools_agree_with_a_cluster(test):
     scenarios = json.dumps({'definition': 'prices.yaml', 'scenarios': {'all': scenario}})
     told = test.pawl('def', 'test', test.write('prices.test.yaml', scenarios))
     test.check('so does pawl def test', told.code == 0, told)
-
-
-main([case_large_data_passes_while_the_leader_dies, case_work_without_end_hinders_nobody,
-      case_largest_definition_is_compiled_beside_the_loop, case_tools_agree_with_a_cluster])

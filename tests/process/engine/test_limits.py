@@ -4,7 +4,7 @@ import os
 import re
 import time
 
-from cluster import main, wait_until
+from cluster import wait_until
 from shop import Ledger
 
 PAYERS, GIFTS, RUNNING = 8000, 2000, 20
@@ -120,7 +120,7 @@ do:
 
 def _backlog(test, count, more):
     cluster = test.cluster(3).form()
-    test.pawl_soon(lambda said: said.code == 0, 'def', 'deploy', test.write('shop.yaml', HASTY))
+    test.pawl_ok('def', 'deploy', test.write('shop.yaml', HASTY))
     bulk = Feed(test, 'bulk', count, more)
     wait_until('all to wait', lambda: _limit(test)['waiting'] == count)
     return cluster, bulk
@@ -187,7 +187,3 @@ def case_nobody_keeps_a_worker_for_himself(test):
     wait_until('the worker to be busy', lambda: os.path.exists(served))
     ended = test.pawl('wf', 'start', 'loop', '--wait', namespace='shop')
     test.check('a step is served beside endless loops', ended.code == 0, ended)
-
-
-main([case_a_bank_is_closed, case_urgent_orders_go_first,
-      case_a_breaker_opens_before_many_that_do_not_wait, case_nobody_keeps_a_worker_for_himself])

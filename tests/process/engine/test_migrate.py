@@ -2,7 +2,9 @@
 import os
 import uuid
 
-from cluster import main, wait_until
+import pytest
+
+from cluster import wait_until
 
 WRONG = """
 document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
@@ -86,6 +88,7 @@ def case_a_function_that_nobody_serves(test):
     test.check('it is found by its version', 'o-1' in found, found)
 
 
+@pytest.mark.quick
 def case_a_failure(test):
     _, reserved = _shop(test)
     charged = _serve(test, 'payment.chrage', 'echo \'{"amount":7}\'')
@@ -116,6 +119,3 @@ output: {{ as: '${{ error("no") }}' }}
     dry = _goes_on(test, '--dry-run')
     test.check('it is not called by an empty name', dry.code == 0
                and 'the workflow itself goes on\n' in dry.out and ' as ' not in dry.out, dry)
-
-
-main([case_a_function_that_nobody_serves, case_a_failure, case_one_that_is_at_no_task])

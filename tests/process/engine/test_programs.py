@@ -7,10 +7,10 @@ import concurrent.futures
 import os
 import time
 
-from cluster import Failed, main, wait_until
-from shop import fence_of
+import pytest
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+from cluster import SUPPORT, Failed, wait_until
+from shop import fence_of
 
 # Appends one line with its key and fence, and counts up. $1: the ledger.
 COUNT = '''
@@ -79,7 +79,7 @@ def _check_ledger(test, results):
                 counted.setdefault(workflow, {}).setdefault(int(n), set()).add(key)
             if step_type == 'mixed.once':
                 once[workflow] = once.get(workflow, 0) + 1
-    test.check('fences rise for each key', True)
+    test.note('fences rise for each key')
     test.check('every round of a loop has one key',
                all(sorted(rounds) == [0, 1, 2, 3]
                    and all(len(keys) == 1 for keys in rounds.values())
@@ -90,10 +90,11 @@ def _check_ledger(test, results):
                set(known) - set(once))
 
 
+@pytest.mark.random
 def case_programs_under_faults(test):
     cluster = test.cluster(3).form()
     test.write('count.sh', COUNT)
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'mixed.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'mixed.yaml'))
     workers = {(step_type, n): _start_worker(test, step_type, n) for step_type in TYPES
                for n in range(2)}
     with concurrent.futures.ThreadPoolExecutor(6) as pool:
@@ -111,7 +112,4 @@ def case_programs_under_faults(test):
                results)
     _check_ledger(test, results)
     cluster.wait_level()
-    test.check('every node is level again', True)
-
-
-main([case_programs_under_faults])
+    test.note('every node is level again')

@@ -2,7 +2,7 @@
 neighbours do not notice."""
 from concurrent.futures import ThreadPoolExecutor
 
-from cluster import main, wait_until
+from cluster import wait_until
 
 DENIED, WORKFLOW_FAILED, OVER_QUOTA = 6, 7, 9
 BEFORE, OPEN, TRIED = 10, 100, 200
@@ -81,6 +81,3 @@ def case_a_team_and_its_quota(test):
                               ((), OVER_QUOTA, 'no workflow begins until 2')):
         outcome = _start(test, *words)
         test.check(said, outcome.code == code and said in outcome.err, outcome)
-
-
-main([case_open_workflows_while_the_leader_dies, case_a_team_and_its_quota])

@@ -2,14 +2,14 @@
 import os
 import uuid
 
-from cluster import main
+import pytest
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+from cluster import SUPPORT
 
 
 def case_start_twice(test):
     cluster = test.cluster(3).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
     for i, kill in enumerate((None, 'leader', 'all')):
         words = ['-o', 'json', 'wf', 'start', 'hold', '--id', f'twice-{i}', '-i', '{"amount":3}',
                  '--request', str(uuid.uuid4())]
@@ -35,9 +35,10 @@ def case_start_twice(test):
     test.check('there is one run of each', len(listed) == 3, listed)
 
 
+@pytest.mark.quick
 def case_start_without_an_id(test):
     cluster = test.cluster(3).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
     words = ['-o', 'json', 'wf', 'start', 'hold', '--request', str(uuid.uuid4())]
     first = test.pawl_ok(*words, namespace='shop').json
     cluster.leader().kill()
@@ -49,7 +50,7 @@ def case_start_without_an_id(test):
 
 def case_ask_while_nobody_leads(test):
     cluster = test.cluster(3).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
     request = str(uuid.uuid4())
     words = ['-o', 'json', 'wf', 'start', 'hold', '--id', 'late', '--request', request]
     followers = cluster.followers()
@@ -66,6 +67,3 @@ def case_ask_while_nobody_leads(test):
                (late, again))
     listed = test.pawl_ok('-o', 'json', 'wf', 'ls', namespace='shop').json['instances']
     test.check('there is one run', len(listed) == 1, listed)
-
-
-main([case_start_twice, case_start_without_an_id, case_ask_while_nobody_leads])

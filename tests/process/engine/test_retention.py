@@ -2,15 +2,13 @@
 import os
 import re
 
-from cluster import main, wait_until
-
-HERE = os.path.dirname(os.path.abspath(__file__))
+from cluster import SUPPORT, wait_until
 
 
 def _shop(test):
     """A cluster whose workers do all but the approval, for which every trip waits."""
     cluster = test.cluster(3).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'saga.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'saga.yaml'))
     for kind in ('room.book', 'car.book', 'room.cancel', 'car.cancel'):
         test.spawn(kind, test.words('run', '--type', kind, '--', 'sh', '-c',
                                     'cat >/dev/null; echo {}', namespace='shop'))
@@ -95,6 +93,3 @@ def case_rules(test):
     rules = test.pawl_ok('-o', 'json', 'retention', 'ls', namespace='shop').json
     test.check('a rule can be dropped', [rule['definition'] for rule in rules['rules']] == ['kept'],
                rules)
-
-
-main([case_delete, case_rules])

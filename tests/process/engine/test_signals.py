@@ -3,9 +3,10 @@ their order, whoever dies meanwhile."""
 import os
 import re
 
-from cluster import main
+import pytest
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+from cluster import SUPPORT
+
 COUNT = 12
 COLLECT = """document: { dsl: '1.0.3', namespace: shop, name: collect, version: '1.0.0' }
 do:
@@ -26,9 +27,10 @@ def _expect(test, what, code, words, stdout='', stderr=''):
                f'wanted {code}, {stdout!r}, {stderr!r}; {outcome}')
 
 
+@pytest.mark.quick
 def case_what_the_commands_say(test):
     test.cluster(1).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hear.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hear.yaml'))
     test.pawl_ok('wf', 'start', 'hear', '--id', 'ear', '-i', '{"order":7}', namespace='shop')
     whole = test.write('event.json', '{"type":"order.paid","id":"e1","data":{"order":7}}')
     publish, signal = ['-n', 'shop', 'event', 'publish'], ['-n', 'shop', 'wf', 'signal']
@@ -88,6 +90,3 @@ def case_nodes_die(test):
     schedules = test.pawl_ok('-o', 'json', 'schedule', 'ls', namespace='shop').json['schedules']
     test.check('and one each', [(line['kind'], line['when'], line['started'], line['missed'])
                                 for line in schedules] == [('on', 'tick', COUNT, 0)], schedules)
-
-
-main([case_what_the_commands_say, case_nodes_die])

@@ -2,9 +2,7 @@
 import os
 import re
 
-from cluster import main, wait_until
-
-HERE = os.path.dirname(os.path.abspath(__file__))
+from cluster import SUPPORT, wait_until
 
 
 def _worker(test, name, kind, script, concurrency=1):
@@ -40,7 +38,7 @@ def _workers(test, *words):
 
 def _open(test, count):
     cluster = test.cluster(count).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'why.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'why.yaml'))
     return cluster
 
 
@@ -80,8 +78,7 @@ def case_workers(test):
     _start(test, 'second', 'step')
     _soon(test, 'second', 'places-taken',
           rf"^the only place of the workers of 'payment.charge' is taken: pawl \(.*:{worker.pid}\)")
-    late = test.pawl_soon(lambda outcome: 'is taken: pawl' in outcome.err, 'wf', 'result', 'second',
-                          namespace='shop')
+    late = test.pawl_expiring('wf', 'result', 'second', namespace='shop')
     test.check('who waits for the result is told the same', "the only place of the workers of "
                "'payment.charge' is taken" in late.err, late)
     found = _workers(test, 'ls')
@@ -174,7 +171,7 @@ def _incidents(test, *words):
 
 def case_incidents(test):
     cluster = _open(test, 3)
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'ask.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'ask.yaml'))
     bank = _worker(test, 'closed', 'bank.charge', 'echo the bank is closed >&2; exit 65', 4)
     waiting = test.spawn('waiting', test.words('wf', 'start', 'ask', '--id', 'w-0', '--wait',
                                                namespace='shop'))
@@ -229,7 +226,3 @@ def case_incidents(test):
     test.check('the reason is in the history', 'the bank is open' in history, history)
     again = test.pawl('incident', 'resolve', cause, 'retry', namespace='shop')
     test.check('there is nothing left to resolve', again.code == 3, again)
-
-
-main([case_each_reason, case_workers, case_limits, case_drain, case_drain_ends_with_the_leader,
-      case_incidents])

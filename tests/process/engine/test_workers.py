@@ -3,10 +3,9 @@ import os
 import threading
 import time
 
-from cluster import main, wait_until
+from cluster import SUPPORT, wait_until
 from shop import Ledger, audit_ledgers
 
-HERE = os.path.dirname(os.path.abspath(__file__))
 RUNS = 6
 HURRY = '''
 document: { dsl: '1.0.3', namespace: shop, name: hurry, version: '1.0.0' }
@@ -38,7 +37,7 @@ class Payment:
 
 def _open(test, definition):
     cluster = test.cluster(3).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, f'{definition}.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, f'{definition}.yaml'))
     return cluster
 
 
@@ -275,9 +274,3 @@ def case_hung_worker(test):
 
     wait_until('its command to be told to end', lambda: 'ended' in lines())
     test.check('none begins before that', lines()[1] == 'ended', lines())
-
-
-main([case_kill_a_worker, case_kill_a_worker_and_the_leader, case_at_most_once,
-      case_kill_nodes_under_a_worker, case_pause_all_nodes, case_pause_a_worker, case_goodbye,
-      case_restart_in_good_order, case_restart_while_steps_come, case_workers_of_two_namespaces,
-      case_hung_worker])

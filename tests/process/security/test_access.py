@@ -5,10 +5,11 @@ import signal
 import stat
 import subprocess
 
-from cluster import Failed, main, wait_until
+import pytest
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-HELLO = os.path.join(os.path.dirname(os.path.dirname(HERE)), 'examples', 'hello', 'hello.yaml')
+from cluster import ROOT, Failed, wait_until
+
+HELLO = os.path.join(ROOT, 'examples', 'hello', 'hello.yaml')
 DENIED = 6
 
 
@@ -29,6 +30,7 @@ def _by(test, path, *words, **named):
     return test.pawl('--connection', path, *words, **named)
 
 
+@pytest.mark.quick
 def case_a_credential_opens_what_it_says_and_nothing_else(test):
     node = _one(test)
     path = _create(test, node, 'till', '--can', 'start,serve:payment.*')
@@ -93,6 +95,7 @@ def case_what_was_done_is_on_record(test):
         ('credential-created', 'local'), ('definition-deployed', 'local')], told)
 
 
+@pytest.mark.quick
 def case_a_token_lets_one_node_in(test):
     cluster = test.cluster(3).start()
     first, second, third = cluster.nodes
@@ -163,7 +166,7 @@ def case_killed(test):
                 raise Failed(f'{path} is no connection: {outcome}')
         elif f'c{number}' in _names(test, node):
             raise Failed(f'the file of c{number} is missing')
-    test.check('each has its file, or is not there', True)
+    test.note('each has its file, or is not there')
 
 
 def case_twice_at_once(test):
@@ -194,15 +197,3 @@ def case_no_home(test):
             outcome = test.pawl('context', *words)
             test.check(f'{what}: context {words[0]}', outcome.code != 0 and 'error' in outcome.err,
                        outcome)
-
-
-main([
-    case_full_disks,
-    case_killed,
-    case_twice_at_once,
-    case_no_home,
-    case_a_credential_opens_what_it_says_and_nothing_else,
-    case_a_deleted_credential_opens_nothing,
-    case_what_was_done_is_on_record,
-    case_a_token_lets_one_node_in,
-])

@@ -10,7 +10,9 @@ import resource
 import threading
 import time
 
-from cluster import Failed, main, wait_until
+import pytest
+
+from cluster import Failed, wait_until
 from seals import CLIENT, PEER, Seal, preamble, record
 from stranger import (APPEND, COMMAND, CONFIGURATION, DEPLOY, HELLO, INIT, NOOP, PEER_HELLO,
                       PEER_RAFT, REQUEST, SHOW, START, STATUS, Gone, Stranger, entry, frame,
@@ -21,6 +23,14 @@ LIGHT = HEAD % 'light' + 'do:\n  - a: {set: {done: true}}\n'
 UNAUTHENTICATED = 64
 GREETING_BYTES = 98  # of a node, to anybody: two keys, one of them sealed
 ENDLESS = HEAD % 'endless' + 'do:\n  - a: {set: {v: 1}}\n  - b: {set: {v: 2}, then: a}\n'
+
+
+@pytest.fixture(autouse=True)
+def _many_descriptors():
+    limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (limits[1], limits[1]))
+    yield
+    resource.setrlimit(resource.RLIMIT_NOFILE, limits)
 
 
 def _formed(test):
@@ -43,7 +53,7 @@ def _check_unharmed(test, cluster, leader, term):
     status = leader.status()
     if status['role'] != 'leader' or status['term'] != term:
         raise Failed(f'the leader has lost its role: {status}')
-    test.check('the leader has kept its role', True)
+    test.note('the leader has kept its role')
 
 
 def _is_leader_deposed(test):
@@ -96,7 +106,8 @@ class Thief:
 
     def is_heard_as_nobody(self, receiver):
         """With a key of his own, and the cluster's secret."""
-        hello = peer_hello(self.cluster, 99, receiver.status()['node'], f7='127.0.0.1:9')
+        hello = peer_hello(self.cluster, 99, receiver.status()['node'],
+                           f7=receiver.test.unused_address())
         with contextlib.suppress(Gone):
             self._dial(receiver, None, hello).close()
             return True
@@ -389,12 +400,3 @@ def case_endless_definition(test):
     test.note(f'a start took {(time.monotonic() - begin) / 20 * 1000:.0f} ms among endless ones')
     _check_unharmed(test, cluster, leader, term)
     asker.close()
-
-
-if __name__ == '__main__':
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    main([case_forged_appends, case_secret_of_the_cluster, case_strangers_speak,
-          case_strangers_with_keys, case_silent_strangers,
-          case_silent_strangers_where_descriptors_are_few, case_many_ask_without_end,
-          case_clients_leave_together, case_large_answers_nobody_reads,
-          case_one_connection_of_many_sessions, case_endless_definition])

@@ -3,13 +3,14 @@ command on. He learns no name, no payload and no key."""
 import base64
 import contextlib
 import json
-import os
 import re
 import socket
 import struct
 import threading
 
-from cluster import main, wait_until
+import pytest
+
+from cluster import wait_until
 from stranger import Gone, Stranger
 
 ETHERNET_BYTES, IP, OUTGOING, ALL_KINDS, RCVBUFFORCE = 14, 0x0800, 4, 3, 33
@@ -21,19 +22,28 @@ do:
 
 
 class Tap(threading.Thread):
-    """What TCP carries from and to these ports of this machine, by connection and direction."""
+    """What TCP carries from and to these ports on loopback, by connection and direction."""
 
     def __init__(self, ports):
         super().__init__(daemon=True)
-        self.ports, self.streams = set(ports), {}
+        self.ports, self.streams, self.is_over = set(ports), {}, False
         self.socket = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(ALL_KINDS))
         self.socket.setsockopt(socket.SOL_SOCKET, RCVBUFFORCE, 64 << 20)
         self.socket.bind(('lo', 0))
+        self.socket.settimeout(0.1)
         self.start()
 
+    def close(self):
+        self.is_over = True
+        self.join()
+        self.socket.close()
+
     def run(self):
-        while True:
-            packet, (_, kind, way, *_) = self.socket.recvfrom(1 << 17)
+        while not self.is_over:
+            try:
+                packet, (_, kind, way, *_) = self.socket.recvfrom(1 << 17)
+            except TimeoutError:
+                continue
             if kind == IP and way == OUTGOING and packet[ETHERNET_BYTES + 9] == socket.IPPROTO_TCP:
                 self._take(packet[ETHERNET_BYTES:])
 
@@ -81,13 +91,12 @@ def _say_in_the_open(node, text):
 
 
 def case_nothing_is_said_in_the_open(test):
+    if not test.is_isolated:
+        pytest.skip('needs the permission to create namespaces')
     cluster = test.cluster(3)
     peers, clients = cluster.peers.split(','), cluster.addresses.split(',')
-    try:
-        tap = Tap(_port(address) for address in peers + clients)
-    except PermissionError as error:
-        test.note(f'skipped: {error}; only root can hear what others say')
-        return
+    tap = Tap(_port(address) for address in peers + clients)
+    test.defer(tap.close)
     cluster.start()
     test.pawl_ok('cluster', 'init', '--voters', 3, at=cluster.nodes[0])
     tokens = [cluster.nodes[0].token() for _ in cluster.nodes[1:]]
@@ -109,6 +118,3 @@ def case_nothing_is_said_in_the_open(test):
     secrets.update({'a token': token.encode() for token in tokens}, **_keys(test, cluster))
     heard = [what for what, secret in secrets.items() if tap.heard(secret)]
     test.check('no payload, no name and no key was', not heard, heard)
-
-
-main([case_nothing_is_said_in_the_open])

@@ -4,12 +4,11 @@ import base64
 import os
 import re
 
-from cluster import Failed, main, wait_until
+from cluster import SUPPORT, Failed, wait_until
 from seals import CLIENT, Seal
 from stranger import STATUS, Stranger
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-HOLD = os.path.join(HERE, 'hold.yaml')
+HOLD = os.path.join(SUPPORT, 'hold.yaml')
 DENIED = 6
 
 SOME_BATCH = '018c0d6e-2f60-7a31-9d2b-5a0c6d1f7e42'
@@ -138,6 +137,3 @@ def case_deleted_while_it_is_used(test):
     test.spawn('honest', test.words(*serve, 'echo', '"honest"', namespace='shop'))
     result = test.pawl_ok('wf', 'result', 'one', namespace='shop')
     test.check('somebody else ends its step', 'honest' in result.out, result)
-
-
-main([case_every_command_with_what_is_not_yours, case_deleted_while_it_is_used])

@@ -6,7 +6,9 @@ import re
 import signal
 import stat
 
-from cluster import Node, main, wait_until
+import pytest
+
+from cluster import Node, wait_until
 from shop import Shop
 
 
@@ -76,6 +78,7 @@ def case_new_cluster(test):
     test.check('a node is not overwritten', again.code == 4 and 'EXISTS' in again.err, again)
 
 
+@pytest.mark.random
 def case_damaged_file(test):
     _, path = _backup(test, 'damaged.pawl', count=10)
     size = os.path.getsize(path)
@@ -144,7 +147,7 @@ def case_new_key(test):
         line = re.sub(r'cluster=[\w-]+', f'cluster={node.status()["clusterKey"]}', file.read())
     cluster.connect(line.strip().split('?')[1])
     test.pawl_ok('wf', 'ls')
-    test.check('credentials stay as they are, with the new key beside them', True)
+    test.note('credentials stay as they are, with the new key beside them')
 
 
 def case_no_backup(test):
@@ -165,6 +168,3 @@ def case_no_backup(test):
     test.check('and all are as they were', os.path.islink(link) and not os.path.isfile(pipe))
     test.check('nothing is left of it', not [name for name in os.listdir(test.directory)
                                              if '.part-' in name])
-
-
-main([case_new_cluster, case_damaged_file, case_killed_restore, case_new_key, case_no_backup])

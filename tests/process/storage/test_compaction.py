@@ -1,7 +1,7 @@
 """A store whose file gets shorter while it is used."""
 import os
 
-from cluster import main, wait_until
+from cluster import wait_until
 from shop import Shop
 
 MIB = 1 << 20
@@ -64,7 +64,7 @@ def case_under_load(test):
     large = _hoard_and_let_go(test, 100)
     wait_until('the files to be shorter',
                lambda: all(_store_bytes(node) < large[node.name] / 2 for node in cluster.nodes))
-    test.check('most of each file was unused, and is gone', True)
+    test.note('most of each file was unused, and is gone')
     victim = cluster.followers()[0]
     _compact(test, victim)
     _kill_while_copying(test, victim)
@@ -79,6 +79,3 @@ def case_under_load(test):
     cluster.wait_level()
     damaged = [node.name for node in cluster.nodes if 'is damaged' in node.said()]
     test.check('all stores are whole', not damaged, damaged)
-
-
-main([case_under_load])

@@ -5,9 +5,10 @@ import os
 import re
 import shutil
 
-from cluster import Failed, main, wait_until
+import pytest
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+from cluster import SUPPORT, Failed, wait_until
+
 WITHHELD = 'log or store have lost something; this node is filled by its peers before it votes'
 
 
@@ -16,7 +17,7 @@ class Record:
 
     def __init__(self, test):
         self.test, self.ids = test, []
-        test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
+        test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
 
     def add(self, count=5, *options):
         for _ in range(count):
@@ -78,7 +79,7 @@ def _check_withheld_and_filled(test, cluster, record, node, what, damage):
     absent.kill()
     node.start()
     wait_until('the node to say that it is damaged', lambda: WITHHELD in node.said())
-    test.check(f'{what}: it says so', True)
+    test.note(f'{what}: it says so')
     test.check(f'{what}: its vote is withheld',
                wait_until('its status', node.status)['voteWithheld'])
     early = test.pawl('--timeout', '2s', 'wf', 'start', 'hold', '--id', f'early-{len(record.ids)}',
@@ -101,6 +102,7 @@ def _check_withheld_and_filled(test, cluster, record, node, what, damage):
     cluster.wait_level()
 
 
+@pytest.mark.random
 def case_truncated_log(test):
     cluster = test.cluster(3).form()
     record = Record(test)
@@ -125,6 +127,7 @@ def case_truncated_log(test):
         test.note(f'log cut {kind}: {node.name} at {node_segment[0]} bytes')
 
 
+@pytest.mark.random
 def case_changed_log(test):
     cluster = test.cluster(3).form()
     record = Record(test)
@@ -143,6 +146,7 @@ def case_changed_log(test):
         test.note(f'changed byte {offsets[0]} of the log of {node.name}')
 
 
+@pytest.mark.random
 def case_truncated_leader_of_all(test):
     """Everything stops at once, and the log of one node, whichever it was, is shorter
     afterwards."""
@@ -230,7 +234,7 @@ def case_unreadable_log(test):
     shutil.copy(test.path('segment'), path)
     node.start()
     cluster.wait_level()
-    test.check('it is taken back with its log', True)
+    test.note('it is taken back with its log')
 
 
 def case_missing_log(test):
@@ -270,6 +274,7 @@ def case_missing_store(test):
     record.add(1)
 
 
+@pytest.mark.random
 def case_changed_identity(test):
     """Every byte of it matters."""
     cluster = test.cluster(1).form()
@@ -292,7 +297,7 @@ def case_changed_identity(test):
                          f'{changed[offset]:#x}: exit status {code}, {said}')
         with open(path, 'wb') as file:
             file.write(whole)
-    test.check('a changed identity is refused, whichever byte it is', True)
+    test.note('a changed identity is refused, whichever byte it is')
     for length in (0, test.random.randrange(1, len(whole.rstrip()))):
         with open(path, 'wb') as file:
             file.write(whole[:length])
@@ -303,7 +308,7 @@ def case_changed_identity(test):
         file.write(whole)
     node.start()
     cluster.leader()
-    test.check('the right identity is taken', True)
+    test.note('the right identity is taken')
 
 
 def _rot(path, test, bit_count):
@@ -313,6 +318,7 @@ def _rot(path, test, bit_count):
         _flip(path, test.random.randrange(size), test)
 
 
+@pytest.mark.random
 def case_changed_store(test):
     """Damaged rows are never served, and none is said to be absent that was acknowledged."""
     cluster = test.cluster(3).form()
@@ -349,6 +355,7 @@ def _change_key(node, workflow):
         file.write(content.replace(workflow.encode(), workflow[:-1].encode() + b'#'))
 
 
+@pytest.mark.quick
 def case_damaged_node_is_filled(test):
     """One of three finds that its store is damaged, and the others give it another one."""
     cluster = test.cluster(3).form()
@@ -417,9 +424,3 @@ def case_shrunk_store(test):
                and 'quarantinedBecause' not in node.status())
     missing = record.missing()
     test.check('nothing acknowledged is lost', not missing, missing)
-
-
-main([case_truncated_log, case_changed_log, case_truncated_leader_of_all, case_several_segments,
-      case_unreadable_log, case_missing_log, case_missing_store, case_changed_identity,
-      case_changed_store, case_changed_store_of_the_only_node, case_damaged_node_is_filled,
-      case_shrunk_store])

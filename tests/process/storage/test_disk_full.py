@@ -7,10 +7,11 @@ import errno
 import os
 import shutil
 
-from cluster import Failed, main, wait_until
+import pytest
+
+from cluster import SUPPORT, Failed, wait_until
 from shop import Ledger
 
-HERE = os.path.dirname(os.path.abspath(__file__))
 CLONE_NEWNS = 0x00020000
 MS_REC_PRIVATE = 0x4000 | 0x40000
 MIB = 1 << 20
@@ -85,7 +86,7 @@ def _make_room(test, kept):
 
 def _run(test, directory):
     cluster = test.cluster(3, parent=directory).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
     kept = []
     for i in range(5):
         test.check(f'start {i} with free space is taken',
@@ -113,12 +114,12 @@ def _run(test, directory):
     os.remove(os.path.join(directory, 'ballast'))
     wait_until('a start to be taken again', lambda: _is_taken(test, 'after'))
     kept.append('after')
-    test.check('starts are taken again when there is space', True)
+    test.note('starts are taken again when there is space')
     wait_until('the status to say so',
                lambda: not any(node.status()['outOfSpace'] for node in cluster.nodes))
     for workflow in kept:
         test.pawl_ok('--timeout', '60s', 'wf', 'result', workflow, namespace='shop')
-    test.check('every acknowledged run goes to its end', True)
+    test.note('every acknowledged run goes to its end')
     payment.terminate()
     payment.wait()
     for node in cluster.nodes:
@@ -132,7 +133,7 @@ def _run(test, directory):
 def _run_start(test, directory):
     """A node starts without its store, and there is no room for another one."""
     node = test.cluster(1, parent=directory).form().nodes[0]
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
     test.check('a start is taken', _start(test, 'before', 'short', '30s').code == 0)
     node.stop()
     shutil.rmtree(node.path('store'))
@@ -150,7 +151,7 @@ def _run_start(test, directory):
 def _run_backup(test, directory):
     """The file that it would have replaced is as it was."""
     cluster = test.cluster(1).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
     for i in range(8):  # what is the same throughout would be packed to nothing
         if _start(test, f'run-{i}', os.urandom(50000).hex(), '30s').code != 0:
             raise Failed('a start was refused')
@@ -187,23 +188,14 @@ def _run_recovery(test, directory):
 
 
 def _on_small_disk(test, size, run):
-    if os.geteuid() != 0:
-        print('skipped: only root can mount a small file system', flush=True)
-        return
     directory = test.path('small')
     os.mkdir(directory)
     try:
         unmount = _mount(directory, size)
-    except OSError as error:
-        print(f'skipped: {error}', flush=True)
-        return
-    try:
-        run(test, directory)
-    finally:
-        for program in test.programs:
-            if program.is_running():
-                program.kill()
-        unmount()
+    except PermissionError as error:
+        pytest.skip(f'cannot mount a small file system: {error}')
+    test.defer(unmount)
+    run(test, directory)
 
 
 def case_disk_full(test):
@@ -220,6 +212,3 @@ def case_backup(test):
 
 def case_recovery(test):
     _on_small_disk(test, 448 * MIB, _run_recovery)
-
-
-main([case_disk_full, case_start, case_backup, case_recovery])

@@ -5,9 +5,11 @@ import os
 import shutil
 import time
 
-from cluster import free_ports, main, wait_until
+import pytest
 
-HOLD = os.path.join(os.path.dirname(__file__), 'hold.yaml')
+from cluster import SUPPORT, free_ports, wait_until
+
+HOLD = os.path.join(SUPPORT, 'hold.yaml')
 INPUT_BYTES = 900_000
 LAG_MAX = 256 << 20  # of log that is kept for who is down
 FILLED = 'has all rows that it lacked'
@@ -111,6 +113,7 @@ def case_late(test):
     record.check('with those that were filled alone')
 
 
+@pytest.mark.quick
 def case_restored(test):
     """A cluster made of a backup begins with one node, and others join it."""
     old = test.cluster(1).form().nodes[0]
@@ -175,6 +178,3 @@ def case_moved(test):
     wait_until('its vote to be back', lambda: not moved.status()['voteWithheld'])
     next(node for node in cluster.nodes if node is not moved).kill()
     record.add(1).check('with one that was filled where it has moved to')
-
-
-main([case_late, case_restored, case_killed, case_moved])

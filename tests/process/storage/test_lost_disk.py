@@ -4,9 +4,8 @@ import itertools
 import os
 import shutil
 
-from cluster import copy_directory, main, wait_until
+from cluster import SUPPORT, copy_directory, wait_until
 
-HERE = os.path.dirname(os.path.abspath(__file__))
 PARTS = ('identity.json', 'begun', 'log', 'store')
 
 
@@ -15,7 +14,7 @@ class Record:
 
     def __init__(self, test):
         self.test, self.ids = test, []
-        test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
+        test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
 
     def add(self, count, nodes=None):
         for _ in range(count):
@@ -252,7 +251,3 @@ def case_older_copies(test):
     keeper.start()
     cluster.wait_level()
     record.check('with the right data back')
-
-
-main([case_wiped_node, case_wiped_parts, case_only_member, case_founder,
-      case_older_copies])

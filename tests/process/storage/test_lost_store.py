@@ -5,10 +5,12 @@ import os
 import shutil
 import time
 
-from cluster import Failed, main, wait_until
+import pytest
+
+from cluster import SUPPORT, Failed, wait_until
 from shop import Shop
 
-HOLD = os.path.join(os.path.dirname(__file__), 'hold.yaml')
+HOLD = os.path.join(SUPPORT, 'hold.yaml')
 INPUT_BYTES = 900_000
 LOST = 'has lost something'
 
@@ -103,6 +105,7 @@ def _wait_healed(cluster, node):
     cluster.wait_level()
 
 
+@pytest.mark.random
 def case_stopped(test):
     """Any damage, while the node is down."""
     cluster = test.cluster(3).form()
@@ -118,7 +121,7 @@ def case_stopped(test):
         _wait_healed(cluster, node)
         test.pawl('cluster', 'transfer', node.name)
         record.ask(5)
-        test.check(f'a store {what} is replaced', True)
+        test.note(f'a store {what} is replaced')
 
 
 def _interfere(test, cluster, node):
@@ -133,6 +136,7 @@ def _interfere(test, cluster, node):
         victim.start()
 
 
+@pytest.mark.random
 def case_at_work(test):
     """Any damage, to a node that runs, while orders come."""
     cluster = test.cluster(3).form()
@@ -146,7 +150,7 @@ def case_at_work(test):
         _interfere(test, cluster, node)
         _wait_healed(cluster, node)
         _ask_for_orders(test, 3)
-        test.check(f'a store {what} is replaced', True)
+        test.note(f'a store {what} is replaced')
     shop.finish()
 
 
@@ -170,7 +174,7 @@ def case_founder(test):
     cluster.nodes[1].kill()
     record.add(1)
     record.ask(5)
-    test.check('it votes again', True)
+    test.note('it votes again')
 
 
 def case_only_node(test):
@@ -189,7 +193,4 @@ def case_only_node(test):
     node.start()
     cluster.wait_level()
     record.ask(5)
-    test.check('with its store back it goes on', True)
-
-
-main([case_stopped, case_at_work, case_founder, case_only_node])
+    test.note('with its store back it goes on')

@@ -4,14 +4,14 @@ import hashlib
 import os
 import shutil
 
-from cluster import main, wait_until
+import pytest
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+from cluster import SUPPORT, wait_until
 
 
 def _work(test, count=8, prefix='kept'):
     """Runs that were acknowledged; their ids."""
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
     ids = [f'{prefix}-{i}' for i in range(count)]
     for workflow in ids:
         test.pawl_ok('wf', 'start', 'hold', '--id', workflow, namespace='shop')
@@ -134,6 +134,7 @@ def _recovered(test, node, cluster_id):
     return done.json
 
 
+@pytest.mark.quick
 def case_majority_lost(test):
     cluster = test.cluster(3).form()
     ids = _work(test)
@@ -241,7 +242,3 @@ def case_killed(test):
     node.start()
     wait_until('it to lead itself', lambda: node.status()['role'] == 'leader')
     test.check('and nothing is missing', _runs(test, node) >= set(ids))
-
-
-main([case_check, case_wrong_directory, case_damage, case_majority_lost, case_living_rest,
-      case_votes_lost, case_alone, case_killed])

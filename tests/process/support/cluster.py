@@ -6,8 +6,9 @@
    ends them when this program ends, however it ends.
 3. A node keeps its ports and its directory over its lives.
 """
-import argparse
+import contextlib
 import ctypes
+import glob
 import json
 import os
 import random
@@ -16,16 +17,19 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import time
-import traceback
 import urllib.request
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+from stranger import STATUS, Gone, Stranger
+
+SUPPORT = os.path.dirname(os.path.abspath(__file__))
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(SUPPORT)))
 ORDER = os.path.join(ROOT, 'examples', 'order')
 DEADLINE_S = 60
+STALL_S = 3  # the longest that a busy machine is assumed to delay a process
 PR_SET_PDEATHSIG = 1
+SANITIZER_REPORT = re.compile(r'(WARNING|ERROR): \w+Sanitizer|\.[ch]:\d+:\d+: runtime error: ')
 
 _libc = ctypes.CDLL(None)
 
@@ -38,10 +42,11 @@ def die_with_parent():
     _libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
-def wait_until(what, look, deadline_s=DEADLINE_S, every_s=0.02):
+def wait_until(what, look, deadline_s=DEADLINE_S, every_s=None):
     """Call look() until it returns something true, and return that. What look() raises as Failed is
-    a no."""
-    end, last = time.monotonic() + deadline_s, ''
+    a no. Without every_s the pauses grow with the wait, which leaves the CPU to the nodes."""
+    __tracebackhide__ = True
+    begin, last = time.monotonic(), ''
     while True:
         try:
             found = look()
@@ -49,12 +54,13 @@ def wait_until(what, look, deadline_s=DEADLINE_S, every_s=0.02):
                 return found
         except Failed as failed:
             last = f' ({failed})'
-        if time.monotonic() > end:
+        waited_s = time.monotonic() - begin
+        if waited_s > deadline_s:
             raise Failed(f'waited {deadline_s} s in vain for {what}{last}')
-        time.sleep(every_s)
+        time.sleep(every_s or min(0.005 + waited_s / 8, 0.25))
 
 
-_reserved = []  # kept until this program ends
+_reserved = []  # kept until the case ends
 
 
 def _reserve(port):
@@ -219,12 +225,14 @@ class Node(Program):
 
     def status_now(self):
         """The same; Failed when it does not answer soon."""
-        outcome = self.test.pawl('-o', 'json', '--timeout', '2s', 'node', 'status', at=self)
-        if outcome.code != 0:
-            raise Failed(str(outcome))
-        if outcome.json['name'] != self.name:
-            raise Failed(f'{self.name} was asked and {outcome.json["name"]} answered')
-        return outcome.json
+        try:  # not through `pawl`: a process for each poll would starve the nodes
+            with Stranger(self.socket, STALL_S) as client:
+                response = client.greet().ask(STATUS, {})
+        except (Gone, OSError) as error:
+            raise Failed(f'{self.name} does not answer: {error!r}') from None
+        if response.get(2, 0) != 0:
+            raise Failed(f'{self.name} refuses to report its status: {response}')
+        return response[4]
 
     def has_sound_store(self):
         """It has read all of the store that it runs with, and has found nothing wrong. To be level
@@ -381,18 +389,21 @@ class Test:
     def __init__(self, options, name):
         self.options, self.name = options, name
         self.pawld, self.pawl_path, self.examples = options.pawld, options.pawl, options.examples
-        self.directory = tempfile.mkdtemp(prefix=f'pawl-{name}.')
+        self.directory = tempfile.mkdtemp(prefix=f'pawl-{name[:40]}.')
         self.nodes, self.programs = [], []
         # some commands are done by pawld; contexts are not those of who runs this
         self.environment = dict(os.environ, XDG_CONFIG_HOME=self.path('config'),
+                                PAWL_BUILD=options.build,
                                 PATH=os.pathsep.join([os.path.dirname(os.path.abspath(self.pawld)),
                                                       os.environ.get('PATH', '')]))
         self.environment.pop('PAWL_CONNECTION', None)
         self.seed = options.seed
         self.random = random.Random(f'{options.seed} {name}')
-        self.notes = []
+        self.is_isolated = False  # True: it has a network namespace of its own
+        self.deferred = contextlib.ExitStack()
 
     def check(self, what, holds, detail=''):
+        __tracebackhide__ = True
         if not holds:
             raise Failed(f'{what}: {detail}')
         print(f'ok {self.name}: {what}', flush=True)
@@ -404,6 +415,14 @@ class Test:
 
     def note(self, text):
         print(f'   {self.name}: {text}', flush=True)
+
+    def defer(self, function, *arguments):
+        """Call it when the case ends, after its programs have been killed."""
+        self.deferred.callback(function, *arguments)
+
+    def unused_address(self):
+        """A reserved loopback address at which nothing listens."""
+        return f'127.0.0.1:{free_ports(1)[0]}'
 
     def path(self, *parts):
         return os.path.join(self.directory, *parts)
@@ -440,8 +459,7 @@ class Test:
         words = self.words(*words, **named)
         try:
             ended = subprocess.run(words, input=stdin, capture_output=True, text=True,
-                                   timeout=deadline_s, preexec_fn=die_with_parent,
-                                   env=self.environment)
+                                   timeout=deadline_s, env=self.environment)
         except subprocess.TimeoutExpired:
             raise Failed(f'`{" ".join(words)}` did not end within {deadline_s} s') from None
         return Outcome(words, ended.returncode, ended.stdout, ended.stderr)
@@ -458,14 +476,9 @@ class Test:
         words = [re.match(r'  ([a-z]+)(?: ([a-z][a-z-]*))?', line) for line in lines]
         return {' '.join(filter(None, found.groups())) for found in words}
 
-    def pawl_soon(self, fits, *words, **named):
-        """With a time limit that is meant to pass: a second, or as much more as a busy machine
-        needs until the outcome fits."""
-        for seconds in (1, 4, 16):
-            outcome = self.pawl('--timeout', f'{seconds}s', *words, **named)
-            if fits(outcome):
-                break
-        return outcome
+    def pawl_expiring(self, *words, **named):
+        """Run a command that is expected to time out, after it has heard from the cluster."""
+        return self.pawl('--timeout', f'{STALL_S}s', *words, **named)
 
     def spawn(self, name, words, environment=None):
         program = Program(name, [str(word) for word in words], self.path(f'{name}.log'),
@@ -473,54 +486,26 @@ class Test:
         self.programs.append(program)
         return program
 
-    def close(self, keep):
+    def close(self):
         for program in self.programs:
             if program.is_running():
                 program.kill()
-        if not keep:
-            shutil.rmtree(self.directory, ignore_errors=True)
+        self.deferred.close()
+        while _reserved:
+            _reserved.pop().close()
 
-    def print_logs(self):
-        for name in sorted(os.listdir(self.directory)):
-            if not name.endswith('.log'):
-                continue
-            with open(self.path(name), errors='replace') as log:
-                lines = log.read().splitlines()[-40:]
-            print(f'--- {name}')
-            print('\n'.join(lines))
+    def remove(self):
+        shutil.rmtree(self.directory, ignore_errors=True)
 
+    def _logs(self):
+        for path in sorted(glob.glob(self.path('*.log'))):
+            with open(path, errors='replace') as log:
+                yield os.path.basename(path), log.read()
 
-def _run_case(options, name, case):
-    test = Test(options, name)
-    begin = time.monotonic()
-    try:
-        case(test)
-    except Exception as error:  # whatever went wrong in a case is the case's failure
-        print(f'FAILED {name}: {error}', flush=True)
-        if not isinstance(error, Failed):
-            traceback.print_exc(file=sys.stdout)
-        test.print_logs()
-        print(f'--- seed {options.seed}; what is left is in {test.directory}', flush=True)
-        test.close(keep=True)
-        return False
-    test.close(keep=options.keep)
-    print(f'   {name} took {time.monotonic() - begin:.1f} s', flush=True)
-    return True
+    def log_tails(self):
+        return '\n'.join(line[:400] for name, text in self._logs()
+                         for line in (f'--- {name}', *text.splitlines()[-40:]))
 
-
-def main(cases):
-    """Run the cases, functions named case_...; exit status 1 when one failed."""
-    parser = argparse.ArgumentParser()
-    parser.add_argument('--pawld', default=os.path.join(ROOT, 'build/release/node/pawld'))
-    parser.add_argument('--pawl', default=os.path.join(ROOT, 'build/release/client/cli/pawl'))
-    parser.add_argument('--examples', default=os.path.join(ROOT, 'build/release/examples'))
-    parser.add_argument('--seed', type=int, default=random.SystemRandom().randrange(1 << 31))
-    parser.add_argument('--seconds', type=float, default=20, help='budget of what is random')
-    parser.add_argument('--only', help='the one case to run')
-    parser.add_argument('--keep', action='store_true')
-    options = parser.parse_args()
-    print(f'seed {options.seed}', flush=True)
-    ran = [_run_case(options, name, case)
-           for name, case in ((case.__name__.removeprefix('case_'), case) for case in cases)
-           if options.only in (None, name)]
-    sys.exit(0 if ran and all(ran) else 1)
+    def sanitizer_reports(self):
+        return [f'{name}: {text[found.start():found.start() + 8000]}' for name, text in self._logs()
+                if (found := SANITIZER_REPORT.search(text))]

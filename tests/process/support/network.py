@@ -8,50 +8,28 @@ a test wants.
 3. The test is a host too: its commands and programs reach the nodes over the same network.
 """
 import contextlib
-import ctypes
 import dataclasses
 import fcntl
 import heapq
 import os
 import random
 import select
-import socket
 import stat
 import struct
 import threading
 import time
 
-CLONE_NEWNET = 0x40000000
+from namespaces import configure_interface, enter_new_network, open_current_network
+
 TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454ca, 1, 0x1000
-SIOCGIFFLAGS, SIOCSIFFLAGS, SIOCSIFADDR, SIOCSIFNETMASK = 0x8913, 0x8914, 0x8916, 0x891c
-IFF_UP = 1
 TUN, TUN_MAJOR, TUN_MINOR = '/dev/net/tun', 10, 200
 PACKET_BYTES_MAX = 65536
 TEST = 100  # the host that the test itself is
 QUEUE_S = 0.2  # what a thin link keeps before it drops
 
-_libc = ctypes.CDLL(None, use_errno=True)
-
-
-def _check(result):
-    if result != 0:
-        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
-
 
 def address_of(host):
     return f'10.77.0.{host}'
-
-
-def _configure(name, address=None):
-    """An interface of the namespace that this thread is in."""
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as control:
-        for request, value in ((SIOCSIFADDR, address), (SIOCSIFNETMASK, '255.255.255.0')):
-            if address:
-                fcntl.ioctl(control, request, struct.pack(
-                    '16sHH4s16x', name, socket.AF_INET, 0, socket.inet_aton(value)))
-        flags = struct.unpack_from('H', fcntl.ioctl(control, SIOCGIFFLAGS,
-                                                    struct.pack('16s24x', name)), 16)[0]
-        fcntl.ioctl(control, SIOCSIFFLAGS, struct.pack('16sH22x', name, flags | IFF_UP))
 
 
 def _open_tun():
@@ -66,11 +44,10 @@ def _open_tun():
 
 def _enter_new_host(host):
     """This thread is on it from now on, and so is what it starts."""
-    _check(_libc.unshare(CLONE_NEWNET))
+    enter_new_network()
     device = _open_tun()
-    _configure(b'lo')
-    _configure(b'link', address_of(host))
-    return device, os.open('/proc/thread-self/ns/net', os.O_RDONLY | os.O_CLOEXEC)
+    configure_interface(b'link', address_of(host))
+    return device, open_current_network()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -179,6 +156,7 @@ def machines(test, count):
     """A cluster with a machine for each node, which is not formed yet, and its network. The nodes
     are hosts 1 to count in their order."""
     network, cluster = Network(count, test.seed), test.cluster(count)
+    test.defer(network.close)
     for host, node in enumerate(cluster.nodes, 1):
         node.host, node.peer, node.client = host, f'{address_of(host)}:4771', \
             f'{address_of(host)}:4770'

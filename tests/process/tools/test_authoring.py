@@ -3,16 +3,17 @@ import os
 import re
 import xml.etree.ElementTree as ElementTree
 
-from cluster import ORDER, main
+import pytest
+
+from cluster import ORDER, SUPPORT
 from outcomes import expect, flow
 from stub import Stub, basic
 
-HERE = os.path.dirname(os.path.abspath(__file__))
 
-
+@pytest.mark.quick
 def case_lint(test):
     expect(test, 'lint of a good definition', 0,
-            ['def', 'lint', os.path.join(ORDER, 'order.yaml'), os.path.join(HERE, 'hold.yaml')],
+            ['def', 'lint', os.path.join(ORDER, 'order.yaml'), os.path.join(SUPPORT, 'hold.yaml')],
             r'order@1\.0\.0 is well formed.*hold@1\.0\.0 is well formed')
     for name, body in (('unknown-task', '{ frobnicate: 1 }'),
                        ('wrong-expression', "{ set: { a: '${ .b | ) }' } }"),
@@ -126,6 +127,3 @@ scenarios: { deep: { expect: { output: { deep: true } } } }
         expect(test, f'one that is {name}', 1, ['def', 'lint', path, '--allow', 'private'], '',
                said)
     stub.close()
-
-
-main([case_lint, case_scenarios, case_versions, case_functions])

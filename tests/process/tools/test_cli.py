@@ -6,16 +6,17 @@ import re
 import signal
 from uuid import uuid4
 
-from cluster import main, wait_until
+import pytest
+
+from cluster import ROOT, wait_until
 from outcomes import expect as _expect, fits as _fits, flow as _flow
 
-HERE = os.path.dirname(os.path.abspath(__file__))
 UUID = r'^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'
 
 
 def _expect_late(test, what, words, stdout='', stderr='', **named):
     """When its time is up, and no earlier."""
-    outcome = test.pawl_soon(lambda outcome: _fits(outcome, 5, stdout, stderr), *words, **named)
+    outcome = test.pawl_expiring(*words, **named)
     test.check(what, _fits(outcome, 5, stdout, stderr),
                f'wanted 5, {stdout!r}, {stderr!r}; {outcome}')
     return outcome
@@ -44,7 +45,8 @@ def case_without_a_cluster(test):
                         (['cluster', 'join'], 'TOKEN')):
         _expect(test, f'`{" ".join(words)}` is wrong usage', 2, words, '',
                 rf'error\[PAWL_INVALID\].*{hint}')
-    nowhere = ['--connection', f'pawl://127.0.0.1:1?cluster={43 * "A"}&secret={43 * "A"}',
+    nowhere = ['--connection',
+               f'pawl://{test.unused_address()}?cluster={43 * "A"}&secret={43 * "A"}',
                '--timeout', '1s']
     refused = _expect(test, 'no node listens: unavailable', 5, nowhere + ['wf', 'ls'], '',
                       r'error\[PAWL_\w+\].*hint: ')
@@ -56,6 +58,7 @@ def case_without_a_cluster(test):
                and error['outcome'] in ('none', 'unknown'), problem)
 
 
+@pytest.mark.quick
 def case_expressions(test):
     for expression, stdin, out in (('.items | map(.price) | add',
                                     '{"items":[{"price":1.5},{"price":2}]}', '3.5'),
@@ -201,7 +204,7 @@ def case_definitions_and_workflows(test):
 
 
 def case_conflicts_and_failures(test):
-    test.cluster(3).form()
+    test.cluster(1).form()
     test.pawl_ok('def', 'deploy', _flow(test, 'long', '{ wait: PT1H }'),
                  _flow(test, 'bad',
                        "{ raise: { error: { type: 'https://example.com/no', status: 500, "
@@ -227,7 +230,7 @@ def case_conflicts_and_failures(test):
 
 
 def case_names_and_runs(test):
-    test.cluster(3).form()
+    test.cluster(1).form()
     test.pawl_ok('def', 'deploy', _flow(test, 'give', "{ set: { got: '${ .n }' } }"))
     uuid = str(uuid4())
     for name in ('a b & c?%2F', '../../x', '日本語', uuid, '-5-x', '--wait-x', '-ox', "it's", 'a\nb'):
@@ -292,13 +295,13 @@ def _keys(value):
 
 def case_answers_are_described(test):
     """pawl.h names every key of an answer."""
-    test.cluster(3).form()
+    test.cluster(1).form()
     test.pawl_ok('def', 'deploy', test.write('saga.yaml', SAGA))
     worker = test.spawn('worker', test.words('run', '--type', 'shell.book', '--', 'cat'))
     test.pawl_ok('wf', 'start', 'saga', '--id', 'x')
     wait_until('the second step',
                lambda: len(test.pawl_ok('-o', 'json', 'wf', 'show', 'x').json['steps']) == 2)
-    with open(os.path.join(HERE, '..', '..', 'client', 'pawl.h')) as header:
+    with open(os.path.join(ROOT, 'client', 'pawl.h')) as header:
         words = set(re.findall(r'\w+', ' '.join(re.findall(r'/\*.*?\*/', header.read(), re.S))))
     for command in (['wf', 'show', 'x'], ['wf', 'history', 'x'], ['wf', 'ls'], ['def', 'ls'],
                     ['def', 'show', 'saga']):
@@ -333,7 +336,7 @@ do:
 
 
 def case_long_history(test):
-    test.cluster(3).form()
+    test.cluster(1).form()
     test.pawl_ok('def', 'deploy', test.write('loop.yaml', LOOP))
     test.pawl_ok('wf', 'start', 'loop', '--id', 'x', '--wait')
     events = test.pawl_ok('-o', 'json', 'wf', 'history', 'x').json['events']
@@ -348,15 +351,14 @@ def case_long_history(test):
 
 
 def case_waiting_in_vain(test):
-    test.cluster(3).form()
+    test.cluster(1).form()
     test.pawl_ok('def', 'deploy', _flow(test, 'lost', '{ call: nobody.serves }'))
     words = ['wf', 'start', 'lost', '--id', 'x', '--wait', '--on-conflict', 'terminate']
     late = _expect_late(test, 'who waits in vain', words, '^$',
                         r'started x.*has started and has not ended within \d+s: nobody serves '
                         r"'nobody\.serves' in namespace ")
     run = re.search(r'pawl wf result (\S+) waits on', late.err).group(1)
-    problem = json.loads(test.pawl_soon(lambda outcome: 'nobody.serves' in outcome.err, '-o',
-                                        'json', 'wf', 'result', run).err)
+    problem = json.loads(test.pawl_expiring('-o', 'json', 'wf', 'result', run).err)
     test.check('a result that does not come changes nothing',
                problem['outcome'] == 'none' and 'nobody.serves' in problem['detail'], problem)
     waiting = test.spawn('waiting', test.words('wf', 'result', run))
@@ -366,10 +368,10 @@ def case_waiting_in_vain(test):
     test.check('it is waited for on', waiting.wait() == 0 and waiting.log().endswith('7\n'),
                waiting.log())
     worker.terminate()
-    lonely = test.spawn('lonely',
-                        test.words('run', '--type', 't', '--', 'cat', nodes='127.0.0.1:1'))
+    nowhere = test.unused_address()
+    lonely = test.spawn('lonely', test.words('run', '--type', 't', '--', 'cat', nodes=nowhere))
     wait_until('a worker to say that it does not serve',
-               lambda: 'not serving t yet: 127.0.0.1:1: ' in lonely.log())
+               lambda: f'not serving t yet: {nowhere}: ' in lonely.log())
     lonely.terminate()
     test.check('it never said that it does',
                lonely.wait() == 0 and 'not serving' in lonely.log()
@@ -388,8 +390,9 @@ json.dump({"input": task, "environment": environment}, sys.stdout)
 '''
 
 
+@pytest.mark.quick
 def case_any_program_as_a_worker(test):
-    test.cluster(3).form()
+    test.cluster(1).form()
     body = """{ call: shell.work, with: { n: '${ .n }', fail: '${ .fail // false }' } }"""
     test.pawl_ok('def', 'deploy', _flow(test, 'work', body))
     script = test.write('worker.py', WORKER)
@@ -457,7 +460,7 @@ do:
 
 
 def case_how_a_program_ends(test):
-    test.cluster(3).form()
+    test.cluster(1).form()
     test.pawl_ok('def', 'deploy',
                  _flow(test, 'ends', "{ call: shell.ends, with: { script: '${ .script }' } }"),
                  test.write('retried.yaml', RETRIED))
@@ -475,7 +478,7 @@ def case_how_a_program_ends(test):
     left = test.pawl_ok('wf', 'start', 'ends', '-i', json.dumps({'script': 'sleep 1000 & echo $!'}),
                         '--wait').json
     os.kill(left, signal.SIGKILL)
-    test.check('what a command leaves running does not hold its step', True)
+    test.note('what a command leaves running does not hold its step')
     blank = test.pawl('wf', 'start', 'ends', '-i', json.dumps({'script': r"printf ' \t\r\n\n'"}),
                       '--wait')
     test.check('white space is no result', (blank.code, blank.out.strip()) == (0, 'null'), blank)
@@ -494,7 +497,7 @@ def case_how_a_program_ends(test):
 
 def case_a_program_has_its_whole_input(test):
     """Whatever becomes of its worker: half of an input is not what the step was given."""
-    test.cluster(3).form()
+    test.cluster(1).form()
     test.pawl_ok('def', 'deploy',
                  _flow(test, 'reader', "{ call: shell.reads, with: { text: '${ .text }' } }"))
     begun, size = test.path('begun'), test.path('size')
@@ -511,9 +514,3 @@ def case_a_program_has_its_whole_input(test):
     with open(size) as file:
         test.check('a program whose worker is killed reads all of its input',
                    int(file.read()) > len(text))
-
-
-main([case_without_a_cluster, case_expressions, case_definitions_and_workflows,
-      case_conflicts_and_failures, case_any_program_as_a_worker, case_how_a_program_ends,
-      case_a_program_has_its_whole_input, case_names_and_runs, case_long_history,
-      case_waiting_in_vain, case_answers_are_described, case_wrong_ports])

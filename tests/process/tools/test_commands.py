@@ -4,10 +4,8 @@ import os
 import re
 import shlex
 
-from cluster import ORDER, main, wait_until
+from cluster import ORDER, SUPPORT, wait_until
 from stub import Stub
-
-HERE = os.path.dirname(os.path.abspath(__file__))
 
 
 class Story:
@@ -70,13 +68,13 @@ def _newer(test, path):
 
 
 def _definitions_and_workflows(story):
-    hold = os.path.join(HERE, 'hold.yaml')
+    hold = os.path.join(SUPPORT, 'hold.yaml')
     story(f'def lint {hold}')
     story(f'def test {os.path.join(ORDER, "order.test.yaml")}', 'ok .*shipped')
     story(f'def graph {hold}', 'charge')
     story('def schema', 'json-schema.org')
     story(f'def diff {hold} {_newer(story.test, hold)}', 'the same')
-    story(f'def deploy {hold} {os.path.join(HERE, "ask.yaml")}', 'hold')
+    story(f'def deploy {hold} {os.path.join(SUPPORT, "ask.yaml")}', 'hold')
     story('def ls', 'hold +1.0.0')
     story('def show hold', 'payment.charge')
     for name in ('one', 'two', 'three'):
@@ -103,7 +101,7 @@ def _definitions_and_workflows(story):
 
 
 def _events(story):
-    story(f'def deploy {os.path.join(HERE, "hear.yaml")}', 'hear')
+    story(f'def deploy {os.path.join(SUPPORT, "hear.yaml")}', 'hear')
     story('wf start hear --id ear --input \'{"order":7}\'')
     story('wf why ear', "an event of 'order.paid' with .data.order 7")
     story('event publish order.paid --data \'{"order":7}\'', 'is published')
@@ -254,6 +252,3 @@ def case_every_command_works(test):
     _backups_and_what_is_left(story, test, cluster)
     _alone(story, test)
     test.check('no command is missing', story.told == story.commands, story.commands - story.told)
-
-
-main([case_every_command_works])

@@ -3,7 +3,9 @@ import os
 import signal
 import subprocess
 
-from cluster import ROOT, Failed, main, wait_until
+import pytest
+
+from cluster import ROOT, wait_until
 from stub import Stub
 
 HELLO = os.path.join(ROOT, 'examples', 'hello', 'hello.yaml')
@@ -90,6 +92,7 @@ def case_one_command(test):
         test.check('and leaves nothing', not _contexts(test) and not os.listdir(test.path('tmp')))
 
 
+@pytest.mark.quick
 def case_a_first_call(test):
     """Of a service on this machine."""
     _begin(test)
@@ -211,9 +214,8 @@ def _is_near(test):
 
 
 def case_full_disk(test):
-    if os.geteuid() != 0:
-        print('skipped: only root can mount a small file system', flush=True)
-        return
+    if not test.is_isolated:
+        pytest.skip('needs the permission to create namespaces')
     _begin(test)
     program = test.spawn('dev', [
         'unshare', '--mount', 'sh', '-c',
@@ -253,9 +255,3 @@ def case_ended_while_it_begins(test):
 def _has_come_to(test, count):
     """So many files are there."""
     return sum(len(files) for _, _, files in os.walk(test.path('tmp'))) >= count
-
-
-if __name__ == '__main__':
-    main([case_one_command, case_a_first_call, case_kept, case_killed, case_two_at_once,
-          case_a_node_that_is_killed_comes_back, case_ports_that_are_taken, case_what_cannot_be,
-          case_full_disk, case_no_home, case_ended_while_it_begins])

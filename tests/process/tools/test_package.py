@@ -2,11 +2,12 @@
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import urllib.request
 
-from cluster import ROOT, Failed, free_ports, main, wait_until
+import pytest
+
+from cluster import ROOT, Failed, free_ports, wait_until
 
 BUILD = os.path.join(ROOT, 'build')
 
@@ -78,6 +79,10 @@ def _in(root, *path):
     return os.path.join(root, *path)
 
 
+@pytest.mark.integration
+@pytest.mark.release
+@pytest.mark.timeout(2400)
+@pytest.mark.skipif(os.geteuid() != 0, reason='needs root for debootstrap')
 def case_fresh_root(test):
     root = tempfile.mkdtemp(prefix='root-', dir=BUILD)
     try:
@@ -88,7 +93,7 @@ def case_fresh_root(test):
         _run('cc', _in(hello, 'hello.c'), '-o', _in(root, 'root', 'hello'),
              f'-I{_in(root, "usr/include/pawl")}', f'-L{_in(root, "usr/lib")}', '-lpawl',
              f'-Wl,-rpath-link,{_in(root, "usr/lib/x86_64-linux-gnu")}')
-        test.check('a program is built with what the packages bring', True)
+        test.note('a program is built with what the packages bring')
         peer, client, http = (f'127.0.0.1:{port}' for port in free_ports(3))
         shell = test.spawn('shell', _apart('--mount-proc=' + _in(root, 'proc'), 'chroot', root,
                                            'sh', '-c', SCRIPT),
@@ -105,9 +110,3 @@ def case_fresh_root(test):
         test.check('the data is kept', os.path.exists(_in(root, 'var/lib/pawl/identity.json')))
     finally:
         shutil.rmtree(root, ignore_errors=True)
-
-
-if os.geteuid() != 0:
-    print('skipped: only root can make a fresh root', flush=True)
-    sys.exit(0)
-main([case_fresh_root])

@@ -6,7 +6,9 @@ import re
 import signal
 import subprocess
 
-from cluster import ROOT, main
+import pytest
+
+from cluster import ROOT
 
 
 def _blocks(language):
@@ -19,6 +21,8 @@ def _shown(name):
         return file.read()
 
 
+@pytest.mark.release
+@pytest.mark.timeout(1500)
 def case_the_first_workflow(test):
     test.check('the definition is the one in examples/hello',
                _blocks('yaml')[0] == _shown('hello.yaml'))
@@ -47,7 +51,7 @@ def case_the_first_workflow(test):
 
 def _script(test, *words):
     return subprocess.run(['scripts/cluster', words[0], test.path('c'), *words[1:]], cwd=ROOT,
-                          capture_output=True, text=True, check=False)
+                          capture_output=True, text=True, check=False, env=test.environment)
 
 
 def case_local_cluster(test):
@@ -73,6 +77,3 @@ def case_local_cluster(test):
                    refused.returncode == 1 and stranger.is_running(), refused)
     finally:
         _script(test, 'down')
-
-
-main([case_the_first_workflow, case_local_cluster])

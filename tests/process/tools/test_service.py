@@ -6,7 +6,9 @@ import threading
 import urllib.error
 import urllib.request
 
-from cluster import ROOT, main, wait_until
+import pytest
+
+from cluster import ROOT
 
 PROMTOOL = os.path.join(ROOT, 'build', 'tools', 'promtool')
 
@@ -92,6 +94,7 @@ class Manager:
             self.heard += self.socket.recv(4096).decode().split('\n')
 
 
+@pytest.mark.quick
 def case_systemd(test):
     """Ready when it listens, alive while its loop turns, and stopping when it was told to."""
     manager = Manager(test.path('notify'))
@@ -110,6 +113,3 @@ def case_systemd(test):
     node.terminate()
     test.check('it ends when it is told to', node.wait() == 0)
     test.check_soon('and says so before', lambda: 'STOPPING=1' in manager.heard)
-
-
-main([case_health, case_metrics, case_systemd])

@@ -9,9 +9,8 @@ import struct
 import subprocess
 import termios
 
-from cluster import Failed, die_with_parent, main, wait_until
+from cluster import SUPPORT, Failed, die_with_parent, wait_until
 
-HERE = os.path.dirname(os.path.abspath(__file__))
 SEQUENCE = re.compile(r'\x1b\[[?0-9;]*[A-Za-z]')
 
 
@@ -67,7 +66,7 @@ class Terminal:
 
 def _open(test, count):
     cluster = test.cluster(count).form()
-    test.pawl_ok('def', 'deploy', os.path.join(HERE, 'hold.yaml'))
+    test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
     for name in ('one', 'two', 'three'):
         test.pawl_ok('wf', 'start', 'hold', '--id', name, namespace='shop')
     return cluster
@@ -147,6 +146,3 @@ def case_while_nobody_answers(test):
     screen.type('q')
     test.check('q ends it', screen.end() == (0, True), screen.said[-200:])
     cluster.nodes[0].resume()
-
-
-main([case_once, case_in_a_terminal, case_every_way_out, case_while_nobody_answers])

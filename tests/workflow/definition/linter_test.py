@@ -192,7 +192,7 @@ def changes(documents):
 
 def documents_of(source):
     """The examples, the definitions of the tests, and each example of the language's page."""
-    for pattern in ("tests/workflow/*.yaml", "tests/process/*.yaml", "examples/*/*.yaml"):
+    for pattern in ("tests/workflow/*.yaml", "tests/process/*/*.yaml", "examples/*/*.yaml"):
         for path in sorted(source.glob(pattern)):
             if not path.name.endswith(".test.yaml"):  # scenarios
                 yield path.name, load(path.read_text())

@@ -1,5 +1,5 @@
 /* The sentences about what a run waits for: a row of the table for each thing that workers, rows or
- * time can be the reason of. What rows say comes from the engine in tests/process/test_why.py. */
+ * time can be the reason of. What rows say comes from the engine in test_why.py. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

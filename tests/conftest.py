@@ -1,0 +1,87 @@
+"""The pytest options and the `test` fixture of the process and compatibility tests."""
+import contextlib
+import os
+import re
+import types
+
+import pytest
+
+from cluster import ROOT, Test
+from namespaces import private_network
+
+DEFAULT_SEED = 1
+REPORTS = pytest.StashKey[list]()
+
+
+def pytest_addoption(parser):
+    group = parser.getgroup('pawl')
+    group.addoption('--build', metavar='DIR', default=os.path.join(ROOT, 'build', 'sim'),
+                    help='build directory of the programs under test (default: build/sim)')
+    group.addoption('--seed', type=int, default=DEFAULT_SEED,
+                    help='seed of the random choices of each case (default: %(default)s)')
+    group.addoption('--seconds', type=float, default=10,
+                    help='duration of the cases that inject faults for a given time')
+    group.addoption('--keep', action='store_true', help='keep the directories of passed cases too')
+
+
+def pytest_report_header(config):
+    return f'build: {config.option.build}, seed: {config.option.seed}'
+
+
+def pytest_collection_modifyitems(items):
+    items.sort(key=lambda item: item.get_closest_marker('slow') is None)
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_make_scheduler(config, log):
+    """Dispatches cases one by one. The default batches would queue the slow ones on one worker."""
+    from xdist.scheduler import LoadScheduling
+
+    class OneByOne(LoadScheduling):
+        def _send_tests(self, node, num):
+            # A worker starts a case only when it knows the next one.
+            super()._send_tests(node, min(num, max(0, 2 - len(self.node2pending[node]))))
+
+    return OneByOne(config, log) if config.option.dist == 'load' else None
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item):
+    report = (yield).get_result()
+    item.stash.setdefault(REPORTS, []).append(report)
+    case = getattr(item, 'funcargs', {}).get('test')
+    if report.failed and case is not None:
+        report.sections.append((f'seed {case.seed}; logs in {case.directory}', case.log_tails()))
+
+
+def _options(request):
+    option = request.config.option
+    is_release = request.node.get_closest_marker('release') is not None
+    build = os.path.join(ROOT, 'build', 'release') if is_release else os.path.abspath(option.build)
+    options = types.SimpleNamespace(
+        build=build, pawld=os.path.join(build, 'node', 'pawld'),
+        pawl=os.path.join(build, 'client', 'cli', 'pawl'), examples=os.path.join(build, 'examples'),
+        seed=option.seed, seconds=option.seconds)
+    for program in (options.pawld, options.pawl):
+        if not os.path.exists(program):
+            pytest.fail(f'{program} does not exist; build the target "programs" in {build}',
+                        pytrace=False)
+    return options
+
+
+@pytest.fixture
+def test(request):
+    """One case: a temporary directory, a private network, and the processes started in them."""
+    options = _options(request)
+    needs_network = request.node.get_closest_marker('integration') is not None
+    with contextlib.nullcontext(False) if needs_network else private_network() as is_isolated:
+        case = Test(options, re.sub(r'\W+', '_', request.node.name.removeprefix('case_')))
+        case.is_isolated = is_isolated
+        yield case
+        case.close()
+    findings = case.sanitizer_reports()
+    if findings:
+        pytest.fail('\n'.join(findings), pytrace=False)
+    has_failed = any(report.failed for report in request.node.stash.get(REPORTS, []))
+    if not has_failed and not request.config.option.keep:
+        case.remove()
