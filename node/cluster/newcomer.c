@@ -6,6 +6,7 @@
 #include "node/cluster/joining.h"
 #include "node/host/say.h"
 #include "proto/base/array.h"
+#include "proto/base/failpoint.h"
 #include "proto/messages/join_token.h"
 #include "proto/messages/peer_messages.h"
 
@@ -53,6 +54,7 @@ static enum pawl_error begin_joining(struct newcomer *newcomer, struct bytes tex
     TRY(join_token_read(text, &newcomer->arena, &token, diag));
     TRY(joining_begin(&joining, token.addresses, is_unattended, now_us, diag));
     TRY(identity_write(newcomer->options.dir, newcomer->options.identity, diag));
+    FAILPOINT("join-begun");
     memcpy(&secret, token.secret, sizeof secret);
     memcpy(&newcomer->cluster, token.cluster, sizeof newcomer->cluster);
     newcomer->keys = (struct wire_keys){.plane = PLANE_CLIENT, .self = noise_keys_of(&secret)};
@@ -160,9 +162,13 @@ static enum pawl_error become(struct newcomer *newcomer, const struct identity *
 {
     const struct newcomer_options *options = &newcomer->options;
     newcomer->is_joining = false;
+    FAILPOINT("membership-decided");
     TRY(identity_write(options->dir, identity, diag));
+    FAILPOINT("membership-written");
     options->written(options->user, identity);
-    return options->begin(options->user, diag);
+    TRY(options->begin(options->user, diag));
+    FAILPOINT("membership-started");
+    return PAWL_OK;
 }
 
 /* By which the other nodes will know this one. */

@@ -24,6 +24,7 @@
 #include "node/storage/system.h"
 #include "node/storage/verdicts.h"
 #include "proto/base/array.h"
+#include "proto/base/failpoint.h"
 
 enum { TURN_INPUTS_MAX = 512, TURN_BYTES_MAX = 512 << 10 };
 
@@ -383,6 +384,10 @@ static void turn_of_replica(struct daemon *daemon, uint64_t now_us)
 {
     const uint64_t last_index = replica_status(daemon->run.replica).last_index;
     vouch(daemon, now_us);
+    if (FAILPOINT_IS_REQUESTED("flush"))
+        add_input(daemon, (struct replica_input){.kind = REPLICA_FLUSH_NOW});
+    if (FAILPOINT_IS_REQUESTED("compact-log"))
+        add_input(daemon, (struct replica_input){.kind = REPLICA_COMPACT_LOG_NOW});
     take_turns(daemon);
     if (daemon->failure == PAWL_OK)
         daemon->failure = follow_members(daemon, &daemon->failure_diag);

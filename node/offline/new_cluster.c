@@ -11,6 +11,7 @@
 #include "node/storage/storage.h"
 #include "node/storage/system.h"
 #include "node/store/rows_sum.h"
+#include "proto/base/failpoint.h"
 
 /* ---- what it was made of ---- */
 
@@ -93,7 +94,9 @@ enum pawl_error new_cluster_make(const struct data_dir *dir, const char *path,
     TRY(check_room(dir, source->bytes, diag));
     TRY(fill(&storage, source, &origin, diag));
     identity.cluster_key = origin.has_key ? noise_keys_of(&origin.cluster_key) : system_keys();
+    FAILPOINT("new-cluster-has-rows");
     TRY(storage_prepare(&storage, diag));
+    FAILPOINT("new-cluster-has-log");
     identity.has_begun = true;
     return identity_write(dir, &identity, diag);
 }

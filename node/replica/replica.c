@@ -234,6 +234,10 @@ static void take_from_peers_and_disks(struct replica *replica, const struct repl
             consensus_vouch(partition);
         else if (input->kind == REPLICA_JOB_DONE)
             job_done(replica, input->job);
+        else if (input->kind == REPLICA_FLUSH_NOW)
+            flush_want(partition, partition->window.applied_index);
+        else if (input->kind == REPLICA_COMPACT_LOG_NOW)
+            flush_log_damaged(partition, UINT64_MAX); /* gives up the same entries */
         follow_role(partition);
     }
     consensus_tick(partition);

@@ -153,6 +153,9 @@ enum replica_input_kind {
     REPLICA_REMOVED,       /* a member says that this node is none any more */
     REPLICA_VOUCHED,       /* this node was started elsewhere, and nobody else has its vote */
     REPLICA_JOB_DONE,
+    REPLICA_FLUSH_NOW,       /* for tests: flush everything that is applied */
+    REPLICA_COMPACT_LOG_NOW, /* for tests: compact the log up to the flushed index, even if a member
+                                still needs the entries */
 };
 
 struct replica_input {

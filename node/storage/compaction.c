@@ -9,6 +9,7 @@
 
 #include "node/host/remove_tree.h"
 #include "node/store/rows_sum.h"
+#include "proto/base/failpoint.h"
 
 enum { PATH_BYTES = 4096, SYNC_BYTES = 8 << 20 };
 
@@ -190,6 +191,7 @@ static enum pawl_error go_on(void *self, bool is_first, size_t bytes_max, bool *
     if (error == PAWL_OK)
         error = copy_rows(compaction, bytes_max, &arena, diag);
     arena_done(&arena);
+    FAILPOINT("defragment-copying");
     *is_over_out = error == PAWL_OK && compaction->walk.is_over;
     if (*is_over_out)
         error = take_place(compaction, diag);

@@ -8,6 +8,7 @@
 
 #include "node/host/remove_tree.h"
 #include "node/replica/replica.h"
+#include "proto/base/failpoint.h"
 
 static const char filling_name[] = "filling", filled_name[] = "filled", store_name[] = "store";
 enum { PATH_BYTES = 4096 };
@@ -57,6 +58,7 @@ enum pawl_error filling_open(const struct filled_place *place, struct rows_lmdb 
 enum pawl_error filling_done(const struct filled_place *place, struct pawl_diag *diag)
 {
     TRY(remove_store(place, filled_name, diag));
+    FAILPOINT("snapshot-written");
     return rename_durably(place->dir, filling_name, filled_name, diag);
 }
 
@@ -84,7 +86,9 @@ static enum pawl_error staging_open(void *self, bool is_new, struct rows_port *r
     struct filling_store *filling = self;
     if (is_new)
         filling_store_close(filling);
-    if (filling->store == NULL)
+    if (filling->store != NULL)
+        FAILPOINT("snapshot-between-chunks");
+    else
         TRY(is_new ? filling_open(&filling->place, &filling->store, diag) : reopen(filling, diag));
     *rows_out = rows_lmdb_port(filling->store);
     return PAWL_OK;
@@ -132,5 +136,6 @@ enum pawl_error filled_install(const struct filled_place *place, struct wal *wal
         return remove_store(place, filled_name, diag);
     TRY(error);
     TRY(remove_store(place, store_name, diag));
+    FAILPOINT("snapshot-installing");
     return rename_durably(place->dir, filled_name, store_name, diag);
 }

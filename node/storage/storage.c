@@ -12,6 +12,7 @@
 #include "node/storage/takeover.h"
 #include "node/store/rows_lost.h"
 #include "node/store/rows_sum.h"
+#include "proto/base/failpoint.h"
 
 static const char damage_name[] = "damaged";
 enum { PATH_BYTES = 4096, SEGMENT_BYTES = 16 << 20, SPARE_SEGMENTS = 2 };
@@ -227,6 +228,7 @@ enum pawl_error storage_open(struct storage *storage, struct arena *arena,
     struct wal_recovery recovery;
     const struct filled_place filled = storage_filled_place(storage);
     TRY(open_log(storage, arena, &recovery, diag));
+    FAILPOINT("log-opened");
     TRY(filled_install(&filled, storage->wal, &recovery, arena, diag));
     TRY(read_store(storage, &recovery, arena, restored_out, diag));
     TRY(check_loss(storage, restored_out, diag));

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "node/host/remove_tree.h"
+#include "proto/base/failpoint.h"
 
 const char takeover_folder[] = "recovery";
 static const char identity_name[] = "identity.json";
@@ -38,6 +39,7 @@ static enum pawl_error move(const struct data_dir *dir, const char *from, const 
                             struct pawl_diag *diag)
 {
     int error = renameat(dir->fd, from, dir->fd, to) == 0 ? 0 : errno;
+    FAILPOINT("recovery-moved");
     if (error == 0)
         error = sync_folder(dir, ".");
     if (error == 0 && is_there(dir, "", takeover_folder))

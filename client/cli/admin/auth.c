@@ -7,6 +7,7 @@
 #include "client/cli/admin/commands.h"
 #include "client/cli/admin/credential.h"
 #include "client/shell/context_files.h"
+#include "proto/base/failpoint.h"
 #include "proto/messages/rights.h"
 #include "proto/value/value.h"
 
@@ -62,7 +63,9 @@ static enum exit_code create_in(struct session *session, const char *path,
     enum pawl_error error = connection_file_make(&drawn->line, path, &session->diag);
     if (error != PAWL_OK)
         return session_fail(session, error, "name another file: --out FILE");
+    FAILPOINT("credential-file-written");
     error = pawl_credential_create(session->pawl, &credential, &session->answer, &session->diag);
+    FAILPOINT("credential-created");
     if (error == PAWL_OK) {
         created_print(session, path);
         return EXIT_OK;

@@ -11,6 +11,7 @@
 #include "client/cli/workflow/commands.h"
 #include "client/cli/workflow/history.h"
 #include "proto/base/array.h"
+#include "proto/base/failpoint.h"
 #include "proto/text/json.h"
 
 enum {
@@ -274,6 +275,7 @@ static void *delete_all(void *self)
         const struct archived *archived = &archive->runs[archive->next++];
         pthread_mutex_unlock(&archive->mutex);
         const enum pawl_error error = run_delete(hand, archived);
+        FAILPOINT("archive-deleted-one");
         pthread_mutex_lock(&archive->mutex);
         archive->deleted += error == PAWL_OK;
         refusal_keep(hand, archived->run, error);
@@ -298,7 +300,9 @@ static enum pawl_error file_finish(struct archive *archive)
 {
     if (archive->count == 0)
         return PAWL_OK;
+    FAILPOINT("archive-unfinished");
     TRY(archive_finish(&archive->file, &archive->session.diag));
+    FAILPOINT("archive-finished");
     archive->deleted = 0;
     const enum pawl_error error = hands_work(archive, delete_all);
     file_tell(archive);

@@ -3,7 +3,6 @@ import json
 import os
 import socket
 import struct
-import time
 
 import pytest
 
@@ -60,15 +59,15 @@ def _made(test, node):
 
 
 def case_init_cut_short(test):
-    """The node dies while it becomes a cluster, at any moment of it: the same command finishes
+    """The node dies while it becomes a cluster, at each stage of that: the same command finishes
     what was begun, and makes no second one."""
-    for i in range(5):
+    for i, failpoint in enumerate(('membership-decided', 'membership-written', 'log-opened',
+                                   'membership-started')):
         node = test.cluster(1).start().nodes[0]
+        node.failpoints.exit_at(failpoint)
         inits = [test.spawn(f'init-{i}-{k}', test.words('--timeout', '5s', 'cluster', 'init',
                                                         '--voters', 1, at=node)) for k in range(2)]
-        moment = time.monotonic() + test.random.uniform(0.1, 0.7)
-        wait_until('the moment', lambda: time.monotonic() > moment, every_s=0.001)
-        node.kill()
+        node.wait_exit_at(failpoint)
         written = os.path.exists(node.path('identity.json')) and _cluster_id(node)
         node.start()
         for init in inits:

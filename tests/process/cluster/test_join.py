@@ -111,18 +111,17 @@ def case_refusals(test):
 
 
 def case_join_cut_short(test):
-    """The new node is killed at any moment of its joining: the same command finishes it, and it is
+    """The new node is killed at each stage of its joining: the same command finishes it, and it is
     one member."""
     cluster = _begin(test, 3)
-    first = cluster.nodes[0]
-    for node in cluster.nodes[1:]:
-        for i in range(4):
-            join = test.spawn(f'join-{node.name}-{i}',
-                              test.words('--timeout', '2s', 'cluster', 'join', first.token(),
-                                         at=node))
-            moment = time.monotonic() + test.random.uniform(0, 0.1)
-            wait_until('the moment', lambda: time.monotonic() > moment, every_s=0.001)
-            node.kill()
+    first, second, third = cluster.nodes
+    for node, failpoints in ((second, ('join-begun', 'membership-decided', 'membership-written')),
+                             (third, ('membership-decided', 'log-opened'))):
+        for failpoint in failpoints:
+            node.failpoints.exit_at(failpoint)
+            join = test.spawn(f'join-{node.name}-{failpoint}',
+                              test.words('cluster', 'join', first.token(), at=node))
+            node.wait_exit_at(failpoint)
             join.kill()
             node.start()
         wait_until('it to be in', lambda: _join(test, node, first).code == 0)

@@ -3,8 +3,6 @@ one vote."""
 import os
 import shutil
 
-import pytest
-
 from cluster import SUPPORT, Node, copy_directory, free_ports, wait_until
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
@@ -116,7 +114,6 @@ def case_copies(test):
     _ends(test, original, 'who comes back after another has taken its place')
 
 
-@pytest.mark.quick
 def case_copy_of_the_only_node(test):
     cluster = test.cluster(1).form()
     original = cluster.nodes[0]

@@ -2,6 +2,8 @@
 import os
 import re
 
+import pytest
+
 from cluster import SUPPORT, wait_until
 
 STEPS = 4
@@ -93,6 +95,7 @@ def case_rolling_restart(test):
         node.resume()
 
 
+@pytest.mark.quick
 def case_drain(test):
     cluster = _open(test)
     held = Held(test)

@@ -42,7 +42,7 @@ def _wipe(test, cluster, shop, number):
 
 def _let_pass(test, seconds_max):
     end = time.monotonic() + test.random.uniform(0, seconds_max)
-    wait_until('a random moment', lambda: time.monotonic() > end, every_s=0.001)
+    wait_until('a random moment', lambda: time.monotonic() > end)
 
 
 def _kill_at_random(test, cluster, shop, newcomer):

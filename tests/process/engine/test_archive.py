@@ -1,7 +1,6 @@
 """What has ended long ago goes into files, and only then from the cluster, whoever is killed."""
 import json
 import os
-import signal
 import subprocess
 
 from cluster import wait_until
@@ -12,7 +11,6 @@ do:
   - first: { wait: PT1H }
 '''
 OLD = ('--older-than', '1s')
-WRITING, DELETING = 'writing', 'deleting'
 
 
 def _lines(folder):
@@ -90,28 +88,22 @@ def _has_file(folder, prefix):
     return os.path.exists(folder) and any(name.startswith(prefix) for name in os.listdir(folder))
 
 
-def _kill_archiver(test, folder, moment, has_come):
-    """At that moment, or as soon after it as this process gets its turn."""
-    archiver = test.spawn('archiver', test.words('archive', folder, *OLD, namespace='shop'))
-    wait_until(moment, lambda: has_come() or not archiver.is_running(), every_s=0.001)
-    archiver.kill()
-    test.check('it does not fail by itself', archiver.wait() in (0, -signal.SIGKILL),
-               archiver.log())
-
-
-def _archive_under_kills(test, cluster, folder, names):
-    """What the kills have interrupted."""
+def case_killed_at_any_moment(test):
+    cluster, folder = _open(test, 3), test.path('archive')
+    names = [f'w-{i}' for i in range(20)]
     _start(test, 'order', *names)
     _end(test, *names)
     before = _histories(test, names)
     wait_until('them to be old enough', lambda: test.pawl_ok(
         'wf', 'count', 'ended < 1s ago', namespace='shop').out == f'{len(names)}\n')
-    _kill_archiver(test, folder, 'a file is begun', lambda: _has_file(folder, 'unfinished'))
-    met = {WRITING} if _has_file(folder, 'unfinished') else set()
-    _kill_archiver(test, folder, 'a file is whole', lambda: _has_file(folder, '2'))
-    _kill_archiver(test, folder, 'some are deleted', lambda: len(_there(test)) < len(names))
-    leader = cluster.leader()
-    leader.kill()
+    words = ('archive', folder, *OLD)
+    test.pawl_killed_at('archive-unfinished', *words, namespace='shop')
+    test.check('it is killed while it writes', _has_file(folder, 'unfinished'))
+    test.pawl_killed_at('archive-finished', *words, namespace='shop')
+    test.check('then before it deletes', _has_file(folder, '2') and _there(test) == set(names))
+    test.pawl_killed_at('archive-deleted-one', *words, namespace='shop')
+    test.check('then while it deletes', len(_there(test)) < len(names))
+    cluster.leader().kill()
     test.pawl_ok('archive', folder, *OLD, namespace='shop')
     test.check('all are deleted in the end', not _there(test))
     lines = _lines(folder)
@@ -119,21 +111,7 @@ def _archive_under_kills(test, cluster, folder, names):
                len(lines))
     test.check('whoever is there twice is the same', all(
         line['events'] == before[line['workflow']['workflowId']] for line in lines), len(lines))
-    leader.start()
-    return met | {DELETING} if len(lines) > len(names) else met
-
-
-def case_killed_at_any_moment(test):
-    """The moments last milliseconds. A kill that comes too late must do no harm either, and then
-    it is all done again with other workflows."""
-    cluster = _open(test, 3)
-    met = set()
-    for turn in range(10):
-        met |= _archive_under_kills(test, cluster, test.path(f'archive-{turn}'),
-                                    [f'w-{turn}-{i}' for i in range(60)])
-        if met == {WRITING, DELETING}:
-            break
-    test.check('it was killed in the middle of both', met == {WRITING, DELETING}, met)
+    test.check('some are there twice', len(lines) > len(names), len(lines))
 
 
 PART = '''

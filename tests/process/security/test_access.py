@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from cluster import ROOT, Failed, wait_until
+from cluster import ROOT, wait_until
 
 HELLO = os.path.join(ROOT, 'examples', 'hello', 'hello.yaml')
 DENIED = 6
@@ -152,21 +152,14 @@ def case_full_disks(test):
 def case_killed(test):
     """Whenever it is, there is no credential without its file, and no file that is half one."""
     node = _one(test)
-    for number in range(16):
-        path = test.path(f'c{number}.pawl')
-        command = test.spawn(f'c{number}', test.words('auth', 'create', f'c{number}', '--can',
-                                                      'start', '--out', path, at=node))
-        if number > 0:  # the busier the machine is, the more is done by then
-            wait_until('its file', lambda: os.path.exists(path) or not command.is_running(),
-                       every_s=number / 4000)
-        command.kill()
-        if os.path.exists(path):
-            outcome = _by(test, path, 'auth', 'whoami')
-            if outcome.code not in (0, DENIED):
-                raise Failed(f'{path} is no connection: {outcome}')
-        elif f'c{number}' in _names(test, node):
-            raise Failed(f'the file of c{number} is missing')
-    test.note('each has its file, or is not there')
+    for failpoint, is_known in (('credential-file-written', False), ('credential-created', True)):
+        path = test.path(f'{failpoint}.pawl')
+        test.pawl_killed_at(failpoint, 'auth', 'create', failpoint, '--can', 'start', '--out', path,
+                            at=node)
+        outcome = _by(test, path, 'auth', 'whoami')
+        test.check(f'killed at {failpoint}, its file is whole',
+                   outcome.code == (0 if is_known else DENIED), outcome)
+        test.check('and works if the cluster has it', (failpoint in _names(test, node)) == is_known)
 
 
 def case_twice_at_once(test):

@@ -3,7 +3,6 @@ Damaged files are refused, and a restore that is killed does no harm."""
 import json
 import os
 import re
-import signal
 import stat
 
 import pytest
@@ -19,9 +18,9 @@ def _ids(test, status, nodes):
     return {instance['workflowId'] for instance in listed}
 
 
-def _backup(test, name, count=60):
+def _backup(test, name, count=60, nodes=1):
     """Of a shop at work; the shop, and the path."""
-    cluster = test.cluster(3).form()
+    cluster = test.cluster(nodes).form()
     shop = Shop(test, cluster, open_max=24, delay_ms=4).open().start_feed()
     shop.wait_ended(count)
     path = test.path(name)
@@ -42,7 +41,7 @@ def _restore(test, path, old, name, *options):
 
 
 def case_new_cluster(test):
-    shop, path = _backup(test, 'monday.pawl')
+    shop, path = _backup(test, 'monday.pawl', nodes=3)
     for what in ('inspect', 'verify'):
         looked = test.pawl('backup', what, path)
         test.check(f'{what} finds it whole', looked.code == 0 and 'asOf: ' in looked.out, looked)
@@ -106,15 +105,9 @@ def case_killed_restore(test):
     for node in shop.cluster.nodes:
         node.kill()
     data = test.path('new')
-    for _ in range(20):
-        restoring = test.spawn('restoring', [test.pawl_path, 'backup', 'restore', path, '--data',
-                                             data], test.environment)
-        begun = os.path.join(data, test.random.choice(('filling', 'filled', 'log')))
-        wait_until('it to be at work', lambda: os.path.exists(begun) or not restoring.is_running())
-        restoring.process.send_signal(signal.SIGKILL)
-        restoring.wait()
-        if os.path.exists(os.path.join(data, 'identity.json')):
-            os.remove(os.path.join(data, 'identity.json'))  # it was done; have some more
+    for failpoint in ('snapshot-written', 'new-cluster-has-rows', 'new-cluster-has-log',
+                      'snapshot-written'):
+        test.pawl_killed_at(failpoint, 'backup', 'restore', path, '--data', data)
     node = _restore(test, path, shop.cluster.nodes[0], 'new')
     node.start()
     wait_until('the new cluster to lead itself', lambda: node.status()['role'] == 'leader')

@@ -39,34 +39,27 @@ def _compact(test, node):
 
 
 def _kill_while_copying(test, node):
-    """What it has to copy takes a while, and it is asked again until it is met in the middle."""
-    for i in range(40):
-        test.pawl_ok('wf', 'start', 'hoard', '--id', f'kept-{i}', namespace='shop')
-    wait_until('the store to be large', lambda: _store_bytes(node) > 32 * MIB)
-    asked = []
-
-    def is_copying():
-        if not asked or not asked[-1].is_running():
-            asked.append(test.spawn(f'compact-{len(asked)}',
-                                    test.words('node', 'compact', node.name)))
-        return os.path.exists(node.path('compacting'))
-    wait_until('a copy to be made', is_copying, every_s=0.001)
-    node.kill()
-    asked[-1].kill()  # it would ask the node's next life for another copy
+    node.failpoints.exit_at('defragment-copying')
+    asked = test.spawn('compact', test.words('node', 'compact', node.name))
+    node.wait_exit_at('defragment-copying')
+    asked.kill()  # it would ask the node's next life for another copy
+    test.check('the kill leaves a part of the copy', os.path.exists(node.path('compacting')))
 
 
 def case_under_load(test):
     """By itself when most of the file is unused, and for the asking; a node that is killed in the
     middle of it has lost nothing."""
     cluster = test.cluster(3).form()
-    shop = Shop(test, cluster, open_max=10, delay_ms=20).open().start_feed()
+    shop = Shop(test, cluster, open_max=10, delay_ms=50).open().start_feed()
     test.pawl_ok('def', 'deploy', test.write('hoard.yaml', HOARD))
     large = _hoard_and_let_go(test, 100)
     wait_until('the files to be shorter',
                lambda: all(_store_bytes(node) < large[node.name] / 2 for node in cluster.nodes))
     test.note('most of each file was unused, and is gone')
     victim = cluster.followers()[0]
+    before = victim.said().count(COMPACTED)
     _compact(test, victim)
+    wait_until('it to have done it', lambda: victim.said().count(COMPACTED) > before)
     _kill_while_copying(test, victim)
     victim.start()
     wait_until('it to run', lambda: 'msg="running"' in victim.said())

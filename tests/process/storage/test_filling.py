@@ -3,7 +3,6 @@ who has lost its disk, who joins a cluster made of a backup, and whoever is kill
 import json
 import os
 import shutil
-import time
 
 import pytest
 
@@ -11,7 +10,6 @@ from cluster import SUPPORT, free_ports, wait_until
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
 INPUT_BYTES = 900_000
-LAG_MAX = 256 << 20  # of log that is kept for who is down
 FILLED = 'has all rows that it lacked'
 
 
@@ -37,6 +35,13 @@ class Record:
         """named: as wait_cut() has it."""
         self.add(count)
         cluster.wait_cut(lambda: self.add(1, is_large=False), **named)
+        return self
+
+    def cut_logs_now(self, cluster):
+        """With rows for a snapshot of several chunks, and more than the 8 MiB that a leader may
+        have queued for a follower before it compacts."""
+        self.add(12)
+        cluster.compact_logs(lambda: self.add(1, is_large=False))
         return self
 
     def check(self, what):
@@ -138,20 +143,25 @@ def case_restored(test):
 
 
 def case_killed(test):
-    """Who is filled and who fills are killed at any moment of it."""
+    """Who is filled and who fills are killed at each stage of it."""
     cluster = test.cluster(3).form()
-    record = Record(test).cut_logs(cluster, 60)
+    record = Record(test).cut_logs_now(cluster)
     lost = cluster.followers()[0]
     _wipe(lost, keep=('identity.json',))
+    midway = 'snapshot-between-chunks'
+    lost.failpoints.pause_at(midway)
     lost.start()
-    for _ in range(6):
-        wait_until('it to be at work', lambda: _has_been_filled(lost)
-                   or os.path.exists(lost.path('filling')), every_s=0.002)
-        victim = test.random.choice((lost, lost, cluster.find_leader() or lost))
-        moment = time.monotonic() + test.random.uniform(0, 0.3)
-        wait_until('the moment', lambda: time.monotonic() > moment, every_s=0.001)
-        victim.kill()
-        victim.start()
+    wait_until('a part of the snapshot', lambda: lost.failpoints.is_reached(midway))
+    sender = cluster.leader()
+    sender.kill()
+    sender.start()
+    lost.failpoints.exit_at(midway)
+    lost.failpoints.resume(midway)
+    lost.wait_exit_at(midway)
+    for failpoint in ('snapshot-written', 'snapshot-installing'):
+        lost.failpoints.exit_at(failpoint)
+        lost.start(wait=False).wait_exit_at(failpoint)
+    lost.start()
     record.add(1)
     wait_until('it to be filled', lambda: _has_been_filled(lost)
                or not lost.status()['voteWithheld'])
@@ -168,8 +178,7 @@ def case_moved(test):
     record = Record(test).add(1)
     moved = cluster.followers()[0]
     moved.stop()
-    record.cut_logs(cluster, LAG_MAX // INPUT_BYTES + 30, among=cluster.running(),
-                    beyond=cluster.leader().status()['lastIndex'])
+    record.cut_logs_now(cluster)
     peer, client = free_ports(2)
     moved.peer, moved.client = f'127.0.0.1:{peer}', f'127.0.0.1:{client}'
     moved.start()

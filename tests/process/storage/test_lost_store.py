@@ -16,7 +16,7 @@ LOST = 'has lost something'
 
 
 class Record:
-    """Runs whose start was acknowledged. The first have inputs so large that the log is cut."""
+    """Runs whose start was acknowledged. The first have large inputs, which fill many pages."""
 
     def __init__(self, test):
         self.test, self.ids = test, []
@@ -32,10 +32,17 @@ class Record:
             self.ids.append(workflow)
 
     def cut_logs(self, cluster):
-        self.add(24, '-i', f'@{self.large}')
-        cluster.wait_cut(lambda: self.add(1))
-        self.add(1)  # the cut is on disk before this is
-        cluster.wait_level()
+        """Logs shrink on disk by whole segments of 16 MiB. The runs that fill one are deleted, so
+        that snapshots stay small."""
+        for _ in range(19):
+            for words in (('start', 'hold', '--id', 'filler', '-i', f'@{self.large}'),
+                          ('terminate', 'filler'), ('delete', 'filler')):
+                self.test.pawl_ok('wf', *words, namespace='shop')
+        self.add(2, '-i', f'@{self.large}')
+        self.add(8)
+        cluster.compact_logs(lambda: self.add(1))
+        wait_until('the first segments to be gone', lambda: not any(
+            os.path.exists(node.path('log', f'segment-{1:020}')) for node in cluster.nodes))
 
     def ask(self, count):
         _ask(self.test, self.test.random.sample(self.ids, count))
@@ -106,6 +113,7 @@ def _wait_healed(cluster, node):
 
 
 @pytest.mark.random
+@pytest.mark.slow
 def case_stopped(test):
     """Any damage, while the node is down."""
     cluster = test.cluster(3).form()
@@ -129,19 +137,21 @@ def _interfere(test, cluster, node):
     once: it works on with a file that was removed, and would miss it when another one is down."""
     certain = test.random.randrange(3)
     for i in range(3):
-        moment = time.monotonic() + test.random.uniform(0, 1)
-        wait_until('the moment', lambda: time.monotonic() > moment, every_s=0.001)
+        moment = time.monotonic() + test.random.uniform(0, 0.4)
+        wait_until('the moment', lambda: time.monotonic() > moment)
         victim = node if i == certain else test.random.choice((node, cluster.find_leader() or node))
         victim.kill()
         victim.start()
 
 
 @pytest.mark.random
+@pytest.mark.slow
 def case_at_work(test):
     """Any damage, to a node that runs, while orders come."""
     cluster = test.cluster(3).form()
-    shop = Shop(test, cluster, open_max=30, delay_ms=5).open().start_feed()
-    shop.wait_ended(1500)  # by then logs are cut
+    Record(test).cut_logs(cluster)
+    shop = Shop(test, cluster, open_max=15, delay_ms=20).open().start_feed()
+    shop.wait_ended(50)
     for what, damage in test.random.sample(sorted(DAMAGES.items()), len(DAMAGES)):
         node = test.random.choice(cluster.nodes)
         damage(test, node)

@@ -230,13 +230,14 @@ def case_killed(test):
     old = cluster.nodes[0].status()['cluster']
     _kill_all(cluster)
     node = cluster.nodes[0]
-    for _ in range(8):
-        program = test.spawn('recovering', [test.pawl_path, 'offline', 'recover', '--data',
-                                            node.data, '--abandon', old], test.environment)
-        sign = node.path(*test.random.choice((('recovery',), ('recovery', 'filled'),
-                                              ('recovery', 'log'), ('former-1',))))
-        wait_until('it to be at work', lambda: os.path.exists(sign) or not program.is_running())
-        program.kill()
+    for failpoint in ('snapshot-written', 'new-cluster-has-rows', 'new-cluster-has-log'):
+        test.pawl_killed_at(failpoint, 'offline', 'recover', '--data', node.data, '--abandon', old)
+    moves = 0  # each run gets one move further
+    while not os.path.exists(node.path('former-1')) and moves < 20:
+        test.pawl_killed_at('recovery-moved', 'offline', 'recover', '--data', node.data,
+                            '--abandon', old)
+        moves += 1
+    test.check('it was killed after every move', 5 < moves < 20, moves)
     done = _recover(test, node.data, old)
     test.check('the same again finishes it', done.code == 0, done)
     node.start()

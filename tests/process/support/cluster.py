@@ -21,6 +21,7 @@ import tempfile
 import time
 import urllib.request
 
+from failpoints import Failpoints
 from stranger import STATUS, Gone, Stranger
 
 SUPPORT = os.path.dirname(os.path.abspath(__file__))
@@ -179,6 +180,7 @@ class Node(Program):
         self.more = []  # options
         self.within = []  # words before its own, of a program that becomes it
         self.environment = None  # that of the test
+        self.failpoints = Failpoints(test.path('failpoints', name), test.options.pawld)
 
     def words(self):
         words = [self.pawld, '--data', self.data, '--name', self.name, '--peer', self.peer,
@@ -192,7 +194,8 @@ class Node(Program):
 
     def start(self, wait=True):
         self.said_before = os.path.getsize(self.log_path) if os.path.exists(self.log_path) else 0
-        Program.__init__(self, self.name, self.words(), self.log_path, self.environment)
+        environment = {**(self.environment or os.environ), **self.failpoints.environment}
+        Program.__init__(self, self.name, self.words(), self.log_path, environment)
         self.test.programs.append(self)
         if wait:
             wait_until(f'{self.name} to listen', lambda: self._has_ended_or_listens())
@@ -233,6 +236,28 @@ class Node(Program):
         if response.get(2, 0) != 0:
             raise Failed(f'{self.name} refuses to report its status: {response}')
         return response[4]
+
+    def wait_exit_at(self, failpoint):
+        """Until it has killed itself at a failpoint that was armed with exit_at()."""
+        code = self.wait()
+        if code != -signal.SIGKILL or not self.failpoints.is_reached(failpoint):
+            raise Failed(f'{self.name} ended with {code} before it reached {failpoint}')
+
+    def _reach(self, failpoint, place, index):
+        def look():
+            self.failpoints.request(failpoint)
+            return self.status()[place] >= index
+        wait_until(f'{place} of {self.name} to reach {index}', look)
+
+    def flush(self):
+        """Write what it knows to be committed to its store now. Returns the index of that."""
+        index = self.status()['commitIndex']
+        self._reach('flush', 'flushedIndex', index)
+        return index
+
+    def compact_log(self):
+        """Flush, then drop the flushed entries from the log, whether or not a peer needs them."""
+        self._reach('compact-log', 'cutIndex', self.flush())
 
     def has_sound_store(self):
         """It has read all of the store that it runs with, and has found nothing wrong. To be level
@@ -373,6 +398,15 @@ class Cluster:
             return True
         wait_until('all nodes to be level', look)
 
+    def compact_logs(self, write):
+        """Of all running nodes, now. write() makes one more entry; once that is on disk, so is the
+        compaction."""
+        self.wait_level(self.running())
+        for node in self.running():
+            node.compact_log()
+        write()
+        self.wait_level(self.running())
+
     def wait_cut(self, write, beyond=0, among=None):
         """Until no log goes back to the entry behind `beyond`. That much was written is not enough:
         a node cuts after a flush, and only as far as it knows every store to reach by then. write()
@@ -397,6 +431,8 @@ class Test:
                                 PATH=os.pathsep.join([os.path.dirname(os.path.abspath(self.pawld)),
                                                       os.environ.get('PATH', '')]))
         self.environment.pop('PAWL_CONNECTION', None)
+        self.failpoints = Failpoints(self.path('failpoints', 'commands'), options.pawl)
+        self.environment.update(self.failpoints.environment)
         self.seed = options.seed
         self.random = random.Random(f'{options.seed} {name}')
         self.is_isolated = False  # True: it has a network namespace of its own
@@ -479,6 +515,13 @@ class Test:
     def pawl_expiring(self, *words, **named):
         """Run a command that is expected to time out, after it has heard from the cluster."""
         return self.pawl('--timeout', f'{STALL_S}s', *words, **named)
+
+    def pawl_killed_at(self, failpoint, *words, **named):
+        """Run a command that kills itself, or the pawld that it calls, at a failpoint."""
+        self.failpoints.exit_at(failpoint)
+        outcome = self.pawl(*words, **named)
+        if outcome.code == 0 or not self.failpoints.is_reached(failpoint):
+            raise Failed(f'{failpoint} was not reached: {outcome}')
 
     def spawn(self, name, words, environment=None):
         program = Program(name, [str(word) for word in words], self.path(f'{name}.log'),
