@@ -91,6 +91,15 @@ function(pawl_test name)
   endif()
 endfunction()
 
+# pawl_threaded(TEST...): tests that scripts/test also builds and runs with TSan.
+function(pawl_threaded)
+  if(NOT TARGET threaded_tests)
+    add_custom_target(threaded_tests)
+  endif()
+  add_dependencies(threaded_tests ${ARGN})
+  set_tests_properties(${ARGN} PROPERTIES LABELS threaded)
+endfunction()
+
 # pawl_mutants(FAMILY PROGRAM MUTANT...): the randomised test PROGRAM must kill each mutant.
 function(pawl_mutants family program)
   if(PAWL_MUTANTS)

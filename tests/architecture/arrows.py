@@ -28,6 +28,7 @@ ARROWS = {
     "workflow/definition": (["proto", "workflow/expression", "workflow/schema", "workflow/gate"],
                             []),
     "workflow/rows": (["proto"], []),
+    "workflow/dispatch": (["proto", "workflow/rows"], []),
     "workflow/filter": (["proto", "workflow/expression", "workflow/definition", "workflow/rows"],
                         []),
     "workflow/run": (["proto", "workflow/expression", "workflow/schema", "workflow/definition",
@@ -312,7 +313,7 @@ def judge_owners(file, text):
 
 def check_owners(build, source):
     errors, count = [], 0
-    for path in sorted(source.glob("node/replica/*.c")):
+    for path in sorted(source.glob("node/replica/**/*.c")):
         text = path.read_text()
         count += sum(len(re.findall(pattern, text)) for pattern in CHANGES)
         errors += [f"{path.name} changes what another part owns: {change}"

@@ -29,11 +29,13 @@ add_executable(client_shared_test shared_test.c)
 target_include_directories(client_shared_test PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(client_shared_test PRIVATE pawl_shared)
 add_test(NAME client_shared_test COMMAND client_shared_test)
+pawl_threaded(client_pawl_test client_shared_test)
 
 # Sanitizers want to be linked into every program.
 find_package(Python3 COMPONENTS Interpreter)
 if(Python3_FOUND AND NOT PAWL_SANITIZE AND NOT PAWL_FUZZ)
   add_test(NAME client_installed_test
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/installed.py ${PROJECT_BINARY_DIR})
+  set_tests_properties(client_installed_test PROPERTIES LABELS plain)
 endif()
 add_subdirectory(connect)
