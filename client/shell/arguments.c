@@ -10,8 +10,8 @@
 #include "proto/base/suggestion.h"
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
-
 #include "proto/value/value.h"
+#include "workflow/time/duration.h"
 
 /* Numbers */
 
@@ -28,22 +28,19 @@ enum pawl_error cli_number(const char *text, uint32_t most, uint32_t *number_out
     return PAWL_OK;
 }
 
-enum pawl_error cli_duration(const char *text, uint32_t *ms_out, struct pawl_diag *diag)
+enum pawl_error cli_duration(const char *text, uint64_t *ms_out, struct pawl_diag *diag)
 {
-    static const struct {
-        const char *unit;
-        uint32_t ms;
-    } units[] = {{"", 1000}, {"s", 1000}, {"ms", 1}, {"m", 60000}, {"h", 3600000}};
-    char *end;
-    errno = 0;
-    unsigned long long number = strtoull(text, &end, 10);
-    bool is_number = text[0] >= '0' && text[0] <= '9' && errno == 0;
-    for (size_t i = 0; is_number && i < sizeof units / sizeof units[0]; i++)
-        if (strcmp(end, units[i].unit) == 0 && number > 0 && number <= UINT32_MAX / units[i].ms) {
-            *ms_out = (uint32_t)number * units[i].ms;
-            return PAWL_OK;
-        }
-    return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no duration like 500ms, 10s, 2m or 1h", text);
+    char seconds[32];
+    int64_t us;
+    const bool is_bare = strspn(text, "0123456789.") == strlen(text) &&
+                         snprintf(seconds, sizeof seconds, "%ss", text) < (int)sizeof seconds;
+    const char *problem = duration_parse(bytes_string(is_bare ? seconds : text), &us);
+    if (problem != NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is %s", text, problem);
+    if (us <= 0 || us > (int64_t)DURATION_US_MAX)
+        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is not between 1ms and 100 years", text);
+    *ms_out = ((uint64_t)us + 999) / 1000;
+    return PAWL_OK;
 }
 
 /* Suggestions */
@@ -199,15 +196,26 @@ unsigned option_choice(const struct arguments *arguments, enum option option)
     return value == NULL ? 0 : (unsigned)choice_find(option_rows[option].value, value);
 }
 
+uint64_t option_duration_ms(const struct arguments *arguments, enum option option)
+{
+    const char *value = arguments->values[option];
+    uint64_t ms = 0;
+    const enum pawl_error error = value != NULL ? cli_duration(value, &ms, NULL) : PAWL_OK;
+    assert(error == PAWL_OK);
+    return ms;
+}
+
 uint32_t option_number(const struct arguments *arguments, enum option option)
 {
     const char *value = arguments->values[option];
     const struct option_row *row = &option_rows[option];
+    if (row->kind == KIND_DURATION) {
+        const uint64_t ms = option_duration_ms(arguments, option);
+        return ms < UINT32_MAX ? (uint32_t)ms : UINT32_MAX;
+    }
     uint32_t number = 0;
-    enum pawl_error error = PAWL_OK;
-    if (value != NULL)
-        error = row->kind == KIND_DURATION ? cli_duration(value, &number, NULL)
-                                           : cli_number(value, row->most, &number, NULL);
+    const enum pawl_error error =
+        value != NULL ? cli_number(value, row->most, &number, NULL) : PAWL_OK;
     assert(error == PAWL_OK);
     return number;
 }
@@ -216,6 +224,7 @@ static enum pawl_error value_of_kind(const struct option_row *row, const char *v
                                      struct pawl_diag *diag)
 {
     uint32_t number;
+    uint64_t ms;
     struct pawl_diag why = {0};
     enum pawl_error error = PAWL_OK;
     if (value[0] == '\0')
@@ -239,7 +248,7 @@ static enum pawl_error value_of_kind(const struct option_row *row, const char *v
         error = cli_number(value, row->most, &number, &why);
         break;
     case KIND_DURATION:
-        error = cli_duration(value, &number, &why);
+        error = cli_duration(value, &ms, &why);
         break;
     case KIND_PAIR:
         if (value[0] == '=' || strchr(value, '=') == NULL || strchr(value, '=')[1] == '\0')

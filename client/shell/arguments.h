@@ -129,7 +129,9 @@ struct arguments {
  * words name one. */
 MUST_USE enum pawl_error arguments_parse(const struct command *table, int count, char **texts,
                                          struct arguments *arguments, struct pawl_diag *diag);
-/* A number, or the milliseconds of a duration; 0 when it is absent. */
+/* Returns 0 when the option is absent. */
+uint64_t option_duration_ms(const struct arguments *arguments, enum option option);
+/* A number, or the milliseconds of a timeout, capped at 49 days; 0 when it is absent. */
 uint32_t option_number(const struct arguments *arguments, enum option option);
 /* For a command of which only some forms take these options. what: the form, as "cluster token
  * ls". options ends with OPTION_COUNT. PAWL_E_INVALID: one of them is given. */
@@ -140,7 +142,8 @@ MUST_USE enum pawl_error options_refuse(const struct arguments *arguments,
 unsigned option_choice(const struct arguments *arguments, enum option option);
 
 /* The values of options, one by one for tests: "10s", "500ms", "2m", "1h", or seconds. */
-MUST_USE enum pawl_error cli_duration(const char *text, uint32_t *ms_out, struct pawl_diag *diag);
+/* A number without a unit is seconds. */
+MUST_USE enum pawl_error cli_duration(const char *text, uint64_t *ms_out, struct pawl_diag *diag);
 MUST_USE enum pawl_error cli_number(const char *text, uint32_t most, uint32_t *number_out,
                                     struct pawl_diag *diag);
 

@@ -6,6 +6,16 @@
 
 enum { WORD_BYTES_MAX = 40, SHOWN_BYTES_MAX = 70 };
 
+bool word_is(struct bytes word, const char *lower)
+{
+    for (size_t i = 0; i < word.size; i++, lower++) {
+        const bool is_capital = word.data[i] >= 'A' && word.data[i] <= 'Z';
+        if (*lower == '\0' || (char)(word.data[i] | (is_capital ? 0x20 : 0)) != *lower)
+            return false;
+    }
+    return *lower == '\0';
+}
+
 size_t word_distance(struct bytes a, struct bytes b)
 {
     size_t row[WORD_BYTES_MAX + 1];

@@ -4,6 +4,9 @@
 
 #include "proto/base/bytes.h"
 
+/* Compares a word with lower-case text, ignoring ASCII case. */
+bool word_is(struct bytes word, const char *lower);
+
 /* Letters to insert, delete or replace to make one word of the other, or a number too large to
  * matter. */
 size_t word_distance(struct bytes a, struct bytes b);

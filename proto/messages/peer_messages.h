@@ -46,6 +46,7 @@ enum {
     LEVEL_RUN_BY = 5,
     LEVEL_HELD_FORKS = 5,
     LEVEL_CHILDREN_GO_ON = 6,
+    LEVEL_WIDER_INPUT = 7, /* more syntax in definitions and queries; higher size limits */
     RELEASE_LEVEL = 7,
 };
 

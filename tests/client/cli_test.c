@@ -186,7 +186,7 @@ static void test_arguments_mistakes_are_explained(void **state)
         {"wf ls --status done",
          "--status must be one of running|waiting|paused|completed|failed|faulted|"},
         {"wf ls --limit 0", "--limit: \"0\" is not a number from 1 to 1000"},
-        {"wf ls --timeout soon", "--timeout: \"soon\" is no duration"},
+        {"wf ls --timeout soon", "--timeout: \"soon\" is not a duration"},
         {"wf start a --id=", "--id is empty"},
         {"wf start a --on-reuse never", "--on-reuse must be one of allow|allow-if-failed|reject"},
         {"wf migrate a --to 2 --map pay", "--map must have the form TASK=TASK, not \"pay\""},
@@ -278,7 +278,7 @@ static void test_arguments_durations_and_numbers(void **state)
     (void)state;
     static const struct {
         const char *text;
-        uint32_t ms; /* 0: refused */
+        uint64_t ms; /* 0: refused */
     } durations[] = {{"10", 10000},
                      {"10s", 10000},
                      {"500ms", 500},
@@ -287,13 +287,16 @@ static void test_arguments_durations_and_numbers(void **state)
                      {"", 0},
                      {"0", 0},
                      {"-1s", 0},
-                     {"1d", 0},
+                     {"90d", 7776000000},
+                     {"1h30m", 5400000},
+                     {"PT10S", 10000},
+                     {"-PT1S", 0},
                      {"s", 0},
-                     {"1.5s", 0},
+                     {"1.5s", 1500},
                      {"99999999h", 0},
                      {"99999999999999999999s", 0}};
     for (size_t i = 0; i < sizeof durations / sizeof durations[0]; i++) {
-        uint32_t ms = 0;
+        uint64_t ms = 0;
         enum pawl_error error = cli_duration(durations[i].text, &ms, NULL);
         assert_int_equal(error, durations[i].ms == 0 ? PAWL_E_INVALID : PAWL_OK);
         assert_int_equal(ms, durations[i].ms);
@@ -418,7 +421,7 @@ static void test_cli_failures_have_their_exit_codes(void **state)
     expect_run(NULL, "wf move o1", NULL, 2, "", "--to is missing");
     expect_run(NULL, "wf migrate o1", NULL, 2, "", "--to is missing");
     expect_run(NULL, "archive d -n a --older-than 5x", NULL, 2, "",
-               "--older-than: \"5x\" is no duration");
+               "--older-than: \"5x\" is not a duration");
     expect_run(NULL, "run --type t -- no-such-program x", NULL, 3, "",
                "no program no-such-program");
     expect_run(NULL, "run --type t -- ./CMakeLists.txt", NULL, 3, "", "is no program");

@@ -43,9 +43,11 @@ $defs:
     type: string
     pattern: '^\d+\.\d+\.\d+([+-].+)?$'
   amount: { anyOf: [{ type: integer }, { $ref: '#/$defs/computed' }] }
+  shortDuration: { type: string, pattern: '^(\d+(\.\d+)? *[A-Za-z]+ *)+$' }
   duration:
-    description: ISO 8601, as PT1.5S or P2DT3H; or an object of units.
+    description: ISO 8601, as PT1.5S or P2DT3H; 1h30m; or an object of units.
     anyOf:
+      - $ref: '#/$defs/shortDuration'
       - type: string
         pattern: '^P(?=.)([\d.]+W)?([\d.]+D)?(T(?=.)([\d.]+H)?([\d.]+M)?([\d.]+S)?)?$'
       - $ref: '#/$defs/computed'
@@ -137,8 +139,9 @@ $defs:
       on: { description: Events., $ref: '#/$defs/events' }
       read: { description: What of an event is input (data)., enum: [data, envelope, raw] }
   interval:
-    description: ISO 8601, as PT15M; or an object of units.
+    description: ISO 8601, as PT15M; 15m; or an object of units.
     anyOf:
+      - $ref: '#/$defs/shortDuration'
       - type: string
         pattern: '^P(?=.)([\d.]+W)?([\d.]+D)?(T(?=.)([\d.]+H)?([\d.]+M)?([\d.]+S)?)?$'
       - type: object
@@ -566,7 +569,7 @@ $defs:
     type: object
     properties:
       running: { description: So many at once., type: integer, minimum: 1 }
-      rate: { description: As 100/s., type: string, pattern: '^[0-9]+/[0-9]*(ms|s|m|h|d)$' }
+      rate: { description: As 100/s., type: string, pattern: '^[0-9]+/.*[A-Za-z]$' }
       burst: { description: So many of them at one moment., type: integer, minimum: 1 }
       breaker:
         type: object

@@ -1,4 +1,4 @@
 pawl_room(expression
   FOLDERS data builtins syntax .
-  ROOMS regex proto
+  ROOMS regex time proto
   LIBRARIES m)

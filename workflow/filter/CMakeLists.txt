@@ -1,2 +1,2 @@
 pawl_room(filter
-  ROOMS definition expression rows proto)
+  ROOMS definition time rows proto)

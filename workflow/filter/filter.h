@@ -40,6 +40,7 @@ enum filter_order { IS_EQUAL, IS_UNEQUAL, IS_BELOW, IS_AT_MOST, IS_ABOVE, IS_AT_
 struct filter {
     enum filter_kind kind;
     const struct filter *left, *right;
+    bool is_extended; /* of the root: nodes below LEVEL_WIDER_INPUT cannot read the text */
     /* of a comparison: */
     enum filter_subject subject;
     struct bytes name; /* of an attribute */

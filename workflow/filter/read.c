@@ -13,13 +13,17 @@
 #include "proto/value/number.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/filter/filter.h"
-#include "workflow/filter/moment.h"
 #include "workflow/filter/status.h"
+#include "workflow/time/duration.h"
+#include "workflow/time/time.h"
+#include "workflow/time/timestamp.h"
 
 enum {
     COMPARISONS_MAX = 100,
     DEPTH_MAX = 32,
 };
+
+#define DIGITS "0123456789"
 
 enum piece_kind {
     PIECE_END,
@@ -44,6 +48,7 @@ struct reader {
     struct arena *arena;
     struct pawl_diag *diag;
     uint32_t comparisons, depth;
+    bool is_extended; /* see struct filter */
 };
 
 /* ---- pieces ---- */
@@ -237,25 +242,100 @@ static enum pawl_error status_read(struct reader *reader, struct filter *filter)
     return PAWL_OK;
 }
 
+/* Timestamps are printed in milliseconds. A bound without finer digits covers its whole
+ * millisecond, so that a run is neither before nor after the time that is printed for it. */
+static uint64_t bound_of(int64_t us, enum filter_order order)
+{
+    if (us < 0)
+        return 0;
+    return (uint64_t)us + (us % 1000 == 0 && (order == IS_AT_MOST || order == IS_ABOVE) ? 999 : 0);
+}
+
+/* Returns the text of the next words, up to the end of the comparison: a value such as
+ * `2026-12-31 23:59` or `2 hours ago` has spaces. Leaves the reader at its last word. */
+static struct bytes phrase_take(struct reader *reader)
+{
+    struct bytes phrase = reader->piece.text;
+    for (struct reader ahead = *reader; reader->piece.kind == PIECE_WORD; *reader = ahead) {
+        go_on(&ahead);
+        if (ahead.piece.kind != PIECE_WORD || is_word(&ahead, "and") || is_word(&ahead, "or"))
+            break;
+        phrase.size = (size_t)(ahead.piece.text.data + ahead.piece.text.size - phrase.data);
+    }
+    if (reader->piece.kind == PIECE_TEXT) { /* "2h" ago */
+        struct reader ahead = *reader;
+        go_on(&ahead);
+        if (is_word(&ahead, "ago"))
+            *reader = ahead;
+    }
+    return phrase;
+}
+
+/* Removes a final " ago". Returns false if there is none. */
+static bool ago_remove(struct bytes *text)
+{
+    if (text->size < 4 || !is_space(text->data[text->size - 4]) ||
+        !word_is(bytes_of(text->data + text->size - 3, 3), "ago"))
+        return false;
+    for (text->size -= 4; text->size > 0 && is_space(text->data[text->size - 1]);)
+        text->size--;
+    return true;
+}
+
+/* Returns true if `text` has only the characters of `allowed`. */
+static bool consists_of(struct bytes text, const char *allowed)
+{
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] == 0 || strchr(allowed, text.data[i]) == NULL)
+            return false;
+    return true;
+}
+
+static enum pawl_error age_read(struct reader *reader, const struct piece *piece, struct bytes text,
+                                struct filter *filter)
+{
+    int64_t us;
+    const char *problem = duration_parse(text, &us);
+    if (problem != NULL || us < 0)
+        return wrong(reader, piece, problem != NULL ? problem : "the duration is negative");
+    if (reader->now_us == 0)
+        return wrong(reader, piece, "who asks has not said what time it is; name a date");
+    reader->is_extended |= text.size > 10 ||
+                           !consists_of(bytes_of(text.data, text.size - 1), DIGITS) ||
+                           strchr("smhdw", text.data[text.size - 1]) == NULL;
+    filter->value.unsigned_integer = (uint64_t)us < reader->now_us ? reader->now_us - us : 0;
+    return PAWL_OK;
+}
+
 /* "2h ago", or a date with or without a time of day. */
 static enum pawl_error moment_read(struct reader *reader, struct filter *filter)
 {
-    struct piece piece = reader->piece;
-    uint64_t us;
+    const struct piece piece = reader->piece;
+    char why[160];
+    int64_t us;
     filter->value = (struct value_head){.kind = VALUE_UNSIGNED};
     if (filter->order == IS_EQUAL || filter->order == IS_UNEQUAL)
-        return wrong(reader, &piece, "moments are compared with < and >");
-    if (moment_of_date(piece.text, &filter->value.unsigned_integer))
-        return PAWL_OK;
-    if (!moment_span(piece.text, &us))
-        return wrong(reader, &piece,
-                     "no moment is written so; write 2h ago, 2026-12-31 or 2026-12-31T23:59Z");
-    go_on(reader);
-    if (!is_word(reader, "ago"))
+        return wrong(reader, &piece, "timestamps are compared with < and >");
+    struct bytes text = phrase_take(reader);
+    if (ago_remove(&text) || is_word(reader, "ago")) {
+        reader->is_extended |= reader->piece.kind == PIECE_TEXT;
+        return age_read(reader, &piece, text, filter);
+    }
+    if (duration_parse(text, &us) == NULL) {
+        go_on(reader);
         return wrong_piece(reader, "'ago'");
-    if (reader->now_us == 0)
-        return wrong(reader, &piece, "who asks has not said what time it is; name a date");
-    filter->value.unsigned_integer = us < reader->now_us ? reader->now_us - us : 0;
+    }
+    const char *problem = timestamp_parse(text, &us);
+    if (problem != NULL) {
+        snprintf(why, sizeof why, "neither a timestamp nor an age such as 2h ago: %s", problem);
+        return wrong(reader, &piece, why);
+    }
+    char printed[25];
+    time_format(us > 0 ? (uint64_t)us : 0, printed);
+    const size_t same = text.size - (text.data[text.size - 1] == 'Z');
+    reader->is_extended |= same < 10 || memcmp(text.data, printed, same < 23 ? same : 23) != 0 ||
+                           (same > 23 && !consists_of(bytes_of(text.data + 23, same - 23), DIGITS));
+    filter->value.unsigned_integer = bound_of(us, filter->order);
     return PAWL_OK;
 }
 
@@ -443,6 +523,11 @@ enum pawl_error filter_read(struct bytes text, uint64_t now_us, struct arena *ar
     TRY(either_read(&reader, &filter));
     if (reader.piece.kind != PIECE_END)
         return wrong_piece(&reader, "'and' or 'or'");
-    *filter_out = filter;
+    struct filter *root = ARENA_NEW(arena, struct filter);
+    if (root == NULL)
+        return PAWL_E_NO_MEMORY;
+    *root = *filter;
+    root->is_extended = reader.is_extended;
+    *filter_out = root;
     return PAWL_OK;
 }

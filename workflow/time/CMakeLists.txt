@@ -1,2 +1,2 @@
 pawl_room(time
-  ROOMS expression proto)
+  ROOMS proto)

@@ -1,6 +1,6 @@
 #include "workflow/time/cron.h"
 
-#include "workflow/expression/data/civil.h"
+#include "workflow/time/calendar.h"
 
 enum {
     DAY_S = 86400,

@@ -1,21 +1,25 @@
 #include "workflow/time/duration.h"
 
+#include "proto/base/suggestion.h"
+#include "workflow/time/scan.h"
+
 #define SECOND_US ((uint64_t)1000000)
 
 struct unit {
     const char *name; /* in an object */
-    char letter;      /* in text; 0: none */
-    bool is_time;     /* in text: after the T */
+    char letter;      /* in ISO 8601; 0: none */
+    bool is_time;     /* in ISO 8601: after the T */
     uint64_t us;
+    const char *words[5]; /* after a number, besides the name */
 };
 
 static const struct unit units[] = {
-    {"weeks", 'W', false, 7 * 86400 * SECOND_US},
-    {"days", 'D', false, 86400 * SECOND_US},
-    {"hours", 'H', true, 3600 * SECOND_US},
-    {"minutes", 'M', true, 60 * SECOND_US},
-    {"seconds", 'S', true, SECOND_US},
-    {"milliseconds", 0, true, 1000},
+    {"weeks", 'W', false, 7 * 86400 * SECOND_US, {"w", "week"}},
+    {"days", 'D', false, 86400 * SECOND_US, {"d", "day"}},
+    {"hours", 'H', true, 3600 * SECOND_US, {"h", "hour", "hr", "hrs"}},
+    {"minutes", 'M', true, 60 * SECOND_US, {"m", "minute", "min", "mins"}},
+    {"seconds", 'S', true, SECOND_US, {"s", "second", "sec", "secs"}},
+    {"milliseconds", 0, true, 1000, {"ms", "millisecond"}},
 };
 enum { UNIT_COUNT = sizeof units / sizeof units[0] };
 
@@ -25,50 +29,46 @@ static bool fail(const char **problem_out, const char *problem)
     return false;
 }
 
-static const char *const too_long = "a duration of more than 100 years";
+/* A `catch` can match these texts in the detail of an error. */
+static const char too_long[] = "a duration of more than 100 years";
+const char duration_not_iso[] = "not an ISO 8601 duration such as PT1.5S or P2DT3H";
+static const char not_fixed[] =
+    "a duration in years or months, which have no fixed length; use days";
 
 struct number {
     uint64_t whole, millionths;
     bool has_fraction, is_negative;
 };
 
-/* total += number * unit, within the limit on either side of 0. */
-static bool add(int64_t *total, const struct number *number, uint64_t unit_us)
+/* Adds number * unit to the total, which stays at INT64_MAX once it has overflowed. */
+static void add(int64_t *total, const struct number *number, uint64_t unit_us)
 {
-    if (number->whole > DURATION_US_MAX / unit_us)
-        return false;
+    if (*total == INT64_MAX || number->whole >= INT64_MAX / unit_us) {
+        *total = INT64_MAX;
+        return;
+    }
     const int64_t us =
         (int64_t)(number->whole * unit_us + number->millionths * unit_us / SECOND_US);
-    *total += number->is_negative ? -us : us;
-    return *total <= (int64_t)DURATION_US_MAX && *total >= -(int64_t)DURATION_US_MAX;
+    if (__builtin_add_overflow(*total, number->is_negative ? -us : us, total) ||
+        *total == INT64_MIN)
+        *total = INT64_MAX;
 }
 
-static bool is_digit(const uint8_t *at, const uint8_t *end)
+/* Accepts digits with an optional fraction after one of `decimal_signs`. */
+static bool scan_number(struct bytes *text, const char *decimal_signs, struct number *number)
 {
-    return at < end && *at >= '0' && *at <= '9';
-}
-
-/* Digits with an optional sign and fraction; NULL: there are none or too many. */
-static const uint8_t *number_read(const uint8_t *at, const uint8_t *end, struct number *out)
-{
-    *out = (struct number){.is_negative = at < end && *at == '-'};
-    at += out->is_negative;
-    if (!is_digit(at, end))
-        return NULL;
-    for (; is_digit(at, end); at++) {
-        if (out->whole > DURATION_US_MAX)
-            return NULL;
-        out->whole = out->whole * 10 + (uint64_t)(*at - '0');
-    }
-    if (at == end || (*at != '.' && *at != ','))
-        return at;
-    at++;
-    out->has_fraction = true;
-    if (!is_digit(at, end))
-        return NULL;
-    for (uint64_t place = SECOND_US / 10; is_digit(at, end); at++, place /= 10)
-        out->millionths += (uint64_t)(*at - '0') * place;
-    return at;
+    const size_t size = text->size;
+    int digit, millionths = 0;
+    while (scan_digits(text, 1, &digit) == 1)
+        if (number->whole < INT64_MAX / 10)
+            number->whole = number->whole * 10 + (uint64_t)digit;
+    if (text->size == size)
+        return false;
+    number->has_fraction = scan_any(text, decimal_signs);
+    if (number->has_fraction && !scan_fraction(text, &millionths))
+        return false;
+    number->millionths = (uint64_t)millionths;
+    return true;
 }
 
 /* The unit of a letter that may still follow after the units before `next`; UNIT_COUNT: none. */
@@ -80,38 +80,106 @@ static size_t unit_find(char letter, bool is_time, size_t next)
     return UNIT_COUNT;
 }
 
-static bool text_read(struct bytes text, int64_t *us_out, const char **problem_out)
+static const char *iso_parse(struct bytes text, int64_t *us_out)
 {
-    static const char *const shape = "not an ISO 8601 duration such as PT1.5S or P2DT3H";
-    const uint8_t *at = text.data, *end = text.size == 0 ? at : at + text.size;
-    const bool is_negative = at < end && *at == '-';
-    at += is_negative;
-    if (at == end || *at++ != 'P' || at == end)
-        return fail(problem_out, shape);
+    const bool is_negative = scan_any(&text, "-");
     int64_t total = 0;
     size_t next = 0;
     bool is_time = false;
-    while (at < end) {
-        if (*at == 'T' && !is_time) {
-            is_time = true;
-            at++;
-        }
-        struct number number;
-        at = number_read(at, end, &number);
-        if (at == NULL || at == end)
-            return fail(problem_out, shape);
-        if (!is_time && (*at == 'Y' || *at == 'M'))
-            return fail(problem_out,
-                        "a duration in years or months, which have no fixed length; use days");
-        size_t unit = unit_find((char)*at++, is_time, next);
-        if (unit == UNIT_COUNT || (number.has_fraction && at != end))
-            return fail(problem_out, shape);
-        if (!add(&total, &number, units[unit].us))
-            return fail(problem_out, too_long);
+    if (!scan_any(&text, "P") || text.size == 0)
+        return duration_not_iso;
+    while (text.size > 0) {
+        is_time = is_time || scan_any(&text, "T");
+        struct number number = {.is_negative = scan_any(&text, "-")};
+        if (!scan_number(&text, ".,", &number) || text.size == 0)
+            return duration_not_iso;
+        if (!is_time && scan_any(&text, "YM"))
+            return not_fixed;
+        const size_t unit = unit_find((char)text.data[0], is_time, next);
+        scan_skip(&text, 1);
+        if (unit == UNIT_COUNT || (number.has_fraction && text.size > 0))
+            return duration_not_iso;
+        add(&total, &number, units[unit].us);
         next = unit + 1;
     }
     *us_out = is_negative ? -total : total;
-    return true;
+    return NULL;
+}
+
+static bool is_among(struct bytes word, const char *const *words)
+{
+    while (*words != NULL && !word_is(word, *words))
+        words++;
+    return *words != NULL;
+}
+
+/* Returns the unit that `word` names, from index `first` on, or UNIT_COUNT. */
+static size_t unit_of_word(struct bytes word, size_t first)
+{
+    if (bytes_equal(word, BYTES_LITERAL("M")))
+        return UNIT_COUNT;
+    while (first < UNIT_COUNT && !word_is(word, units[first].name) &&
+           !is_among(word, units[first].words))
+        first++;
+    return first;
+}
+
+static struct bytes scan_word(struct bytes *text)
+{
+    struct bytes word = bytes_of(text->data, 0);
+    for (; text->size > 0 && (text->data[0] | 0x20) >= 'a' && (text->data[0] | 0x20) <= 'z';
+         scan_skip(text, 1))
+        word.size++;
+    return word;
+}
+
+static const char *units_parse(struct bytes text, int64_t *us_out)
+{
+    static const char expected[] = "not a duration such as 500ms, 1h30m, 90d or PT10S";
+    static const char *const calendar_words[] = {"y",     "year",   "years", "mo",
+                                                 "month", "months", NULL};
+    int64_t total = 0;
+    size_t unit = 0;
+    do {
+        struct number number = {.whole = 0};
+        if (!scan_number(&text, ".", &number))
+            return expected;
+        if (text.size == 0)
+            return "a number without a unit; add ms, s, m, h, d or w";
+        scan_spaces(&text);
+        const struct bytes word = scan_word(&text);
+        scan_spaces(&text);
+        if (is_among(word, calendar_words))
+            return not_fixed;
+        if (bytes_equal(word, BYTES_LITERAL("M")))
+            return "ambiguous: M can be minutes or months; use m or days";
+        unit = unit_of_word(word, unit);
+        if (unit == UNIT_COUNT || (number.has_fraction && text.size > 0))
+            return expected;
+        add(&total, &number, units[unit++].us);
+    } while (text.size > 0);
+    *us_out = total;
+    return NULL;
+}
+
+bool duration_is_iso(struct bytes text)
+{
+    (void)scan_any(&text, "-");
+    return scan_any(&text, "P");
+}
+
+const char *duration_parse(struct bytes text, int64_t *us_out)
+{
+    return duration_is_iso(text) ? iso_parse(text, us_out) : units_parse(text, us_out);
+}
+
+const char *duration_parse_period(struct bytes text, int64_t *us_out)
+{
+    const size_t unit = unit_of_word(text, 0);
+    if (unit == UNIT_COUNT)
+        return duration_parse(text, us_out);
+    *us_out = (int64_t)units[unit].us;
+    return NULL;
 }
 
 static const struct unit *unit_named(struct bytes name)
@@ -166,8 +234,7 @@ static bool object_read(struct bytes value, int64_t *us_out, const char **proble
                                      "seconds and milliseconds");
         if (!amount_read(amount_value, &amount))
             return fail(problem_out, "a duration whose amounts are not numbers");
-        if (!add(&total, &amount, unit->us))
-            return fail(problem_out, too_long);
+        add(&total, &amount, unit->us);
     }
     *us_out = total;
     return true;
@@ -176,9 +243,18 @@ static bool object_read(struct bytes value, int64_t *us_out, const char **proble
 bool duration_read(struct bytes value, int64_t *us_out, const char **problem_out)
 {
     struct bytes text;
-    if (value_string(value, &text))
-        return text_read(text, us_out, problem_out);
-    if (value_kind_of(value) == VALUE_MAP)
-        return object_read(value, us_out, problem_out);
-    return fail(problem_out, "neither ISO 8601 text nor a map of units");
+    int64_t us;
+    if (value_string(value, &text)) {
+        const char *problem = duration_parse(text, &us);
+        if (problem != NULL)
+            return fail(problem_out, duration_is_iso(text) ? problem : duration_not_iso);
+    } else if (value_kind_of(value) != VALUE_MAP) {
+        return fail(problem_out, "neither ISO 8601 text nor a map of units");
+    } else if (!object_read(value, &us, problem_out)) {
+        return false;
+    }
+    if (us > (int64_t)DURATION_US_MAX || us < -(int64_t)DURATION_US_MAX)
+        return fail(problem_out, too_long);
+    *us_out = us;
+    return true;
 }

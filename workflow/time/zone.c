@@ -1,6 +1,6 @@
 #include "workflow/time/zone.h"
 
-#include "workflow/expression/data/civil.h"
+#include "workflow/time/calendar.h"
 
 enum { HOUR_S = 3600, DAY_S = 86400 };
 
@@ -110,17 +110,12 @@ static bool zone_read(struct bytes text, struct zone *zone_out)
 
 /* ---- asking it ---- */
 
-static bool is_leap(int64_t year)
-{
-    return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-}
-
 /* When it comes in a year, by the wall clock, in seconds since 1970. */
 static int64_t change_s(const struct zone_change *change, int64_t year)
 {
     if (change->kind != CHANGE_WEEKDAY) {
         const bool is_past_leap_day =
-            change->kind == CHANGE_DAY_OF_365 && is_leap(year) && change->day > 59;
+            change->kind == CHANGE_DAY_OF_365 && civil_is_leap(year) && change->day > 59;
         const int day = change->day + is_past_leap_day + (change->kind == CHANGE_DAY ? 1 : 0);
         return civil_seconds(&(struct civil){.year = year, .day = day}) + change->time_s;
     }

@@ -3,6 +3,7 @@
 #include "proto/text/yaml.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/time/duration.h"
+#include "workflow/time/timestamp.h"
 
 /* 2026-01-01T00:00:00Z, where a scenario does not say when it begins. */
 #define BEGIN_US (UINT64_C(1767225600) * 1000000)
@@ -204,21 +205,14 @@ static enum pawl_error expected_read(struct compile *compile, struct bytes map,
 
 static enum pawl_error now_read(struct compile *compile, struct bytes node, uint64_t *now_us)
 {
-    static const struct expression_names nothing = {NULL, 0};
-    const struct expression *expression;
-    struct bytes seconds;
-    struct pawl_diag diag;
-    int64_t number;
-    uint64_t fuel = EXPRESSION_FUEL;
-    TRY(expression_compile(BYTES_LITERAL("fromdateiso8601 | floor"), &nothing, compile->arena,
-                           &expression, &diag));
-    const struct expression_context context = {
-        .input = node, .fuel = &fuel, .arena = compile->arena};
-    if (expression_evaluate(expression, &context, &seconds, NULL, &diag) != PAWL_OK ||
-        !value_integer(seconds, &number) || number <= 0)
-        return compile_fail(compile, node, PAWL_E_INVALID,
-                            "'now' must be a time such as '2026-12-24T18:00:00Z'");
-    *now_us = (uint64_t)number * 1000000;
+    struct bytes text = {NULL, 0};
+    int64_t us = 0;
+    (void)value_string(node, &text);
+    const char *problem = timestamp_parse(text, &us);
+    if (problem != NULL || us <= 0)
+        return compile_fail(compile, node, PAWL_E_INVALID, "'now' must be a time: %s",
+                            problem != NULL ? problem : "it must be after 1970-01-01T00:00:00Z");
+    *now_us = (uint64_t)us;
     return PAWL_OK;
 }
 

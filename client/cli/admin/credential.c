@@ -87,7 +87,8 @@ enum pawl_error credential_draw(struct session *session, const char *name, const
 
 uint64_t credential_life_ms(const struct arguments *arguments, uint64_t usual_ms)
 {
-    return arguments->values[OPTION_TTL] != NULL ? option_number(arguments, OPTION_TTL) : usual_ms;
+    return arguments->values[OPTION_TTL] != NULL ? option_duration_ms(arguments, OPTION_TTL)
+                                                 : usual_ms;
 }
 
 enum exit_code with_session(const struct arguments *arguments,

@@ -6,6 +6,7 @@
 
 #include "proto/base/array.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/time/timestamp.h"
 
 static struct bytes at(struct bytes map, const char *key)
 {
@@ -84,10 +85,8 @@ static struct line *line_of(struct lines *lines, struct bytes type)
 /* "2026-11-23T14:05:06.789Z"; 0: it is none. */
 static uint64_t seconds_read(struct bytes text)
 {
-    char moment[20] = "";
-    struct tm parts = {.tm_sec = 0};
-    memcpy(moment, text.data, text.size < sizeof moment ? text.size : sizeof moment - 1);
-    return strptime(moment, "%Y-%m-%dT%H:%M:%S", &parts) != NULL ? (uint64_t)timegm(&parts) : 0;
+    int64_t us;
+    return timestamp_parse(text, &us) == NULL && us > 0 ? (uint64_t)us / 1000000 : 0;
 }
 
 static void waiting_add(const struct glance_sources *sources, struct lines *lines)

@@ -13,6 +13,7 @@
 #include "proto/base/array.h"
 #include "proto/base/failpoint.h"
 #include "proto/text/json.h"
+#include "workflow/time/duration.h"
 
 enum {
     PAGE_RUNS = 100,
@@ -403,23 +404,18 @@ static enum exit_code archive_until_told(struct archive *archive)
     return error == PAWL_OK ? EXIT_OK : session_fail(session, error, NULL);
 }
 
-/* As a query has it: 12h, 30d. */
-static bool is_duration(const char *text)
-{
-    const size_t digits = strspn(text, "0123456789");
-    return digits > 0 && digits < 10 && strlen(text) == digits + 1 &&
-           strchr("smhdw", text[digits]) != NULL;
-}
-
 /* Nobody deletes the workflows of all namespaces because he has named none. */
-static enum pawl_error arguments_check(const struct arguments *arguments, struct pawl_diag *diag)
+static enum pawl_error arguments_check(const struct arguments *arguments, int64_t *age_us_out,
+                                       struct pawl_diag *diag)
 {
-    if (arguments->values[OPTION_OLDER_THAN] == NULL)
+    const char *age = arguments->values[OPTION_OLDER_THAN];
+    if (age == NULL)
         return diag_fail(diag, PAWL_E_INVALID,
                          "--older-than is missing: how long ago they ended, 30d or 12h");
-    if (!is_duration(arguments->values[OPTION_OLDER_THAN]))
-        return diag_fail(diag, PAWL_E_INVALID, "--older-than: \"%s\" is no duration: 12h or 30d is",
-                         arguments->values[OPTION_OLDER_THAN]);
+    const char *problem = duration_parse(bytes_string(age), age_us_out);
+    if (problem != NULL || *age_us_out < 0)
+        return diag_fail(diag, PAWL_E_INVALID, "--older-than: \"%s\" is %s", age,
+                         problem != NULL ? problem : "negative");
     if (arguments->values[OPTION_NAMESPACE] == NULL)
         return diag_fail(diag, PAWL_E_INVALID,
                          "-n is missing: the namespace whose workflows are archived and deleted");
@@ -430,15 +426,18 @@ enum exit_code archive_make(const struct arguments *arguments)
 {
     struct archive archive = {.mutex = PTHREAD_MUTEX_INITIALIZER};
     struct pawl_diag diag = {0};
-    const char *older_than = arguments->values[OPTION_OLDER_THAN];
-    if (arguments_check(arguments, &diag) != PAWL_OK) {
+    int64_t age_us = 0;
+    if (arguments_check(arguments, &age_us, &diag) != PAWL_OK) {
         (void)error_print(arguments, PAWL_E_INVALID, diag.text, NULL);
         return EXIT_USAGE;
     }
     (void)asker_name(archive.by);
+    /* Nodes of every version read up to nine digits of seconds, which is 31 years. */
+    const long long age_s =
+        age_us < INT64_C(999999999000000) ? (age_us + 999999) / 1000000 : 999999999;
     /* Who has ended by then had started by then, and that is what they are found by. */
-    snprintf(archive.query, sizeof archive.query, "started < %.16s ago and ended < %.16s ago",
-             older_than, older_than);
+    snprintf(archive.query, sizeof archive.query, "started < %llds ago and ended < %llds ago",
+             age_s, age_s);
     enum exit_code code = session_open(&archive.session, arguments);
     if (code != EXIT_OK)
         return code;

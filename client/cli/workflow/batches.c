@@ -8,6 +8,7 @@
 #include "client/shell/session.h"
 #include "proto/base/limits.h"
 #include "proto/value/value.h"
+#include "workflow/time/duration.h"
 
 static uint64_t number_of(struct bytes map, const char *key)
 {
@@ -135,10 +136,14 @@ static bool rate_read(const char *text, struct pawl_batch *batch)
 {
     char *unit;
     const unsigned long count = strtoul(text, &unit, 10);
+    int64_t period_us = 1000000;
+    if (*unit != '\0' &&
+        (*unit != '/' || duration_parse_period(bytes_string(unit + 1), &period_us) != NULL))
+        return false;
     batch->rate = (uint32_t)count;
-    batch->rate_s = strcmp(unit, "/m") == 0 ? 60 : strcmp(unit, "/h") == 0 ? 3600 : 1;
-    return text[0] >= '0' && text[0] <= '9' && count > 0 && count <= UINT32_MAX &&
-           (*unit == '\0' || strcmp(unit, "/s") == 0 || batch->rate_s > 1);
+    batch->rate_s = (uint32_t)(period_us / 1000000);
+    return text[0] >= '0' && text[0] <= '9' && count > 0 && count <= UINT32_MAX && period_us > 0 &&
+           period_us == batch->rate_s * INT64_C(1000000);
 }
 
 static enum pawl_act act_of(const char *verb)

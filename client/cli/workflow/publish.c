@@ -29,7 +29,7 @@ static enum exit_code publish(struct session *session, struct pawl_publish *even
     event->id = arguments->values[OPTION_ID];
     event->source = arguments->values[OPTION_SOURCE];
     event->subject = arguments->values[OPTION_SUBJECT];
-    event->keep_ms = option_number(arguments, OPTION_TTL);
+    event->keep_ms = option_duration_ms(arguments, OPTION_TTL);
     event->by = asker_name(by);
     event->request_id = arguments->values[OPTION_REQUEST];
     if (event->request_id == NULL) {

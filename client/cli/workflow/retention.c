@@ -1,38 +1,31 @@
 /* pawl retention ... */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "client/cli/workflow/commands.h"
 #include "client/shell/session.h"
 #include "proto/value/value.h"
+#include "workflow/time/duration.h"
 
 static const struct unit {
     const char *name;
     uint64_t seconds;
 } units[] = {{"d", 86400}, {"h", 3600}, {"m", 60}, {"s", 1}};
-enum { UNITS = sizeof units / sizeof units[0] };
 
 /* 12h, 30d, forever; 0: for ever. */
 static enum pawl_error keep_read(const char *text, uint64_t *seconds_out, struct pawl_diag *diag)
 {
-    char *end;
-    if (strcmp(text, "forever") == 0) {
-        *seconds_out = 0;
+    int64_t us = 0;
+    *seconds_out = 0;
+    if (strcmp(text, "forever") == 0 || strcmp(text, "for ever") == 0)
         return PAWL_OK;
-    }
-    errno = 0;
-    const uint64_t number = strtoull(text, &end, 10);
-    const bool is_number = text[0] >= '0' && text[0] <= '9' && errno == 0 && number > 0;
-    for (size_t i = 0; i < UNITS && is_number; i++)
-        if (strcmp(end, units[i].name) == 0 && number <= UINT64_MAX / units[i].seconds) {
-            *seconds_out = number * units[i].seconds;
-            return PAWL_OK;
-        }
-    return diag_fail(diag, PAWL_E_INVALID,
-                     "\"%s\" does not say how long: 12h, 30d, or forever does", text);
+    const char *problem = duration_parse(bytes_string(text), &us);
+    if (problem != NULL || us <= 0)
+        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is %s; write 12h, 30d or forever", text,
+                         problem != NULL ? problem : "not a positive duration");
+    *seconds_out = ((uint64_t)us + 999999) / 1000000;
+    return PAWL_OK;
 }
 
 static void keep_pack(struct bytes seconds, struct buffer *out)

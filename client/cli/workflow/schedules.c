@@ -1,11 +1,11 @@
 /* pawl schedule ... */
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 #include "client/cli/workflow/commands.h"
 #include "client/shell/session.h"
 #include "proto/value/value.h"
+#include "workflow/time/timestamp.h"
 
 static void schedules_print(struct bytes answer)
 {
@@ -80,21 +80,24 @@ enum exit_code schedule_trigger(const struct arguments *arguments)
     return ask(arguments, (struct pawl_schedule){.act = PAWL_SCHEDULE_TRIGGER});
 }
 
-/* 0: it is no moment such as 2026-11-01T00:00:00Z. */
-static uint64_t moment_us(const char *text)
+static enum pawl_error bound_read(const char *text, uint64_t *us_out, struct pawl_diag *diag)
 {
-    struct tm parts = {0};
-    const char *end = strptime(text, "%Y-%m-%dT%H:%M:%SZ", &parts);
-    return end != NULL && *end == '\0' ? (uint64_t)timegm(&parts) * 1000000 : 0;
+    int64_t us = 0;
+    const char *problem = timestamp_parse(bytes_string(text), &us);
+    if (problem != NULL || us <= 0)
+        return diag_fail(diag, PAWL_E_INVALID, "invalid timestamp \"%s\": %s", text,
+                         problem != NULL ? problem : "it must be after 1970-01-01T00:00:00Z");
+    *us_out = (uint64_t)us;
+    return PAWL_OK;
 }
 
 enum exit_code schedule_backfill(const struct arguments *arguments)
 {
-    const struct pawl_schedule schedule = {.act = PAWL_SCHEDULE_BACKFILL,
-                                           .from_us = moment_us(arguments->words[1]),
-                                           .until_us = moment_us(arguments->words[2])};
-    if (schedule.from_us != 0 && schedule.until_us != 0)
+    struct pawl_schedule schedule = {.act = PAWL_SCHEDULE_BACKFILL};
+    struct pawl_diag diag = {0};
+    if (bound_read(arguments->words[1], &schedule.from_us, &diag) == PAWL_OK &&
+        bound_read(arguments->words[2], &schedule.until_us, &diag) == PAWL_OK)
         return ask(arguments, schedule);
-    fputs("pawl: a moment is written as 2026-11-01T00:00:00Z, in UTC\n", stderr);
+    (void)error_print(arguments, PAWL_E_INVALID, diag.text, NULL);
     return EXIT_USAGE;
 }

@@ -62,7 +62,7 @@ static void test_duration_that_is_wrong_is_refused(void **state)
         "\"\"",
         "\"P\"",
         "\"PT\"",
-        "\"1S\"",
+        "\"1X\"",
         "\"PT1\"",
         "\"PT1X\"",
         "\"PT1.5M1S\"",

@@ -54,21 +54,16 @@ bool limit_number_take(struct bytes *text, uint32_t *number_out)
     return i > 0 && number > 0;
 }
 
-/* "ms", "s", "m", "h" or "d"; 0: another word. */
-static uint64_t unit_us(struct bytes unit)
+/* Nodes below LEVEL_WIDER_INPUT read only digits with one of these units, or ISO 8601. */
+static bool is_plain_span(struct bytes text)
 {
-    static const struct {
-        const char *name;
-        uint64_t us;
-    } units[] = {{"ms", 1000},
-                 {"s", SECOND_US},
-                 {"m", 60 * SECOND_US},
-                 {"h", 3600 * SECOND_US},
-                 {"d", 86400 * SECOND_US}};
+    static const char *const units[] = {"ms", "s", "m", "h", "d"};
+    uint32_t number;
+    (void)limit_number_take(&text, &number);
     for (size_t i = 0; i < sizeof units / sizeof units[0]; i++)
-        if (bytes_equal(unit, bytes_string(units[i].name)))
-            return units[i].us;
-    return 0;
+        if (bytes_equal(text, bytes_string(units[i])))
+            return true;
+    return false;
 }
 
 /* "30s", or as the language has it: "PT30S", {seconds: 30}. */
@@ -77,17 +72,13 @@ static enum pawl_error span_read(const struct compile *compile, struct bytes nod
 {
     const char *problem;
     struct bytes text;
-    uint32_t number;
     int64_t us = 0;
-    uint64_t span_us = 0;
-    if (value_string(node, &text) && limit_number_take(&text, &number))
-        span_us = number * unit_us(text);
-    else if (duration_read(node, &us, &problem) && us > 0)
-        span_us = (uint64_t)us;
-    if (span_us == 0 || span_us > PERIOD_MAX)
+    if (!duration_read(node, &us, &problem) || us <= 0 || (uint64_t)us > PERIOD_MAX)
         return compile_fail(compile, node, PAWL_E_INVALID,
                             "%s is a time up to a day, as 30s, 5m or PT30S", what);
-    *us_out = span_us;
+    if (value_string(node, &text) && !duration_is_iso(text) && !is_plain_span(text))
+        compile_need_level(compile, LEVEL_WIDER_INPUT);
+    *us_out = (uint64_t)us;
     return PAWL_OK;
 }
 
@@ -95,18 +86,19 @@ enum pawl_error limit_rate_read(const struct compile *compile, struct bytes node
                                 struct gate_rule *rule)
 {
     struct bytes text = {NULL, 0};
-    uint32_t count = 0, units = 1;
-    rule->rate_us = 0;
-    if (value_string(node, &text) && limit_number_take(&text, &count) && text.size > 1 &&
-        text.data[0] == '/') {
+    uint32_t count = 0;
+    int64_t us = 0;
+    const bool has_slash = value_string(node, &text) && limit_number_take(&text, &count) &&
+                           text.size > 1 && text.data[0] == '/';
+    if (has_slash)
         text = bytes_of(text.data + 1, text.size - 1);
-        const bool has_number = text.data[0] >= '0' && text.data[0] <= '9';
-        if (!has_number || limit_number_take(&text, &units))
-            rule->rate_us = units * unit_us(text);
-    }
-    if (rule->rate_us == 0 || rule->rate_us > PERIOD_MAX)
+    if (!has_slash || duration_parse_period(text, &us) != NULL || us < 1000 ||
+        (uint64_t)us > PERIOD_MAX)
         return compile_fail(compile, node, PAWL_E_INVALID,
                             "a rate is written as 100/s, 5/m or 1/10s");
+    if (!is_plain_span(text))
+        compile_need_level(compile, LEVEL_WIDER_INPUT);
+    rule->rate_us = (uint64_t)us;
     rule->rate = count;
     const uint64_t burst = count * SECOND_US / rule->rate_us / BURSTS_A_SECOND;
     rule->burst = burst > 1 ? (uint32_t)burst : 1;
@@ -276,13 +268,23 @@ static enum pawl_error whole_read(struct compile *compile, struct bytes document
     return PAWL_OK;
 }
 
-enum pawl_error limit_read(struct bytes document, struct arena *arena, struct limit *limit_out,
-                           struct pawl_diag *diag)
+enum pawl_error limit_read(struct bytes document, uint32_t level, struct arena *arena,
+                           struct limit *limit_out, struct pawl_diag *diag)
 {
     const struct yaml_places nowhere = {.count = 0}; /* it is new, though no text is at hand */
-    struct compile compile = {
-        .arena = arena, .document = document, .places = &nowhere, .diag = diag};
-    return whole_read(&compile, document, limit_out);
+    struct definition needs = {.level = 0};
+    struct compile compile = {.definition = &needs,
+                              .arena = arena,
+                              .document = document,
+                              .places = &nowhere,
+                              .diag = diag};
+    TRY(whole_read(&compile, document, limit_out));
+    if (needs.level > level)
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "this spelling of a duration needs cluster version %u; upgrade all nodes, "
+                         "or write one number and one unit, such as 90s",
+                         needs.level);
+    return PAWL_OK;
 }
 
 enum pawl_error limit_load(struct bytes document, struct arena *arena, struct limit *limit_out,

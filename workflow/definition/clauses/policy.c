@@ -1,5 +1,6 @@
 #include "workflow/definition/clauses/policy.h"
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/clauses/uri.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/problem.h"
@@ -64,6 +65,13 @@ enum pawl_error compile_duration(struct compile *compile, struct bytes node, con
     struct duration duration = {.is_given = true};
     const char *problem = "a negative duration";
     int64_t us = 0;
+    struct bytes text;
+    if (value_string(node, &text) && !has_expression(node) && !duration_is_iso(text)) {
+        const char *unreadable = duration_parse(text, &us);
+        if (unreadable != NULL)
+            return compile_fail(compile, node, PAWL_E_INVALID, "%s is %s", what, unreadable);
+        compile_need_level(compile, LEVEL_WIDER_INPUT);
+    }
     if (has_expression(node))
         TRY(compile_template(compile, node, PLACE_TASK, &duration.text));
     else if (!duration_read(node, &us, &problem) || us < 0)

@@ -1,5 +1,7 @@
 #include "workflow/definition/read/attribute.h"
 
+#include "proto/base/suggestion.h"
+
 /* Every run has the first ones, and the others mean something in queries. */
 static const char *const reserved[] = {"status",  "definition", "version",  "id",   "run",
                                        "started", "ended",      "incident", "and",  "or",
@@ -8,16 +10,6 @@ static const char *const reserved[] = {"status",  "definition", "version",  "id"
 static bool is_letter(uint8_t c)
 {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-}
-
-bool word_is(struct bytes word, const char *lower)
-{
-    for (size_t i = 0; i < word.size; i++, lower++) {
-        const bool is_capital = word.data[i] >= 'A' && word.data[i] <= 'Z';
-        if (*lower == '\0' || (char)(word.data[i] | (is_capital ? 0x20 : 0)) != *lower)
-            return false;
-    }
-    return *lower == '\0';
 }
 
 bool attribute_name_is_valid(struct bytes name)

@@ -9,7 +9,5 @@ enum { ATTRIBUTE_NAME_BYTES_MAX = 64 };
 /* Letters, digits, '_', '-' and '.', the first a letter or '_'; neither the name of what every run
  * has nor a word of queries. */
 bool attribute_name_is_valid(struct bytes name);
-/* The word, in letters of either case; lower: in small ones. */
-bool word_is(struct bytes word, const char *lower);
 
 #endif

@@ -6,6 +6,7 @@
 #include "workflow/expression/data/civil.h"
 #include "workflow/expression/data/failure.h"
 #include "workflow/expression/data/number.h"
+#include "workflow/time/timestamp.h"
 
 enum { BROKEN_DOWN_COUNT = 8, BROKEN_DOWN_NEEDED = 6 };
 
@@ -128,4 +129,22 @@ bool date_strptime(struct work *work, struct datum input, const struct datum *ar
         return work_fail(work, "date \"%a\" does not match format \"%a\"", &input, &arguments[0]);
     return push_all(work, &civil, datum_integer(civil.second), output_out) &&
            work_charge_elements(work, (uint64_t)input.size + arguments[0].size);
+}
+
+/* Its errors are those of jq, where it is defined with strptime. */
+bool date_from_text(struct work *work, struct datum input, const struct datum *arguments,
+                    struct datum *output_out)
+{
+    const struct datum format = datum_text(BYTES_LITERAL("%Y-%m-%dT%H:%M:%SZ"));
+    int64_t us;
+    (void)arguments;
+    if (input.kind != DATUM_STRING)
+        return work_fail(work, "strptime/1 requires string inputs and arguments");
+    if (!work_charge_elements(work, input.size))
+        return false;
+    if (timestamp_parse(datum_bytes(input), &us) != NULL)
+        return work_fail(work, "date \"%a\" does not match format \"%a\"", &input, &format);
+    const int64_t seconds = floor_divide(us, 1000000);
+    *output_out = number_of_real((double)seconds + (double)(us - seconds * 1000000) / 1e6);
+    return true;
 }

@@ -1,62 +1,10 @@
 #include "workflow/expression/data/civil.h"
 
-enum { DAY_SECONDS = 86400, ERA_DAYS = 146097, ERA_YEARS = 400 };
-
 static const char *const weekdays[] = {"Sunday",   "Monday", "Tuesday", "Wednesday",
                                        "Thursday", "Friday", "Saturday"};
 static const char *const months[] = {"January",   "February", "March",    "April",
                                      "May",       "June",     "July",     "August",
                                      "September", "October",  "November", "December"};
-
-static int64_t floor_divide(int64_t a, int64_t b)
-{
-    return a / b - (a % b < 0);
-}
-
-static bool is_leap(int64_t year)
-{
-    return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-}
-
-/* Days since 1970-01-01 of the first of a month (from 0). Years are counted from March, so that the
- * leap day is the last of its year. */
-static int64_t month_days(int64_t year, int month)
-{
-    const int64_t shifted = month < 2 ? year - 1 : year;
-    const int64_t era = floor_divide(shifted, ERA_YEARS);
-    const int64_t year_of_era = shifted - era * ERA_YEARS;
-    const int64_t month_from_march = (month + 10) % 12;
-    const int64_t day_of_year = (153 * month_from_march + 2) / 5;
-    const int64_t day_of_era =
-        year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-    return era * ERA_DAYS + day_of_era - 719468;
-}
-
-struct civil civil_of_seconds(int64_t seconds)
-{
-    const int64_t days = floor_divide(seconds, DAY_SECONDS);
-    const int rest = (int)(seconds - days * DAY_SECONDS);
-    struct civil civil = {.hour = rest / 3600, .minute = rest / 60 % 60, .second = rest % 60};
-    civil.year = 1970 + floor_divide(days * ERA_YEARS, ERA_DAYS);
-    while (month_days(civil.year, 0) > days)
-        civil.year--;
-    while (month_days(civil.year + 1, 0) <= days)
-        civil.year++;
-    civil.yearday = (int)(days - month_days(civil.year, 0));
-    while (civil.month < 11 && month_days(civil.year, civil.month + 1) <= days)
-        civil.month++;
-    civil.day = 1 + (int)(days - month_days(civil.year, civil.month));
-    civil.weekday = (int)(days + 4 - floor_divide(days + 4, 7) * 7);
-    return civil;
-}
-
-int64_t civil_seconds(const struct civil *civil)
-{
-    const int64_t years = floor_divide(civil->month, 12);
-    const int64_t days =
-        month_days(civil->year + years, (int)(civil->month - years * 12)) + civil->day - 1;
-    return ((days * 24 + civil->hour) * 60 + civil->minute) * 60 + civil->second;
-}
 
 /* At least width digits, filled up with fill. */
 static void append_padded(struct text *text, int64_t number, int width, uint8_t fill)
@@ -80,10 +28,10 @@ static int week_of_year(const struct civil *civil, int first_weekday)
 static int iso_week(const struct civil *civil, int64_t *year_out)
 {
     const int thursday = civil->yearday + 3 - (civil->weekday + 6) % 7;
-    const int length = is_leap(civil->year) ? 366 : 365;
+    const int length = civil_is_leap(civil->year) ? 366 : 365;
     *year_out = civil->year + (thursday >= length) - (thursday < 0);
     if (thursday < 0)
-        return (thursday + (is_leap(civil->year - 1) ? 366 : 365)) / 7 + 1;
+        return (thursday + (civil_is_leap(civil->year - 1) ? 366 : 365)) / 7 + 1;
     return (thursday >= length ? thursday - length : thursday) / 7 + 1;
 }
 

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/filter/filter.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -133,7 +134,13 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
     if (asked->rate_s > RATE_S_MAX || batch_interval_us(asked) < INTERVAL_US_MIN)
         return diag_fail(diag, PAWL_E_INVALID,
                          "a batch comes to 10000 runs a second at most, and to one a day at least");
-    return filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag);
+    TRY(filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag));
+    if (filter->is_extended && decide->context->level < LEVEL_WIDER_INPUT)
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "the query uses syntax that needs cluster version %d; no batch was "
+                         "started; upgrade all nodes first",
+                         LEVEL_WIDER_INPUT);
+    return PAWL_OK;
 }
 
 /* The same event for all, with the batch's own id if it is given none. */

@@ -1,5 +1,6 @@
 #include "workflow/run/eval/evaluate.h"
 
+#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
@@ -434,10 +435,13 @@ enum pawl_error wf_duration(struct decide *decide, struct run *run, const struct
     *us_out = duration->us;
     if (duration->text == NULL)
         return PAWL_OK;
-    struct bytes value;
+    struct bytes value, text;
     const char *problem = "";
     int64_t us;
     TRY(wf_render(decide, run, place, duration->text, &value));
+    if (decide->context->level < LEVEL_WIDER_INPUT && value_string(value, &text) &&
+        !duration_is_iso(text))
+        return wf_fault(decide, PROBLEM_EXPRESSION, "the expression gave %s", duration_not_iso);
     if (!duration_read(value, &us, &problem))
         return wf_fault(decide, PROBLEM_EXPRESSION, "the expression gave %s", problem);
     *us_out = us < 0 ? 0 : (uint64_t)us; /* until a moment that has passed */

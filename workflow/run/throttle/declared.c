@@ -15,7 +15,8 @@ static void rules_replace(struct limit *limit, struct limit rules)
 enum pawl_error wf_rules_take(struct decide *decide, struct bytes document, struct limit *limit)
 {
     struct limit rules;
-    TRY(limit_read(document, decide->arena, &rules, &decide->decision->diag));
+    TRY(limit_read(document, decide->context->level, decide->arena, &rules,
+                   &decide->decision->diag));
     rules_replace(limit, rules);
     return PAWL_OK;
 }
