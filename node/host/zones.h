@@ -5,7 +5,7 @@
 #include "proto/base/arena.h"
 #include "proto/base/zones.h"
 
-/* Each with its rule for now and later, in the arena; none where there are none. */
+/* Each with its transitions and its rule, in the arena; none where there are none. */
 struct zones zones_load(struct arena *arena);
 
 #endif

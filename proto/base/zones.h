@@ -1,13 +1,18 @@
-/* Time zones by their names, and the rule of each as TZ has it: "CET-1CEST,M3.5.0,M10.5.0/3". */
+/* Time zones by name, as read from TZif files (RFC 8536). */
 #ifndef PAWL_PROTO_ZONES_H
 #define PAWL_PROTO_ZONES_H
 
 #include "proto/base/bytes.h"
 
+#define ZONES_DIRECTORY "/usr/share/zoneinfo"
+enum { ZONE_FILE_BYTES_MAX = 64 << 10 };
+
 struct zones {
     struct zone_name {
-        struct bytes name, rule;
-    } * names; /* ascending by name */
+        struct bytes name;
+        struct bytes rule;  /* after the last transition: "CET-1CEST,M3.5.0,M10.5.0/3" */
+        struct bytes table; /* the 64-bit header and data block of its file; may be empty */
+    } * names;              /* ascending by name */
     size_t count;
 };
 

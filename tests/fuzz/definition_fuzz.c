@@ -15,7 +15,7 @@ static void lint(struct bytes source, bool is_right)
     struct arena arena = {.limit = 0};
     struct findings findings;
     struct definition *definition;
-    const enum pawl_error error = definition_lint((struct definition_text){source, {NULL, 0}},
+    const enum pawl_error error = definition_lint((struct definition_text){.source = source},
                                                   task_kinds, &arena, &findings, &definition);
     assert(error == PAWL_OK);
     assert((findings.error_count == 0) == is_right && (definition != NULL) == is_right);

@@ -23,6 +23,7 @@ struct reading {
     struct bytes functions;           /* from elsewhere */
     size_t begin, end;                /* of them, in the value */
     struct pawl_diag *diag;
+    bool (*zone_exists)(struct bytes name);
 };
 
 static enum pawl_error definition_compile(struct bytes value, const struct reading *reading,
@@ -40,6 +41,7 @@ static enum pawl_error definition_compile(struct bytes value, const struct readi
         .kinds = reading->kinds,
         .diag = reading->diag,
         .findings = reading->findings,
+        .zone_exists = reading->zone_exists,
         .fetched = bytes_of(definition->value.data + reading->begin, reading->end - reading->begin),
     };
     return compile_document(compile);
@@ -111,8 +113,11 @@ enum pawl_error definition_lint(struct definition_text text, const struct task_k
 {
     struct findings findings = {.arena = arena};
     struct pawl_diag diag = {.line = 0};
-    struct reading reading = {
-        .kinds = kinds, .diag = &diag, .findings = &findings, .functions = text.functions};
+    struct reading reading = {.kinds = kinds,
+                              .diag = &diag,
+                              .findings = &findings,
+                              .functions = text.functions,
+                              .zone_exists = text.zone_exists};
     struct definition *definition = NULL;
     const enum pawl_error error = text_read(text.source, &reading, &definition);
     if (error != PAWL_OK && diag.text[0] != '\0') /* what does not come from a part of it */

@@ -32,6 +32,7 @@ MUST_USE enum pawl_error definition_read(struct bytes source, const struct task_
  * for them; empty: none. */
 struct definition_text {
     struct bytes source, functions;
+    bool (*zone_exists)(struct bytes name); /* checks the time zone of a schedule; may be NULL */
 };
 /* Everything that is wrong with a text, and what is allowed and probably not meant, in the order of
  * the places; findings_out lives in arena, and names what else is wanted from elsewhere. What is no

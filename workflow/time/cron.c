@@ -155,7 +155,7 @@ bool cron_read(struct bytes text, struct cron *cron_out, const char **problem_ou
                               .days = (uint32_t)bits[2],
                               .months = (uint16_t)bits[3],
                               .weekdays = (uint8_t)((bits[4] | bits[4] >> 7) & 0x7f),
-                              .is_hourly = words[1].data[0] == '*',
+                              .is_hourly = bits[1] == ((uint64_t)1 << 24) - 1,
                               .has_days = words[2].data[0] != '*',
                               .has_weekdays = words[4].data[0] != '*'};
     *problem_out = "none of its months has such a day: it would never come";
@@ -173,31 +173,45 @@ static bool is_day(const struct cron *cron, const struct civil *day)
     return cron->has_days && cron->has_weekdays ? is_date || is_weekday : is_date && is_weekday;
 }
 
-/* The first moment behind after_s at which clocks on the wall show that. INT64_MAX: they do not. */
-static int64_t moment_s(const struct cron *cron, const struct zone *zone, int64_t local_s,
-                        int64_t after_s)
+/* The offsets from UTC before and after a day. They differ if clocks change near it. */
+struct offsets {
+    int32_t least_s, most_s;
+};
+
+static struct offsets offsets_around(const struct zone *zone, int64_t day_s)
 {
-    const bool is_ahead = zone->has_summer && zone->summer_s > zone->standard_s;
-    const bool is_behind = zone->has_summer && !is_ahead; /* as the Irish have it */
-    const int64_t early_s = local_s - (is_ahead ? zone->summer_s : zone->standard_s);
-    const int64_t late_s = local_s - (is_behind ? zone->summer_s : zone->standard_s);
+    const int32_t before_s = zone_ahead_s(zone, day_s - DAY_S);
+    const int32_t after_s = zone_ahead_s(zone, day_s + 2 * DAY_S);
+    return before_s < after_s ? (struct offsets){before_s, after_s}
+                              : (struct offsets){after_s, before_s};
+}
+
+/* The first moment behind after_s at which clocks on the wall show that. INT64_MAX: they do not. */
+static int64_t moment_s(const struct cron *cron, const struct zone *zone, struct offsets offsets,
+                        int64_t local_s, int64_t after_s)
+{
+    const int64_t early_s = local_s - offsets.most_s, late_s = local_s - offsets.least_s;
+    if (early_s == late_s || late_s <= after_s)
+        return late_s > after_s ? late_s : INT64_MAX;
     const bool is_early = early_s + zone_ahead_s(zone, early_s) == local_s;
     const bool is_late = late_s + zone_ahead_s(zone, late_s) == local_s;
     if (is_early && early_s > after_s)
         return early_s;
     const bool is_wanted = cron->is_hourly ? is_late : !is_early; /* the hour left out included */
-    return is_wanted && late_s > after_s ? late_s : INT64_MAX;
+    return is_wanted ? late_s : INT64_MAX;
 }
 
 static int64_t first_of_day_s(const struct cron *cron, const struct zone *zone, int64_t day_s,
                               int64_t after_s)
 {
+    const struct offsets offsets = offsets_around(zone, day_s);
     int64_t first_s = INT64_MAX;
     for (int hour = 0; hour < 24; hour++)
         for (int minute = 0; minute < 60 && (cron->hours >> hour & 1) != 0; minute++) {
             if ((cron->minutes >> minute & 1) == 0)
                 continue;
-            const int64_t at_s = moment_s(cron, zone, day_s + hour * 3600 + minute * 60, after_s);
+            const int64_t at_s =
+                moment_s(cron, zone, offsets, day_s + hour * 3600 + minute * 60, after_s);
             first_s = at_s < first_s ? at_s : first_s;
         }
     return first_s;

@@ -5,8 +5,8 @@
  * and weekdays have names too (JAN, MON), and 7 is Sunday. "@daily" and its like stand for all.
  * 2. If both days are restricted, either is enough.
  * 3. What falls into an hour that summer time leaves out comes an hour later, and what falls into
- * one that comes twice comes once, the first time. If it comes every hour anyway (the hour begins
- * with `*`) it follows the time that passes.
+ * one that comes twice comes once, the first time. If the hour field covers all 24 hours,
+ * however it is written, it follows the time that passes.
  */
 #ifndef PAWL_WORKFLOW_DEFINITION_CRON_H
 #define PAWL_WORKFLOW_DEFINITION_CRON_H
@@ -18,7 +18,7 @@ struct cron {
     uint32_t hours, days;
     uint16_t months;
     uint8_t weekdays;
-    bool is_hourly;              /* the hour begins with `*` */
+    bool is_hourly;              /* all 24 hours are set */
     bool has_days, has_weekdays; /* they are restricted */
 };
 

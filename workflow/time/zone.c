@@ -1,6 +1,8 @@
 #include "workflow/time/zone.h"
 
 #include "workflow/time/calendar.h"
+#include "workflow/time/timestamp.h"
+#include "workflow/time/tzif.h"
 
 enum { HOUR_S = 3600, DAY_S = 86400 };
 
@@ -131,6 +133,9 @@ static int64_t change_s(const struct zone_change *change, int64_t year)
 
 int32_t zone_ahead_s(const struct zone *zone, int64_t utc_s)
 {
+    int32_t offset_s;
+    if (tzif_offset(zone->table, utc_s, &offset_s))
+        return offset_s;
     if (!zone->has_summer)
         return zone->standard_s;
     const int64_t year = civil_of_seconds(utc_s + zone->standard_s).year;
@@ -141,27 +146,40 @@ int32_t zone_ahead_s(const struct zone *zone, int64_t utc_s)
     return is_summer ? zone->summer_s : zone->standard_s;
 }
 
-struct bytes zone_rule(const struct zones *zones, struct bytes name)
+static const struct zone_name *name_find(const struct zones *zones, struct bytes name)
 {
     size_t begin = 0, end = zones != NULL ? zones->count : 0;
     while (begin < end) {
         const size_t middle = begin + (end - begin) / 2;
         const int order = bytes_compare(zones->names[middle].name, name);
         if (order == 0)
-            return zones->names[middle].rule;
+            return &zones->names[middle];
         if (order < 0)
             begin = middle + 1;
         else
             end = middle;
     }
-    return name;
+    return NULL;
+}
+
+struct bytes zone_rule(const struct zones *zones, struct bytes name)
+{
+    const struct zone_name *known = name_find(zones, name);
+    return known != NULL ? known->rule : name;
 }
 
 bool zone_find(const struct zones *zones, struct bytes name, struct zone *zone_out)
 {
-    if (name.size == 0 || bytes_equal(name, BYTES_LITERAL("UTC"))) {
-        *zone_out = (struct zone){.has_summer = false};
+    int32_t offset_s = 0;
+    if (name.size == 0 || bytes_equal(name, BYTES_LITERAL("UTC")) ||
+        timestamp_parse_offset(name, &offset_s)) {
+        *zone_out = (struct zone){.standard_s = offset_s};
         return true;
     }
-    return zone_read(zone_rule(zones, name), zone_out);
+    const struct zone_name *known = name_find(zones, name);
+    if (!zone_read(known != NULL ? known->rule : name, zone_out))
+        return false;
+    if (known != NULL)
+        zone_out->table = known->table;
+    return true;
 }

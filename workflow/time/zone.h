@@ -1,8 +1,5 @@
-/* Time zones: rules for local time, as TZ has them (POSIX.1-2017, 8.3):
- * "CET-1CEST,M3.5.0,M10.5.0/3".
- *
- * That is how a zone is ruled from now on, which is all that a schedule asks.
- */
+/* Time zones: the transitions of a TZif file, followed by a rule in the form of the TZ variable
+ * (POSIX.1-2017, 8.3), such as "CET-1CEST,M3.5.0,M10.5.0/3". */
 #ifndef PAWL_WORKFLOW_DEFINITION_ZONE_H
 #define PAWL_WORKFLOW_DEFINITION_ZONE_H
 
@@ -16,6 +13,7 @@ struct zone_change {
 };
 
 struct zone {
+    struct bytes table;           /* of tzif.h; the other members apply after its last transition */
     int32_t standard_s, summer_s; /* ahead of UTC */
     bool has_summer;
     struct zone_change begins, ends; /* summer time */
@@ -26,7 +24,7 @@ int32_t zone_ahead_s(const struct zone *zone, int64_t utc_s);
 
 /* The rule of a zone by its name; else the name, which may be a rule itself. */
 struct bytes zone_rule(const struct zones *zones, struct bytes name);
-/* By its name, or by the rule itself; zones NULL: none is known but UTC. False: there is none. */
+/* By its name, by the rule itself or by an offset such as +02:00; zones NULL: none is known but UTC. False: there is none. */
 bool zone_find(const struct zones *zones, struct bytes name, struct zone *zone_out);
 
 #endif

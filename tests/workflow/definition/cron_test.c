@@ -3,12 +3,14 @@
 #include <stdarg.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 /* cmocka needs those before it */
 #include <cmocka.h>
 
 #include "workflow/time/cron.h"
+#include "workflow/time/tzif.h"
 
 static int64_t seconds(const char *text)
 {
@@ -46,6 +48,17 @@ static void test_cron_comes_next(void **state)
         {"30 2 * * *", berlin, "2026-10-25 00:30", "2026-10-26 01:30"},
         {"30 * * * *", berlin, "2026-10-25 00:30", "2026-10-25 01:30"},
         {"30 * * * *", berlin, "2026-03-29 00:30", "2026-03-29 01:30"},
+        /* Only the set of hours counts, not how it is written. */
+        {"30 0-23 * * *", berlin, "2026-10-25 00:30", "2026-10-25 01:30"},
+        {"30 0-11,12-23/1 * * *", berlin, "2026-10-25 00:30", "2026-10-25 01:30"},
+        {"30 */2 * * *", berlin, "2026-10-25 00:30", "2026-10-25 03:30"},
+        {"30 0-22/2 * * *", berlin, "2026-10-25 00:30", "2026-10-25 03:30"},
+        {"30 */2 * * *", berlin, "2026-03-28 23:30", "2026-03-29 01:30"},
+        {"30 0-22/2 * * *", berlin, "2026-03-28 23:30", "2026-03-29 01:30"},
+        {"0 12 * * *", "+02:00", "2026-07-01 00:00", "2026-07-01 10:00"},
+        {"0 12 * * *", "-05:30", "2026-07-01 00:00", "2026-07-01 17:30"},
+        /* A definition that is deployed with a POSIX rule keeps its meaning. */
+        {"0 12 * * *", "UTC+2", "2026-07-01 00:00", "2026-07-01 14:00"},
         /* The Irish have winter time in the place of summer time. */
         {"0 9 * * *", "IST-1GMT0,M10.5.0,M3.5.0/1", "2026-07-01 00:00", "2026-07-01 08:00"},
         {"0 9 * * *", "IST-1GMT0,M10.5.0,M3.5.0/1", "2026-12-01 00:00", "2026-12-01 09:00"},
@@ -89,8 +102,9 @@ static void test_zone_is_found_by_its_name(void **state)
 {
     (void)state;
     struct zone_name names[] = {
-        {BYTES_INITIAL("Asia/Tokyo"), BYTES_INITIAL("JST-9")},
-        {BYTES_INITIAL("Europe/Berlin"), BYTES_INITIAL("CET-1CEST,M3.5.0,M10.5.0/3")}};
+        {.name = BYTES_INITIAL("Asia/Tokyo"), .rule = BYTES_INITIAL("JST-9")},
+        {.name = BYTES_INITIAL("Europe/Berlin"),
+         .rule = BYTES_INITIAL("CET-1CEST,M3.5.0,M10.5.0/3")}};
     const struct zones zones = {names, 2};
     struct zone zone;
     assert_true(zone_find(&zones, BYTES_LITERAL("Europe/Berlin"), &zone));
@@ -99,12 +113,68 @@ static void test_zone_is_found_by_its_name(void **state)
     assert_int_equal(zone_ahead_s(&zone, seconds("2026-07-01 00:00")), 32400);
 }
 
+static struct bytes zone_file(const char *name)
+{
+    static uint8_t content[ZONE_FILE_BYTES_MAX];
+    char path[128];
+    snprintf(path, sizeof path, ZONES_DIRECTORY "/%s", name);
+    FILE *file = fopen(path, "re");
+    assert_non_null(file);
+    const size_t size = fread(content, 1, sizeof content, file);
+    assert_int_equal(fclose(file), 0);
+    return bytes_of(content, size);
+}
+
+/* Morocco and Palestine have transitions that no rule describes; Samoa skipped a day. */
+static void test_zone_files_agree_with_libc(void **state)
+{
+    (void)state;
+    static const char *const names[] = {"Africa/Casablanca", "Asia/Gaza",     "Europe/Dublin",
+                                        "America/Nuuk",      "Pacific/Apia",  "Australia/Lord_Howe",
+                                        "America/Sao_Paulo", "Europe/Berlin", "Etc/UTC"};
+    struct cron noon;
+    const char *problem;
+    assert_true(cron_read(BYTES_LITERAL("0 12 * * *"), &noon, &problem));
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        struct zone_name name = {.name = bytes_string(names[i])};
+        struct zone zone;
+        struct tm local;
+        assert_true(tzif_parse(zone_file(names[i]), &name));
+        assert_true(zone_find(&(struct zones){&name, 1}, name.name, &zone));
+        assert_int_equal(setenv("TZ", names[i], 1), 0);
+        tzset();
+        for (time_t at = seconds("2010-01-01 00:00"); at < seconds("2045-01-01 00:00");) {
+            const time_t next = cron_next_s(&noon, &zone, at);
+            assert_non_null(localtime_r(&next, &local));
+            assert_int_equal(zone_ahead_s(&zone, next), local.tm_gmtoff);
+            assert_int_equal(local.tm_hour * 60 + local.tm_min, 12 * 60);
+            assert_in_range(next - at, 1, 27 * 3600);
+            at = next;
+        }
+    }
+}
+
+static void test_malformed_zone_files_are_rejected(void **state)
+{
+    (void)state;
+    static const char *const names[] = {"",         "/etc/localtime", "../zoneinfo/UTC",
+                                        "Etc//UTC", "Etc/./UTC",      "right/UTC"};
+    const struct bytes file = zone_file("Europe/Berlin");
+    struct zone_name name;
+    for (size_t size = 0; size < file.size; size++)
+        assert_false(tzif_parse(bytes_of(file.data, size), &name));
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+        assert_false(tzif_name_is_valid(bytes_string(names[i])));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_cron_comes_next),
         cmocka_unit_test(test_wrong_cron_and_zone_are_refused),
         cmocka_unit_test(test_zone_is_found_by_its_name),
+        cmocka_unit_test(test_zone_files_agree_with_libc),
+        cmocka_unit_test(test_malformed_zone_files_are_rejected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

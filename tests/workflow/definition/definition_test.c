@@ -29,7 +29,7 @@ static bool is_found(const struct wrong *row, const struct pawl_diag *diag)
     struct findings findings;
     struct definition *definition;
     enum pawl_error error =
-        definition_lint((struct definition_text){bytes_string(row->text), {NULL, 0}}, task_kinds,
+        definition_lint((struct definition_text){.source = bytes_string(row->text)}, task_kinds,
                         &arena, &findings, &definition);
     assert_int_equal(error, PAWL_OK);
     assert_null(definition);
@@ -472,7 +472,8 @@ static void test_functions_from_elsewhere_come_into_the_document(void **state)
         snprintf(text, sizeof text,
                  HEAD "%sdo:\n- a: { call: 'a://b', then: no }\n- b: { call: 'e://f' }", uses[i]);
         assert_int_equal(
-            definition_lint((struct definition_text){bytes_string(text), buffer_bytes(&functions)},
+            definition_lint((struct definition_text){.source = bytes_string(text),
+                                                     .functions = buffer_bytes(&functions)},
                             task_kinds, &arena, &findings, &definition),
             PAWL_OK);
         assert_null(definition);
@@ -498,7 +499,7 @@ static void wanted_uri(const char *use, const char *call, const char *expected)
     struct definition *definition;
     char text[512];
     snprintf(text, sizeof text, HEAD "%s\ndo: [ { a: { call: '%s' } } ]", use, call);
-    assert_int_equal(definition_lint((struct definition_text){bytes_string(text), {NULL, 0}},
+    assert_int_equal(definition_lint((struct definition_text){.source = bytes_string(text)},
                                      task_kinds, &arena, &findings, &definition),
                      PAWL_OK);
     assert_int_equal(findings.wanted_count, 1);

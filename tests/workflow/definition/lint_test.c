@@ -50,7 +50,7 @@ static void check(const struct example *examples, size_t count, bool are_warning
         struct findings found;
         struct definition *definition;
         enum pawl_error error =
-            definition_lint((struct definition_text){bytes_string(examples[i].text), {NULL, 0}},
+            definition_lint((struct definition_text){.source = bytes_string(examples[i].text)},
                             task_kinds, &arena, &found, &definition);
         assert_int_equal(error, PAWL_OK);
         bool is_right = found.count == said_count(&examples[i]);

@@ -10,7 +10,7 @@
 #include "workflow/rows/find.h"
 
 static struct zone_name zone_names[] = {
-    {BYTES_INITIAL("Europe/Berlin"), BYTES_INITIAL("CET-1CEST,M3.5.0,M10.5.0/3")}};
+    {.name = BYTES_INITIAL("Europe/Berlin"), .rule = BYTES_INITIAL("CET-1CEST,M3.5.0,M10.5.0/3")}};
 static const struct zones zones = {zone_names, 1};
 
 void world_init(struct world *world)

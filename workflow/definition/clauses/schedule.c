@@ -4,6 +4,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/time/timestamp.h"
 
 #define LATE_US      ((uint64_t)60000000) /* if nothing else is said */
 #define INTERVAL_MIN ((uint64_t)1000000)
@@ -56,6 +57,55 @@ static enum pawl_error overlap_read(struct compile *compile, struct bytes node, 
     return compile_fail(compile, node, PAWL_E_INVALID, "overlap can be 'allow' or 'skip'");
 }
 
+/* In POSIX rules and in the zones under Etc/, + means west of Greenwich. Most people mean east. */
+static enum pawl_error zone_sign_check(struct compile *compile, struct bytes node,
+                                       struct bytes name)
+{
+    const bool is_etc = bytes_have_prefix(name, BYTES_LITERAL("Etc/"));
+    const struct bytes rule = is_etc ? bytes_of(name.data + 4, name.size - 4) : name;
+    struct zone zone;
+    if (!zone_find(NULL, rule, &zone) || rule.size < 4 || zone.has_summer || zone.standard_s == 0)
+        return PAWL_OK;
+    const struct bytes letters = bytes_of(rule.data, 3); /* a rule starts with three or more */
+    const bool is_of_utc = !is_etc && (word_is(letters, "utc") || word_is(letters, "gmt"));
+    if (!is_of_utc && !is_etc && (rule.data[0] == '<' || memchr(rule.data, '+', rule.size) == NULL))
+        return PAWL_OK;
+    const int minutes = (zone.standard_s < 0 ? -zone.standard_s : zone.standard_s) / 60;
+    const bool is_west = zone.standard_s < 0;
+    char text[240];
+    snprintf(text, sizeof text,
+             "the time zone '%.*s' has the reversed sign of POSIX and means %02d:%02d %s UTC; "
+             "write a name such as Europe/Athens, or a fixed offset such as '%c%02d:%02d'",
+             (int)utf8_cut(name, 40).size, (const char *)name.data, minutes / 60, minutes % 60,
+             is_west ? "behind" : "ahead of", is_west == is_of_utc ? '+' : '-', minutes / 60,
+             minutes % 60);
+    return is_of_utc ? compile_fail(compile, node, PAWL_E_INVALID, "%s", text)
+                     : compile_warn(compile, node, "%s", text);
+}
+
+static enum pawl_error zone_node_read(struct compile *compile, struct bytes node,
+                                      struct schedule *schedule)
+{
+    struct zone zone;
+    int32_t offset_s;
+    TRY(node_want_string(compile, node, "timeZone", &schedule->zone));
+    if (!compile_is_new(compile))
+        return PAWL_OK;
+    if (timestamp_parse_offset(schedule->zone, &offset_s))
+        compile_need_level(compile, LEVEL_WIDER_INPUT);
+    else
+        TRY(zone_sign_check(compile, node, schedule->zone));
+    if (compile->zone_exists != NULL && !zone_find(NULL, schedule->zone, &zone) &&
+        !compile->zone_exists(schedule->zone))
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "there is no time zone '%.*s'; write an IANA name such as "
+                            "Europe/Berlin, or a fixed offset such as '+02:00'",
+                            TEXT_OF(schedule->zone));
+    if (schedule->kind != SCHEDULE_CRON)
+        return compile_warn(compile, node, "timeZone has no effect: it applies only to 'cron'");
+    return PAWL_OK;
+}
+
 static enum pawl_error settings_read(struct compile *compile, struct bytes node,
                                      struct schedule *schedule)
 {
@@ -67,7 +117,7 @@ static enum pawl_error settings_read(struct compile *compile, struct bytes node,
         return compile_fail(compile, node_key(node, "input"), PAWL_E_INVALID,
                             "the input of workflows that events begin is the events");
     if (node_get(node, "timeZone", &part))
-        TRY(node_want_string(compile, part, "timeZone", &schedule->zone));
+        TRY(zone_node_read(compile, part, schedule));
     if (node_get(node, "overlap", &part))
         TRY(overlap_read(compile, part, &schedule->skips));
     if (node_get(node, "input", &schedule->input))

@@ -24,6 +24,7 @@ struct compile {
     const struct yaml_places *places; /* NULL: the text is not at hand */
     struct pawl_diag *diag;
     struct findings *findings; /* of a linter; NULL: the first error ends the reading */
+    bool (*zone_exists)(struct bytes name); /* of a linter; NULL: not checked here */
     struct bytes errors, functions, retries, timeouts, authentications, secrets; /* of `use` */
     struct bytes catalogs;                                                       /* likewise */
     struct bytes extensions;          /* likewise; empty while their own tasks are read */
