@@ -49,7 +49,8 @@ static size_t count_rows(struct check *check, enum row_table table)
     return total;
 }
 
-/* Values that have a row and nothing but the journal, and steps, names: they are large. */
+/* Values that have a row and nothing but the journal, and steps, names: they are large, except for
+ * the former result of a child that was compensated. */
 static size_t lasting_count(struct check *check)
 {
     const struct live_value *live = check->row.values.elements;
@@ -62,7 +63,7 @@ static size_t lasting_count(struct check *check)
         if (is_live ||
             changes_get(&check->rows, TABLE_VALUE, numbered(check, number), &value) != PAWL_OK)
             continue;
-        assert(value.size > VALUE_REPEATED_BYTES_MAX);
+        assert(value.size > VALUE_REPEATED_BYTES_MAX || check->row.parent.depth > 0);
         count++;
     }
     return count;

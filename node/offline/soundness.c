@@ -9,6 +9,17 @@
 
 #include "workflow/engine.h"
 
+static enum pawl_error history_check(const struct view *view, struct looking *looking)
+{
+    char run[37];
+    size_t lost_count;
+    const enum pawl_error error = wf_history_verify(view, looking->run, &lost_count);
+    if (error != PAWL_E_CORRUPT)
+        return error;
+    id128_format(looking->run, run);
+    return diag_fail(&looking->diag, error, "the history of run %s is corrupt", run);
+}
+
 static enum pawl_error check_all(struct engine *engine, struct rows_view *over,
                                  struct looking *looking)
 {
@@ -27,6 +38,7 @@ static enum pawl_error check_all(struct engine *engine, struct rows_view *over,
         for (size_t i = 0; i < count; i++) {
             looking->run = runs[i];
             wf_check(engine, &view, runs[i]);
+            TRY(history_check(&view, looking));
         }
         memcpy(begin, looking->run.byte, sizeof looking->run.byte);
         begin_bytes = sizeof begin;

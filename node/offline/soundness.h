@@ -20,8 +20,8 @@ struct looking {
 /* Keep a value as the answer, and give its memory back. */
 void looking_answer(struct looking *looking, struct buffer *answer_take);
 
-/* Every invariant of every run, which are assertions: inside of look_apart. PAWL_E_NO_MEMORY,
- * errors of the port. Blocks. */
+/* Every invariant of every run, which are assertions: inside of look_apart. Also reads every
+ * history: PAWL_E_CORRUPT. PAWL_E_NO_MEMORY, errors of the port. Blocks. */
 MUST_USE enum pawl_error runs_check(const struct rows_port *rows, struct looking *looking);
 
 /* look in a process of its own, which an invariant that does not hold ends, or a damaged file that

@@ -46,6 +46,8 @@ pawl_test(workflow_query_events_test SOURCES query/query_events_test.c ROOMS wor
   support_workflow)
 pawl_test(workflow_query_history_test SOURCES query/query_history_test.c ROOMS workflow LIBRARIES
   support_workflow TIMEOUT 120)
+pawl_test(workflow_compensated_history_test SOURCES query/compensated_history_test.c ROOMS workflow
+  LIBRARIES support_workflow)
 pawl_test(workflow_transcript_test SOURCES run/transcript_test.c ../transcripts/transcript.c
   support/film.c support/film_show.c ROOMS workflow LIBRARIES support_workflow ARGS
   tests/transcripts/workflow)

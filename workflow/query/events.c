@@ -226,7 +226,7 @@ static enum pawl_error event_add(struct feed *feed, const char *id, const struct
     if (is_omitted)
         event.value = bytes_of(NULL, 0);
     else if (run != NULL)
-        TRY(query_event_value(query, run, &event));
+        TRY(query_event_shown(query, run, &event));
     TRY(query_event_pairs(query, &event, &pairs, &pair_count));
     const size_t begin = query->scratch->size;
     pack_map(query->scratch, 3 + (run != NULL ? 4 : 0) + is_omitted + pair_count);

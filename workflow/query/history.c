@@ -8,6 +8,8 @@
 #include "workflow/query/scan/answer.h"
 
 #include "proto/base/array.h"
+#include "workflow/query/query.h"
+#include "workflow/rows/find.h"
 
 /* Of one page. */
 enum { EVENTS_MAX = 10000 };
@@ -39,7 +41,7 @@ struct chain {
 static enum pawl_error chain_add(struct query *query, const struct query_run *run,
                                  struct chain *chain, struct told told)
 {
-    TRY(query_event_value(query, run, &told.event));
+    TRY(query_event_shown(query, run, &told.event));
     if (!ARENA_RESERVE(query->arena, &chain->events, &chain->capacity, chain->count + 1))
         return PAWL_E_NO_MEMORY;
     chain->events[chain->count++] = told;
@@ -197,4 +199,38 @@ enum pawl_error query_history(struct query *query, const struct query_run *run,
     const size_t begin = query->scratch->size;
     TRY(history_pack(query, run, &chain));
     return query_answer_take(query, begin, answer_out);
+}
+
+/* Reads the page that ends at `place`, and sets `place` to the end of the page before it. */
+static enum pawl_error page_verify(struct query *query, const struct query_run *run,
+                                   struct place *place, size_t *lost_count)
+{
+    struct chain chain = {.begin = *place};
+    const enum pawl_error error = chain_walk(query, run, &chain);
+    TRY(error == PAWL_E_INVALID ? PAWL_E_CORRUPT : error);
+    for (size_t i = 0; i < chain.count; i++)
+        *lost_count +=
+            chain.events[i].event.value_number != 0 && chain.events[i].event.value.size == 0;
+    *place = chain.begin;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_history_verify(const struct view *view, struct id128 id, size_t *lost_count_out)
+{
+    struct arena header = {0}, page = {0};
+    struct query query = {.rows = {.view = view, .arena = &page}, .arena = &page};
+    struct query_run run = {.id = id};
+    const struct changes rows = {.view = view, .arena = &header};
+    enum pawl_error error = find_run(&rows, id, &run.row);
+    struct place place = {run.row.last_index, run.row.last_ordinal, UINT32_MAX};
+    *lost_count_out = 0;
+    if (error == PAWL_E_NOT_FOUND)
+        error = PAWL_OK;
+    while (error == PAWL_OK && place.index != 0) {
+        arena_reset(&page);
+        error = page_verify(&query, &run, &place, lost_count_out);
+    }
+    arena_done(&page);
+    arena_done(&header);
+    return error;
 }

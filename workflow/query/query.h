@@ -25,4 +25,10 @@ MUST_USE enum pawl_error wf_query(struct engine *engine, const struct view *view
                                   struct bytes *answer_out, struct id128 *run_out,
                                   struct pawl_diag *diag);
 
+/* Reads the complete history of a run, with all its values; a deleted run has none. lost_count_out
+ * is the number of values that an earlier release did not keep, which readers tolerate. Returns
+ * PAWL_E_CORRUPT if a client could not read the history. The view must hold all rows. */
+MUST_USE enum pawl_error wf_history_verify(const struct view *view, struct id128 id,
+                                           size_t *lost_count_out);
+
 #endif

@@ -180,6 +180,14 @@ static void decide_with_misses(struct world *world, const struct command *comman
     decision_encode(&decision, out);
 }
 
+static bool is_closed_by(const struct decision *decision, struct bytes run)
+{
+    for (size_t i = 0; i < decision->closed_count; i++)
+        if (bytes_equal(id128_bytes(&decision->closed[i]), run))
+            return true;
+    return false;
+}
+
 static void runs_check(struct world *world, const struct decision *decision)
 {
     struct view view = world_view(world);
@@ -190,6 +198,11 @@ static void runs_check(struct world *world, const struct decision *decision)
             continue;
         memcpy(run.byte, write->key.data, 16);
         wf_check(world->engine, &view, run);
+        size_t lost_count = 0;
+        const enum pawl_error error = is_closed_by(decision, write->key)
+                                          ? wf_history_verify(&view, run, &lost_count)
+                                          : PAWL_OK;
+        assert(error == PAWL_OK && lost_count == 0);
     }
 }
 
@@ -201,14 +214,6 @@ static bool is_open(struct bytes header)
     assert(error == PAWL_OK);
     arena_done(&arena);
     return run_status_is_open(ending.status);
-}
-
-static bool is_closed_by(const struct decision *decision, struct bytes run)
-{
-    for (size_t i = 0; i < decision->closed_count; i++)
-        if (bytes_equal(id128_bytes(&decision->closed[i]), run))
-            return true;
-    return false;
 }
 
 static bool is_readied_by(const struct decision *decision, struct bytes ready)

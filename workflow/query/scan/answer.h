@@ -38,6 +38,9 @@ bool query_number_take(struct bytes *text, uint64_t most, uint64_t *number_out);
  * the name; it lasts as long as the journal of its run. */
 MUST_USE enum pawl_error query_event_value(struct query *query, const struct query_run *run,
                                            struct journal_event *event);
+/* The same for display. If an earlier release deleted the value, the event's detail says so. */
+MUST_USE enum pawl_error query_event_shown(struct query *query, const struct query_run *run,
+                                           struct journal_event *event);
 /* What every event has: 2 pairs. */
 void query_event_begin(struct buffer *out, const struct journal_event *event, uint64_t time_us);
 /* Whatever else this one says, packed pair by pair. */

@@ -12,6 +12,29 @@ enum pawl_error query_event_value(struct query *query, const struct query_run *r
     return error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error;
 }
 
+/* Earlier releases deleted the result of a completed child when its parent compensated it. */
+static bool may_lack_result(const struct query_run *run, const struct journal_event *event)
+{
+    const uint8_t status = run->row.status;
+    const bool was_compensated =
+        run->row.parent.depth > 0 && status != RUN_COMPLETED && status != RUN_FAULTED;
+    return was_compensated &&
+           (event->kind == EV_WORKFLOW_COMPLETED || event->kind == EV_STEP_COMPLETED);
+}
+
+enum pawl_error query_event_shown(struct query *query, const struct query_run *run,
+                                  struct journal_event *event)
+{
+    if (event->value_number == 0 || !may_lack_result(run, event))
+        return query_event_value(query, run, event);
+    const enum pawl_error error =
+        query_value(query, run->id, &run->row.values, event->value_number, &event->value);
+    if (error != PAWL_E_NOT_FOUND)
+        return error;
+    event->detail = BYTES_LITERAL("an earlier release of pawl did not keep this value");
+    return PAWL_OK;
+}
+
 /* Pairs that every event may have or not; counted by packing them only when they say something. */
 static uint32_t optional_pack(struct buffer *out, const struct journal_event *event)
 {

@@ -21,6 +21,7 @@
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/value.h"
 
 static enum pawl_error refuse(struct decide *decide, const struct run *run)
 {
@@ -192,6 +193,7 @@ enum pawl_error wf_run_recall(struct decide *decide, struct run *run, bool *is_r
     TRY(wf_run_define(decide, run));
     run->row.status = RUN_RUNNING;
     run->row.ended_us = 0;
+    wf_value_retain(run, run->row.result);
     run->row.result = 0;
     run->tokens = ARENA_NEW(decide->arena, struct token);
     if (run->tokens == NULL)

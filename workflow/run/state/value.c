@@ -80,6 +80,13 @@ enum pawl_error wf_value_receive(struct decide *decide, struct run *run, struct 
     return PAWL_OK;
 }
 
+void wf_value_retain(struct run *run, uint32_t number)
+{
+    for (size_t i = 0; i < run->slot_count; i++)
+        if (run->slots[i].number == number)
+            run->slots[i].is_lasting = true;
+}
+
 uint32_t wf_value_lasting(const struct run *run, struct bytes value)
 {
     for (size_t i = 0; i < run->slot_count; i++) {

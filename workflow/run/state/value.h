@@ -27,6 +27,8 @@ MUST_USE enum pawl_error wf_value_add(struct decide *decide, struct run *run, st
  * the journal and the arguments of steps name it. */
 MUST_USE enum pawl_error wf_value_receive(struct decide *decide, struct run *run,
                                           struct bytes value, uint32_t *number_out);
+/* Keeps a value for as long as the run, because a history event refers to it by number. */
+void wf_value_retain(struct run *run, uint32_t number);
 /* The lasting value that has these bytes; 0: none is known. */
 uint32_t wf_value_lasting(const struct run *run, struct bytes value);
 

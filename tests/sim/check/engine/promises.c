@@ -690,6 +690,17 @@ static void run_forgotten(const struct page *page, struct id128 run)
         story->is_forgotten = true;
 }
 
+/* The history of a finished run can be read, and lacks no value. */
+static void history_checked(const struct page *page, const struct view *view, struct id128 run)
+{
+    char text[37];
+    size_t lost_count;
+    id128_format(run, text);
+    if (wf_history_verify(view, run, &lost_count) != PAWL_OK || lost_count > 0)
+        sim_fail(page->sim, "P13", "entry %llu leaves the history of run %s incomplete",
+                 (ull)page->index, text);
+}
+
 /* What an entry leaves of a run is sound. */
 static void run_checked(const struct page *page, const struct row_write *write)
 {
@@ -697,13 +708,15 @@ static void run_checked(const struct page *page, const struct row_write *write)
     struct rows_view over = {.rows = &chain->port, .snapshot = chain_snapshot(chain, page->index)};
     const struct view view = rows_view_of(&over);
     struct id128 run;
-    struct run_row row;
+    struct run_row row = {.status = 0};
     memcpy(run.byte, write->key.data, sizeof run.byte);
     if (write->is_deleted || (run_row_read(write->value, &page->promises->arena, &row) == PAWL_OK &&
                               row.status == RUN_FORGOTTEN))
         run_forgotten(page, run);
     if (!write->is_deleted)
         wf_check(page->promises->engine, &view, run);
+    if (!write->is_deleted && !run_status_is_open(row.status))
+        history_checked(page, &view, run);
 }
 
 static int key_order(const void *a, const void *b)
