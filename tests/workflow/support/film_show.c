@@ -214,6 +214,10 @@ void show_decision(struct film *film, const struct decision *decision)
         show_named(film, "input", flag);
     if (value_map_get(decision->answer, BYTES_LITERAL("tasks"), &flag))
         show_named(film, "tasks", flag);
+    if (value_map_get(decision->answer, BYTES_LITERAL("awaitedChildren"), &flag))
+        show_named(film, "awaitedChildren", flag);
+    if (value_map_get(decision->answer, BYTES_LITERAL("overlaps"), &flag))
+        show_named(film, "overlaps", flag);
     if (decision->rejection != PAWL_OK &&
         value_map_get(decision->answer, BYTES_LITERAL("quota"), &flag))
         show_named(film, "answer", decision->answer);

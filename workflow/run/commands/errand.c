@@ -11,20 +11,30 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/state/fault.h"
 
+/* A cancellation is final at every level above the child: a retry policy would repeat the work that
+ * an operator has cancelled. */
 static struct msg_fault fault_of(const struct errand *errand)
 {
+    static const struct msg_fault cancelled = {
+        .type = BYTES_INITIAL("https://pawl.dev/errors/cancelled"),
+        .status = 499,
+        .title = BYTES_INITIAL("Cancelled"),
+        .detail = BYTES_INITIAL("the workflow was cancelled"),
+        .is_final = true};
     struct problem problem;
     if (errand->status == RUN_FAULTED) {
         problem_unpack(errand->value, &problem);
         return (struct msg_fault){.type = problem.type,
                                   .status = (uint32_t)problem.status,
                                   .title = problem.title,
-                                  .detail = problem.detail};
+                                  .detail = problem.detail,
+                                  .is_final = bytes_equal(problem.type, cancelled.type)};
     }
+    if (errand->status == RUN_CANCELLED)
+        return cancelled;
     return (struct msg_fault){.type = problem_of(PROBLEM_RUNTIME).type,
-                              .detail = errand->value.size > 0 ? errand->value
-                                        : errand->status == RUN_CANCELLED
-                                            ? BYTES_LITERAL("the workflow was cancelled")
+                              .detail = errand->value.size > 0
+                                            ? errand->value
                                             : BYTES_LITERAL("the workflow was terminated"),
                               .is_final = errand->status == RUN_TERMINATED};
 }

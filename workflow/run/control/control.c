@@ -109,6 +109,35 @@ static void setting_pack(struct buffer *out, const char *key, const struct setti
     pack_value(out, setting->after);
 }
 
+static bool is_child_running(const struct token *token)
+{
+    return token->row.awaited.is_child && token->row.awaited.state == STEP_OUT;
+}
+
+/* Returns the number of awaited children that keep running although the run was just paused. */
+static uint32_t unpaused_count(const struct decide *decide, const struct run *run)
+{
+    uint32_t count = 0;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        count += is_child_running(token);
+    return decide->command->control.act == CONTROL_PAUSE ? count : 0;
+}
+
+static void unpaused_pack(struct buffer *out, const struct run *run, uint32_t count)
+{
+    pack_text(out, "awaitedChildren");
+    pack_array(out, count);
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const struct step_row *step = &token->row.awaited;
+        const struct errand child = {.namespace_name = run->row.namespace_name, .type = step->type};
+        if (!is_child_running(token))
+            continue;
+        pack_map(out, 2);
+        pack_pair_string(out, "namespace", wf_child_name(&child).namespace_name);
+        pack_pair_id(out, "workflowId", step->session);
+    }
+}
+
 /* What a person has changed is only shown before it is: the answer is kept. */
 static enum pawl_error answer_make(struct decide *decide, const struct run *run)
 {
@@ -120,7 +149,9 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     const bool has_version = decide->command->control.act == CONTROL_MIGRATE;
     const bool has_mapping = is_shown && run->mapping.size > 0;
     const bool has_children = run->told_count > 0;
-    pack_map(out, 5u + has_variables + has_input + has_version + has_mapping + has_children);
+    const uint32_t unpaused = unpaused_count(decide, run);
+    pack_map(out, 5u + has_variables + has_input + has_version + has_mapping + has_children +
+                      (unpaused > 0));
     pack_pair_id(out, "run", run->id);
     pack_pair_string(out, "workflowId", run->row.workflow_id);
     pack_text(out, "status");
@@ -133,6 +164,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
         pack_null(out);
     if (has_children)
         pack_pair_unsigned(out, "children", run->told_count);
+    if (unpaused > 0)
+        unpaused_pack(out, run, unpaused);
     if (has_variables)
         setting_pack(out, "variables", &run->variables_set);
     if (has_input)
