@@ -10,6 +10,11 @@ pawl_room(store
 
 # A real node links this too.
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb)
+# 1.0 and its previews, from 0.9.90 on, have another file format and cannot open existing stores.
+if(LMDB_VERSION VERSION_GREATER_EQUAL 0.9.90)
+  message(FATAL_ERROR "LMDB ${LMDB_VERSION} is not supported. Install LMDB 0.9 (0.9.24 or later), "
+                      "and select it with PKG_CONFIG_PATH in a new build directory.")
+endif()
 pawl_room(store_lmdb
   FOLDERS lmdb
   ROOMS store

@@ -205,10 +205,24 @@ static void map_lock_init(pthread_rwlock_t *lock)
     pthread_rwlockattr_destroy(&attributes);
 }
 
+/* The shared library may be newer than the one that pawld was built with. From 0.9.90 on LMDB has
+ * another file format, in which a healthy store would look corrupt. */
+static enum pawl_error library_check(struct pawl_diag *diag)
+{
+    int major, minor, patch;
+    (void)mdb_version(&major, &minor, &patch);
+    if (MDB_VERINT(major, minor, patch) < MDB_VERINT(0, 9, 90))
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_VERSION,
+                     "LMDB %d.%d.%d is not supported; the store was not opened. Install LMDB 0.9",
+                     major, minor, patch);
+}
+
 enum pawl_error rows_lmdb_open(const struct rows_lmdb_options *options,
                                struct rows_lmdb **store_out, struct pawl_diag *diag)
 {
     struct rows_lmdb *store;
+    TRY(library_check(diag));
     store = calloc(1, sizeof *store + options->partition_count * sizeof store->tables[0]);
     if (store == NULL)
         return PAWL_E_NO_MEMORY;
