@@ -83,6 +83,15 @@ void response_take(struct client_core *core, struct link *link, struct bytes bod
     }
 }
 
+/* Returns how long the node has to keep a waiting request; 0: indefinitely. The margin allows for a
+ * node whose clock runs fast. */
+static uint32_t wait_ms_of(const struct client_core *core, const struct request *request)
+{
+    const uint64_t left_ms =
+        request->deadline_ms > core->now_ms ? request->deadline_ms - core->now_ms : 0;
+    return left_ms < UINT32_MAX / 2 ? (uint32_t)(left_ms + left_ms / 4 + 1) : 0;
+}
+
 static bool request_send(struct client_core *core, struct request *request,
                          enum request_place place, uint64_t connection)
 {
@@ -97,6 +106,7 @@ static bool request_send(struct client_core *core, struct request *request,
         .request = request->id,
         .kind = (uint8_t)request->kind,
         .body = bytes_of(request->body, request->body_bytes),
+        .wait_ms = request->kind == REQUEST_RESULT ? wait_ms_of(core, request) : 0,
     };
     if (outbox_send(&core->outbox, connection, FRAME_REQUEST, &schema_request, &message))
         return true;
@@ -139,6 +149,9 @@ static enum pawl_error given_up(struct client_core *core, const struct request *
         return PAWL_E_TIMEOUT;
     if (request->error == PAWL_E_BUSY || request->error == PAWL_E_NOT_READY)
         return request->error;
+    if (request->place == REQUESTS_PATIENT && core->attachment.state == ATTACHMENT_HELD &&
+        !requests_have_room(&core->requests, request))
+        return PAWL_E_BUSY;
     if (link_any(core) != NULL && id128_is_none(core->cluster))
         return PAWL_E_NOT_BOOTSTRAPPED;
     return PAWL_E_NO_LEADER;

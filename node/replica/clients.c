@@ -457,7 +457,8 @@ static enum pawl_error take_request(struct replica *replica, struct client_conne
                                   .correlation = request.correlation,
                                   .attachment = request.attachment};
     connection->unanswered++;
-    if (connection->unanswered > CONNECTION_REQUESTS_MAX)
+    if (connection->unanswered > CONNECTION_REQUESTS_MAX &&
+        !reads_evict_result(&replica->partition, connection))
         answer_error(replica, origin, PAWL_E_BUSY);
     else if (is_refused(replica, connection, &request, origin))
         return PAWL_OK;

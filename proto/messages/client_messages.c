@@ -127,6 +127,8 @@ static const struct field request_fields[] = {
     FIELD(struct msg_request, request, 5, FIELD_ID, .meaning = "kept over retries"),
     FIELD(struct msg_request, kind, 6, FIELD_U8, .is_required = true, .meaning = "which request"),
     FIELD(struct msg_request, body, 7, FIELD_BINARY, .meaning = "the message of that kind"),
+    FIELD(struct msg_request, wait_ms, 8, FIELD_U32,
+          .meaning = "of a result: when the client has given up; absent: never"),
 };
 SCHEMA_LOOPS(request)
 const struct schema schema_request = SCHEMA_LOOPED("request", struct msg_request, request);

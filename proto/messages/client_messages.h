@@ -127,6 +127,7 @@ struct msg_request {
     struct id128 request;      /* mutating requests; kept over retries */
     uint8_t kind;              /* enum request_kind */
     struct bytes body;         /* binary: the encoded message of that kind */
+    uint32_t wait_ms;          /* RESULT: the client has given up after this time; 0: never */
 };
 
 struct msg_response {

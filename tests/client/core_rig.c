@@ -51,6 +51,7 @@ static void say_request(struct rig *rig, struct bytes body)
     assert_int_equal(codec_decode(&schema_request, body, &rig->arena, &request, NULL), PAWL_OK);
     char *text = arena_string(&rig->arena, request.body);
     rig->correlation[atoi(text)] = request.correlation;
+    rig->wait_ms = request.wait_ms;
     say(rig, "request %s kind %u attachment %llu", text, request.kind,
         (unsigned long long)request.attachment);
 }

@@ -19,6 +19,7 @@ struct rig {
     uint64_t now_ms;
     struct buffer film;           /* what came out since the last expect */
     uint64_t correlation[TOKENS]; /* of the last sending, by token: a body is its token as text */
+    uint32_t wait_ms;             /* of the last request */
     struct arena arena;
     struct buffer frame;
 };

@@ -765,6 +765,37 @@ static void test_too_large_request_is_refused(void **state)
     rig_close(&rig);
 }
 
+static void test_result_carries_the_time_that_is_left(void **state)
+{
+    (void)state;
+    struct rig rig;
+    rig_attach(&rig);
+    ask(&rig, 1, REQUEST_RESULT);
+    assert_int_equal(rig.wait_ms, 0);
+    rig_step(&rig, request_of(2, REQUEST_RESULT, rig.now_ms + 80));
+    assert_in_range(rig.wait_ms, 88, 160);
+    hear_response(&rig, 1, 2, PAWL_E_BUSY); /* evicted */
+    rig.now_ms += 72;
+    tick(&rig);
+    assert_in_range(rig.wait_ms, 9, 16);
+    buffer_reset(&rig.film);
+    rig_close(&rig);
+}
+
+static void test_result_that_never_fits_the_window_fails_as_busy(void **state)
+{
+    (void)state;
+    struct rig rig;
+    rig_attach(&rig);
+    for (int token = 1; token <= CONNECTION_REQUESTS_MAX / 2; token++)
+        ask(&rig, token, REQUEST_RESULT);
+    rig_step(&rig, request_of(2000, REQUEST_RESULT, rig.now_ms + 10));
+    buffer_reset(&rig.film);
+    tick_due(&rig, 10);
+    expect(&rig, "answer 2000 BUSY\n");
+    rig_close(&rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -805,6 +836,8 @@ int main(void)
         cmocka_unit_test(test_second_name_of_a_linked_node_is_closed),
         cmocka_unit_test(test_window_leaves_room_for_reports_behind_what_waits),
         cmocka_unit_test(test_too_large_request_is_refused),
+        cmocka_unit_test(test_result_carries_the_time_that_is_left),
+        cmocka_unit_test(test_result_that_never_fits_the_window_fails_as_busy),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -82,6 +82,10 @@ void reads_take(struct partition *partition, const struct msg_request *request,
                                 .kind = kind,
                                 .round = rounds_next(partition),
                                 .request = request->request,
+                                .expires_us = request->wait_ms == 0
+                                                  ? UINT64_MAX
+                                                  : partition->replica->now_us +
+                                                        (uint64_t)request->wait_ms * 1000,
                                 .body_bytes = body.size};
     if (body.size > 0)
         memcpy(reading->body, body.data, body.size);
@@ -259,9 +263,8 @@ static void leave_run(struct partition *partition, struct reading *reading)
 }
 
 static struct reading *take_watching(struct partition *partition,
-                                     struct client_connection *connection)
+                                     struct client_connection *connection, struct reading *reading)
 {
-    struct reading *reading = connection->watching.first;
     leave_run(partition, reading);
     LIST_REMOVE(&connection->watching, reading, watch);
     partition->reads.watching_count--;
@@ -271,7 +274,39 @@ static struct reading *take_watching(struct partition *partition,
 void reads_connection_closed(struct partition *partition, struct client_connection *connection)
 {
     while (connection->watching.first != NULL)
-        reading_free(partition, take_watching(partition, connection));
+        reading_free(partition, take_watching(partition, connection, connection->watching.first));
+}
+
+/* A client sends fewer requests than its connection allows, so the excess consists of requests that
+ * it has given up. Older clients send no wait time. A client that still waits asks again. */
+bool reads_evict_result(struct partition *partition, struct client_connection *connection)
+{
+    struct reading *first = connection->watching.first; /* to expire; the oldest among equals */
+    if (first == NULL)
+        return false;
+    for (struct reading *at = first; at != NULL; at = at->watch.next)
+        if (at->expires_us <= first->expires_us)
+            first = at;
+    const bool is_expired = first->expires_us <= partition->replica->now_us;
+    refuse(partition, take_watching(partition, connection, first),
+           is_expired ? PAWL_E_TIMEOUT : PAWL_E_BUSY);
+    return true;
+}
+
+/* Needs no deadline of its own: the heartbeats of the clients cause turns. */
+static void expire_results(struct partition *partition)
+{
+    enum { SWEEP_US = 500 * 1000 };
+    const uint64_t now_us = partition->replica->now_us;
+    struct reading *next;
+    partition->reads.sweep_us = now_us + SWEEP_US;
+    for (struct client_connection *c = partition->replica->connections.all.first; c != NULL;
+         c = c->link.next)
+        for (struct reading *at = c->watching.first; at != NULL; at = next) {
+            next = at->watch.next;
+            if (at->expires_us <= now_us)
+                refuse(partition, take_watching(partition, c, at), PAWL_E_TIMEOUT);
+        }
 }
 
 /* ---- answering ---- */
@@ -460,6 +495,9 @@ static void take_events(struct partition *partition, struct reading *reading)
 void reads_follow(struct partition *partition)
 {
     struct reading *reading;
+    if (partition->reads.watching_count > 0 &&
+        partition->replica->now_us >= partition->reads.sweep_us)
+        expire_results(partition);
     while ((reading = feeds_wake(partition)) != NULL) {
         reading->round = 0; /* what has happened is committed, and may be read as of now */
         LIST_PREPEND(&partition->reads.readings, reading, link);
@@ -541,5 +579,5 @@ void reads_fail_all(struct partition *partition, enum pawl_error error)
     for (struct client_connection *c = partition->replica->connections.all.first; c != NULL;
          c = c->link.next)
         while (c->watching.first != NULL)
-            refuse(partition, take_watching(partition, c), error);
+            refuse(partition, take_watching(partition, c, c->watching.first), error);
 }

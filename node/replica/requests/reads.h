@@ -23,6 +23,7 @@ struct reading {
     uint64_t index;             /* what must be applied, and seen by a query */
     bool is_settled;            /* the window has nothing that the query would see */
     struct id128 run;           /* RESULT: the run it waits for */
+    uint64_t expires_us;        /* RESULT: its client has given up by then; UINT64_MAX: never */
     struct following following; /* EVENTS */
     struct id128 request;       /* CONTROL: of the command that needs to know this ... */
     struct job *found;          /* ... and what was found; or NULL */
@@ -40,12 +41,15 @@ void reads_end(struct partition *partition, struct reading *reading_take);
 /* Answer what is due, as much as one turn may. */
 void reads_answer(struct partition *partition);
 bool reads_are_due(const struct partition *partition);
-/* Go on with those who follow what happens. */
+/* Go on with those who follow what happens, and drop RESULTs whose wait time is over. */
 void reads_follow(struct partition *partition);
 void reads_run_closed(struct partition *partition, struct id128 run, uint64_t index);
 /* Queries that have waited for a flush or for others go to the reader. */
 void reads_go_on(struct partition *partition);
 void reads_queried(struct partition *partition, struct job *job_take);
+/* Answers the waiting RESULT that the connection's client most likely has given up, so that a new
+ * request fits. Returns false if none waits. */
+bool reads_evict_result(struct partition *partition, struct client_connection *connection);
 void reads_connection_closed(struct partition *partition, struct client_connection *connection);
 void reads_fail_all(struct partition *partition, enum pawl_error error);
 

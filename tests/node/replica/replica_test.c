@@ -586,6 +586,44 @@ static void test_clock_that_was_set_back_everywhere_is_not_called_wrong(void **s
     assert_true(replica_status(single->replica).clock_us > before_us + 19900000);
 }
 
+static void test_result_is_dropped_when_its_wait_time_is_over(void **state)
+{
+    struct single *single = *state;
+    single_attach(single, 1, 1, 1);
+    start(single, 1, 1, 1, 11);
+    ask_result(single, 1, 10);
+    single->wait_ms = 2000;
+    ask_result(single, 1, 11);
+    single_sleep(single, 1900 * 1000);
+    assert_int_equal(replica_status(single->replica).result_count, 2);
+    single_sleep(single, 700 * 1000);
+    assert_int_equal(replica_status(single->replica).result_count, 1);
+    assert_false(single->answers[10].is_here);
+    assert_int_equal(single->answers[11].error, PAWL_E_TIMEOUT);
+}
+
+/* Clients of earlier releases send no wait time. */
+static void test_abandoned_results_do_not_block_their_connection(void **state)
+{
+    struct single *single = *state;
+    single_attach(single, 1, 1, 1);
+    start(single, 1, 1, 1, 11);
+    ask_result(single, 1, 10);
+    for (size_t i = 2; i < CONNECTION_REQUESTS_MAX; i++)
+        ask_result(single, 1, 11);
+    single->wait_ms = 60000;
+    ask_result(single, 1, 12);
+    single->wait_ms = 0;
+    ask_result(single, 1, 11); /* evicts the one that expires first */
+    assert_int_equal(single->answers[12].error, PAWL_E_BUSY);
+    assert_false(single->answers[10].is_here);
+    start(single, 1, 1, 2, 12); /* evicts the oldest */
+    assert_true(single->answers[2].is_here);
+    assert_int_equal(single->answers[2].error, PAWL_OK);
+    assert_int_equal(single->answers[10].error, PAWL_E_BUSY);
+    assert_false(single->answers[11].is_here);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -613,6 +651,8 @@ int main(void)
         TEST(test_clock_jump_of_the_cluster_is_an_event),
         TEST(test_clock_that_was_set_back_everywhere_is_not_called_wrong),
         TEST(test_timer_that_cannot_be_decided_does_not_hold_up_the_others),
+        TEST(test_result_is_dropped_when_its_wait_time_is_over),
+        TEST(test_abandoned_results_do_not_block_their_connection),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

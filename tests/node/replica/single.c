@@ -465,6 +465,7 @@ void single_request(struct single *single, uint64_t connection, uint64_t attachm
                                         .attachment = attachment,
                                         .request = id_of(request),
                                         .kind = (uint8_t)kind,
+                                        .wait_ms = single->wait_ms,
                                         .body = buffer_bytes(&encoded)};
     single_frame(single, connection, FRAME_REQUEST, &schema_request, &message);
     buffer_done(&encoded);
