@@ -69,7 +69,10 @@ void response_take(struct client_core *core, struct link *link, struct bytes bod
         request_delay(core, request);
         return;
     }
-    if (request->place == REQUESTS_ASKED || reaction_to(error) == REACT_ANSWER) {
+    /* A request to one node does not depend on the leader, but that node may be busy. */
+    const bool is_final = request->place == REQUESTS_ASKED ? error != PAWL_E_BUSY
+                                                           : reaction_to(error) == REACT_ANSWER;
+    if (is_final) {
         request_answer(core, request, error, &response);
         return;
     }

@@ -323,8 +323,8 @@ static void test_node_without_a_cluster_is_named(void **state)
     rig.now_ms += 10;
     tick(&rig);
     expect(&rig, "answer 1 NOT_BOOTSTRAPPED\n");
-    hear_response(&rig, 1, 2, PAWL_E_BUSY); /* answered as it is */
-    expect(&rig, "answer 2 BUSY\n");
+    hear_response(&rig, 1, 2, PAWL_E_NOT_READY); /* answered as it is */
+    expect(&rig, "answer 2 NOT_READY\n");
     rig_close(&rig);
 }
 
@@ -796,6 +796,21 @@ static void test_result_that_never_fits_the_window_fails_as_busy(void **state)
     rig_close(&rig);
 }
 
+static void test_request_to_a_busy_node_is_sent_again(void **state)
+{
+    (void)state;
+    struct rig rig;
+    rig_attach(&rig);
+    ask(&rig, 1, REQUEST_DRAIN);
+    expect(&rig, "1> request 1 kind 18 attachment 0\n");
+    hear_response(&rig, 1, 1, PAWL_E_BUSY);
+    tick_due(&rig, 10);
+    expect(&rig, "1> request 1 kind 18 attachment 0\n");
+    hear_response(&rig, 1, 1, PAWL_OK);
+    expect(&rig, "answer 1 OK\n");
+    rig_close(&rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -838,6 +853,7 @@ int main(void)
         cmocka_unit_test(test_too_large_request_is_refused),
         cmocka_unit_test(test_result_carries_the_time_that_is_left),
         cmocka_unit_test(test_result_that_never_fits_the_window_fails_as_busy),
+        cmocka_unit_test(test_request_to_a_busy_node_is_sent_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
