@@ -652,7 +652,7 @@ typedef void (*pawl_withdrawn)(struct pawl_task *task, void *user);
 
 /* The cluster gives this worker nothing, now or any more: PAWL_E_UNAUTHENTICATED, its
  * credential was deleted or is over; PAWL_E_FORBIDDEN, one of its step types is not for it.
- * What it had is given to others. On the library's thread. */
+ * Its tasks are withdrawn first, and given to others. On the library's thread. */
 typedef void (*pawl_refused)(enum pawl_error error, const char *detail, void *user);
 
 /* One worker for each handle. PAWL_E_EXISTS: it has one. */

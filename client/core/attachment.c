@@ -238,8 +238,12 @@ static void tell_withdrawn(struct client_core *core, struct link *link, const st
             outbox_add(&core->outbox, CLIENT_OUT_WITHDRAWN)->handout.fence = fence[i];
 }
 
-static void refused(struct client_core *core, const struct msg_attached *attached)
+/* The leader takes back everything that a rejected session holds. */
+static void refused(struct client_core *core, struct link *link,
+                    const struct msg_attached *attached)
 {
+    const struct list held = {.elements = held_first(&core->held), .count = core->held.count};
+    tell_withdrawn(core, link, &held);
     core->attachment.refusal = pawl_error_from_wire(attached->error);
     snprintf(core->trouble, sizeof core->trouble, "%.*s", (int)attached->detail.size,
              (const char *)attached->detail.data);
@@ -264,7 +268,7 @@ bool attached_take(struct client_core *core, struct link *link, struct bytes bod
         return false;
     attachment->refusal = PAWL_OK;
     if (attached.error == PAWL_E_UNAUTHENTICATED || attached.error == PAWL_E_FORBIDDEN) {
-        refused(core, &attached);
+        refused(core, link, &attached);
         return true;
     }
     if (attached.error != PAWL_OK || attached.term != attachment->term) {

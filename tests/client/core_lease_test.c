@@ -211,6 +211,20 @@ static void test_withdrawn_handout_is_told_and_held_until_its_report_is_answered
     rig_close(&rig);
 }
 
+static void test_rejected_worker_has_its_tasks_withdrawn(void **state)
+{
+    (void)state;
+    struct rig rig;
+    rig_attach(&rig);
+    hear_handout(&rig, 1, 5, 1, 10);
+    hear_handout(&rig, 1, 5, 1, 11);
+    offer(&rig, 3);
+    buffer_reset(&rig.film);
+    hear_attached(&rig, 1, 5, 2, PAWL_E_UNAUTHENTICATED);
+    expect(&rig, "withdrawn 10.1\nwithdrawn 11.1\nrefused UNAUTHENTICATED: \n");
+    rig_close(&rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -222,6 +236,7 @@ int main(void)
         cmocka_unit_test(test_handout_may_overtake_the_answer_that_made_room_for_it),
         cmocka_unit_test(test_deadlines_are_told_on_the_clock_of_the_process),
         cmocka_unit_test(test_withdrawn_handout_is_told_and_held_until_its_report_is_answered),
+        cmocka_unit_test(test_rejected_worker_has_its_tasks_withdrawn),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
