@@ -11,7 +11,7 @@
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/members.h"
 
-enum { AGAIN_US = 30 * 1000 * 1000, DRAINED_AGAIN_US = 1000 * 1000 };
+enum { AGAIN_US = 5 * 1000 * 1000, DRAINED_AGAIN_US = 1000 * 1000 };
 
 static const struct bytes nothing;
 
@@ -303,8 +303,8 @@ static bool is_move_due(const struct partition *partition)
 {
     const uint64_t moved_us = partition->transfer.moved_us;
     const bool is_drained = partition->fitness.is_drained;
-    const uint64_t pause_us =
-        is_drained || NODE_MUTANT(STEPS_ASIDE_AGAIN) ? DRAINED_AGAIN_US : AGAIN_US;
+    const uint64_t disk_pause_us = NODE_MUTANT(STEPS_ASIDE_AGAIN) ? 0 : AGAIN_US;
+    const uint64_t pause_us = is_drained ? DRAINED_AGAIN_US : disk_pause_us;
     return fitness_trouble(partition) != NULL &&
            (moved_us == 0 || partition->replica->now_us - moved_us >= pause_us) &&
            (is_drained || is_quorum_fit(partition));

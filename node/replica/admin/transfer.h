@@ -5,7 +5,7 @@
  * to lead (fitness.h). Where there is none it stays, and whoever asked is told why.
  * 2. From its beginning until it has worked or was given up, which takes the longest election
  * timeout, nothing is decided (role_decides): commands wait.
- * 3. For its disk's sake a leader hands over at most once in 30 s, and not within 30 s of having
+ * 3. For its disk's sake a leader hands over at most once in 5 s, and not within 5 s of having
  * been handed the leadership: two disks that come and go do not toss it to and fro.
  */
 #ifndef PAWL_NODE_REPLICA_TRANSFER_H

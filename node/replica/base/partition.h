@@ -35,6 +35,7 @@ struct partition {
     struct members members;
     struct changes changes;
     struct fitness fitness;
+    uint64_t jobs_submitted[JOB_KIND_COUNT], jobs_finished[JOB_KIND_COUNT];
     struct transfer transfer;
     struct stopped stopped;
     struct surveys surveys;
@@ -101,6 +102,7 @@ static inline void partition_submit(struct partition *partition, struct job *job
 {
     const struct jobs_port *jobs = &partition->replica->options.jobs;
     partition->replica->jobs_out++;
+    partition->jobs_submitted[job_take->kind]++;
     job_take->submitted_us = partition->replica->now_us;
     jobs->submit(jobs->self, job_take);
 }

@@ -35,6 +35,8 @@ enum job_kind {
     JOB_COMPUTE, /* what is too heavy for a decision; needs no disk */
 };
 
+enum { JOB_KIND_COUNT = JOB_COMPUTE + 1 };
+
 enum stage_kind {
     STAGE_LOOK, /* how far has it come? */
     STAGE_FIRST_PAGE,

@@ -1,11 +1,11 @@
-/* Whether this node should lead: its log and its store are written, its disk has room, and nobody
+/* Whether this node should lead: its log and its store are written and read, its disk has room, and nobody
  * has drained it.
  *
  * 1. Who is unfit says so in every message to the others. It is never handed the leadership, nor
  * takes it from who has not heard of it, hands over the one that it has (transfer.h), and campaigns
  * later than others, not never: it may be the only one that can win.
  * 2. A disk stands still when it has had work for two seconds and finished none of it. A log whose
- * disk is full stands still too.
+ * disk is full stands still too. A query may scan many rows, so queries are given ten seconds.
  * 3. That a node is drained is forgotten when it ends: whoever starts it again wants it to work,
  * and drains that were forgotten on one node after the other would add up.
  */

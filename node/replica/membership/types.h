@@ -36,8 +36,8 @@ struct fitness {
         uint64_t done_count; /* when it was looked at last */
         uint64_t since_us;   /* nothing was finished */
         bool is_still;
-    } log, store;
-    uint64_t looked_us;
+    } log, store, loads, queries;
+    uint64_t looked_us, reads_looked_us;
     bool is_drained;
 };
 

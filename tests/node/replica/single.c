@@ -239,7 +239,10 @@ static bool hear_followers(struct single *single)
 
 static bool holds(const struct single *single, const struct job *job)
 {
-    return (job->kind == JOB_LOAD && single->holds_loads) ||
+    const bool is_scan = job->kind == JOB_QUERY || job->kind == JOB_ENDED ||
+                         job->kind == JOB_BATCHES || job->kind == JOB_BACKLOG;
+    return (is_scan && single->holds_query_thread) ||
+           (job->kind == JOB_LOAD && single->holds_loads) ||
            (job->kind == JOB_LOG_APPEND && single->holds_appends) ||
            (job->kind == JOB_FLUSH && single->holds_flushes) ||
            (job->kind == JOB_COMPUTE && single->holds_computations) ||

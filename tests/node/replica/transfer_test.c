@@ -16,7 +16,7 @@ static const char definition[] =
     "do:\n"
     "  - work: { call: a.work, with: { n: 1 } }\n";
 
-enum { HEARTBEAT_US = 60000, GIVEN_UP_US = 700000, STILL_US = 2100000, PAUSE_US = 30000000 };
+enum { HEARTBEAT_US = 60000, GIVEN_UP_US = 700000, STILL_US = 2100000, PAUSE_US = 5000000 };
 
 static int begin(void **state)
 {
@@ -185,7 +185,7 @@ static uint64_t moved_us(const struct single *single)
     return single->replica->partition.transfer.moved_us;
 }
 
-/* Two seconds after its work began; and, since nobody takes it, again half a minute later. */
+/* Two seconds after its work began; and, since nobody takes it, again after a pause. */
 static void assert_steps_aside_in_time(struct single *single)
 {
     start(single, 1, 11);
@@ -253,6 +253,46 @@ static void test_node_that_ends_hands_over_once(void **state)
     assert_false(hands_over(single));
 }
 
+static void test_leader_whose_loads_hang_is_unfit(void **state)
+{
+    struct single *single = *state;
+    single_restart(single); /* empties its memory */
+    single_attach(single, 1, 1, 1);
+    single->holds_loads = true;
+    start(single, 1, 11);
+    live(single, STILL_US / 2);
+    assert_null(replica_status(single->replica).trouble);
+    live(single, STILL_US / 2 + HEARTBEAT_US);
+    assert_non_null(replica_status(single->replica).trouble);
+    single->holds_loads = false;
+    live(single, 2 * HEARTBEAT_US);
+    assert_null(replica_status(single->replica).trouble);
+}
+
+static void test_leader_whose_queries_hang_steps_aside(void **state)
+{
+    enum { QUERY_STILL_US = 10000000 };
+    struct single *single = *state;
+    single->holds_query_thread = true;
+    single_request(single, 1, 1, 1, 0, REQUEST_LIST, &schema_list, &(struct msg_list){.limit = 1});
+    live(single, QUERY_STILL_US - STILL_US);
+    assert_int_equal(moved_us(single), 0);
+    live(single, STILL_US + 2 * HEARTBEAT_US);
+    assert_true(moved_us(single) > 0);
+}
+
+static void test_leader_whose_disk_fills_after_a_transfer_steps_aside(void **state)
+{
+    struct single *single = *state;
+    transfer(single, 1, "2");
+    live(single, GIVEN_UP_US);
+    const uint64_t transferred_us = moved_us(single);
+    single->free_bytes = 1 << 20;
+    start(single, 2, 11);
+    live(single, PAUSE_US);
+    assert_true(moved_us(single) > transferred_us);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -267,6 +307,9 @@ int main(void)
         TEST(test_leader_whose_disk_is_full_steps_aside),
         TEST(test_leader_stays_when_no_quorum_is_better),
         TEST(test_node_that_ends_hands_over_once),
+        TEST(test_leader_whose_loads_hang_is_unfit),
+        TEST(test_leader_whose_queries_hang_steps_aside),
+        TEST(test_leader_whose_disk_fills_after_a_transfer_steps_aside),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -28,7 +28,7 @@ static bool is_asked(const struct sim_node *node)
 /* Its clock may run fast by a tenth. */
 static void check_patience(const struct sim_node *node, const char *trouble)
 {
-    enum { PATIENCE_S = 27 };
+    enum { PATIENCE_S = 4 };
     struct sim *sim = node->sim;
     const uint64_t since_us = sim->events.now_us - node->handover.moved_us;
     const bool is_for_disk = trouble != NULL && strstr(trouble, "disk") != NULL;
