@@ -157,6 +157,8 @@ void link_dialled(struct client_core *core, uint32_t slot, uint64_t connection)
         .session = core->session,
         .name = label_bytes(&core->name),
         .node = link->passed_to,
+        .ancestor = core->ancestor,
+        .term = core->welcome_term,
     };
     if (!outbox_send(&core->outbox, connection, FRAME_HELLO, &schema_hello, &hello))
         link_close(core, link, "out of memory");
@@ -230,6 +232,20 @@ static void surplus_close(struct client_core *core, struct link *newest)
     link_close(core, victim, NULL);
 }
 
+static void cluster_learn(struct client_core *core, const struct msg_welcome *welcome)
+{
+    if (!id128_equal(welcome->cluster, core->cluster) && !id128_is_none(welcome->cluster)) {
+        core->cluster = welcome->cluster;
+        core->members_index = 0;
+        core->ancestor = (struct id128){{0}};
+        core->welcome_term = 0;
+    }
+    if (!id128_is_none(welcome->ancestor) && welcome->term > core->welcome_term) {
+        core->ancestor = welcome->ancestor;
+        core->welcome_term = welcome->term;
+    }
+}
+
 static void link_ready(struct client_core *core, struct link *link,
                        const struct msg_welcome *welcome)
 {
@@ -238,10 +254,7 @@ static void link_ready(struct client_core *core, struct link *link,
     link->node = welcome->node;
     if (link->passed_to == 0)
         core->addresses.at[link->address].node = welcome->node;
-    if (!id128_equal(welcome->cluster, core->cluster) && !id128_is_none(welcome->cluster)) {
-        core->cluster = welcome->cluster;
-        core->members_index = 0;
-    }
+    cluster_learn(core, welcome);
     core->heartbeat_ms = welcome->heartbeat_ms == 0
                              ? SESSION_HEARTBEAT_MS
                              : within(welcome->heartbeat_ms, HEARTBEAT_MS_MIN, HEARTBEAT_MS_MAX);

@@ -27,8 +27,10 @@ static void format_now(char text_out[32])
 static enum pawl_error make_new(const struct rows_port *rows, const struct origin *origin,
                                 struct pawl_diag *diag)
 {
-    const struct origin_cluster old = {
-        .cluster = origin->cluster, .mark = origin->mark, .term = origin->term};
+    const struct origin_cluster old = {.cluster = origin->cluster,
+                                       .mark = origin->mark,
+                                       .term = origin->term,
+                                       .now_us = system_clock.wall_us(system_clock.self)};
     char line[256], now[32];
     format_now(now);
     const int size = snprintf(line, sizeof line, "%s %s\n", now, origin->text);

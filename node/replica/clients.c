@@ -132,15 +132,30 @@ void clients_follow_members(struct replica *replica)
 
 /* ---- frames ---- */
 
-/* A cluster that was restored from a backup goes on with the clients of the one that it was. */
-static bool is_own_cluster(const struct replica *replica, struct id128 cluster)
+static bool is_former_cluster(const struct replica *replica, struct id128 cluster)
 {
-    if (id128_is_none(cluster) || id128_equal(cluster, replica->options.cluster))
-        return true;
-    for (size_t i = 0; i < FORMER_CLUSTERS_MAX; i++)
+    for (size_t i = 0; i < FORMER_CLUSTERS_MAX && !id128_is_none(cluster); i++)
         if (id128_equal(cluster, replica->former_clusters[i]))
             return true;
     return false;
+}
+
+static struct id128 oldest_former_cluster(const struct replica *replica)
+{
+    size_t i = FORMER_CLUSTERS_MAX - 1;
+    while (i > 0 && id128_is_none(replica->former_clusters[i]))
+        i--;
+    return replica->former_clusters[i];
+}
+
+/* A restored cluster accepts the clients of the clusters that it descends from, and those of earlier
+ * restores of the same lineage. A later restore has higher terms (origin.h). */
+static bool is_own_cluster(const struct replica *replica, const struct msg_hello *hello)
+{
+    return id128_is_none(hello->cluster) || id128_equal(hello->cluster, replica->options.cluster) ||
+           is_former_cluster(replica, hello->cluster) ||
+           (is_former_cluster(replica, hello->ancestor) &&
+            hello->term < replica->partition.role.term);
 }
 
 /* Whoever makes keys of his own must not take the places of those who have a credential. A few may
@@ -184,7 +199,9 @@ static enum pawl_error greet(struct replica *replica, struct client_connection *
                                   .node = options->node,
                                   .name = options->name,
                                   .heartbeat_ms = SESSION_HEARTBEAT_MS,
-                                  .backoff_ms_max = RECONNECT_BACKOFF_MS_MAX};
+                                  .backoff_ms_max = RECONNECT_BACKOFF_MS_MAX,
+                                  .ancestor = oldest_former_cluster(replica),
+                                  .term = replica->partition.role.term};
     struct msg_member members[MEMBERS_MAX];
     connection->is_known = caller_committed(&replica->partition, connection)->name.size > 0;
     if (!connection->is_known && are_strangers_many(replica))
@@ -194,7 +211,7 @@ static enum pawl_error greet(struct replica *replica, struct client_connection *
             (struct list){.elements = members, .count = members_list(&replica->partition, members)};
     if (hello.version_min > PROTOCOL_VERSION || hello.version_max < PROTOCOL_VERSION)
         welcome.error = PAWL_E_VERSION;
-    else if (!is_own_cluster(replica, hello.cluster))
+    else if (!is_own_cluster(replica, &hello))
         welcome.error = PAWL_E_WRONG_CLUSTER;
     if (welcome.error != 0)
         welcome.detail = bytes_string(pawl_error_text((enum pawl_error)welcome.error));

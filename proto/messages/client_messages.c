@@ -28,6 +28,9 @@ static const struct field hello_fields[] = {
     FIELD(struct msg_hello, is_passed_on, 7, FIELD_BOOL, .meaning = "by a node, for somebody else"),
     FIELD(struct msg_hello, caller, 8, FIELD_BINARY, .max = KEY_BYTES,
           .meaning = "whose key that one has proved to hold; absent: who has the node's socket"),
+    FIELD(struct msg_hello, ancestor, 9, FIELD_ID, .meaning = "of the expected cluster"),
+    FIELD(struct msg_hello, term, 10, FIELD_U64,
+          .meaning = "that the expected cluster has reached"),
 };
 const struct schema schema_hello = SCHEMA("hello", struct msg_hello, hello_fields);
 
@@ -61,6 +64,9 @@ static const struct field welcome_fields[] = {
           .schema = &schema_member, .meaning = "all nodes of the cluster"),
     FIELD(struct msg_welcome, error, 8, FIELD_U32, .meaning = "the connection is refused"),
     FIELD(struct msg_welcome, detail, 9, FIELD_STRING, .meaning = "why, for people"),
+    FIELD(struct msg_welcome, ancestor, 10, FIELD_ID,
+          .meaning = "the oldest cluster from which this one was restored"),
+    FIELD(struct msg_welcome, term, 11, FIELD_U64, .meaning = "of the node"),
 };
 const struct schema schema_welcome = SCHEMA("welcome", struct msg_welcome, welcome_fields);
 

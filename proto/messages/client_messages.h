@@ -55,6 +55,8 @@ struct msg_hello {
     uint64_t node;       /* who shall answer, if need be by being passed on to; 0: who hears it */
     bool is_passed_on;   /* by another node, which speaks for somebody else: */
     struct bytes caller; /* the open key that it has proved to hold; empty: as on a local socket */
+    struct id128 ancestor; /* of `cluster`, as its welcome gave it ... */
+    uint64_t term;         /* ... and a term that `cluster` has reached */
 };
 
 /* Whose majorities a member counts in: of the voters, and, while they change, of those before. Who
@@ -82,6 +84,9 @@ struct msg_welcome {
     struct list members;     /* struct msg_member */
     uint32_t error;          /* enum pawl_error: the connection is refused and will be closed */
     struct bytes detail;
+    struct id128
+        ancestor; /* the oldest cluster from which this one was restored; none: it was not */
+    uint64_t term;
 };
 
 struct msg_leader {

@@ -41,6 +41,17 @@ static enum pawl_error put_first(const struct rows_port *rows, struct bytes name
     return PAWL_OK;
 }
 
+/* A clock that is behind the old cluster's proves nothing, so a fixed gap applies as well. */
+static uint64_t first_term(const struct origin_cluster *origin)
+{
+    const uint64_t known = origin->term > origin->mark.term ? origin->term : origin->mark.term;
+    const uint64_t by_clock = origin->now_us / 1000, by_gap = known + TERMS_BETWEEN;
+    const bool is_clock_ahead = origin->now_us > origin->mark.clock_us && by_clock > known;
+    if (NODE_MUTANT(TERMS_GO_ON))
+        return known + 1;
+    return is_clock_ahead || by_clock > by_gap ? by_clock : by_gap;
+}
+
 static enum pawl_error write_in(const struct rows_port *rows, const struct origin_cluster *origin,
                                 struct bytes line, struct arena *arena, struct pawl_diag *diag)
 {
@@ -48,9 +59,7 @@ static enum pawl_error write_in(const struct rows_port *rows, const struct origi
     struct row_write writes[3];
     uint8_t end[8];
     be64_put(end, mark.index);
-    if (origin->term > mark.term)
-        mark.term = origin->term;
-    mark.term += NODE_MUTANT(TERMS_GO_ON) ? 1 : TERMS_BETWEEN;
+    mark.term = first_term(origin);
     TRY(put_first(rows, META_FORMER_CLUSTERS, id128_bytes(&origin->cluster),
                   FORMER_CLUSTERS_MAX * sizeof origin->cluster, arena, &writes[0]));
     TRY(put_first(rows, META_FORMER_ENDS, bytes_of(end, sizeof end),

@@ -1,6 +1,8 @@
 /* How the rows of one cluster become those of a new one (node/offline/new_cluster.h).
  *
- * 1. Terms, and with them fences, are above all that the old cluster can have given out since.
+ * 1. Terms, and with them fences, are above all that the old cluster can have given out since, and
+ *    above those of earlier restores. Only the clock relates two restores, so the first term is the
+ *    Unix time in milliseconds: no cluster holds elections at that rate.
  * 2. Its clients are taken for the new one's own, but not their sessions: what was out when the
  *    rows were read is taken back, as from workers that are gone, and handed out again under a
  *    higher fence. Under the old one it may have been done, and more may have followed.
@@ -14,6 +16,7 @@ struct origin_cluster {
     struct id128 cluster;
     struct rows_mark mark; /* the rows are as of here */
     uint64_t term;         /* the newest that is known of it */
+    uint64_t now_us;       /* Unix time of the restore */
 };
 
 /* The last flush of a store that has all of its rows. line: what was done, for people. Errors of

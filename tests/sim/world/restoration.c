@@ -132,7 +132,8 @@ static struct rows_map *make_rows(struct sim *sim, struct rows_mark *mark_out)
     const struct origin_cluster origin = {.cluster = content.head.cluster,
                                           .mark = {.index = content.mark.index,
                                                    .term = content.mark.term,
-                                                   .clock_us = content.mark.clock_us}};
+                                                   .clock_us = content.mark.clock_us},
+                                          .now_us = SIM_WALL_ORIGIN_US + sim->events.now_us};
     error = origin_write(&port, &origin, BYTES_LITERAL("restored\n"), &diag);
     assert(error == PAWL_OK);
     struct rows_snapshot *snapshot;

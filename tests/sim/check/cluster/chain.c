@@ -374,19 +374,15 @@ static void leads(struct chain *chain, struct sim *sim, const struct sim_node *n
         return;
     if (node->rot == ROT_DAMAGE || node->quarantined[0] != '\0')
         sim_fail(sim, "P13", "node %u leads with a rotten store", number(node));
-    if (term >= chain->leader_capacity) {
-        const size_t capacity = (size_t)term * 2 + 64;
-        chain->leaders = must_resize(chain->leaders, capacity * sizeof *chain->leaders);
-        for (size_t i = chain->leader_capacity; i < capacity; i++)
-            chain->leaders[i] = 0;
-        chain->leader_capacity = capacity;
-    }
-    if (chain->leaders[term] == number(node))
+    const uint64_t known = chain_leader_of(chain, term);
+    if (known == number(node))
         return;
-    if (chain->leaders[term] != 0)
+    if (known != 0)
         sim_fail(sim, "election safety", "term %llu has two leaders, nodes %u and %u", (ull)term,
-                 (unsigned)chain->leaders[term], number(node));
-    chain->leaders[term] = number(node);
+                 (unsigned)known, number(node));
+    chain->leaders =
+        must_resize(chain->leaders, (chain->leader_count + 1) * sizeof *chain->leaders);
+    chain->leaders[chain->leader_count++] = (struct term_leader){term, number(node)};
     totals_count(&sim->totals, TOTAL_ELECTIONS);
     if (sim->plan.is_calm && chain->has_led && !raft_was_transferred(raft))
         sim_fail(sim, "leadership",

@@ -69,8 +69,10 @@ struct chain {
     struct rows_map *rows;
     struct rows_port port;
     struct arena arena;
-    uint32_t *leaders; /* by term: node id, 0: nobody */
-    size_t leader_capacity;
+    struct term_leader {
+        uint64_t term, node;
+    } * leaders; /* in the order of their election */
+    size_t leader_count;
     bool has_led; /* somebody */
     struct shadow shadows[SIM_NODES_MAX];
 };
@@ -84,7 +86,10 @@ static inline uint64_t chain_last_index(const struct chain *chain)
 /* The node that has led this term; 0: nobody. */
 static inline uint64_t chain_leader_of(const struct chain *chain, uint64_t term)
 {
-    return term < chain->leader_capacity ? chain->leaders[term] : 0;
+    for (size_t i = chain->leader_count; i-- > 0;)
+        if (chain->leaders[i].term == term)
+            return chain->leaders[i].node;
+    return 0;
 }
 /* What was written as this entry says who belongs to the cluster. */
 bool chain_is_configuration(const struct chain *chain, uint64_t index, uint64_t term);
