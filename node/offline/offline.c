@@ -57,9 +57,17 @@ static void put_members(struct buffer *out, const struct backup_content *content
     }
 }
 
-static void put_content(struct buffer *out, const struct backup_content *content)
+void offline_put_credential_warning(struct buffer *out)
 {
-    pack_map(out, 7);
+    pack_pair_string(out, "warning",
+                     BYTES_LITERAL("credentials that were deleted after this data was written are "
+                                   "valid again. Start the node, review them with pawl auth ls and "
+                                   "pawl cluster token ls, and delete them again"));
+}
+
+static void put_content(struct buffer *out, const struct backup_content *content, bool is_restored)
+{
+    pack_map(out, 7 + is_restored);
     pack_pair_id(out, "cluster", content->head.cluster);
     offline_put_time(out, "asOf", content->mark.clock_us);
     pack_pair_unsigned(out, "entry", content->mark.index);
@@ -67,6 +75,8 @@ static void put_content(struct buffer *out, const struct backup_content *content
     pack_pair_unsigned(out, "rows", rows_in(content));
     pack_pair_unsigned(out, "bytes", content->file_bytes);
     put_members(out, content);
+    if (is_restored)
+        offline_put_credential_warning(out);
 }
 
 enum pawl_error offline_inspect(const struct offline_options *options, struct buffer *answer_out,
@@ -79,7 +89,7 @@ enum pawl_error offline_inspect(const struct offline_options *options, struct bu
     const enum pawl_error error = backup_load(fd, NULL, &arena, &content, diag);
     close(fd);
     if (error == PAWL_OK)
-        put_content(answer_out, &content);
+        put_content(answer_out, &content, false);
     arena_done(&arena);
     return error;
 }
@@ -116,7 +126,7 @@ static enum pawl_error try_file(void *user, struct looking *looking)
     enum pawl_error error = backup_load(trial->fd, &rows, &arena, &content, &looking->diag);
     if (error == PAWL_OK) {
         struct buffer answer = {0};
-        put_content(&answer, &content);
+        put_content(&answer, &content, false);
         looking_answer(looking, &answer);
         error = runs_check(&rows, looking);
     }
@@ -208,7 +218,7 @@ static enum pawl_error restore_into(const struct data_dir *dir,
     const enum pawl_error error = new_cluster_make(dir, daemon->data_path, &founder, &source, diag);
     close(restoring.fd);
     if (error == PAWL_OK)
-        put_content(answer_out, &restoring.content);
+        put_content(answer_out, &restoring.content, true);
     arena_done(&restoring.arena);
     return error;
 }

@@ -32,5 +32,7 @@ MUST_USE enum pawl_error offline_verify(const struct offline_options *options,
  * PAWL_E_EXISTS: the directory has a node's data. */
 MUST_USE enum pawl_error offline_restore(const struct offline_options *options,
                                          struct buffer *answer_out, struct pawl_diag *diag);
+/* Appends the pair "warning" to the answer of a command that returns to older data. */
+void offline_put_credential_warning(struct buffer *out);
 
 #endif

@@ -336,13 +336,14 @@ static enum pawl_error tell_done(const struct data_dir *dir, struct buffer *out,
     struct identity identity;
     const enum pawl_error error = identity_read(dir, &arena, &identity, diag);
     if (error == PAWL_OK) {
-        pack_map(out, 3);
+        pack_map(out, 4);
         pack_pair_id(out, "cluster", identity.cluster);
         pack_pair_string(out, "name", identity.members[0].name);
         pack_pair_string(out, "next",
                          bytes_string("start pawld as before. When others have joined: pawl "
                                       "cluster voters 3. What the old node had is kept in the "
                                       "data directory, in the newest folder former-..."));
+        offline_put_credential_warning(out);
     }
     arena_done(&arena);
     return error;
