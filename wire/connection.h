@@ -25,6 +25,7 @@
 #include "wire/greeter.h"
 #include "wire/notices.h"
 #include "wire/reaper.h"
+#include "wire/resolver.h"
 #include "wire/seal.h"
 #include "wire/wire.h"
 
@@ -37,6 +38,7 @@ struct wire {
     struct wire_options options; /* defaults filled in */
     struct notices notices;
     struct reaper reaper;
+    struct resolver *resolver;
     struct greeter greeter; /* where anybody is met */
     bool has_greeter;
     struct wire_keys *planes[WIRE_PLANES]; /* NULL: nobody is met there */

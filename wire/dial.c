@@ -1,16 +1,32 @@
 #include "wire/dial.h"
 
+#include <arpa/inet.h>
+#include <nng/nng.h>
+#include <nng/supplemental/util/platform.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "proto/base/limits.h"
 #include "proto/messages/address.h"
 
+enum { ADDRESS_MS_MIN = 250 };
+
+/* The addresses of a name that are left to try. */
+struct route {
+    struct host_addresses addresses;
+    size_t next;
+    char port[8];
+    nng_time deadline_ms;
+};
+
+/* One stage: a lookup, or an attempt to connect to one address. */
 struct dial {
     struct reap_item reap_item;
     struct connection *connection;
-    nng_stream_dialer *dialer;
+    nng_stream_dialer *dialer; /* NULL: a lookup */
     nng_aio *aio;
+    struct resolver_request lookup;
+    struct route route;
 };
 
 const char *url_of(struct bytes address, char *url_out, size_t url_size)
@@ -32,10 +48,12 @@ const char *url_of(struct bytes address, char *url_out, size_t url_size)
 static void dial_bury(struct reap_item *item)
 {
     struct dial *dial = (struct dial *)item;
-    nng_stream_dialer_close(dial->dialer);
+    if (dial->dialer != NULL)
+        nng_stream_dialer_close(dial->dialer);
     nng_aio_stop(dial->aio);
     nng_aio_free(dial->aio);
-    nng_stream_dialer_free(dial->dialer);
+    if (dial->dialer != NULL)
+        nng_stream_dialer_free(dial->dialer);
     free(dial);
 }
 
@@ -45,18 +63,98 @@ static const char *reason_of(int result)
     return result == NNG_EADDRINVAL ? "the name of the host is not known" : nng_strerror(result);
 }
 
-static void dial_ended(struct connection *connection, int result, nng_stream *stream)
+static void dial_done(void *self);
+
+/* Returns NULL if out of memory. */
+static struct dial *dial_new(struct connection *connection, const struct route *route)
 {
+    struct dial *dial = calloc(1, sizeof *dial);
+    if (dial == NULL || nng_aio_alloc(&dial->aio, dial_done, dial) != 0) {
+        free(dial);
+        return NULL;
+    }
+    dial->reap_item.reap = dial_bury;
+    dial->connection = connection;
+    dial->route = *route;
+    return dial;
+}
+
+/* The three functions below run under the connection's mutex. They return NULL if a stage was
+ * started, or else the reason as static text. */
+
+static const char *connect_start(struct connection *connection, struct bytes address,
+                                 uint64_t timeout_ms, const struct route *route)
+{
+    char url[NAME_BYTES_MAX + 16];
+    const char *fault = url_of(address, url, sizeof url);
+    if (fault != NULL)
+        return fault;
+    nng_stream_dialer *dialer;
+    const int result = nng_stream_dialer_alloc(&dialer, url);
+    if (result != 0)
+        return nng_strerror(result);
+    struct dial *dial = dial_new(connection, route);
+    if (dial == NULL) {
+        nng_stream_dialer_free(dialer);
+        return "out of memory";
+    }
+    dial->dialer = dialer;
+    nng_stream_dialer_set_bool(dialer, NNG_OPT_TCP_NODELAY, true);
+    nng_stream_dialer_set_bool(dialer, NNG_OPT_TCP_KEEPALIVE, true);
+    nng_aio_set_timeout(dial->aio, (nng_duration)timeout_ms);
+    reaper_expect(&connection->wire->reaper);
+    connection->dial = dial->aio;
+    nng_stream_dialer_dial(dialer, dial->aio);
+    return NULL;
+}
+
+/* `failure` is why the previous stage failed; it is returned if no address is left. */
+static const char *connect_next(struct connection *connection, struct route *route,
+                                const char *failure)
+{
+    while (failure != NULL && route->next < route->addresses.count) {
+        char address[NUMERIC_HOST_BYTES + sizeof route->port];
+        const nng_time now_ms = nng_clock();
+        const uint64_t left_ms = route->deadline_ms > now_ms ? route->deadline_ms - now_ms : 0;
+        const uint64_t share_ms = left_ms / (route->addresses.count - route->next);
+        snprintf(address, sizeof address, "%s:%s", route->addresses.at[route->next++], route->port);
+        failure = connect_start(connection, bytes_string(address),
+                                share_ms > ADDRESS_MS_MIN ? share_ms : ADDRESS_MS_MIN, route);
+    }
+    return failure;
+}
+
+static const char *lookup_start(struct connection *connection, const char *host,
+                                uint32_t timeout_ms, const struct route *route)
+{
+    struct dial *dial = dial_new(connection, route);
+    if (dial == NULL)
+        return "out of memory";
+    snprintf(dial->lookup.host, sizeof dial->lookup.host, "%s", host);
+    dial->lookup.aio = dial->aio;
+    if (!resolver_start(connection->wire->resolver, &dial->lookup, timeout_ms)) {
+        dial_bury(&dial->reap_item); /* its aio was never used */
+        return "no thread to resolve the name of the host";
+    }
+    reaper_expect(&connection->wire->reaper);
+    connection->dial = dial->aio;
+    return NULL;
+}
+
+/* stream is NULL if the stage was a lookup or has failed. */
+static void dial_ended(struct dial *dial, nng_stream *stream, const char *failure)
+{
+    struct connection *connection = dial->connection;
     connection->dial = NULL;
     if (connection->is_down) {
         connection->stream = stream;
         if (stream != NULL)
             nng_stream_close(stream);
         connection_reap(connection);
-    } else if (result != 0) {
-        connection_down(connection, reason_of(result));
-    } else {
+    } else if (stream != NULL) {
         connection_start(connection, stream, NOTICE_DIALLED);
+    } else if ((failure = connect_next(connection, &dial->route, failure)) != NULL) {
+        connection_down(connection, failure);
     }
 }
 
@@ -64,57 +162,43 @@ static void dial_done(void *self)
 {
     struct dial *dial = self;
     struct connection *connection = dial->connection;
-    int result = nng_aio_result(dial->aio);
-    nng_stream *stream = result == 0 ? nng_aio_get_output(dial->aio, 0) : NULL;
-    struct reaper *reaper = &connection->wire->reaper;
+    struct wire *wire = connection->wire;
+    const int result = nng_aio_result(dial->aio);
     pthread_mutex_lock(&connection->mutex);
-    dial_ended(connection, result, stream);
+    if (dial->dialer == NULL) {
+        resolver_finish(wire->resolver, &dial->lookup);
+        dial->route.addresses = dial->lookup.result;
+        dial_ended(dial, NULL, dial->lookup.result.failure);
+    } else {
+        dial_ended(dial, result == 0 ? nng_aio_get_output(dial->aio, 0) : NULL, reason_of(result));
+    }
     pthread_mutex_unlock(&connection->mutex);
-    reaper_take(reaper, &dial->reap_item);
+    reaper_take(&wire->reaper, &dial->reap_item);
 }
 
-/* NULL: reason_out says why. */
-static struct dial *dial_new(struct connection *connection, struct bytes address,
-                             const char **reason_out)
+/* Splits "name:port". Returns false for anything else, including numeric hosts. */
+static bool name_split(struct bytes address, char host_out[NAME_BYTES_MAX + 1], struct route *route)
 {
-    char url[NAME_BYTES_MAX + 16];
-    *reason_out = url_of(address, url, sizeof url);
-    if (*reason_out != NULL)
-        return NULL;
-    *reason_out = "out of memory";
-    struct dial *dial = calloc(1, sizeof *dial);
-    if (dial == NULL)
-        return NULL;
-    dial->reap_item.reap = dial_bury;
-    dial->connection = connection;
-    int result = nng_stream_dialer_alloc(&dial->dialer, url);
-    if (result != 0) {
-        *reason_out = nng_strerror(result);
-        free(dial);
-        return NULL;
-    }
-    if (nng_aio_alloc(&dial->aio, dial_done, dial) != 0) {
-        nng_stream_dialer_free(dial->dialer);
-        free(dial);
-        return NULL;
-    }
-    return dial;
+    struct in_addr numeric;
+    if (!address_is_sound(address) || address.data[0] == '[')
+        return false;
+    snprintf(host_out, NAME_BYTES_MAX + 1, "%.*s", (int)address.size, (const char *)address.data);
+    char *colon = strrchr(host_out, ':');
+    *colon = '\0';
+    snprintf(route->port, sizeof route->port, "%.5s", colon + 1);
+    return inet_pton(AF_INET, host_out, &numeric) != 1;
 }
 
 void dial_begin(struct connection *connection, struct bytes address, uint32_t timeout_ms)
 {
-    const char *reason;
-    struct dial *dial = dial_new(connection, address, &reason);
-    if (dial == NULL) {
-        pthread_mutex_lock(&connection->mutex);
-        connection_down(connection, reason);
-        pthread_mutex_unlock(&connection->mutex);
-        return;
-    }
-    nng_stream_dialer_set_bool(dial->dialer, NNG_OPT_TCP_NODELAY, true);
-    nng_stream_dialer_set_bool(dial->dialer, NNG_OPT_TCP_KEEPALIVE, true);
-    nng_aio_set_timeout(dial->aio, (nng_duration)(timeout_ms < 1 ? 1 : timeout_ms));
-    reaper_expect(&connection->wire->reaper);
-    connection->dial = dial->aio;
-    nng_stream_dialer_dial(dial->dialer, dial->aio);
+    char host[NAME_BYTES_MAX + 1];
+    timeout_ms = timeout_ms < 1 ? 1 : timeout_ms;
+    struct route route = {.deadline_ms = nng_clock() + timeout_ms};
+    pthread_mutex_lock(&connection->mutex);
+    const char *failure = name_split(address, host, &route)
+                              ? lookup_start(connection, host, timeout_ms, &route)
+                              : connect_start(connection, address, timeout_ms, &route);
+    if (failure != NULL)
+        connection_down(connection, failure);
+    pthread_mutex_unlock(&connection->mutex);
 }

@@ -1,5 +1,5 @@
-/* One attempt to connect, with a dialer and an aio of its own, both freed after it by the reaper.
- */
+/* Connecting: resolves a host name, then tries its addresses in order. Each of these stages has an
+ * aio and a dialer of its own, both freed after it by the reaper. */
 #ifndef PAWL_WIRE_DIAL_H
 #define PAWL_WIRE_DIAL_H
 

@@ -85,7 +85,8 @@ static void connection_leave(struct wire *wire, struct connection *connection)
 /* Everything but the threads. */
 static enum pawl_error parts_init(struct wire *wire, struct pawl_diag *diag)
 {
-    if (!buckets_init(wire) || nng_aio_alloc(&wire->now, NULL, NULL) != 0)
+    wire->resolver = resolver_new();
+    if (wire->resolver == NULL || !buckets_init(wire) || nng_aio_alloc(&wire->now, NULL, NULL) != 0)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the network");
     nng_aio_set_timeout(wire->now, NNG_DURATION_INFINITE);
     wire->full_fd = eventfd(1, EFD_CLOEXEC | EFD_NONBLOCK);
@@ -101,6 +102,7 @@ static void wire_discard(struct wire *wire)
     if (wire->full_fd >= 0)
         close(wire->full_fd);
     nng_aio_free(wire->now);
+    resolver_release(wire->resolver);
     blocks_done(&wire->blocks);
     pthread_mutex_destroy(&wire->mutex);
     buffer_done(&wire->sealed);

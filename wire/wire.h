@@ -82,7 +82,8 @@ MUST_USE enum pawl_error wire_listen(struct wire *wire, const char *address, uin
  * for it. */
 MUST_USE bool wire_meet(struct wire *wire, const struct wire_keys *keys);
 /* Begin to connect; the outcome is an event of this connection. keys: NULL for the path of a socket
- * alone. 0: no memory. */
+ * alone. 0: no memory. The addresses of a name are tried in order and share the timeout; each gets
+ * at least 250 ms. */
 uint64_t wire_dial(struct wire *wire, struct bytes address, uint64_t tag, uint32_t timeout_ms,
                    const struct wire_keys *keys);
 /* Queue one frame, also while dialling; it leaves at the next wire_flush. False: the connection is

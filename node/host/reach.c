@@ -31,7 +31,9 @@ bool reach(struct bytes address, int timeout_ms)
     struct addrinfo *found = address_find(address, 0);
     if (found == NULL)
         return false;
-    const bool is_reached = connects(found, timeout_ms);
+    bool is_reached = false;
+    for (const struct addrinfo *at = found; at != NULL && !is_reached; at = at->ai_next)
+        is_reached = connects(at, timeout_ms);
     freeaddrinfo(found);
     return is_reached;
 }

@@ -6,3 +6,5 @@ pawl_test(noise_test SOURCES noise_test.c ROOMS host noise LIBRARIES PkgConfig::
 pawl_test(sealed_test SOURCES sealed_test.c ROOMS host wire LIBRARIES PkgConfig::SODIUM)
 pawl_test(socket_test SOURCES socket_test.c ROOMS wire)
 pawl_threaded(wire_test sealed_test socket_test)
+pawl_test(wire_names_test SOURCES names_test.c ROOMS wire)
+target_link_options(wire_names_test PRIVATE -Wl,--wrap=getaddrinfo)
