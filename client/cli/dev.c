@@ -19,6 +19,7 @@
 #include "client/cli/admin/pawld.h"
 #include "client/cli/commands.h"
 #include "client/cli/dev_place.h"
+#include "client/exec/init_process.h"
 #include "client/shell/context_files.h"
 #include "client/shell/session.h"
 #include "client/shell/sibling.h"
@@ -548,6 +549,7 @@ static enum pawl_error nodes_begin(struct dev *dev, uint32_t node_count)
 
 static enum pawl_error run(struct dev *dev, uint32_t node_count)
 {
+    init_process_split();
     TRY(signals_take(dev));
     TRY(nodes_begin(dev, node_count));
     TRY(cluster_begin(dev));

@@ -5,6 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "client/exec/init_process.h"
+
 enum {
     GRACE_MS = 25000, /* less than what most who stop a service wait for */
     HANDOVER_MS = 2000,
@@ -150,6 +152,7 @@ enum exit_code serving_run(const struct arguments *arguments, const struct servi
         snprintf(server.types + size, sizeof server.types - size, "%s%s", size > 0 ? ", " : "",
                  *type);
     }
+    init_process_split();
     signals_take(&server.awaited);
     enum exit_code code = session_open(&server.session, arguments);
     if (code != EXIT_OK)
