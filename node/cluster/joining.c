@@ -81,9 +81,23 @@ static void note(struct joining *joining, enum pawl_error error, struct bytes wh
                     joining->asked.text, (int)why.size, (const char *)why.data);
 }
 
+static bool is_loopback(struct bytes address)
+{
+    return bytes_have_prefix(address, BYTES_LITERAL("127.")) ||
+           bytes_have_prefix(address, BYTES_LITERAL("[::1]:")) ||
+           bytes_have_prefix(address, BYTES_LITERAL("localhost:"));
+}
+
 enum joining_verdict joining_unanswered(struct joining *joining, struct bytes why, uint64_t now_us)
 {
-    note(joining, PAWL_E_NETWORK, why);
+    char text[sizeof joining->trouble.text];
+    snprintf(
+        text, sizeof text, "%.*s%s", (int)why.size, (const char *)why.data,
+        is_loopback(text_of(&joining->asked))
+            ? ". This is a loopback address: to join across machines, restart every pawld with "
+              "--peer and --client addresses that the others can reach, then create a new token"
+            : "");
+    note(joining, PAWL_E_NETWORK, bytes_string(text));
     return try_again(joining, AGAIN_MS, now_us);
 }
 

@@ -126,6 +126,20 @@ static void test_joining_nowhere_is_refused(void **state)
                          PAWL_E_INVALID);
 }
 
+static void test_failure_at_a_loopback_address_names_the_remedy(void **state)
+{
+    (void)state;
+    struct joining joining;
+    assert_int_equal(joining_begin(&joining, BYTES_LITERAL("127.0.0.1:1,a:1"), false, 0, NULL),
+                     PAWL_OK);
+    for (uint64_t i = 0; i < 2; i++) {
+        assert_true(joining_next(&joining, i * 1000000).size > 0);
+        assert_int_equal(joining_unanswered(&joining, BYTES_LITERAL("closed"), i * 1000000),
+                         JOINING_GOES_ON);
+        assert_int_equal(strstr(joining.trouble.text, "--peer and --client") != NULL, i == 0);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -134,6 +148,7 @@ int main(void)
         cmocka_unit_test(test_joining_tries_again_what_may_pass),
         cmocka_unit_test(test_joining_a_person_does_not_wait_for_ever),
         cmocka_unit_test(test_joining_nowhere_is_refused),
+        cmocka_unit_test(test_failure_at_a_loopback_address_names_the_remedy),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
