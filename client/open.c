@@ -7,6 +7,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "client/open.h"
+
 #include "client/lib/access.h"
 #include "client/lib/options.h"
 #include "client/worker/pool.h"
@@ -41,10 +43,11 @@ static void handle_free(struct pawl *pawl)
 }
 
 static enum pawl_error core_open(struct pawl *pawl, const struct pawl_options *options,
-                                 struct pawl_diag *diag)
+                                 const char *fallback_nodes, struct pawl_diag *diag)
 {
     char host[NAME_BYTES_MAX + 1] = "";
     struct client_options core = {.nodes = bytes_string(options->nodes),
+                                  .fallback_nodes = bytes_string(fallback_nodes),
                                   .name = bytes_string(options->name),
                                   .version = bytes_string(options->version),
                                   .pid = (uint32_t)getpid()};
@@ -83,7 +86,7 @@ static enum pawl_error mark_make(struct pawl *pawl, struct pawl_diag *diag)
 }
 
 static enum pawl_error handle_start(struct pawl *pawl, const struct pawl_options *options,
-                                    struct pawl_diag *diag)
+                                    const char *fallback_nodes, struct pawl_diag *diag)
 {
     pawl->namespace_name = strdup(options->namespace_name);
     pawl->wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
@@ -92,7 +95,7 @@ static enum pawl_error handle_start(struct pawl *pawl, const struct pawl_options
     if (pawl->wake_fd < 0)
         return diag_fail(diag, PAWL_E_IO, "eventfd: %s", strerror(errno));
     TRY(mark_make(pawl, diag));
-    TRY(core_open(pawl, options, diag));
+    TRY(core_open(pawl, options, fallback_nodes, diag));
     TRY(wire_new(&(struct wire_options){.connections_max = 64}, &pawl->wire, diag));
     if (!thread_start(pawl))
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no thread for a handle");
@@ -139,7 +142,7 @@ static enum pawl_error open_with(const struct pawl_options *options, const struc
     pthread_mutex_init(&pawl->mutex, NULL);
     enum pawl_error error = keys_take(pawl, access, diag);
     if (error == PAWL_OK)
-        error = handle_start(pawl, options, diag);
+        error = handle_start(pawl, options, access->members, diag);
     if (error != PAWL_OK) {
         handle_free(pawl);
         return error;
@@ -160,7 +163,9 @@ static enum pawl_error access_take(struct pawl_options *options, struct access *
         return diag_fail(diag, PAWL_E_INVALID,
                          "other nodes are reached with a credential, and a socket is none: name a "
                          "connection line, or a context that has one");
-    if (options->nodes == NULL)
+    if (options->nodes != NULL)
+        access->members[0] = '\0'; /* the caller means these nodes */
+    else
         options->nodes = is_socket ? access->socket : access->line.nodes;
     if (options->namespace_name == NULL)
         options->namespace_name = access->line.namespace_name;
@@ -185,7 +190,7 @@ const char *pawl_namespace(const struct pawl *pawl)
     return pawl->namespace_name[0] != '\0' ? pawl->namespace_name : "default";
 }
 
-void pawl_close(struct pawl *pawl)
+void handle_close(struct pawl *pawl, struct buffer *members_out)
 {
     if (pawl == NULL || handle_enter(pawl) != PAWL_OK)
         return; /* in a forked child the threads are gone, and so is the right to touch this */
@@ -195,5 +200,12 @@ void pawl_close(struct pawl *pawl)
     handle_wake(pawl);
     pthread_join(pawl->thread, NULL);
     worker_orphan(pawl->worker);
+    if (members_out != NULL)
+        client_member_addresses(pawl->core, members_out);
     handle_free(pawl);
+}
+
+void pawl_close(struct pawl *pawl)
+{
+    handle_close(pawl, NULL);
 }

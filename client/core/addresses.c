@@ -8,7 +8,7 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/address.h"
 
-enum { BACKOFF_MS_MIN = 20 };
+enum { BACKOFF_MS_MIN = 20, FALLBACK_MS = 1000 };
 
 struct bytes address_text(const struct address *address)
 {
@@ -71,6 +71,28 @@ enum pawl_error addresses_init(struct addresses *addresses, struct bytes text,
     } while (true);
 }
 
+void addresses_add_fallbacks(struct addresses *addresses, struct bytes text, uint64_t now_ms)
+{
+    while (text.size > 0) {
+        const uint8_t *comma = memchr(text.data, ',', text.size);
+        const size_t size = comma != NULL ? (size_t)(comma - text.data) + 1 : text.size;
+        const size_t place =
+            address_learn(addresses, trimmed(bytes_of(text.data, size - (comma != NULL))), 0);
+        if (place < ADDRESSES_MAX && !addresses->at[place].is_seed) {
+            addresses->at[place].is_fallback = true;
+            addresses->at[place].dial_at_ms = now_ms + FALLBACK_MS;
+        }
+        text = bytes_of(text.data + size, text.size - size);
+    }
+}
+
+static void fallback_release(struct address *address)
+{
+    if (address->is_fallback)
+        address->dial_at_ms = 0;
+    address->is_fallback = false;
+}
+
 size_t address_learn(struct addresses *addresses, struct bytes text, uint64_t node)
 {
     if (addresses->is_socket || !address_is_sound(text))
@@ -78,8 +100,10 @@ size_t address_learn(struct addresses *addresses, struct bytes text, uint64_t no
     for (size_t i = 0; i < ADDRESSES_MAX; i++) {
         struct address *address = &addresses->at[i];
         if (address->size > 0 && bytes_equal(address_text(address), text)) {
-            if (node != 0)
+            if (node != 0) {
                 address->node = node;
+                fallback_release(address);
+            }
             return i;
         }
     }
@@ -111,6 +135,8 @@ void addresses_keep(struct client_core *core, const struct list *members)
 void address_failed(struct client_core *core, size_t address)
 {
     struct address *failed = &core->addresses.at[address];
+    for (size_t i = 0; i < ADDRESSES_MAX; i++)
+        fallback_release(&core->addresses.at[i]);
     failed->dial_at_ms =
         core->now_ms + backoff_ms(&core->random, BACKOFF_MS_MIN, failed->fail_count,
                                   core->addresses.backoff_ms_max);

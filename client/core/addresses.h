@@ -10,9 +10,10 @@ enum { ADDRESSES_MAX = 32 };
 
 struct address {
     uint8_t text[NAME_BYTES_MAX];
-    size_t size;   /* 0: a free place */
-    uint64_t node; /* 0: not known which */
-    bool is_seed;  /* from the options; never forgotten */
+    size_t size;      /* 0: a free place */
+    uint64_t node;    /* 0: not known which */
+    bool is_seed;     /* from the options; never forgotten */
+    bool is_fallback; /* remembered from an earlier handle, and held back while seeds may answer */
     uint32_t fail_count;
     uint64_t dial_at_ms; /* not before */
 };
@@ -26,6 +27,9 @@ struct addresses {
 /* PAWL_E_INVALID: text is neither "host:port,host:port" nor the path of a socket. */
 MUST_USE enum pawl_error addresses_init(struct addresses *addresses, struct bytes text,
                                         struct pawl_diag *diag);
+/* Adds the valid addresses of "host:port,host:port". They are dialled when another address has
+ * failed or takes long, or when the cluster confirms them. */
+void addresses_add_fallbacks(struct addresses *addresses, struct bytes text, uint64_t now_ms);
 struct bytes address_text(const struct address *address);
 /* The place of this address, made if need be; ADDRESSES_MAX: no place, or none that can be dialled.
  */

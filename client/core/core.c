@@ -28,6 +28,7 @@ enum pawl_error client_new(const struct client_options *options, uint64_t now_ms
         free(core);
         return error;
     }
+    addresses_add_fallbacks(&core->addresses, options->fallback_nodes, now_ms);
     core->session = options->session;
     core->random = options->seed;
     core->now_ms = now_ms;
@@ -210,6 +211,19 @@ uint64_t client_lease_until(const struct client_core *core)
     if (CLIENT_MUTANT(LEASE_IGNORED))
         return UINT64_MAX;
     return client_is_attached(core) ? core->attachment.lease_until_ms : 0;
+}
+
+void client_member_addresses(const struct client_core *core, struct buffer *out)
+{
+    const size_t before = out->size;
+    for (size_t i = 0; i < ADDRESSES_MAX && core->leader.node != 0; i++) {
+        const struct address *address = &core->addresses.at[i];
+        if (address->size == 0 || address->node == 0)
+            continue;
+        if (out->size > before)
+            buffer_append(out, ",", 1);
+        buffer_append(out, address->text, address->size);
+    }
 }
 
 static bool is_linked(const struct client_core *core, uint64_t connection)

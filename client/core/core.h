@@ -31,6 +31,7 @@ struct client_options {
     struct bytes nodes; /* "host:port,host:port", client addresses; or the path of a socket */
     struct bytes name;  /* of the program; it, its version and the host are for people */
     struct bytes version, host;
+    struct bytes fallback_nodes; /* like nodes; tried when those fail. May be empty */
     uint32_t pid;
     struct id128 session; /* fresh random */
     uint64_t seed;        /* random; of the reconnect jitter and of later sessions */
@@ -126,6 +127,10 @@ bool client_is_leaving(const struct client_core *core);
 /* No step that was handed out begins from then on, on the clock of now_ms, unless the lease is
  * renewed; 0: the session is not attached. */
 uint64_t client_lease_until(const struct client_core *core);
+
+/* Appends the addresses at which the cluster has confirmed a member, as "host:port,host:port".
+ * Appends nothing unless a leader is known: a node without one may have an outdated list. */
+void client_member_addresses(const struct client_core *core, struct buffer *out);
 
 /* For tests. */
 bool client_is_attached(const struct client_core *core);

@@ -21,7 +21,42 @@ bool access_path(const char *name, char out[ACCESS_PATH_BYTES])
     return size > 0 && size < ACCESS_PATH_BYTES;
 }
 
+bool access_members_path(const char *context, char out[ACCESS_PATH_BYTES])
+{
+    char name[NAME_BYTES_MAX + 32];
+    snprintf(name, sizeof name, "contexts/.%s.members", context);
+    return access_path(name, out);
+}
+
 /* ---- files ---- */
+
+/* Sets access->context if the path is that of a context, or the link to the one in use. */
+static void context_identify(const char *path, struct access *access)
+{
+    static const char folder[] = "contexts/";
+    char home[ACCESS_PATH_BYTES], target[sizeof folder + NAME_BYTES_MAX] = "";
+    if (!access_path("", home) || strncmp(path, home, strlen(home)) != 0)
+        return;
+    const char *below = path + strlen(home);
+    if (strcmp(below, "context") == 0 && readlink(path, target, sizeof target - 1) > 0)
+        below = target;
+    if (strncmp(below, folder, strlen(folder)) == 0)
+        snprintf(access->context, sizeof access->context, "%s", below + strlen(folder));
+}
+
+/* The file is only a hint: every node has to prove that it holds the cluster's key. */
+static void members_read(struct access *access)
+{
+    char path[ACCESS_PATH_BYTES];
+    if (access->context[0] == '\0' || !access_members_path(access->context, path))
+        return;
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (fd < 0)
+        return;
+    const ssize_t size = read(fd, access->members, sizeof access->members - 1);
+    access->members[size > 0 ? size : 0] = '\0';
+    close(fd);
+}
 
 static enum pawl_error socket_take(const char *path, struct access *access, struct pawl_diag *diag)
 {
@@ -82,6 +117,8 @@ static enum pawl_error path_take(const char *path, struct access *access, struct
         return diag_fail(diag, PAWL_E_INVALID, "%s cannot be opened: %s", path, strerror(errno));
     const enum pawl_error error = file_take(fd, path, access, diag);
     close(fd);
+    context_identify(path, access);
+    members_read(access);
     return error;
 }
 

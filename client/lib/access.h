@@ -3,6 +3,9 @@
  * A context is a way that a person has named: a file that holds a connection line, or a link to a
  * node's socket, under ${XDG_CONFIG_HOME:-~/.config}/pawl/contexts. A link beside that folder,
  * named `context`, leads to the one in use.
+ *
+ * Members come and go after a context is created. The file .NAME.members beside the context NAME
+ * lists the addresses to try when those of the context fail. The pawl command maintains the file.
  */
 #ifndef PAWL_CLIENT_ACCESS_H
 #define PAWL_CLIENT_ACCESS_H
@@ -14,9 +17,14 @@ enum { ACCESS_PATH_BYTES = 4096, SOCKET_PATH_BYTES = 108 };
 /* A file of contexts, by its path below pawl/. False: there is no home to have any in. */
 MUST_USE bool access_path(const char *name, char out[ACCESS_PATH_BYTES]);
 
+/* The members file of a context. Returns false if there is no home. */
+MUST_USE bool access_members_path(const char *context, char out[ACCESS_PATH_BYTES]);
+
 struct access {
     char socket[SOCKET_PATH_BYTES]; /* of a node on this machine; "": there is a line */
     struct connection_line line;
+    char context[NAME_BYTES_MAX + 1];     /* that holds the line; "": it came from elsewhere */
+    char members[CONNECTION_NODES_BYTES]; /* from the members file of that context; may be "" */
 };
 
 /* given: a connection line, or the path of a file that holds one, or of a node's socket. NULL: what

@@ -9,6 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "proto/messages/address.h"
+
 static const char folder[] = "contexts/";
 
 static bool is_name(const char *name)
@@ -206,6 +208,72 @@ bool context_linked(const char *name, char file_out[ACCESS_PATH_BYTES])
     return size > 0;
 }
 
+/* ---- members ---- */
+
+void context_members_link(const char *name, const char *connection)
+{
+    char path[ACCESS_PATH_BYTES], list[ACCESS_PATH_BYTES];
+    struct access access;
+    if (access_find(connection, &access, NULL) == PAWL_OK && access.socket[0] != '\0' &&
+        access_members_path(name, path)) {
+        snprintf(list, sizeof list, "%s/%s", dirname(access.socket), MEMBER_ADDRESSES_FILE);
+        const int ignored = symlink(list, path);
+        (void)ignored;
+    }
+    sodium_memzero(&access, sizeof access);
+}
+
+static bool is_listed(const char *list, struct bytes address)
+{
+    while (*list != '\0') {
+        const size_t size = strcspn(list, ",\n");
+        if (bytes_equal(bytes_of(list, size), address))
+            return true;
+        list += size + (list[size] != '\0');
+    }
+    return false;
+}
+
+static bool are_all_known(const struct access *access, struct bytes addresses)
+{
+    for (size_t begin = 0, end = 0; end <= addresses.size; end++) {
+        if (end < addresses.size && addresses.data[end] != ',')
+            continue;
+        const struct bytes address = bytes_of(addresses.data + begin, end - begin);
+        if (!is_listed(access->line.nodes, address) && !is_listed(access->members, address))
+            return false;
+        begin = end + 1;
+    }
+    return true;
+}
+
+static void members_replace(const char *name, struct bytes addresses)
+{
+    char path[ACCESS_PATH_BYTES], new_path[ACCESS_PATH_BYTES];
+    if (context_find(name, NULL) != PAWL_OK || !access_members_path(name, path) ||
+        !access_path("members.new", new_path))
+        return;
+    const int fd = open(new_path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (fd < 0)
+        return;
+    const bool is_written = write(fd, addresses.data, addresses.size) == (ssize_t)addresses.size;
+    if (close(fd) != 0 || !is_written || rename(new_path, path) != 0)
+        (void)unlink(new_path);
+}
+
+void context_members_update(const char *connection, struct bytes addresses)
+{
+    struct access access;
+    int lock;
+    if (addresses.size > 0 && access_find(connection, &access, NULL) == PAWL_OK &&
+        access.context[0] != '\0' && !are_all_known(&access, addresses) &&
+        lock_take(&lock, NULL) == PAWL_OK) {
+        members_replace(access.context, addresses);
+        close(lock);
+    }
+    sodium_memzero(&access, sizeof access);
+}
+
 /* ---- using ---- */
 
 enum pawl_error context_find(const char *name, struct pawl_diag *diag)
@@ -277,6 +345,8 @@ static enum pawl_error removed(const char *name, const char *file, struct pawl_d
     context_in_use(used);
     if (strcmp(used, name) == 0 && access_path("context", path) && unlink(path) != 0)
         return fail(diag, "remove", path);
+    if (access_members_path(name, path))
+        (void)unlink(path);
     TRY(context_path(name, path, diag));
     return unlink(path) == 0 ? PAWL_OK : fail(diag, "remove", path);
 }

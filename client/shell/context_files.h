@@ -32,6 +32,13 @@ MUST_USE enum pawl_error context_keep(const char *name, const struct access *acc
 /* The name is to lead to whatever this file holds; again is harmless. PAWL_E_EXISTS: it has another
  * one. */
 MUST_USE enum pawl_error context_link(const char *name, const char *file, struct pawl_diag *diag);
+/* The two functions below maintain the members file (client/lib/access.h). They ignore failures,
+ * because a context works without that file. `connection` is as for access_find. */
+/* Links the file of a context to the list of the node whose socket `connection` names. That node
+ * keeps the list current even if the context is never used. */
+void context_members_link(const char *name, const char *connection);
+/* If `connection` is a context that lacks one of these addresses, replaces its file. */
+void context_members_update(const char *connection, struct bytes addresses);
 /* False: there is no such context, or it is kept itself. */
 MUST_USE bool context_linked(const char *name, char file_out[ACCESS_PATH_BYTES]);
 /* One that was in use is no more. file: only if it leads there, or PAWL_E_CONFLICT; NULL: whatever

@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "client/open.h"
 #include "client/shell/context_files.h"
 
 enum pawl_error session_options(const struct arguments *arguments, char path[ACCESS_PATH_BYTES],
@@ -53,8 +54,15 @@ enum exit_code session_open(struct session *session, const struct arguments *arg
 
 void session_close(struct session *session)
 {
+    char path[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    struct buffer members = {0};
     pawl_answer_free(session->answer);
-    pawl_close(session->pawl);
+    handle_close(session->pawl, &members);
+    if (members.size > 0 && !members.is_failed &&
+        session_options(session->arguments, path, &options, NULL) == PAWL_OK)
+        context_members_update(options.connection, buffer_bytes(&members));
+    buffer_done(&members);
 }
 
 /* Without a leader a node that still answers knows more than the last one that did not. */

@@ -12,6 +12,7 @@
 #include "node/daemon/gather.h"
 #include "node/daemon/health.h"
 #include "node/daemon/links.h"
+#include "node/daemon/member_addresses.h"
 #include "node/daemon/notices.h"
 #include "node/daemon/running.h"
 #include "node/daemon/stopping.h"
@@ -164,6 +165,7 @@ static enum pawl_error follow_members(struct daemon *daemon, struct pawl_diag *d
     const struct replica_members now = replica_members(daemon->run.replica, members);
     daemon->members_told = replica_member_changes(daemon->run.replica);
     TRY(identity_meet(&daemon->dir, &daemon->identity, members, now.count, &daemon->arena, diag));
+    member_addresses_publish(&daemon->dir, members, now.count);
     peers_set(daemon->run.peers, members, now.count, now.index, now.removed_max);
     return identity_rise(&daemon->dir, &daemon->identity, now.level, diag);
 }

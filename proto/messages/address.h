@@ -5,6 +5,10 @@
 
 #include "proto/base/bytes.h"
 
+/* In the data directory: the client addresses of all members, "host:port,host:port". The context
+ * that `pawl cluster init` creates uses them while that node is down. */
+#define MEMBER_ADDRESSES_FILE "members"
+
 /* It is "host:port". The host is a name, an IPv4 address, or an IPv6 address in brackets; the port
  * is from 1 to 65535; at most NAME_BYTES_MAX bytes. */
 bool address_is_sound(struct bytes text);

@@ -104,12 +104,60 @@ static void test_who_came_by_a_socket_goes_round_at_once_and_dials_nobody_else(v
     rig_close(&rig);
 }
 
+static void open_with_fallback(struct rig *rig)
+{
+    const struct client_options options = {.nodes = BYTES_LITERAL("n1:1"),
+                                           .fallback_nodes = BYTES_LITERAL("n1:1,invalid,,n2:1\n"),
+                                           .session = {{1}}};
+    *rig = (struct rig){.now_ms = 1000};
+    assert_int_equal(client_new(&options, rig->now_ms, &rig->core, NULL), PAWL_OK);
+    tick(rig);
+    expect(rig, "dial 1 n1:1\n");
+}
+
+static void test_fallback_is_dialled_when_the_seed_fails_or_is_silent(void **state)
+{
+    (void)state;
+    struct rig rig;
+    open_with_fallback(&rig);
+    dial_lost(&rig, 1, "refused");
+    expect(&rig, "dial 2 n2:1\n");
+    rig_close(&rig);
+
+    open_with_fallback(&rig);
+    tick_due(&rig, 1000);
+    expect(&rig, "");
+    tick_due(&rig, 1000);
+    expect(&rig, "dial 2 n2:1\n");
+    rig_close(&rig);
+}
+
+static void test_fallback_that_leads_is_dialled_without_delay(void **state)
+{
+    (void)state;
+    struct rig rig;
+    struct buffer members = {0};
+    open_with_fallback(&rig);
+    dialled(&rig, 1, 1);
+    hear_welcome_alone(&rig, 1);
+    client_member_addresses(rig.core, &members);
+    assert_int_equal(members.size, 0);
+    hear_leader(&rig, 1, 5, 2);
+    expect(&rig, "1> hello\nleader 2 term 5\ndial 2 n2:1\n");
+    client_member_addresses(rig.core, &members);
+    assert_true(bytes_equal(buffer_bytes(&members), BYTES_LITERAL("n1:1,n2:1")));
+    buffer_done(&members);
+    rig_close(&rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_leader_out_of_reach_is_reached_by_way_of_another_node),
         cmocka_unit_test(test_leader_within_reach_again_takes_the_place_of_the_way_round),
         cmocka_unit_test(test_who_came_by_a_socket_goes_round_at_once_and_dials_nobody_else),
+        cmocka_unit_test(test_fallback_is_dialled_when_the_seed_fails_or_is_silent),
+        cmocka_unit_test(test_fallback_that_leads_is_dialled_without_delay),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -150,6 +150,10 @@ static enum pawl_error administrator_make(struct session *session, const char *c
     sodium_memzero(&access, sizeof access);
     sodium_memzero(&drawn.line, sizeof drawn.line);
     TRY(error);
+    char path[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    TRY(session_options(session->arguments, path, &options, &session->diag));
+    context_members_link(context, options.connection);
     error = pawl_credential_create(session->pawl, &credential, NULL, &session->diag);
     if (error != PAWL_OK && pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN)
         return context_remove(context, NULL, NULL) == PAWL_OK ? error : PAWL_E_IO;
