@@ -1,0 +1,49 @@
+"""What a restore means for fences, workers and credentials."""
+from cluster import Cluster, wait_until
+
+DEFINITION = """
+document: { dsl: '1.0.3', namespace: default, name: one, version: '1.0.0' }
+do: [ { only: { call: work } } ]
+"""
+
+
+def _restore(test, node, backup, folder):
+    node.kill()
+    node.data = test.path(folder)
+    outcome = test.pawl_ok('-o', 'json', 'backup', 'restore', backup, '--data', node.data,
+                           '--name', node.name, '--peer', node.peer, '--client', node.client)
+    node.start()
+    return outcome.json
+
+
+def _next_fence(test):
+    text = test.pawl_ok('wf', 'start', 'one', '--wait').json
+    return tuple(int(part) for part in text.split('-'))
+
+
+def case_fences_rise_and_workers_follow_over_repeated_restores(test):
+    node = test.cluster(1).form().nodes[0]
+    test.pawl_ok('def', 'deploy', test.write('one.yaml', DEFINITION))
+    test.spawn('worker', test.words('run', '--type', 'work', '--', 'sh', '-c',
+                                    'echo "\\"$PAWL_FENCE\\""'))
+    fences = [_next_fence(test)]
+    test.pawl_ok('backup', 'create', test.path('first'))
+    for folder, backup in (('a', 'first'), ('b', 'first'), ('c', 'later'), ('d', 'first')):
+        _restore(test, node, test.path(backup), folder)
+        fences.append(_next_fence(test))
+        test.pawl_ok('backup', 'create', test.path('later'))
+    terms = [fence[1] for fence in fences]
+    assert terms == sorted(set(terms))
+
+    joined = Cluster(test, 1).start().nodes[0]
+    test.pawl_ok('cluster', 'join', node.token(), at=joined)
+    wait_until('a new node to reach the term', lambda: joined.status().get('term', 0) >= terms[-1])
+
+
+def case_a_restore_warns_of_revived_credentials(test):
+    node = test.cluster(1).form().nodes[0]
+    test.pawl_ok('backup', 'create', test.path('backup'))
+    assert 'warning' not in test.pawl_ok('-o', 'json', 'backup', 'inspect',
+                                         test.path('backup')).json
+    warning = _restore(test, node, test.path('backup'), 'restored')['warning']
+    assert 'valid again' in warning and 'pawl auth ls' in warning
