@@ -11,7 +11,7 @@ static _Noreturn void supervise(pid_t child, const sigset_t *awaited)
         siginfo_t info;
         int status;
         const int number = sigwaitinfo(awaited, &info);
-        /* The terminal has sent Ctrl-C to the child as well, and a second one cuts its stop short. */
+        /* The child gets Ctrl-C from the terminal too; a second one would cut its stop short. */
         const bool is_from_terminal = number == SIGINT && info.si_code == SI_KERNEL;
         if (number > 0 && number != SIGCHLD && !is_from_terminal)
             kill(child, number);

@@ -148,8 +148,8 @@ static struct id128 oldest_former_cluster(const struct replica *replica)
     return replica->former_clusters[i];
 }
 
-/* A restored cluster accepts the clients of the clusters that it descends from, and those of earlier
- * restores of the same lineage. A later restore has higher terms (origin.h). */
+/* A restored cluster accepts the clients of the clusters that it descends from, and those of
+ * earlier restores of the same lineage. A later restore has higher terms (origin.h). */
 static bool is_own_cluster(const struct replica *replica, const struct msg_hello *hello)
 {
     return id128_is_none(hello->cluster) || id128_equal(hello->cluster, replica->options.cluster) ||

@@ -1,5 +1,5 @@
-/* Whether this node should lead: its log and its store are written and read, its disk has room, and nobody
- * has drained it.
+/* Whether this node should lead: its log and its store are written and read, its disk has room,
+ * and nobody has drained it.
  *
  * 1. Who is unfit says so in every message to the others. It is never handed the leadership, nor
  * takes it from who has not heard of it, hands over the one that it has (transfer.h), and campaigns
