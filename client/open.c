@@ -172,15 +172,40 @@ static enum pawl_error access_take(struct pawl_options *options, struct access *
     return PAWL_OK;
 }
 
+/* pawl_options as the first release declared it, under the same soname. Only its size differs from
+ * every later layout. */
+struct first_options {
+    size_t size;
+    const char *nodes, *namespace_name, *name;
+    uint32_t timeout_ms;
+};
+
+static struct pawl_options options_of_first_abi(const void *given)
+{
+    struct first_options first;
+    memcpy(&first, given, sizeof first);
+    return (struct pawl_options){.size = sizeof(struct pawl_options),
+                                 .nodes = first.nodes,
+                                 .namespace_name = first.namespace_name,
+                                 .name = first.name,
+                                 .timeout_ms = first.timeout_ms};
+}
+
 enum pawl_error pawl_open(const struct pawl_options *given, struct pawl **pawl_out,
                           struct pawl_diag *diag)
 {
     struct pawl_options options = {.size = sizeof options};
     struct access access;
-    TRY(options_take(&options, sizeof options, given, diag));
+    const bool has_first_abi = given != NULL && given->size == sizeof(struct first_options);
+    if (has_first_abi)
+        options = options_of_first_abi(given);
+    else
+        TRY(options_take(&options, sizeof options, given, diag));
     enum pawl_error error = access_take(&options, &access, diag);
     if (error == PAWL_OK)
         error = open_with(&options, &access, pawl_out, diag);
+    if (error == PAWL_OK)
+        (*pawl_out)->has_first_abi = has_first_abi;
     sodium_memzero(&access, sizeof access);
     return error;
 }

@@ -51,6 +51,7 @@ struct pawl {
     char *namespace_name;
     uint32_t timeout_ms;
     int wake_fd;
+    bool has_first_abi; /* opened with the pawl_options of the first release */
 
     pthread_mutex_t mutex;
     LIST_OF(struct submission) submitted;
