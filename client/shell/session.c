@@ -2,6 +2,7 @@
 
 #include <pwd.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 #include <time.h>
@@ -17,11 +18,15 @@ enum pawl_error session_options(const struct arguments *arguments, char path[ACC
     const char *connection = arguments->values[OPTION_CONNECTION];
     if (context != NULL && connection != NULL)
         return diag_fail(diag, PAWL_E_INVALID, "--context and --connection say two things");
+    const char *nodes = arguments->values[OPTION_NODES], *from_environment = getenv("PAWL_NODES");
+    if (nodes == NULL && context == NULL && connection == NULL &&
+        bytes_string(from_environment).size > 0)
+        nodes = from_environment;
     if (context != NULL)
         TRY(context_path(context, path, diag));
     *options_out = (struct pawl_options){.size = sizeof *options_out,
                                          .connection = context != NULL ? path : connection,
-                                         .nodes = arguments->values[OPTION_NODES],
+                                         .nodes = nodes,
                                          .namespace_name = arguments->values[OPTION_NAMESPACE],
                                          .name = "pawl",
                                          .version = PAWL_VERSION};

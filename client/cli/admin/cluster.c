@@ -222,6 +222,34 @@ enum pawl_error cluster_look(struct session *session, struct buffer *report)
     return PAWL_OK;
 }
 
+/* Adds the fields of the first release, which printed the status of the node that was asked. */
+static void report_json_print(struct bytes report, struct bytes answer)
+{
+    static const char *const keys[] = {
+        "node",        "name",           "role",         "term",        "active",     "lastIndex",
+        "commitIndex", "syncedIndex",    "flushedIndex", "clockUs",     "clockOffMs", "clockOff",
+        "sessions",    "resultsWaiting", "timersStuck",  "decisions",   "logSyncs",   "flushes",
+        "loads",       "outOfSpace",     "voteWithheld", "memoryBytes", "members"};
+    const uint32_t key_count = sizeof keys / sizeof keys[0];
+    struct value_cursor pairs = value_cursor_of(report);
+    struct value_head head;
+    struct statuses statuses;
+    struct buffer map = {0};
+    if (value_next(&pairs, &head) != PAWL_OK)
+        return;
+    statuses_take(answer, &statuses);
+    pack_map(&map, head.count + key_count);
+    buffer_append(&map, pairs.at, (size_t)(pairs.end - pairs.at));
+    for (uint32_t i = 0; i < key_count; i++) {
+        struct bytes value;
+        pack_text(&map, keys[i]);
+        pack_value(&map, value_map_get(statuses.at[0], bytes_string(keys[i]), &value) ? value
+                                                                                      : value_null);
+    }
+    json_print(buffer_bytes(&map));
+    buffer_done(&map);
+}
+
 enum exit_code cluster_status(const struct arguments *arguments)
 {
     struct session session;
@@ -233,7 +261,7 @@ enum exit_code cluster_status(const struct arguments *arguments)
     if (report.size == 0)
         code = session_answered(&session, error, status_print);
     else if (wants_json(arguments))
-        json_print(buffer_bytes(&report));
+        report_json_print(buffer_bytes(&report), session_value(&session));
     else
         report_print(buffer_bytes(&report));
     buffer_done(&report);
