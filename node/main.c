@@ -9,6 +9,7 @@
 #include "node/daemon/daemon.h"
 #include "node/host/crash.h"
 #include "node/host/say.h"
+#include "node/offline/import.h"
 #include "node/offline/rescue.h"
 #include "node/offline/trial.h"
 #include "node/settings.h"
@@ -75,6 +76,8 @@ static offline_command *offline_of(int option)
         return trial_run;
     case 'R':
         return offline_restore;
+    case 'M':
+        return offline_import;
     case 'K':
         return rescue_check;
     case 'E':
@@ -188,19 +191,14 @@ static int take_option(struct command_line *line, int option, bool *is_done_out)
 
 static int take_options(struct command_line *line, int argc, char **argv, bool *is_done_out)
 {
-    static const struct option others[] = {{"config", required_argument, NULL, 'c'},
-                                           {"check-config", no_argument, NULL, 'C'},
-                                           {"version", no_argument, NULL, 'v'},
-                                           {"help", no_argument, NULL, 'h'},
-                                           {"inspect", required_argument, NULL, 'I'},
-                                           {"verify", required_argument, NULL, 'V'},
-                                           {"check", no_argument, NULL, 'K'},
-                                           {"recover", no_argument, NULL, 'E'},
-                                           {"abandon", required_argument, NULL, 'A'},
-                                           {"trial", required_argument, NULL, 'T'},
-                                           {"restore", required_argument, NULL, 'R'},
-                                           {"new-key", no_argument, NULL, 'N'},
-                                           {NULL, 0, NULL, 0}};
+    static const struct option others[] = {
+        {"config", required_argument, NULL, 'c'},  {"check-config", no_argument, NULL, 'C'},
+        {"version", no_argument, NULL, 'v'},       {"help", no_argument, NULL, 'h'},
+        {"inspect", required_argument, NULL, 'I'}, {"verify", required_argument, NULL, 'V'},
+        {"check", no_argument, NULL, 'K'},         {"recover", no_argument, NULL, 'E'},
+        {"abandon", required_argument, NULL, 'A'}, {"trial", required_argument, NULL, 'T'},
+        {"restore", required_argument, NULL, 'R'}, {"import", required_argument, NULL, 'M'},
+        {"new-key", no_argument, NULL, 'N'},       {NULL, 0, NULL, 0}};
     struct option options[SETTING_COUNT + sizeof others / sizeof others[0]];
     int option, code = EXIT_SUCCESS;
     for (int i = 0; i < SETTING_COUNT; i++)
@@ -219,7 +217,8 @@ static int take_options(struct command_line *line, int argc, char **argv, bool *
 static const char *problem_of(const struct command_line *line)
 {
     const struct daemon_options *daemon = &line->settings.options;
-    const bool is_of_file = line->offline.file != NULL && line->command != offline_restore;
+    const bool is_of_file = line->offline.file != NULL && line->command != offline_restore &&
+                            line->command != offline_import;
     if (daemon->data_path[0] == '\0' && !is_of_file)
         return "name the data directory: --data DIR, or data: DIR in the configuration file";
     return NULL;

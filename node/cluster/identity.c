@@ -11,6 +11,7 @@ enum { CHECK_BYTES = 16, CHECK_TEXT_BYTES = 2 * CHECK_BYTES + 1 };
 
 /* What other releases wrote is named so that it can be refused in words. */
 static const char format_name[] = "pawl-identity-5";
+static const char format_name_of_store_4[] = "pawl-identity-1";
 static const char format_stem[] = "pawl-identity-";
 
 /* ---- the content ---- */
@@ -111,7 +112,7 @@ static enum pawl_error parse_keys(struct bytes map, const char *name, struct noi
     return PAWL_OK;
 }
 
-static enum pawl_error parse_members(struct bytes value, struct arena *arena,
+static enum pawl_error parse_members(struct bytes value, bool has_keys, struct arena *arena,
                                      struct identity *identity)
 {
     struct value_cursor cursor;
@@ -125,6 +126,8 @@ static enum pawl_error parse_members(struct bytes value, struct arena *arena,
         member->name = value_map_string(map, BYTES_LITERAL("name"));
         member->peer_address = value_map_string(map, BYTES_LITERAL("peer"));
         member->client_address = value_map_string(map, BYTES_LITERAL("client"));
+        if (!has_keys)
+            continue;
         uint8_t *key = arena_alloc(arena, KEY_BYTES);
         if (key == NULL)
             return PAWL_E_NO_MEMORY;
@@ -175,7 +178,7 @@ static enum pawl_error parse_cluster(struct bytes value, struct arena *arena,
         return PAWL_E_CORRUPT;
     TRY(parse_keys(value, "clusterSecret", &identity->cluster_key));
     TRY(parse_number(value, "node", &identity->node));
-    TRY(parse_members(value, arena, identity));
+    TRY(parse_members(value, true, arena, identity));
     TRY(parse_number(value, "votersWanted", &wanted));
     identity->voters_wanted = (uint32_t)wanted;
     if (!value_map_get(value, BYTES_LITERAL("peer"), &peer) ||
@@ -229,6 +232,11 @@ static enum pawl_error check_format(struct bytes value, struct pawl_diag *diag)
     const struct bytes stem = bytes_string(format_stem);
     if (bytes_equal(name, bytes_string(format_name)))
         return PAWL_OK;
+    if (bytes_equal(name, bytes_string(format_name_of_store_4)))
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "this directory has store format 4, which this release cannot run on. "
+                         "Nothing was changed; convert it with pawl offline import FILE --data "
+                         "DIR, then restore FILE with pawl backup restore");
     if (name.size != stem.size + 1 || memcmp(name.data, stem.data, stem.size) != 0)
         return PAWL_E_CORRUPT;
     return name.data[stem.size] > '5'
@@ -252,16 +260,24 @@ static enum pawl_error check_level(uint32_t level, struct pawl_diag *diag)
                            (unsigned)level, (unsigned)RELEASE_LEVEL);
 }
 
-enum pawl_error identity_read(const struct data_dir *dir, struct arena *arena,
-                              struct identity *identity_out, struct pawl_diag *diag)
+static enum pawl_error read_value(const struct data_dir *dir, struct arena *arena,
+                                  struct bytes *value_out, struct pawl_diag *diag)
 {
     struct buffer text = {0}, value = {0};
     enum pawl_error error = data_dir_read(dir, file_name, &text, diag);
     if (error == PAWL_OK)
         error = json_read(buffer_bytes(&text), NULL, &value, diag);
-    const struct bytes kept = arena_copy(arena, buffer_bytes(&value));
+    *value_out = arena_copy(arena, buffer_bytes(&value));
     buffer_done(&text);
     buffer_done(&value);
+    return error;
+}
+
+enum pawl_error identity_read(const struct data_dir *dir, struct arena *arena,
+                              struct identity *identity_out, struct pawl_diag *diag)
+{
+    struct bytes kept;
+    enum pawl_error error = read_value(dir, arena, &kept, diag);
     if (error == PAWL_OK)
         error = check_format(kept, diag);
     if (error == PAWL_E_NOT_FOUND || error == PAWL_E_IO || error == PAWL_E_NO_MEMORY ||
@@ -271,6 +287,27 @@ enum pawl_error identity_read(const struct data_dir *dir, struct arena *arena,
         return diag_fail(diag, PAWL_E_CORRUPT,
                          "%s in the data directory is damaged; restore it from a copy", file_name);
     return check_level(identity_out->level, diag);
+}
+
+/* The checksum is not verified: the log and the store both reject a wrong cluster or node. */
+enum pawl_error identity_read_format_4(const struct data_dir *dir, struct arena *arena,
+                                       struct identity *identity_out, struct pawl_diag *diag)
+{
+    struct identity identity = {.node = 0};
+    struct bytes value;
+    TRY(read_value(dir, arena, &value, diag));
+    if (!bytes_equal(value_map_string(value, BYTES_LITERAL("format")),
+                     bytes_string(format_name_of_store_4)))
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "this directory does not have store format 4, so it cannot be imported. "
+                         "Nothing was changed; start pawld on it and use pawl backup create");
+    if (!id128_parse(value_map_string(value, BYTES_LITERAL("cluster")), &identity.cluster) ||
+        parse_number(value, "node", &identity.node) != PAWL_OK ||
+        parse_members(value, false, arena, &identity) != PAWL_OK)
+        return diag_fail(diag, PAWL_E_CORRUPT,
+                         "%s in the data directory is corrupt; restore it from a copy", file_name);
+    *identity_out = identity;
+    return PAWL_OK;
 }
 
 /* ---- writing ---- */

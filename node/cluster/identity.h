@@ -37,6 +37,11 @@ struct identity {
  * does not understand. */
 MUST_USE enum pawl_error identity_read(const struct data_dir *dir, struct arena *arena,
                                        struct identity *identity_out, struct pawl_diag *diag);
+/* Reads the cluster, the node and the members from a directory of store format 4, which has no
+ * keys. Returns PAWL_E_VERSION for any other format. */
+MUST_USE enum pawl_error identity_read_format_4(const struct data_dir *dir, struct arena *arena,
+                                                struct identity *identity_out,
+                                                struct pawl_diag *diag);
 /* Durable, all or nothing. PAWL_E_IO. */
 MUST_USE enum pawl_error identity_write(const struct data_dir *dir, const struct identity *identity,
                                         struct pawl_diag *diag);

@@ -13,7 +13,9 @@ enum { PATH_BYTES = 4096 };
 
 static enum pawl_error read_identity(struct at_rest *node, struct pawl_diag *diag)
 {
-    const enum pawl_error error = identity_read(node->dir, &node->arena, &node->identity, diag);
+    const enum pawl_error error =
+        node->is_format_4 ? identity_read_format_4(node->dir, &node->arena, &node->identity, diag)
+                          : identity_read(node->dir, &node->arena, &node->identity, diag);
     if (error == PAWL_E_NOT_FOUND) {
         TRY(storage_check_unused(node->dir, node->path, diag));
         return diag_fail(diag, PAWL_E_NOT_FOUND, "%s is no node's data directory", node->path);
@@ -69,8 +71,11 @@ static enum pawl_error open_store(struct at_rest *node, struct rows_port *rows_o
     const struct rows_sum_key key = rows_sum_key_of(node->identity.cluster);
     name_store(node, folder);
     if (at_rest_store_bytes(node) > 0) {
-        const struct rows_lmdb_options options = {
-            .path = folder, .partition_count = 1, .sum_key = key, .is_read_only = true};
+        const struct rows_lmdb_options options = {.path = folder,
+                                                  .partition_count = 1,
+                                                  .sum_key = key,
+                                                  .is_read_only = true,
+                                                  .is_format_4 = node->is_format_4};
         TRY(rows_lmdb_open(&options, &node->store, diag));
         *rows_out = rows_lmdb_port(node->store);
         return PAWL_OK;
@@ -158,6 +163,29 @@ enum pawl_error at_rest_open(struct at_rest *node, struct pawl_diag *diag)
         return PAWL_E_CORRUPT;
     TRY(find_configuration(node));
     return look_ahead(node, &store, diag);
+}
+
+enum pawl_error at_rest_check_sums(const struct at_rest *node, struct pawl_diag *diag)
+{
+    const struct rows_port *rows = &node->rows.store;
+    struct rows_sum kept[TABLE_COUNT], counted[TABLE_COUNT];
+    struct rows_snapshot *snapshot;
+    TRY(rows->snapshot_open(rows->self, 0, &snapshot));
+    enum pawl_error error = rows->sums(rows->self, snapshot, kept);
+    if (error == PAWL_OK)
+        error = rows_sums_count(rows, snapshot, 0, &node->rows.sum_key, counted);
+    rows->snapshot_close(rows->self, snapshot);
+    if (error == PAWL_E_CORRUPT)
+        return diag_fail(diag, error, "a row of the store is damaged");
+    TRY(error);
+    for (unsigned table = 0; table < TABLE_COUNT; table++)
+        if (!rows_sum_equal(&kept[table], &counted[table]))
+            return diag_fail(diag, PAWL_E_CORRUPT,
+                             "table %u of the store has %llu rows that are not the %llu that were "
+                             "written",
+                             table, (unsigned long long)counted[table].count,
+                             (unsigned long long)kept[table].count);
+    return PAWL_OK;
 }
 
 void at_rest_close(struct at_rest *node)

@@ -17,10 +17,11 @@
 #include "node/store/rows_ahead.h"
 #include "node/store/rows_map.h"
 
-/* Zeroed but for the first two, which are the caller's. */
+/* Zeroed but for the first three, which are the caller's. */
 struct at_rest {
     const char *path;
     const struct data_dir *dir; /* locked by this process */
+    bool is_format_4;           /* the directory is expected to have that store format */
     struct arena arena;         /* with everything that is found */
     struct identity identity;
     struct bytes stopped; /* why it takes part in nothing; size 0: it does */
@@ -41,6 +42,10 @@ struct at_rest {
  * identity, log and store. Blocks. */
 MUST_USE enum pawl_error at_rest_open(struct at_rest *node, struct pawl_diag *diag);
 void at_rest_close(struct at_rest *node);
+
+/* Verifies every row of the store against its digest, and every table against its sum. Returns
+ * PAWL_E_CORRUPT on a mismatch. */
+MUST_USE enum pawl_error at_rest_check_sums(const struct at_rest *node, struct pawl_diag *diag);
 
 /* This node as its cluster knows it; NULL: it has not heard of itself yet. */
 const struct msg_member *at_rest_self(const struct at_rest *node);

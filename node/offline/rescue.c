@@ -10,7 +10,6 @@
 #include "node/offline/new_cluster.h"
 #include "node/offline/soundness.h"
 #include "node/storage/takeover.h"
-#include "node/store/rows_sum.h"
 #include "node/store/walk.h"
 #include "proto/base/utf8.h"
 #include "proto/value/value.h"
@@ -121,37 +120,13 @@ struct examined {
     bool may_lack_log; /* what is left of it is enough */
 };
 
-/* Every row of the store against its digest, and all of them against what the flushes counted. */
-static enum pawl_error check_sums(const struct at_rest *node, struct pawl_diag *diag)
-{
-    const struct rows_port *rows = &node->rows.store;
-    struct rows_sum kept[TABLE_COUNT], counted[TABLE_COUNT];
-    struct rows_snapshot *snapshot;
-    TRY(rows->snapshot_open(rows->self, 0, &snapshot));
-    enum pawl_error error = rows->sums(rows->self, snapshot, kept);
-    if (error == PAWL_OK)
-        error = rows_sums_count(rows, snapshot, 0, &node->rows.sum_key, counted);
-    rows->snapshot_close(rows->self, snapshot);
-    if (error == PAWL_E_CORRUPT)
-        return diag_fail(diag, error, "a row of the store is damaged");
-    TRY(error);
-    for (unsigned table = 0; table < TABLE_COUNT; table++)
-        if (!rows_sum_equal(&kept[table], &counted[table]))
-            return diag_fail(diag, PAWL_E_CORRUPT,
-                             "table %u of the store has %llu rows that are not the %llu that were "
-                             "written",
-                             table, (unsigned long long)counted[table].count,
-                             (unsigned long long)kept[table].count);
-    return PAWL_OK;
-}
-
 static enum pawl_error check_all(const struct examined *examined, struct at_rest *node,
                                  struct looking *looking)
 {
     struct buffer report = {0};
     put_report(&report, node);
     looking_answer(looking, &report);
-    TRY(check_sums(node, &looking->diag));
+    TRY(at_rest_check_sums(node, &looking->diag));
     const struct rows_port rows = rows_ahead_port(&node->rows);
     if (rows_mark_is_settled(&node->rows.mark))
         TRY(runs_check(&rows, looking));

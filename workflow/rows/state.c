@@ -287,6 +287,7 @@ const struct schema schema_workflow_row =
 static const struct field definition_row_fields[] = {
     FIELD(struct definition_row, value, 1, FIELD_BINARY),
     FIELD(struct definition_row, deployed_us, 2, FIELD_U64),
+    FIELD(struct definition_row, has_format_4_rules, 3, FIELD_BOOL),
 };
 const struct schema schema_definition_row =
     SCHEMA("definition-row", struct definition_row, definition_row_fields);

@@ -306,6 +306,7 @@ struct workflow_row {
 struct definition_row {
     struct bytes value;
     uint64_t deployed_us;
+    bool has_format_4_rules; /* imported: it catches errors as it did in store format 4 */
 };
 
 /* How long runs are kept after their end. */

@@ -180,7 +180,8 @@ static enum pawl_error fault_take(struct decide *decide, struct run *run, struct
     if (spec->retry != NULL && !decide->fault.is_final)
         TRY(wf_retry_choose(decide, run, &place, spec->retry, frame->retries - frame->forgiven,
                             frame->started_us + (uint64_t)frame->held_ms * 1000, &choice));
-    *is_taken_out = choice.is_retried || spec->has_do || spec->retry == NULL;
+    *is_taken_out = choice.is_retried || spec->has_do || spec->retry == NULL ||
+                    run->definition->has_format_4_rules;
     if (!*is_taken_out)
         return PAWL_OK;
     TRY(wf_timer_clear(decide, run, &frame->attempt_us, &frame->attempt_timer));

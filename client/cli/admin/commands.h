@@ -27,6 +27,7 @@ enum exit_code node_resume(const struct arguments *arguments);
 enum exit_code node_status(const struct arguments *arguments);
 enum exit_code offline_check(const struct arguments *arguments);
 enum exit_code offline_recover(const struct arguments *arguments);
+enum exit_code offline_import(const struct arguments *arguments);
 enum exit_code top_run(const struct arguments *arguments);
 enum exit_code workflow_why(const struct arguments *arguments);
 enum exit_code limit_set(const struct arguments *arguments);

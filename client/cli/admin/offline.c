@@ -3,11 +3,11 @@
 #include "client/cli/admin/pawld.h"
 #include "client/shell/print.h"
 
-static enum exit_code ask(const struct arguments *arguments, const char *what)
+static enum exit_code ask(const struct arguments *arguments, const char *what, const char *file)
 {
     static const enum option passed[] = {OPTION_DATA, OPTION_ABANDON};
     const struct pawld_words words = {
-        .word = {what}, .passed = passed, .passed_count = sizeof passed / sizeof passed[0]};
+        .word = {what, file}, .passed = passed, .passed_count = sizeof passed / sizeof passed[0]};
     if (arguments->values[OPTION_DATA] != NULL)
         return pawld_ask(arguments, &words);
     (void)error_print(arguments, PAWL_E_INVALID,
@@ -17,10 +17,15 @@ static enum exit_code ask(const struct arguments *arguments, const char *what)
 
 enum exit_code offline_check(const struct arguments *arguments)
 {
-    return ask(arguments, "--check");
+    return ask(arguments, "--check", NULL);
 }
 
 enum exit_code offline_recover(const struct arguments *arguments)
 {
-    return ask(arguments, "--recover");
+    return ask(arguments, "--recover", NULL);
+}
+
+enum exit_code offline_import(const struct arguments *arguments)
+{
+    return ask(arguments, "--import", arguments->words[0]);
 }

@@ -47,7 +47,7 @@ static enum pawl_error tables_open(struct rows_lmdb *store, MDB_txn *txn, struct
 static void format_encode(const struct rows_lmdb *store, uint8_t out[FORMAT_BYTES])
 {
     const struct rows_sum_key *key = &store->options.sum_key;
-    le32_put(out, FORMAT);
+    le32_put(out, store->options.is_format_4 ? 4 : FORMAT);
     crypto_generichash(out + 4, FINGERPRINT_BYTES, NULL, 0, key->byte, sizeof key->byte);
 }
 
@@ -56,11 +56,11 @@ static enum pawl_error format_compare(struct bytes found, const uint8_t own[FORM
 {
     if (found.size != FORMAT_BYTES)
         return lmdb_damaged("its format", diag);
-    if (le32_get(found.data) != FORMAT)
+    if (le32_get(found.data) != le32_get(own))
         return diag_fail(diag, PAWL_E_UNSUPPORTED,
                          "the store: its format is %u and this release reads %u; nothing was "
                          "changed, and the release that wrote it reads it still",
-                         (unsigned)le32_get(found.data), (unsigned)FORMAT);
+                         (unsigned)le32_get(found.data), (unsigned)le32_get(own));
     if (memcmp(found.data, own, FORMAT_BYTES) != 0)
         return diag_fail(diag, PAWL_E_WRONG_CLUSTER, "the store belongs to another cluster");
     return PAWL_OK;

@@ -28,6 +28,7 @@ struct rows_lmdb_options {
     /* Nothing in the directory changes, not even a lock: flush must not be called, and nobody else
      * may write. */
     bool is_read_only;
+    bool is_format_4;    /* expect that format, whose files differ only in what their rows mean */
     bool is_synced_late; /* a flush is durable only after rows_lmdb_sync, which may end this */
 };
 

@@ -95,6 +95,10 @@ struct definition {
     struct bytes namespace_name, name, version;
     struct bytes value;
     bool compensates_on_fault;
+    /* Imported from store format 4. A catch without `do` continues when its retries run out, `.` in
+     * the conditions of a catch and of its retry is the try's input, and the conditions of a
+     * compensation's retry are ignored. */
+    bool has_format_4_rules;
     uint32_t level;                    /* nodes below it do not know all that it says */
     const struct template *attributes; /* of its runs, found in their input; NULL: none */
     const struct template *priority;   /* likewise */

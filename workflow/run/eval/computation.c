@@ -1,7 +1,7 @@
 #include "workflow/run/eval/computation.h"
 
 #include "proto/base/limits.h"
-#include "workflow/definition/definition.h"
+#include "workflow/definition/clauses/task.h"
 #include "workflow/expression/expression.h"
 #include "workflow/rows/state.h"
 #include "workflow/schema/schema.h"
@@ -88,7 +88,9 @@ enum pawl_error definition_of_row(struct bytes row, const struct task_kind *cons
 {
     struct definition_row decoded;
     TRY(codec_decode(&schema_definition_row, row, work, &decoded, diag));
-    return definition_load(decoded.value, kinds, definition_out, diag);
+    TRY(definition_load(decoded.value, kinds, definition_out, diag));
+    (*definition_out)->has_format_4_rules = decoded.has_format_4_rules;
+    return PAWL_OK;
 }
 
 static enum pawl_error run(struct computation *computation, const struct schema_means *means,

@@ -33,7 +33,8 @@ enum pawl_error wf_error_matches(struct decide *decide, struct run *run, const s
 {
     struct place of_error = *place;
     bool is_met = true, is_excepted = false;
-    of_error.dot = place->error;
+    if (!run->definition->has_format_4_rules)
+        of_error.dot = place->error;
     if (when != NULL)
         TRY(wf_evaluate_truth(decide, run, &of_error, when, &is_met));
     if (is_met && except_when != NULL)
@@ -72,11 +73,12 @@ enum pawl_error wf_retry_choose(struct decide *decide, struct run *run, const st
                                 uint64_t began_us, struct retry_choice *choice_out)
 {
     uint64_t delay_us, max_us = DURATION_US_MAX, jitter_us, total_us;
-    bool is_match;
+    bool is_match = true;
     *choice_out = (struct retry_choice){.is_retried = false};
     if (policy->has_count && retries >= policy->count)
         return PAWL_OK;
-    TRY(wf_error_matches(decide, run, place, policy->when, policy->except_when, &is_match));
+    if (!run->definition->has_format_4_rules || !place->token->row.undoing.is_on)
+        TRY(wf_error_matches(decide, run, place, policy->when, policy->except_when, &is_match));
     if (!is_match)
         return PAWL_OK;
     TRY(wf_duration(decide, run, place, &policy->delay, &delay_us));
