@@ -250,6 +250,8 @@ static int run(struct command_line *line, int argc, char **argv)
     const char *problem = problem_of(line);
     if (problem != NULL)
         return usage(problem);
+    if (timing_check(&line->settings.options.timing, &diag) != PAWL_OK)
+        return usage(diag.text);
     if (line->is_check)
         return check_config(&line->settings);
     if (line->settings.options.is_debug)

@@ -11,11 +11,19 @@
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
 #include "proto/text/yaml.h"
+#include "workflow/time/duration.h"
 
 enum { FILE_BYTES_MAX = 64 << 10, HELP_COLUMN = 22 };
+#define DURATION_FORM "a duration in whole milliseconds, such as 300ms or 10s"
 
+/* Durations are members of the options' `timing`. */
+#define OFFSET_TEXT(member)     offsetof(struct daemon_options, member)
+#define OFFSET_ADDRESS(member)  OFFSET_TEXT(member)
+#define OFFSET_REACHED(member)  OFFSET_TEXT(member)
+#define OFFSET_FLAG(member)     OFFSET_TEXT(member)
+#define OFFSET_DURATION(member) OFFSET_TEXT(timing.member)
 #define SETTING(name, kind, member, argument, preset, help)                                        \
-    {name, SETTING_##kind, offsetof(struct daemon_options, member), argument, preset, help},
+    {name, SETTING_##kind, OFFSET_##kind(member), argument, preset, help},
 const struct setting setting_table[SETTING_COUNT] = {
 #include "node/settings.def"
 };
@@ -31,6 +39,22 @@ static const char **text_of(struct daemon_options *options, const struct setting
 static bool *flag_of(struct daemon_options *options, const struct setting *setting)
 {
     return (bool *)(void *)((char *)options + setting->offset);
+}
+
+static uint32_t *duration_of(struct daemon_options *options, const struct setting *setting)
+{
+    return (uint32_t *)(void *)((char *)options + setting->offset);
+}
+
+/* Returns false unless `text` is a whole number of milliseconds that fits. */
+static bool parse_duration_ms(const char *text, uint32_t *ms_out)
+{
+    int64_t us = 0;
+    if (duration_parse(bytes_string(text), &us) != NULL || us < 0 || us % 1000 != 0 ||
+        us / 1000 > UINT32_MAX)
+        return false;
+    *ms_out = (uint32_t)(us / 1000);
+    return true;
 }
 
 /* "host:port"; the host may be a name, or an address of either kind. */
@@ -67,6 +91,9 @@ static const char *problem_of(const struct setting *setting, const char *value)
     const struct bytes text = bytes_string(value);
     if (setting->kind == SETTING_TEXT || setting->kind == SETTING_FLAG || text.size == 0)
         return NULL;
+    uint32_t ms;
+    if (setting->kind == SETTING_DURATION)
+        return parse_duration_ms(value, &ms) ? NULL : DURATION_FORM;
     if (!is_address(text))
         return "an address like 127.0.0.1:4770";
     if (setting->kind == SETTING_REACHED && is_any_address(value))
@@ -79,10 +106,15 @@ static void put(struct settings *settings, size_t number, const char *value, int
 {
     const struct setting *setting = &setting_table[number];
     settings->lines[number] = line;
-    if (setting->kind == SETTING_FLAG)
+    if (setting->kind == SETTING_FLAG) {
         *flag_of(&settings->options, setting) = value != NULL;
+        return;
+    }
+    const char *text = value[0] != '\0' ? value : setting->preset;
+    if (setting->kind == SETTING_DURATION)
+        (void)parse_duration_ms(text, duration_of(&settings->options, setting));
     else
-        *text_of(&settings->options, setting) = value[0] != '\0' ? value : setting->preset;
+        *text_of(&settings->options, setting) = text;
 }
 
 void settings_begin(struct settings *settings)
@@ -169,6 +201,8 @@ static enum pawl_error take_text(const struct reading *reading, size_t number, s
 {
     const struct setting *setting = &setting_table[number];
     struct bytes text;
+    if (setting->kind == SETTING_DURATION && !value_string(value, &text))
+        return refuse(reading, value, "%s is not " DURATION_FORM, setting->name);
     if (!value_string(value, &text))
         return refuse(reading, value, "%s is a text; put quotes around it", setting->name);
     if (text.size > 0 && memchr(text.data, '\0', text.size) != NULL)
@@ -269,6 +303,13 @@ static void write_text(struct buffer *out, const char *text)
     buffer_append(out, text, strlen(text));
 }
 
+static void pack_duration(struct buffer *out, uint32_t ms)
+{
+    char text[16];
+    snprintf(text, sizeof text, "%ums", ms);
+    pack_text(out, text);
+}
+
 /* As JSON writes it, which YAML reads. */
 static void write_value(const struct settings *settings, const struct setting *setting,
                         struct buffer *out)
@@ -277,6 +318,8 @@ static void write_value(const struct settings *settings, const struct setting *s
     struct buffer value = {0};
     if (setting->kind == SETTING_FLAG)
         pack_bool(&value, *flag_of(&options, setting));
+    else if (setting->kind == SETTING_DURATION)
+        pack_duration(&value, *duration_of(&options, setting));
     else
         pack_text(&value, *text_of(&options, setting));
     json_write(buffer_bytes(&value), JSON_COMPACT, out);

@@ -10,12 +10,18 @@
 #include "node/daemon/daemon.h"
 #include "proto/base/arena.h"
 
-enum setting_kind { SETTING_TEXT, SETTING_ADDRESS, SETTING_REACHED, SETTING_FLAG };
+enum setting_kind {
+    SETTING_TEXT,
+    SETTING_ADDRESS,
+    SETTING_REACHED,
+    SETTING_FLAG,
+    SETTING_DURATION
+};
 
 struct setting {
     const char *name;
     enum setting_kind kind;
-    size_t offset;        /* in struct daemon_options: of a bool for a flag, else of a text */
+    size_t offset;        /* in struct daemon_options: of a bool, a uint32_t or a text, by kind */
     const char *argument; /* what help calls its value; NULL for a flag */
     const char *preset;
     const char *help;

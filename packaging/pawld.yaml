@@ -15,5 +15,11 @@ data: /var/lib/pawl
 # listen-peer: 0.0.0.0:4771
 # listen-client: 0.0.0.0:4770
 
+# Raise the first two for distant nodes or overloaded machines, to the same values on all nodes.
+# election-timeout: 300ms
+# heartbeat-interval: 50ms
+# worker-lease: 10s
+# flush-interval: 200ms
+
 # Health and metrics, for whoever can reach this address; nothing can be changed there.
 http: 127.0.0.1:4779

@@ -121,6 +121,10 @@ struct raft *raft_new(const struct raft_options *options, const struct raft_rest
     if (raft == NULL)
         return NULL;
     raft->options = *options;
+    if (options->start_retry_ms == 0 || options->start_retry_ms > options->election_timeout_ms_min)
+        raft->options.start_retry_ms = options->election_timeout_ms_min;
+    if (2 * (uint64_t)raft->options.start_retry_ms < options->election_timeout_ms_min)
+        raft->early_ms = 2 * raft->options.start_retry_ms;
     raft->prng.state = options->seed;
     raft->now_ms = now_ms;
     raft->ask_due_ms = now_ms;

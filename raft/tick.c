@@ -74,7 +74,7 @@ static void lose_leader(struct raft *raft)
 static void tick_withheld(struct raft *raft)
 {
     if (raft_untold(raft) != 0 && raft->now_ms >= raft->ask_due_ms) {
-        raft->ask_due_ms = raft->now_ms + raft->options.election_timeout_ms_min;
+        raft->ask_due_ms = raft->now_ms + raft->options.start_retry_ms;
         raft_ask_terms(raft);
     }
     if (raft->now_ms >= raft->election_due_ms) {

@@ -96,7 +96,7 @@ static void lease_answered(struct client_core *core, uint64_t sent_ms)
  * after it, if it had not heard of it for so long. */
 static void lease_brought(struct client_core *core, uint64_t made_ms)
 {
-    const uint64_t lost_ms = core->attachment.heard_ms + SESSION_LEASE_MS;
+    const uint64_t lost_ms = core->attachment.heard_ms + SESSION_LEASE_MS_MIN;
     lease_extend(core, earlier(made_ms, lost_ms - LEASE_MS));
 }
 

@@ -5,10 +5,10 @@
  *
  * The lease: from when the leader is known to have led and to have heard of this session, nobody
  * gives away what the session holds for LEASE_MS. Whoever does so waits longer: the leader until
- * the session was silent for SESSION_LEASE_MS, or its connection closed for a grace; the next
- * leader for that grace, from when it is active. Steps begin only under the lease, so a process
- * that stood still begins nothing before it has heard from the leader again, and with that of
- * everything that was withdrawn meanwhile.
+ * the session was silent for at least SESSION_LEASE_MS_MIN, or its connection closed for a grace;
+ * the next leader for that grace, from when it is active. Steps begin only under the lease, so a
+ * process that stood still begins nothing before it has heard from the leader again, and with that
+ * of everything that was withdrawn meanwhile.
  */
 #ifndef PAWL_CLIENT_ATTACHMENT_H
 #define PAWL_CLIENT_ATTACHMENT_H

@@ -122,6 +122,7 @@ static enum pawl_error open_replica(struct daemon *daemon, const struct replica_
     memcpy(options.cluster_key.secret, &keys->secret, sizeof keys->secret);
     memcpy(options.cluster_key.open, &keys->open, sizeof keys->open);
     memcpy(options.members, daemon->identity.members, sizeof options.members);
+    timing_apply(&daemon->options.timing, &options);
     return replica_new(&options, restored, &daemon->run.replica);
 }
 
@@ -569,6 +570,7 @@ enum pawl_error daemon_run(const struct daemon_options *options, int stop_fd,
     const size_t descriptor_count = descriptors_raise();
     struct daemon daemon = {.options = *options,
                             .run.begin_us = UINT64_MAX,
+                            .stopping.handover_us = timing_handover_us(&options->timing),
                             .begun_us = system_now_us(),
                             .client_count_max = descriptors_clients_max(descriptor_count)};
     listen_where_reached(&daemon.options);

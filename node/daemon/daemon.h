@@ -7,6 +7,7 @@
 #ifndef PAWL_NODE_DAEMON_H
 #define PAWL_NODE_DAEMON_H
 
+#include "node/daemon/timing.h"
 #include "proto/base/bytes.h"
 #include "proto/base/error.h"
 
@@ -18,10 +19,11 @@ struct daemon_options {
     const char *join;         /* a token, to join with it without being asked; "": none */
     const char *http_address; /* of health and metrics; "": they are not served */
     bool is_debug;            /* its log says more */
+    struct timing timing;
 };
 
-/* Run until stop_fd, a signalfd, is readable. A node that leads hands that over first, for a second
- * at most; told again, it ends at once. Errors are those that keep it from starting, with what to
+/* Run until stop_fd, a signalfd, is readable. A node that leads hands that over first, for
+ * timing_handover_us at most; told again, it ends at once. Errors are those that keep it from starting, with what to
  * do in diag; later ones that cannot be survived end the process. */
 MUST_USE enum pawl_error daemon_run(const struct daemon_options *options, int stop_fd,
                                     struct pawl_diag *diag);

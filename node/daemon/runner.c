@@ -11,6 +11,7 @@
 #include "node/host/say.h"
 #include "node/replica/io/log_queue.h"
 #include "node/replica/io/page_jobs.h"
+#include "proto/base/failpoint.h"
 
 enum { FULL_WAIT_MS = 200, EXIT_DISK_FAILED = 70 };
 
@@ -269,6 +270,7 @@ static void *compute_main(void *user)
     struct lane *lane = user;
     for (struct job_list jobs; (jobs = lane_take(lane, true)).first != NULL;)
         for (struct job *job; (job = job_list_take(&jobs)) != NULL;) {
+            FAILPOINT("computing");
             computations_run(&job->computations);
             finish_one(lane->runner, job);
         }

@@ -5,15 +5,13 @@
 
 #include "node/storage/system.h"
 
-enum { HAND_OVER_US = 1000 * 1000 };
-
 bool stopping_begin(struct stopping *stopping, int stop_fd, const struct notify *notify)
 {
     struct signalfd_siginfo signal;
     const bool is_first = stopping->by_us == 0;
     (void)!read(stop_fd, &signal, sizeof signal);
     notify_say(notify, "STOPPING=1");
-    stopping->by_us = system_now_us() + HAND_OVER_US;
+    stopping->by_us = system_now_us() + stopping->handover_us;
     return is_first;
 }
 

@@ -7,7 +7,8 @@
 #include "node/replica/replica.h"
 
 struct stopping {
-    uint64_t by_us; /* it ends then at the latest; 0: it was not told to */
+    uint64_t handover_us; /* how long it may try */
+    uint64_t by_us;       /* it ends then at the latest; 0: it was not told to */
 };
 
 /* stop_fd is readable: it is read, so that another signal shows too. False: this is that one. */

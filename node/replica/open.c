@@ -44,6 +44,7 @@ static void defaults(struct replica_options *options)
     const struct replica_options shipped = {.heartbeat_ms = 50,
                                             .election_timeout_ms_min = 300,
                                             .election_timeout_ms_max = 600,
+                                            .session_lease_ms = SESSION_LEASE_MS,
                                             .flush_interval_ms = 200,
                                             .flush_bytes = (size_t)8 << 20,
                                             .clean_bytes_max = (size_t)3 << 20,
@@ -72,6 +73,7 @@ static void defaults(struct replica_options *options)
     DEFAULT(heartbeat_ms);
     DEFAULT(election_timeout_ms_min);
     DEFAULT(election_timeout_ms_max);
+    DEFAULT(session_lease_ms);
     DEFAULT(flush_interval_ms);
     DEFAULT(flush_bytes);
     DEFAULT(clean_bytes_max);
@@ -107,6 +109,7 @@ static struct raft *raft_of(const struct replica *replica, const struct replica_
                                 .heartbeat_ms = options->heartbeat_ms,
                                 .election_timeout_ms_min = options->election_timeout_ms_min,
                                 .election_timeout_ms_max = options->election_timeout_ms_max,
+                                .start_retry_ms = options->start_retry_ms,
                                 .append_bytes_max = options->append_bytes_max,
                                 .append_entries_max = APPEND_ENTRIES_MAX,
                                 .window_messages_max = WINDOW_MESSAGES_MAX,

@@ -53,6 +53,8 @@ struct replica_options {
     uint32_t heartbeat_ms;            /* 0: 50 */
     uint32_t election_timeout_ms_min; /* 0: 300 */
     uint32_t election_timeout_ms_max; /* 0: 600 */
+    uint32_t start_retry_ms;          /* as in struct raft_options */
+    uint32_t session_lease_ms;        /* 0: SESSION_LEASE_MS */
     uint32_t flush_interval_ms;       /* from the first entry of a window to its flush; 0: 200 */
     size_t flush_bytes;               /* ... at once when its payloads come to this; 0: 8 MiB */
     size_t clean_bytes_max;    /* rows kept in memory although the store has them; 0: 3 MiB */

@@ -72,7 +72,7 @@ static void test_handout_is_as_old_as_the_leaders_own_clock_says(void **state)
                                        .clock_ms = 90000,
                                        .monotonic_ms = 700000};
     hear(&rig, 1, FRAME_HEARTBEAT, &schema_heartbeat, &echo);
-    rig.now_ms += 6000;
+    rig.now_ms += 3000;
     struct msg_handout handout = {.fence = {.term = 5, .index = 10, .ordinal = 1},
                                   .run = {{3}},
                                   .step = 1,
@@ -80,14 +80,14 @@ static void test_handout_is_as_old_as_the_leaders_own_clock_says(void **state)
     struct msg_handouts handouts = {.term = 5,
                                     .attachment = 1,
                                     .handouts = {.elements = &handout, .count = 1},
-                                    .clock_ms = 96100,
+                                    .clock_ms = 93100,
                                     .monotonic_ms = 700100};
     hear(&rig, 1, FRAME_HANDOUTS, &schema_handouts, &handouts);
     assert_true(client_lease_until(rig.core) <= rig.now_ms);
     handout.fence.index = 11;
-    handouts.monotonic_ms = 706000;
+    handouts.monotonic_ms = 703000;
     hear(&rig, 1, FRAME_HANDOUTS, &schema_handouts, &handouts);
-    assert_int_equal(client_lease_until(rig.core), rig.now_ms + 1000 - 600);
+    assert_int_equal(client_lease_until(rig.core), rig.now_ms + 1000 - 300);
     buffer_reset(&rig.film);
     rig_close(&rig);
 }
@@ -101,8 +101,8 @@ static void test_handout_brings_no_lease_when_the_session_may_be_lost(void **sta
     const struct msg_heartbeat echo = {
         .term = 5, .attachment = 1, .sent_ms = rig.now_ms, .clock_ms = 90000};
     hear(&rig, 1, FRAME_HEARTBEAT, &schema_heartbeat, &echo);
-    rig.now_ms += SESSION_LEASE_MS + 100; /* the process stood still */
-    hear_late_handout(&rig, 10, 90000 + SESSION_LEASE_MS + 50);
+    rig.now_ms += SESSION_LEASE_MS_MIN + 100; /* the process stood still */
+    hear_late_handout(&rig, 10, 90000 + SESSION_LEASE_MS_MIN + 50);
     assert_true(client_lease_until(rig.core) <= rig.now_ms);
     buffer_reset(&rig.film);
     rig_close(&rig);

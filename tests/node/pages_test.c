@@ -88,6 +88,7 @@ static void pack_setting(struct buffer *out, const struct setting *setting)
         [SETTING_ADDRESS] = "^(.+:[0-9]{1,5})?$",
         [SETTING_REACHED] = "^(.+:[0-9]{1,5})?$",
         [SETTING_FLAG] = NULL,
+        [SETTING_DURATION] = NULL,
     };
     struct buffer help = {0};
     const char *pattern = patterns[setting->kind];

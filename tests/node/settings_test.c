@@ -83,6 +83,11 @@ static void test_settings_mistake_in_file_is_refused_with_its_place(void **state
         {"client: '[::]:4770'\n", ":1:9: client is not an address that others can dial"},
         {"listen-peer: '4771'\n", ":1:14: listen-peer is not an address like"},
         {"name: \"a\\0b\"\n", ":1:7: name has a zero byte"},
+        {"election-timeout: 300\n", ":1:19: election-timeout is not a duration"},
+        {"election-timeout: '300'\n", ":1:19: election-timeout is not a duration"},
+        {"flush-interval: 0.5ms\n", ":1:17: flush-interval is not a duration"},
+        {"worker-lease: -PT10S\n", ":1:15: worker-lease is not a duration"},
+        {"worker-lease: 50d\n", ":1:15: worker-lease is not a duration"},
         {"name: a\nname: b\n", ":2:1: "},
         {"- name\n", ":1:1: expected lines like"},
         {"{\"name\": \"n1\", \"pear\": \"\"}",
@@ -121,6 +126,59 @@ static void test_settings_file_that_is_missing_or_endless_is_refused(void **stat
     assert_int_equal(settings_read(&settings, "/dev/zero", NULL), PAWL_E_LIMIT);
 }
 
+static void test_settings_timing_has_its_defaults_and_reads_back(void **state)
+{
+    const struct timing defaults = {300, 50, 10000, 200}, tuned = {1500, 100, 90000, 1000};
+    struct settings settings, again;
+    struct buffer text = {0};
+    (void)state;
+    settings_begin(&settings);
+    settings_begin(&again);
+    assert_memory_equal(&settings.options.timing, &defaults, sizeof defaults);
+    assert_int_equal(read_text(&settings,
+                               "election-timeout: 1.5s\nheartbeat-interval: 100ms\n"
+                               "worker-lease: 1m30s\nflush-interval: PT1S\n",
+                               NULL),
+                     PAWL_OK);
+    settings_write(&settings, &text);
+    buffer_append(&text, "", 1);
+    assert_int_equal(read_text(&again, (const char *)text.data, NULL), PAWL_OK);
+    assert_memory_equal(&again.options.timing, &tuned, sizeof tuned);
+    buffer_done(&text);
+    arena_done(&again.arena);
+    arena_done(&settings.arena);
+}
+
+static void test_settings_timing_is_checked_alone_and_together(void **state)
+{
+    static const struct {
+        struct timing timing;
+        const char *problem; /* NULL: valid */
+    } cases[] = {
+        {{200, 50, 5000, 10}, NULL},
+        {{30000, 500, 600000, 2000}, NULL},
+        {{2500, 10, 5000, 200}, NULL},
+        {{199, 10, 10000, 200}, "election-timeout is 199ms"},
+        {{30001, 50, 600000, 200}, "election-timeout is 30001ms"},
+        {{300, 9, 10000, 200}, "heartbeat-interval is 9ms"},
+        {{3000, 501, 10000, 200}, "heartbeat-interval is 501ms"},
+        {{300, 50, 4999, 200}, "worker-lease is 4999ms"},
+        {{300, 50, 600001, 200}, "worker-lease is 600001ms"},
+        {{300, 50, 10000, 0}, "flush-interval is 0ms"},
+        {{300, 50, 10000, 2001}, "flush-interval is 2001ms"},
+        {{300, 76, 10000, 200}, "set election-timeout to at least 304ms"},
+        {{5001, 50, 10000, 200}, "set worker-lease to at least 10002ms"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct pawl_diag diag = {0};
+        const char *problem = cases[i].problem;
+        assert_int_equal(timing_check(&cases[i].timing, &diag),
+                         problem != NULL ? PAWL_E_INVALID : PAWL_OK);
+        assert_true(problem == NULL || strstr(diag.text, problem) != NULL);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -129,6 +187,8 @@ int main(void)
         cmocka_unit_test(test_settings_mistake_in_file_is_refused_with_its_place),
         cmocka_unit_test(test_settings_file_of_comments_changes_nothing),
         cmocka_unit_test(test_settings_file_that_is_missing_or_endless_is_refused),
+        cmocka_unit_test(test_settings_timing_has_its_defaults_and_reads_back),
+        cmocka_unit_test(test_settings_timing_is_checked_alone_and_together),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -201,6 +201,45 @@ static void test_lost_leader_unknown_changes_nothing(void **state)
     raft_free(raft);
 }
 
+enum { LONG_TIMEOUT_MS = 5000, START_RETRY_MS = 300 };
+
+static struct raft *new_with_long_timeout(uint64_t seed)
+{
+    const struct raft_options options = {
+        .self = 1,
+        .seed = seed,
+        .heartbeat_ms = HEARTBEAT_MS,
+        .election_timeout_ms_min = LONG_TIMEOUT_MS,
+        .election_timeout_ms_max = 2 * LONG_TIMEOUT_MS,
+        .start_retry_ms = START_RETRY_MS,
+        .append_bytes_max = 100,
+        .append_entries_max = 4,
+        .window_messages_max = 3,
+        .window_bytes_max = 250,
+        .uncommitted_bytes_max = 1000,
+        .configuration = {.voters = {1, 2, 3}, .voter_count = 3},
+    };
+    struct raft *raft = raft_new(&options, &(struct raft_restored){0}, 0);
+    assert_non_null(raft);
+    return raft;
+}
+
+static void test_long_election_timeout_applies_once_a_leader_is_heard(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 0; seed < 50; seed++) {
+        struct raft *raft = new_with_long_timeout(seed);
+        const uint64_t first_ms = raft_deadline(raft);
+        assert_in_range(first_ms, START_RETRY_MS, 2 * START_RETRY_MS);
+        (void)tick(raft);
+        assert_int_equal(raft_role(raft), RAFT_PRE_CANDIDATE);
+        assert_int_equal(raft_current_term(raft), 0);
+        hear_leader(raft, 2, 1, first_ms);
+        assert_in_range(raft_deadline(raft) - first_ms, LONG_TIMEOUT_MS, 2 * LONG_TIMEOUT_MS);
+        raft_free(raft);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -212,6 +251,7 @@ int main(void)
         cmocka_unit_test(test_lost_leader_of_another_follower_is_still_followed_here),
         cmocka_unit_test(test_lost_peer_that_does_not_lead_or_concern_changes_nothing),
         cmocka_unit_test(test_lost_leader_unknown_changes_nothing),
+        cmocka_unit_test(test_long_election_timeout_applies_once_a_leader_is_heard),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -9,7 +9,9 @@
 uint64_t sessions_grace_us(const struct partition *partition)
 {
     const struct replica_options *options = &partition->replica->options;
-    return (2 * (uint64_t)options->election_timeout_ms_max + RECONNECT_BACKOFF_MS_MAX) * 1000;
+    const uint64_t grace_ms =
+        2 * (uint64_t)options->election_timeout_ms_max + RECONNECT_BACKOFF_MS_MAX;
+    return (grace_ms < options->session_lease_ms ? grace_ms : options->session_lease_ms) * 1000;
 }
 
 struct client_session *session_find(const struct partition *partition, struct id128 id)
@@ -27,8 +29,9 @@ void session_expire_at(struct partition *partition, struct client_session *sessi
 
 void session_lease_begin(struct partition *partition, struct client_session *session)
 {
+    const struct replica *replica = partition->replica;
     session_expire_at(partition, session,
-                      partition->replica->now_us + (uint64_t)SESSION_LEASE_MS * 1000);
+                      replica->now_us + (uint64_t)replica->options.session_lease_ms * 1000);
 }
 
 struct client_session *session_new(struct partition *partition, struct id128 id)
