@@ -131,6 +131,11 @@ def case_renamed(test):
         test.note(f'{node.name} is found where its name leads now')
 
 
+def _is_whole(told):
+    return ([node['up'] for node in told['nodes']] == [True] * 3 and told['survives'] == 1
+            and told['restartNext'])
+
+
 def case_status_by_one_address(test):
     """Clients reach one node, and it tells how all of them are."""
     cluster, relays = test.cluster(3), []
@@ -148,10 +153,7 @@ def case_status_by_one_address(test):
     cluster.wait_level()
     wait_until('nothing to be wrong', lambda: not report(at=asked)['problems'])
     for what, where in (('an address', {'nodes': asked.listen[1]}), ('a socket', {'at': asked})):
-        told = report(**where)
-        test.check(f'by {what} of one node all are seen',
-                   [node['up'] for node in told['nodes']] == [True] * 3 and
-                   told['survives'] == 1 and told['restartNext'], told)
+        test.check_soon(f'by {what} of one node all are seen', lambda: _is_whole(report(**where)))
     killed.kill()
     told = report(at=asked)
     test.check('who is dead is named, and nobody may be restarted', told['restartNext'] is None and

@@ -1,5 +1,6 @@
 """The cluster's clock over restarts and failovers: a wait lasts as long as it says, whoever
 leads."""
+import datetime
 import time
 
 from cluster import wait_until
@@ -41,7 +42,6 @@ def case_lead_after_a_while_away(test):
         node.start()
     leader = cluster.leader(among=away)
     test.check('who was down leads with the right time', _is_clock_right(leader))
-    begun = time.monotonic()
     test.pawl_ok('wf', 'start', 'nap', '--id', 'nap-1')
     stayed.resume()
     cluster.wait_level()
@@ -49,7 +49,10 @@ def case_lead_after_a_while_away(test):
     next_leader = cluster.leader()
     test.check('and so does who leads next', _is_clock_right(next_leader))
     test.pawl_ok('wf', 'result', 'nap-1')
-    lasted = time.monotonic() - begun
-    test.check('the wait lasted as long as it says', lasted >= WAIT_S, f'{lasted:.3f} s')
+    events = test.pawl_ok('-o', 'json', 'wf', 'history', 'nap-1').json['events']
+    begun, ended = (datetime.datetime.fromisoformat(events[i]['time'].rstrip('Z')) for i in (0, -1))
+    test.check("the wait lasted as long as it says, by the cluster's clock",
+               (ended - begun).total_seconds() >= WAIT_S, events)
+    test.check('which has not run ahead', _is_clock_right(next_leader))
     test.check('nobody was told to set a clock',
                all('clock of this node' not in node.log() for node in cluster.nodes))

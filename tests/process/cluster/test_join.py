@@ -5,6 +5,8 @@ import os
 import shutil
 import time
 
+import pytest
+
 from cluster import SUPPORT, Failed, wait_until
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
@@ -53,7 +55,7 @@ def _grow(test, cluster, voters):
 def case_three_join(test):
     cluster = _begin(test, 3)
     first, second, third = cluster.nodes
-    early = test.pawl('--timeout', '1s', 'def', 'deploy', HOLD, at=first)
+    early = test.pawl_expiring('def', 'deploy', HOLD, at=first)
     test.check('one disk of three acknowledges nothing',
                early.code == 5 and '1 of 3 voters' in early.err, early)
     again = test.pawl('-o', 'json', 'cluster', 'init', at=first)
@@ -166,6 +168,7 @@ def case_grow_and_shrink(test):
                    test.pawl('wf', 'show', name, namespace='shop', at=leader).code == 0)
 
 
+@pytest.mark.slow
 def case_replaced(test):
     """A disk is lost. What comes back under its name is another node, and takes its place."""
     cluster = _begin(test, 3)
@@ -177,8 +180,9 @@ def case_replaced(test):
     lost.kill()
     shutil.rmtree(lost.data)
     lost.start()
-    alone = wait_until('it to see that it is missed',
-                       lambda: test.pawl('cluster', 'init', at=lost))
+    wait_until('it to see that it is missed',
+               lambda: 'knows this node as a member' in lost.status()['waitingFor'])
+    alone = test.pawl('cluster', 'init', at=lost)
     test.check('an empty disk makes no cluster in its place', alone.code == 4, alone)
     early = _join(test, lost, member)
     test.check('its name is kept for a while', early.code == 4 and 'has a member' not in early.out

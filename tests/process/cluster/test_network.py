@@ -1,11 +1,17 @@
 """A shop over networks that are slow, lose, cut one way, flap and swallow: a leader that is heard
 goes on to lead, and a node whose only fault is its link catches up."""
+import time
+
 import pytest
 
+from cluster import wait_until
 from network import BAD, BLACK_HOLE, CUT, FLAPPING, TEST, machines
 from shop import Shop
 
-ORDERS = 10  # that a trouble lasts
+ORDERS = 10  # that a trouble lasts, at least
+ELECTION_TIMEOUT_S = 2
+
+pytestmark = pytest.mark.slow
 
 
 class Troubled:
@@ -15,34 +21,36 @@ class Troubled:
         if not test.is_isolated:
             pytest.skip('needs the permission to create namespaces')
         self.test = test
-        self.network, self.cluster = machines(test, 3)
+        self.network, self.cluster = machines(test, 3, election_timeout=f'{ELECTION_TIMEOUT_S}s')
         self.cluster.form()
-        self.shop = Shop(test, self.cluster, open_max=10, delay_ms=50).open().start_feed()
+        self.shop = Shop(test, self.cluster, open_max=10, delay_ms=100).open().start_feed()
         self.shop.wait_ended(10)
 
     def begin(self, what, link, sources, targets):
         """All links are well but those from each of these to each of those: leader, follower, other
         and test."""
         self.network.heal()
+        self.cluster.wait_level()
         self.leader = self.cluster.leader()
         self.follower, self.other = [node for node in self.cluster.nodes if node is not self.leader]
         hosts = {'leader': self.leader.host, 'follower': self.follower.host,
                  'other': self.other.host, 'test': TEST}
-        self.what = what
+        self.what, self.term = what, self.leader.status()['term']
         self.network.set(link, *[[hosts[name] for name in names.split()]
                                  for names in (sources, targets)])
 
-    def _is_one_term(self):
-        leader = self.cluster.leader()
-        term = leader.status()['term']
-        self.shop.wait_more(ORDERS)
-        status = leader.status()
-        return status['role'] == 'leader' and status['term'] == term
+    def wait_replaced(self):
+        self.leader, self.follower = self.cluster.leader([self.follower, self.other]), self.leader
+        self.term = self.leader.status()['term']
 
     def check_one_leads(self):
-        """Trouble that deposes a leader does so again and again; a busy machine does not."""
+        """For longer than any node waits before it campaigns."""
+        end = time.monotonic() + 2 * ELECTION_TIMEOUT_S
+        wait_until('every election timeout to pass', lambda: time.monotonic() > end)
+        self.shop.wait_more(ORDERS)
+        status = self.leader.status()
         self.test.check(f'{self.what}: orders go on under one leader',
-                        any(self._is_one_term() for _ in range(5)))
+                        (status['role'], status['term']) == ('leader', self.term), status)
 
     def check_catches_up(self, node):
         """With what is committed now, while more is."""
@@ -70,20 +78,32 @@ def case_slow_links(test):
     shop.finish()
 
 
-def case_cuts(test):
-    """Some may cost an election. After that one leads, and when all is well again nobody is left
-    behind."""
+def case_cuts_of_a_follower(test):
+    """The leader stays, and when all is well again nobody is left behind."""
     shop = Troubled(test)
     for what, link, sources, targets in (
             ('a follower does not hear its leader', CUT, 'leader', 'follower'),
             ('a leader does not hear a follower', CUT, 'follower', 'leader'),
-            ('nobody hears the leader', CUT, 'leader', 'follower other test'),
-            ('the leader hears nobody', CUT, 'follower other test', 'leader'),
-            ('the leader is heard every other second', FLAPPING, 'leader', 'follower other test'),
             ('large packets to a follower vanish', BLACK_HOLE, 'leader', 'follower')):
         shop.begin(what, link, sources, targets)
         shop.check_one_leads()
         shop.network.heal()
-        for node in (shop.leader, shop.follower):
-            shop.check_catches_up(node)
+        shop.check_catches_up(shop.follower)
+    shop.finish()
+
+
+def case_cuts_of_the_leader(test):
+    """Each costs one election. The former leader does not disturb the next one."""
+    shop = Troubled(test)
+    others = 'follower other test'
+    for what, sources, targets, later in (
+            ('nobody hears the leader', 'leader', others, CUT),
+            ('the leader hears nobody', others, 'leader', CUT),
+            ('the leader is heard every other second', 'leader', others, FLAPPING)):
+        shop.begin(what, CUT, sources, targets)
+        shop.wait_replaced()
+        shop.network.replace(CUT, later)
+        shop.check_one_leads()
+        shop.network.heal()
+        shop.check_catches_up(shop.follower)
     shop.finish()

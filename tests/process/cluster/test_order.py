@@ -6,12 +6,12 @@ import time
 
 import pytest
 
-from cluster import wait_until
+from cluster import SHIPPED, wait_until
 from shop import Shop
 
 
-def _open_shop(test, open_max=30, delay_ms=20, nodes=3):
-    cluster = test.cluster(nodes).form()
+def _open_shop(test, open_max=30, delay_ms=20, nodes=3, **timing):
+    cluster = test.cluster(nodes, **timing).form()
     return cluster, Shop(test, cluster, open_max, delay_ms).open().start_feed()
 
 
@@ -49,7 +49,7 @@ def case_kill_a_follower(test):
 
 
 def case_kill_all_at_once(test):
-    cluster, shop = _open_shop(test)
+    cluster, shop = _open_shop(test, **SHIPPED)
     for _ in range(2):
         shop.wait_more(30)
         for node in cluster.nodes:
@@ -81,7 +81,7 @@ def case_kill_two_of_five(test):
 
 def case_pause_the_leader(test):
     """For far longer than an election; what the old leader still believes counts for nothing."""
-    cluster, shop = _open_shop(test)
+    cluster, shop = _open_shop(test, delay_ms=60, **SHIPPED)
     shop.wait_ended(30)
     old = cluster.leader()
     shop.mark(old, 'paused')
@@ -191,8 +191,9 @@ def _kill_and_cut_the_log(test, cluster, shop):
 
 
 @pytest.mark.random
+@pytest.mark.slow
 def case_random_faults(test):
-    cluster, shop = _open_shop(test, open_max=20, delay_ms=30)
+    cluster, shop = _open_shop(test, open_max=20, delay_ms=30, **SHIPPED)
     faults = {_kill_and_start: 6, _kill_two: 2, _kill_all: 1, _pause_and_resume: 4,
               _stop_and_start: 2, _restart_service: 2, _kill_and_cut_the_log: 2}
     end = time.monotonic() + test.options.seconds

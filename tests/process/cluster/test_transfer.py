@@ -45,7 +45,7 @@ class Held:
 
 
 def _stop_and_start(leader):
-    """Whether it knew the next leader when it ended. On a machine that is too busy it may not."""
+    """Whether it knew the next leader when it ended."""
     leader.stop()
     roles = re.findall(r'role=(\S+) term=\d+ leader=(\d+)', leader.said())
     leader.start()
@@ -83,8 +83,10 @@ def case_rolling_restart(test):
         node.stop()
         node.start()
         cluster.wait_level()
-    wait_until('a leader that is told to stop to hand over first',
-               lambda: _stop_and_start(cluster.leader()))
+    wait_until('all to be fit to lead',
+               lambda: all(node.status()['scrubs'] > 0 for node in cluster.nodes)
+               and not test.pawl_ok('-o', 'json', 'cluster', 'status').json['problems'])
+    test.check('a leader that is told to stop hands over first', _stop_and_start(cluster.leader()))
     held.finish()
     leader = cluster.leader()
     followers = cluster.followers()
@@ -128,7 +130,7 @@ def case_drain_all(test):
                and f'{last.name} leads on' in stuck.err, stuck)
     last.kill()
     test.check('a drained node leads when nobody else can', cluster.leader() is not last)
-    missing = test.pawl('--timeout', '2s', 'node', 'drain', last.name)
+    missing = test.pawl_expiring('node', 'drain', last.name)
     test.check('a node that is down is not drained', missing.code == 5
                and 'does not answer' in missing.err and 'nothing changed' in missing.err, missing)
     last.start()

@@ -6,10 +6,8 @@ import time
 
 import pytest
 
-from cluster import Failed, wait_until
+from cluster import SHIPPED, Failed, wait_until
 from shop import Shop
-
-WIPES = 24
 
 
 def _report(test):
@@ -55,19 +53,20 @@ def _kill_at_random(test, cluster, shop, newcomer):
 
 
 @pytest.mark.random
+@pytest.mark.slow
 def case_wiped_again_and_again(test):
-    cluster = test.cluster(3).form()
-    shop = Shop(test, cluster, open_max=30, delay_ms=20).open().start_feed()
+    cluster = test.cluster(3, **SHIPPED).form()
+    shop = Shop(test, cluster, open_max=15, delay_ms=40).open().start_feed()
     shop.wait_ended(10)
-    begin = time.monotonic()
-    for number in range(WIPES):
+    wipes, begin = max(1, round(test.options.seconds)), time.monotonic()
+    for number in range(wipes):
         wait_until('a loss to be survived', lambda: _survives(test), deadline_s=120)
         newcomer, member = _wipe(test, cluster, shop, number)
         _kill_at_random(test, cluster, shop, newcomer)
         wait_until('the lost one to have left',
                    lambda: test.pawl('--timeout', '5s', 'cluster', 'remove', member).code == 0,
                    deadline_s=120)
-    test.note(f'{WIPES} nodes wiped in {time.monotonic() - begin:.0f} s')
+    test.note(f'{wipes} nodes wiped in {time.monotonic() - begin:.0f} s')
     wait_until('all to vote', lambda: _survives(test), deadline_s=120)
     shop.finish()
     cluster.wait_level()

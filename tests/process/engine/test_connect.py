@@ -12,7 +12,7 @@ import time
 
 import pytest
 
-from cluster import wait_until
+from cluster import SHIPPED, STALL_S, wait_until
 from stub import Stub, basic, is_digest
 
 PETS = {1: {'id': 1, 'name': 'Rex', 'status': 'available'}, 2: {'id': 2, 'name': 'Tom',
@@ -35,7 +35,7 @@ class Shop:
 
     def __init__(self, test, answers, *options, environment=None, types=('http',), nodes=1):
         self.test, self.stub, self.count = test, Stub(answers), 0
-        self.cluster = test.cluster(nodes).form()
+        self.cluster = test.cluster(nodes, **SHIPPED).form()
         self.environment = {**test.environment, **(environment or {})}
         self.options, self.types = options or ('--allow', 'private'), types
         self.connector = self.connect()
@@ -72,12 +72,9 @@ class Shop:
         return outcome.json
 
     def error_in_the_middle(self, task, has_begun):
-        """Of a task whose time is up while it is done: after a second, or as much more as a busy
-        machine needs to begin it."""
-        for seconds in (1, 4, 16):
-            error = self.error([{'late': {**task, 'timeout': {'after': f'PT{seconds}S'}}}])
-            if has_begun():
-                break
+        """Of a task whose time is up while it is done."""
+        error = self.error([{'late': {**task, 'timeout': {'after': f'PT{STALL_S}S'}}}])
+        self.test.check('it had begun', has_begun())
         return error
 
 

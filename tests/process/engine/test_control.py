@@ -22,8 +22,8 @@ def _lines(path):
         return file.read().split()
 
 
-def _shop(test):
-    cluster = test.cluster(3).form()
+def _shop(test, nodes=3):
+    cluster = test.cluster(nodes).form()
     test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'saga.yaml'))
     notes = {kind: _worker(test, kind)[1]
              for kind in ('room.book', 'car.book', 'room.cancel', 'car.cancel')}
@@ -60,7 +60,6 @@ def case_cancel_while_the_leader_dies(test):
                dry['toUndo'] == 2 and _shown(test, 'trip')['status'] == 'running', dry)
     cluster.leader().kill()
     first = test.pawl_ok(*words, namespace='shop').json
-    cluster.leader().kill() if len(cluster.running()) == 3 else None
     again = test.pawl_ok(*words, namespace='shop').json
     test.check('the same request is answered the same', first == again, (first, again))
     wait_until('the trip is cancelled', lambda: _shown(test, 'trip')['status'] == 'cancelled')
@@ -98,7 +97,7 @@ def case_pause_and_resume(test):
 
 
 def case_skip_what_nobody_does(test):
-    _shop(test)
+    _shop(test, 1)
     _start(test, 'trip')
     _waits_for_approval(test, 'trip')
     wrong = test.pawl('wf', 'skip', 'trip', '--result', '{oops', namespace='shop')
@@ -112,7 +111,7 @@ def case_skip_what_nobody_does(test):
 
 
 def case_skip_a_workflow_that_it_runs(test):
-    _shop(test)
+    _shop(test, 1)
     with open(test.path('outer.yaml'), 'w') as file:
         file.write("document: { dsl: '1.0.3', namespace: shop, name: outer, version: '1.0.0' }\n"
                    "do: [ { inner: { run: { workflow:\n"

@@ -11,8 +11,8 @@ do:
 '''
 
 
-def _open(test):
-    cluster = test.cluster(3).form()
+def _open(test, nodes=3):
+    cluster = test.cluster(nodes).form()
     test.pawl_ok('def', 'deploy', test.write('waits.yaml', WAITS))
     return cluster
 
@@ -56,7 +56,7 @@ def case_a_workflow_over_failovers(test):
 
 
 def case_what_ends_otherwise(test):
-    _open(test)
+    _open(test, 1)
     _start(test, 'two')
     table = _follow(test, 'two')
     test.check_soon('it follows', lambda: 'wait-started' in table.log())

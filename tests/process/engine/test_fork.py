@@ -43,8 +43,8 @@ def _fork(test, *words):
     return test.pawl('wf', 'fork', *words, namespace='shop')
 
 
-def _shop(test):
-    cluster = test.cluster(3).form()
+def _shop(test, nodes=3):
+    cluster = test.cluster(nodes).form()
     notes = _serve(test)
     test.pawl_ok('def', 'deploy', test.write('wrong.yaml', ORDER % ('1.0.0', 200)))
     test.pawl_ok('wf', 'start', 'order', '--id', 'o-1', namespace='shop')
@@ -77,7 +77,7 @@ def case_another_version_from_a_step_on(test):
 
 
 def case_beside_one_that_runs(test):
-    _, notes = _shop(test)
+    _, notes = _shop(test, 1)
     test.pawl_ok('wf', 'start', 'order', '--id', 'o-2', namespace='shop')
     _result(test, 'o-2')
     wrong = _fork(test, 'o-2', '--from', 'chrage')

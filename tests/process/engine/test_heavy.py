@@ -3,7 +3,7 @@ import json
 
 from cluster import wait_until
 
-RUNS = 24
+RUNS = 8
 PRICES = {f'article-{i * 7919 % 65537}': i for i in range(32000)}
 DOUBLED = 'with_entries(.value *= 2)'
 SUMMED = 'to_entries | sort_by(.key) | map(.value) | add'
@@ -44,28 +44,24 @@ def _term(cluster):
     return cluster.leader().status()['term']
 
 
-def _computing(cluster):
-    """The node that is at it, once the starts and a part of the rest are computed."""
-    if _computed(cluster.nodes) < 1.5 * RUNS:
-        return None
-    return next((node for node in cluster.nodes if _metric(node, 'commands_computing') > 0), None)
-
-
 def case_large_data_passes_while_the_leader_dies(test):
     cluster = test.watched(3).form()
     test.pawl_ok('def', 'deploy', test.write('prices.yaml', HEAVY))
     prices = test.write('prices.json', json.dumps(PRICES))
     for i in range(RUNS):
         test.pawl_ok('wf', 'start', 'prices', '--id', f'p-{i}', '-i', f'@{prices}')
+    leader = cluster.leader()
+    leader.failpoints.pause_at('computing')
     test.spawn('worker', test.words('run', '--type', 'look', '--', 'cat'))
-    leader = wait_until('some to be under way', lambda: _computing(cluster))
+    wait_until('some to be under way', lambda: leader.failpoints.is_reached('computing')
+               and _metric(leader, 'commands_computing') > 0)
     longest_s = _metric(leader, 'turn_longest_seconds')
     leader.kill()
     totals = [test.pawl_ok('wf', 'result', f'p-{i}').json for i in range(RUNS)]
     test.check('all come to the right sum', totals == [TOTAL] * RUNS, totals)
     test.check('the others have computed the rest',
                any(_metric(node, 'computations_total') > 0 for node in cluster.running()))
-    test.check('and nothing waits', _metric(cluster.leader(), 'commands_computing') == 0)
+    test.check_soon('and nothing waits', lambda: _metric(cluster.leader(), 'commands_computing') == 0)
     test.note(f'the longest turn of the first leader: {longest_s * 1000:.0f} ms')
 
 

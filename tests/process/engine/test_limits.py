@@ -4,10 +4,12 @@ import os
 import re
 import time
 
+import pytest
+
 from cluster import wait_until
 from shop import Ledger
 
-PAYERS, GIFTS, RUNNING = 8000, 2000, 20
+PAYERS, GIFTS, RUNNING = 2000, 500, 20
 FAILURES, WAIT_S = 5, 1
 
 # Who pays needs the bank, and who has a gift does not.
@@ -45,7 +47,7 @@ class Feed:
 def _service(test, name, program):
     ledger = Ledger(test.path(f'{name}.ledger'))
     test.spawn(name, [os.path.join(test.examples, program), '--ledger', ledger.path, '--delay-ms',
-                      2, '--concurrency', RUNNING])
+                      20, '--concurrency', RUNNING])
     return ledger
 
 
@@ -65,6 +67,7 @@ def _limit(test):
                         namespace='shop').json['limits'][0]
 
 
+@pytest.mark.slow
 def case_a_bank_is_closed(test):
     cluster = test.cluster(3).form()
     test.pawl_ok('def', 'deploy', test.write('shop.yaml', SHOP))

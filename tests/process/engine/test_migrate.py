@@ -40,8 +40,8 @@ def _lines(path):
         return file.read().split()
 
 
-def _shop(test):
-    cluster = test.cluster(3).form()
+def _shop(test, nodes=3):
+    cluster = test.cluster(nodes).form()
     test.pawl_ok('def', 'deploy', test.write('wrong.yaml', WRONG))
     reserved = _serve(test, 'stock.reserve', 'echo {}')
     test.pawl_ok('wf', 'start', 'order', '--id', 'o-1', namespace='shop')
@@ -90,7 +90,7 @@ def case_a_function_that_nobody_serves(test):
 
 @pytest.mark.quick
 def case_a_failure(test):
-    _, reserved = _shop(test)
+    _, reserved = _shop(test, 1)
     charged = _serve(test, 'payment.chrage', 'echo \'{"amount":7}\'')
     result = test.pawl('wf', 'result', 'o-1', namespace='shop')
     test.check('it fails', result.code == 7, result)

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from cluster import SUPPORT, Failed, wait_until
+from cluster import SHIPPED, SUPPORT, Failed, wait_until
 from shop import fence_of
 
 # Appends one line with its key and fence, and counts up. $1: the ledger.
@@ -91,8 +91,9 @@ def _check_ledger(test, results):
 
 
 @pytest.mark.random
+@pytest.mark.slow
 def case_programs_under_faults(test):
-    cluster = test.cluster(3).form()
+    cluster = test.cluster(3, **SHIPPED).form()
     test.write('count.sh', COUNT)
     test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'mixed.yaml'))
     workers = {(step_type, n): _start_worker(test, step_type, n) for step_type in TYPES

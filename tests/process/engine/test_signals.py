@@ -51,12 +51,7 @@ def case_what_the_commands_say(test):
 
 
 def _send(test, words, *more):
-    """Until it is acknowledged; asked again it is the same event."""
-    while True:
-        outcome = test.pawl('-n', 'shop', *words, *more)
-        if outcome.code == 0:
-            return
-        test.check('only a cluster without a leader lets one down', outcome.code == 5, outcome)
+    test.pawl_ok('-n', 'shop', *words, *more)
 
 
 def case_nodes_die(test):

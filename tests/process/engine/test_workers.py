@@ -3,14 +3,15 @@ import os
 import threading
 import time
 
-from cluster import SUPPORT, wait_until
+from cluster import SHIPPED, STALL_S, SUPPORT, wait_until
 from shop import Ledger, audit_ledgers
 
 RUNS = 6
-HURRY = '''
-document: { dsl: '1.0.3', namespace: shop, name: hurry, version: '1.0.0' }
+LEASE_S = 5
+HURRY = f'''
+document: {{ dsl: '1.0.3', namespace: shop, name: hurry, version: '1.0.0' }}
 do:
-  - up: { call: hurry.up, timeout: { after: PT0.5S } }
+  - up: {{ call: hurry.up, timeout: {{ after: PT{STALL_S}S }} }}
 '''
 
 
@@ -35,8 +36,8 @@ class Payment:
                    lambda: len(self.facts(fact)) >= count)
 
 
-def _open(test, definition):
-    cluster = test.cluster(3).form()
+def _open(test, definition, nodes=1, **timing):
+    cluster = test.cluster(nodes, **timing).form()
     test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, f'{definition}.yaml'))
     return cluster
 
@@ -74,7 +75,7 @@ def case_kill_a_worker(test):
 
 def case_kill_a_worker_and_the_leader(test):
     """The new leader has never met the worker that is gone."""
-    cluster = _open(test, 'hold')
+    cluster = _open(test, 'hold', 3, **SHIPPED)
     first = Payment(test, 'first', delay_ms=600000)
     ids = _start(test, 'hold')
     first.wait_facts('start', RUNS)
@@ -105,7 +106,7 @@ def case_at_most_once(test):
 def case_kill_nodes_under_a_worker(test):
     """What a worker holds stays its own over any number of leaders, also what may run at most
     once."""
-    cluster = _open(test, 'once')
+    cluster = _open(test, 'once', 3)
     for i, what in enumerate(('leader', 'all')):
         worker = Payment(test, f'worker-{what}', delay_ms=2500)
         ids = [f'{what}-{n}' for n in range(RUNS)]
@@ -129,13 +130,13 @@ def case_kill_nodes_under_a_worker(test):
 
 def case_pause_all_nodes(test):
     """For longer than a lease, as when a machine sleeps: no worker was silent, the nodes were."""
-    cluster = _open(test, 'once')
+    cluster = _open(test, 'once', 3, election_timeout='2s', worker_lease=f'{LEASE_S}s')
     worker = Payment(test, 'worker', delay_ms=1000)
     ids = _start(test, 'once')
     worker.wait_facts('start', RUNS)
     for node in cluster.nodes:
         node.pause()
-    end = time.monotonic() + 11
+    end = time.monotonic() + LEASE_S + 1
     wait_until('the pause to end', lambda: time.monotonic() > end)
     for node in cluster.nodes:
         node.resume()
@@ -147,8 +148,8 @@ def case_pause_all_nodes(test):
 
 def case_pause_a_worker(test):
     """For longer than its lease: what it reports afterwards is stale."""
-    cluster = _open(test, 'hold')
-    first = Payment(test, 'first', delay_ms=1000, concurrency=RUNS)
+    cluster = _open(test, 'hold', worker_lease=f'{LEASE_S}s')
+    first = Payment(test, 'first', delay_ms=1000 * STALL_S, concurrency=RUNS)
     ids = _start(test, 'hold')
     first.wait_facts('start', RUNS)
     first.program.pause()
@@ -159,7 +160,7 @@ def case_pause_a_worker(test):
     first.program.resume()
     wait_until('every report to be answered', lambda: len(first.facts('ack')) >= RUNS)
     stale = {line[3] for line in first.facts('ack') if line[4] == 'STALE'}
-    test.check('what it reports then is stale', held <= stale, first.facts('ack'))
+    test.check('what it reports then is stale', held and held <= stale, first.facts('ack'))
     _check_ledgers(test, first, second)
 
 
@@ -250,7 +251,7 @@ def case_restart_while_steps_come(test):
 
 def case_hung_worker(test):
     """Its one place is taken until the command has ended, whatever became of the step."""
-    test.cluster(3).form()
+    test.cluster(1).form()
     test.pawl_ok('def', 'deploy', test.write('hurry.yaml', HURRY))
     told = test.path('told')
     script = (
@@ -258,14 +259,8 @@ def case_hung_worker(test):
         'wait')
     test.spawn('hung', test.words('run', '--type', 'hurry.up', '--', 'bash', '-c', script,
                                   namespace='shop'))
-    late = []
-
-    def start():
-        late.append(test.pawl('-o', 'json', 'wf', 'start', 'hurry', '--id', f'late-{len(late)}',
-                              '--wait', namespace='shop').code)
-        return len(late) > 1 and os.path.exists(told)
-
-    wait_until('one of several steps to begin', start)
+    late = [test.pawl('-o', 'json', 'wf', 'start', 'hurry', '--id', f'late-{i}', '--wait',
+                      namespace='shop').code for i in range(2)]
     test.check('the time of every step is up', set(late) == {7}, late)
 
     def lines():

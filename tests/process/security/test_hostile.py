@@ -2,7 +2,6 @@
 end."""
 import base64
 import contextlib
-import functools
 import hashlib
 import json
 import os
@@ -12,7 +11,7 @@ import time
 
 import pytest
 
-from cluster import Failed, wait_until
+from cluster import wait_until
 from seals import CLIENT, PEER, Seal, preamble, record
 from stranger import (APPEND, COMMAND, CONFIGURATION, DEPLOY, HELLO, INIT, NOOP, PEER_HELLO,
                       PEER_RAFT, REQUEST, SHOW, START, STATUS, Gone, Stranger, entry, frame,
@@ -21,6 +20,8 @@ from stranger import (APPEND, COMMAND, CONFIGURATION, DEPLOY, HELLO, INIT, NOOP,
 HEAD = "document: {dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0'}\n"
 LIGHT = HEAD % 'light' + 'do:\n  - a: {set: {done: true}}\n'
 UNAUTHENTICATED = 64
+# Harm that blocks the leader this long deposes it, and fails the case; a busy machine does not.
+TIMING = {'election_timeout': '2s'}
 GREETING_BYTES = 98  # of a node, to anybody: two keys, one of them sealed
 ENDLESS = HEAD % 'endless' + 'do:\n  - a: {set: {v: 1}}\n  - b: {set: {v: 2}, then: a}\n'
 
@@ -34,7 +35,7 @@ def _many_descriptors():
 
 
 def _formed(test):
-    cluster = test.cluster(3).form()
+    cluster = test.cluster(3, **TIMING).form()
     test.pawl_ok('def', 'deploy', test.write('light.yaml', LIGHT))
     return cluster, cluster.leader()
 
@@ -51,32 +52,8 @@ def _check_unharmed(test, cluster, leader, term):
     test.pawl_ok('wf', 'start', 'light', deadline_s=20)
     test.check('every node runs', all(node.is_running() for node in cluster.nodes))
     status = leader.status()
-    if status['role'] != 'leader' or status['term'] != term:
-        raise Failed(f'the leader has lost its role: {status}')
-    test.note('the leader has kept its role')
-
-
-def _is_leader_deposed(test):
-    """By what was done to it, or because this machine gave it no time."""
-    return sum(node.log().count('role=leader') for node in test.nodes[-3:]) > 1
-
-
-def _deposes_nobody(case):
-    """Harm that deposes a leader does so every time; a busy machine does not. Whatever went wrong
-    with the leader's end counts as that."""
-    @functools.wraps(case)
-    def attempt(test):
-        for left in (2, 1, 0):
-            try:
-                return case(test)
-            except (Failed, Gone, OSError) as error:
-                if left == 0 or not _is_leader_deposed(test):
-                    raise
-                test.note(f'once more, with other nodes: {error!r}')
-                for node in test.nodes:
-                    if node.is_running():
-                        node.kill()
-    return attempt
+    test.check('the leader has kept its role', (status['role'], status['term']) == ('leader', term),
+               status)
 
 
 class Thief:
@@ -120,7 +97,6 @@ class Thief:
         return stranger if not stranger.hello.get(10) else None
 
 
-@_deposes_nobody
 def case_forged_appends(test):
     """From somebody who has the leader's keys, and says that he is it: what a follower could not
     apply it must not take."""
@@ -154,7 +130,6 @@ def case_forged_appends(test):
                     lambda: _lead(thief, follower, term + 1) > term)
 
 
-@_deposes_nobody
 def case_secret_of_the_cluster(test):
     """It is in every backup, and on the disk of every node that has left. It makes nobody a member.
     """
@@ -187,7 +162,6 @@ def _hear(address, data):
     return heard
 
 
-@_deposes_nobody
 def case_strangers_speak(test):
     """With nothing but the address of a port: plain frames, rubbish, and parts of a handshake."""
     cluster, leader = _formed(test)
@@ -223,7 +197,6 @@ def _welcomed(address, count):
     return welcomed
 
 
-@_deposes_nobody
 def case_strangers_with_keys(test):
     """Who makes a key of his own can say hello. Nothing is done for him, and many of them take
     nobody's place."""
@@ -281,7 +254,6 @@ def _is_gone(stranger):
     return is_gone
 
 
-@_deposes_nobody
 def case_silent_strangers(test):
     """They fill both ports of the leader while its followers are started again."""
     cluster, leader = _formed(test)
@@ -300,11 +272,10 @@ def case_silent_strangers(test):
     _check_unharmed(test, cluster, leader, term)
 
 
-@_deposes_nobody
 def case_silent_strangers_where_descriptors_are_few(test):
     """The log goes on into new segments although strangers take every connection that the leader
     gives."""
-    cluster = test.cluster(3)
+    cluster = test.cluster(3, **TIMING)
     for node in cluster.nodes:
         node.words = lambda words=node.words: ['prlimit', '--nofile=1024', *words()]
     cluster.form()
@@ -323,7 +294,6 @@ def case_silent_strangers_where_descriptors_are_few(test):
     held.close()
 
 
-@_deposes_nobody
 def case_many_ask_without_end(test):
     """Requests that nothing counts, faster than they can be answered, on many connections at
     once."""
@@ -334,7 +304,7 @@ def case_many_ask_without_end(test):
     for stranger in strangers:
         stranger.socket.setblocking(False)
     unsent = {}
-    end = time.monotonic() + 4
+    end = time.monotonic() + 4  # the longest election timeout
     while time.monotonic() < end:
         for stranger in strangers:
             with contextlib.suppress(OSError):
@@ -348,7 +318,6 @@ def case_many_ask_without_end(test):
     _check_unharmed(test, cluster, leader, term)
 
 
-@_deposes_nobody
 def case_clients_leave_together(test):
     cluster, leader = _formed(test)
     term = leader.status()['term']
@@ -360,7 +329,6 @@ def case_clients_leave_together(test):
     _check_unharmed(test, cluster, leader, term)
 
 
-@_deposes_nobody
 def case_large_answers_nobody_reads(test):
     cluster, leader = _formed(test)
     term = leader.status()['term']
@@ -375,7 +343,6 @@ def case_large_answers_nobody_reads(test):
     asker.close()
 
 
-@_deposes_nobody
 def case_one_connection_of_many_sessions(test):
     cluster, leader = _formed(test)
     term = leader.status()['term']
@@ -386,7 +353,6 @@ def case_one_connection_of_many_sessions(test):
     _check_unharmed(test, cluster, leader, term)
 
 
-@_deposes_nobody
 def case_endless_definition(test):
     cluster, leader = _formed(test)
     term = leader.status()['term']

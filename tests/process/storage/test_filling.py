@@ -25,9 +25,7 @@ class Record:
         options = ('-i', f'@{self.input}') if is_large else ()
         for _ in range(count):
             workflow = f'kept-{len(self.ids)}'
-            wait_until(f'the start of {workflow}',
-                       lambda: self.test.pawl('--timeout', '5s', 'wf', 'start', 'hold', '--id',
-                                              workflow, *options, namespace='shop').code in (0, 4))
+            self.test.pawl_ok('wf', 'start', 'hold', '--id', workflow, *options, namespace='shop')
             self.ids.append(workflow)
         return self
 
@@ -75,6 +73,7 @@ def _wipe(node, keep=()):
         shutil.rmtree(path) if os.path.isdir(path) else os.remove(path)
 
 
+@pytest.mark.slow
 def case_late(test):
     """A fourth joins when the log no longer goes back to the first entry, and votes when another
     one has left. Then a disk is lost."""

@@ -4,6 +4,8 @@ import itertools
 import os
 import shutil
 
+import pytest
+
 from cluster import SUPPORT, copy_directory, wait_until
 
 PARTS = ('identity.json', 'begun', 'log', 'store')
@@ -19,10 +21,8 @@ class Record:
     def add(self, count, nodes=None):
         for _ in range(count):
             workflow = f'kept-{len(self.ids)}'
-            wait_until(f'the start of {workflow}',
-                       lambda: self.test.pawl('--timeout', '5s', 'wf', 'start', 'hold', '--id',
-                                              workflow, namespace='shop', nodes=nodes).code in (0,
-                                                                                                4))
+            self.test.pawl_ok('wf', 'start', 'hold', '--id', workflow, namespace='shop',
+                              nodes=nodes)
             self.ids.append(workflow)
 
     def check(self, what):
@@ -103,6 +103,7 @@ def _outcome(node):
     return 'withheld' if status['voteWithheld'] else 'whole'
 
 
+@pytest.mark.slow
 def case_wiped_parts(test):
     """Any of the files of a node, in every combination, beside a member that has missed what was
     acknowledged."""

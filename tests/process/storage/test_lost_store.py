@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from cluster import SUPPORT, Failed, wait_until
+from cluster import SHIPPED, SUPPORT, Failed, wait_until
 from shop import Shop
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
@@ -26,21 +26,20 @@ class Record:
     def add(self, count, *options):
         for _ in range(count):
             workflow = f'kept-{len(self.ids)}'
-            wait_until(f'the start of {workflow}',
-                       lambda: self.test.pawl('--timeout', '5s', 'wf', 'start', 'hold', '--id',
-                                              workflow, *options, namespace='shop').code in (0, 4))
+            self.test.pawl_ok('wf', 'start', 'hold', '--id', workflow, *options, namespace='shop')
             self.ids.append(workflow)
 
-    def cut_logs(self, cluster):
+    def cut_logs(self, cluster, write=None):
         """Logs shrink on disk by whole segments of 16 MiB. The runs that fill one are deleted, so
-        that snapshots stay small."""
+        that snapshots stay small. With write(), which makes one entry, no run is left."""
         for _ in range(19):
             for words in (('start', 'hold', '--id', 'filler', '-i', f'@{self.large}'),
                           ('terminate', 'filler'), ('delete', 'filler')):
                 self.test.pawl_ok('wf', *words, namespace='shop')
-        self.add(2, '-i', f'@{self.large}')
-        self.add(8)
-        cluster.compact_logs(lambda: self.add(1))
+        if write is None:
+            self.add(2, '-i', f'@{self.large}')
+            self.add(8)
+        cluster.compact_logs(write or (lambda: self.add(1)))
         wait_until('the first segments to be gone', lambda: not any(
             os.path.exists(node.path('log', f'segment-{1:020}')) for node in cluster.nodes))
 
@@ -148,9 +147,9 @@ def _interfere(test, cluster, node):
 @pytest.mark.slow
 def case_at_work(test):
     """Any damage, to a node that runs, while orders come."""
-    cluster = test.cluster(3).form()
-    Record(test).cut_logs(cluster)
-    shop = Shop(test, cluster, open_max=15, delay_ms=20).open().start_feed()
+    cluster = test.cluster(3, **SHIPPED).form()
+    Record(test).cut_logs(cluster, lambda: test.pawl_ok('retention', 'set', '1d'))
+    shop = Shop(test, cluster, open_max=15, delay_ms=50).open().start_feed()
     shop.wait_ended(50)
     for what, damage in test.random.sample(sorted(DAMAGES.items()), len(DAMAGES)):
         node = test.random.choice(cluster.nodes)

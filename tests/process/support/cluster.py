@@ -29,6 +29,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(SUPPORT)))
 ORDER = os.path.join(ROOT, 'examples', 'order')
 DEADLINE_S = 60
 STALL_S = 3  # the longest that a busy machine is assumed to delay a process
+SHIPPED = {'election_timeout': None}  # timing for cases that hold whenever the leader changes
 PR_SET_PDEATHSIG = 1
 SANITIZER_REPORT = re.compile(r'(WARNING|ERROR): \w+Sanitizer|\.[ch]:\d+:\d+: runtime error: ')
 
@@ -178,6 +179,7 @@ class Node(Program):
         self.join = None  # an address, to join without being asked
         self.listen = None  # (peer, client), where it listens if others reach it elsewhere
         self.more = []  # options
+        self.timing = {}  # settings, as in {'worker_lease': '5s'}; None: the default
         self.within = []  # words before its own, of a program that becomes it
         self.environment = None  # that of the test
         self.failpoints = Failpoints(test.path('failpoints', name), test.options.pawld)
@@ -189,13 +191,20 @@ class Node(Program):
             words += ['--listen-peer', self.listen[0], '--listen-client', self.listen[1]]
         return self.within + words + (['--join', self.join] if self.join else []) + self.more
 
+    def _timing_words(self):
+        if self.pawld != self.test.options.pawld:
+            return []  # earlier releases have no such settings
+        return [f'--{name.replace("_", "-")}={value}' for name, value in self.timing.items()
+                if value is not None]
+
     def is_running(self):
         return self.process is not None and self.process.poll() is None
 
     def start(self, wait=True):
         self.said_before = os.path.getsize(self.log_path) if os.path.exists(self.log_path) else 0
         environment = {**(self.environment or os.environ), **self.failpoints.environment}
-        Program.__init__(self, self.name, self.words(), self.log_path, environment)
+        Program.__init__(self, self.name, self.words() + self._timing_words(), self.log_path,
+                         environment)
         self.test.programs.append(self)
         if wait:
             wait_until(f'{self.name} to listen', lambda: self._has_ended_or_listens())
@@ -287,7 +296,13 @@ class Node(Program):
 
 
 class Cluster:
-    def __init__(self, test, count=3, parent=None):
+    """Its election timeout is long unless `timing` says otherwise, so that a busy machine does not
+    depose the leader. A leader that is killed is still replaced at once: its peers notice that it
+    refuses connections."""
+
+    def __init__(self, test, count=3, parent=None, **timing):
+        if count > 1:
+            timing.setdefault('election_timeout', f'{STALL_S}s')
         ports = free_ports(2 * count)
         parent = parent or test.directory
         first = len(test.nodes) + 1
@@ -297,6 +312,7 @@ class Cluster:
             name = f'n{first + i}'
             self.nodes.append(Node(test, name, os.path.join(parent, name), ports[2 * i],
                                    ports[2 * i + 1]))
+            self.nodes[-1].timing = dict(timing)
         test.nodes += self.nodes
 
     @property
@@ -468,8 +484,8 @@ class Test:
             file.write(text)
         return self.path(name)
 
-    def cluster(self, count=3, parent=None):
-        return Cluster(self, count, parent).connect()
+    def cluster(self, count=3, parent=None, **timing):
+        return Cluster(self, count, parent, **timing).connect()
 
     def watched(self, count):
         """A cluster whose nodes tell their health and metrics, at `http`."""

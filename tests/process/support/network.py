@@ -142,6 +142,10 @@ class Network:
         self.set(link, some, others)
         self.set(link, others, some)
 
+    def replace(self, old, new):
+        self.switch.links = {ends: new if link is old else link
+                             for ends, link in self.switch.links.items()}
+
     def heal(self):
         self.switch.links = {}
 
@@ -152,10 +156,10 @@ class Network:
             os.close(file)
 
 
-def machines(test, count):
+def machines(test, count, **timing):
     """A cluster with a machine for each node, which is not formed yet, and its network. The nodes
     are hosts 1 to count in their order."""
-    network, cluster = Network(count, test.seed), test.cluster(count)
+    network, cluster = Network(count, test.seed), test.cluster(count, **timing)
     test.defer(network.close)
     for host, node in enumerate(cluster.nodes, 1):
         node.host, node.peer, node.client = host, f'{address_of(host)}:4771', \

@@ -238,6 +238,7 @@ def case_no_home(test):
     dev.end()
 
 
+@pytest.mark.random
 def case_ended_while_it_begins(test):
     """At any moment: nothing is left but what the next one removes."""
     _begin(test)
