@@ -14,8 +14,9 @@ void member_addresses_publish(const struct data_dir *dir, const struct msg_membe
         buffer_append(&text, members[i].client_address.data, members[i].client_address.size);
         buffer_append(&text, i + 1 < count ? "," : "\n", 1);
     }
-    const bool is_current = data_dir_read(dir, MEMBER_ADDRESSES_FILE, &stored, NULL) == PAWL_OK &&
-                            bytes_equal(buffer_bytes(&stored), buffer_bytes(&text));
+    const bool is_current =
+        text.data != NULL && data_dir_read(dir, MEMBER_ADDRESSES_FILE, &stored, NULL) == PAWL_OK &&
+        stored.data != NULL && bytes_equal(buffer_bytes(&stored), buffer_bytes(&text));
     if (!is_current && !text.is_failed &&
         data_dir_write(dir, MEMBER_ADDRESSES_FILE, buffer_bytes(&text), &diag) != PAWL_OK)
         say(SAY_WARNING, "cannot update the list of member addresses", "detail=\"%s\"", diag.text);

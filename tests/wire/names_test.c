@@ -23,10 +23,12 @@ struct bed {
 
 static sem_t lookup_entered, lookup_released;
 
+/* NOLINTBEGIN(bugprone-reserved-identifier): the linker defines these names */
 int __real_getaddrinfo(const char *host, const char *port, const struct addrinfo *hints,
                        struct addrinfo **found_out);
 int __wrap_getaddrinfo(const char *host, const char *port, const struct addrinfo *hints,
                        struct addrinfo **found_out);
+/* NOLINTEND(bugprone-reserved-identifier) */
 
 /* "three.test" is 127.0.0.2, 127.0.0.3 and 127.0.0.1. "hung.test" is the same once released. */
 int __wrap_getaddrinfo(const char *host, const char *port, const struct addrinfo *hints,
