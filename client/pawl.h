@@ -289,7 +289,7 @@ struct pawl_publish {
     uint32_t timeout_ms;           /* 0: the handle's */
 };
 
-/* Publish an event (docs/signals.md). Answer: id, source; known, true: an event with both had come
+/* Publish an event (docs/guides/events.md). Answer: id, source; known, true: an event with both had come
  * before, and nothing has happened now; of a signal run and workflowId. Every workflow sees events
  * in the order in which they were published, and each once. PAWL_E_LIMIT: it is too large, or too
  * many are kept. Of a signal PAWL_E_CONFLICT: the run has ended. One that is acknowledged is taken
@@ -312,7 +312,7 @@ struct pawl_events {
 };
 
 /* What happens in all workflows of the handle's namespace, or of all if it names none, in the order
- * of the log (docs/events.md). The answer is a page; keep `next` once you have dealt with it:
+ * of the log (docs/guides/event-feed.md). The answer is a page; keep `next` once you have dealt with it:
  *   events       each as in a history, with id (no other event ever has it; as pawl_target.after it
  *                stands for what came after it), namespace, workflowId, run and definition;
  *                valueOmitted, true when the answer has no room for its value
@@ -380,7 +380,7 @@ struct pawl_limit {
     size_t size;
     const char *type; /* of the steps */
     enum pawl_limit_act act;
-    const char *limits_json; /* SET: {"running": 20, "rate": "100/s", ..}, as docs/limits.md says */
+    const char *limits_json; /* SET: {"running": 20, "rate": "100/s", ..}, as docs/guides/rate-limits.md says */
     const char *key;         /* PAUSE, RESUME: only steps of this key; NULL: all */
     const char *request_id;  /* a UUID; NULL: drawn */
 };
@@ -404,7 +404,7 @@ enum pawl_error pawl_limits(struct pawl *pawl, const char *type, const char *aft
 
 struct pawl_quota {
     size_t size;
-    const char *quota_json; /* {"open": 1000, ..}, as docs/quotas.md says; NULL: none any more */
+    const char *quota_json; /* {"open": 1000, ..}, as docs/operating/quotas.md says; NULL: none any more */
     const char *request_id; /* a UUID; NULL: drawn */
 };
 
@@ -468,7 +468,7 @@ struct pawl_batch {
     enum pawl_batch_act act;
     const char *batch; /* pause, resume, stop: which one */
     /* begin: */
-    const char *query;                /* of which workflows, as docs/finding.md has it */
+    const char *query;                /* of which workflows, as docs/guides/searching.md has it */
     enum pawl_act asks;               /* cancel, terminate, pause, resume, retry, migrate, delete */
     const struct pawl_publish *event; /* each is sent this instead, with asks 0; it names none */
     const char *version, *input_json, *map_json; /* migrate: as in struct pawl_control */
@@ -478,7 +478,7 @@ struct pawl_batch {
     const char *request_id; /* a UUID, to try an earlier one again; NULL: drawn */
 };
 
-/* Ask many workflows of the handle's namespace for one thing (docs/runs.md). The cluster comes to
+/* Ask many workflows of the handle's namespace for one thing (docs/guides/repairing.md). The cluster comes to
  * one after the other, each once, whatever nodes fail; those that begin later do not belong to it.
  * Answer: the batch, as pawl_batches has it. */
 enum pawl_error pawl_batch(struct pawl *pawl, const struct pawl_batch *batch,
@@ -499,7 +499,7 @@ struct pawl_list {
     const void *after;      /* `next` of the page before */
     size_t after_bytes;
     uint32_t timeout_ms;
-    const char *query; /* of workflows: which ones, as docs/finding.md has it; NULL: all */
+    const char *query; /* of workflows: which ones, as docs/guides/searching.md has it; NULL: all */
 };
 
 /* Workflows, the newest first, of the handle's namespace or of all. Answer: instances, each with

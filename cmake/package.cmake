@@ -39,8 +39,8 @@ set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "The header of libpawl, and its page
 install(FILES packaging/pawld.service packaging/pawl-connect@.service
   DESTINATION lib/systemd/system COMPONENT node)
 install(FILES packaging/pawld.schema.json DESTINATION share/pawl COMPONENT node)
-install(FILES docs/configuration.md docs/connectors.md docs/finding.md docs/limits.md
-  docs/metrics.md docs/operating.md docs/runs.md
+install(FILES docs/reference/configuration.md docs/guides/connectors.md docs/guides/searching.md docs/guides/rate-limits.md
+  docs/reference/metrics.md docs/operating/cluster.md docs/guides/repairing.md
   DESTINATION share/doc/pawl COMPONENT node)
 install(FILES packaging/pawld.yaml DESTINATION /etc/pawl COMPONENT node
   EXCLUDE_FROM_ALL) # whoever installs by hand, elsewhere, has his own

@@ -11,7 +11,7 @@
  * 5. Connection numbers are never used again in one process.
  *
  * A frame is 8 bytes of head (u32 little-endian length of the body, u8 type, three zero bytes),
- * then the body. Source: docs/architecture.md, "Wire".
+ * then the body. Source: docs/internals/architecture.md, "Wire".
  */
 #ifndef PAWL_WIRE_WIRE_H
 #define PAWL_WIRE_WIRE_H

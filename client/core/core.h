@@ -18,7 +18,7 @@
  * 6. One session at a time: its id is drawn by the caller, random, never stored. A goodbye ends it;
  *    the next one's id follows from the seed.
  *
- * Source: docs/architecture.md, "Life of a step".
+ * Source: docs/internals/architecture.md, "Life of a step".
  */
 #ifndef PAWL_CLIENT_CORE_H
 #define PAWL_CLIENT_CORE_H

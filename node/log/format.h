@@ -1,4 +1,4 @@
-/* The bytes of the log: segment headers and records. Source: docs/log-format.md.
+/* The bytes of the log: segment headers and records. Source: docs/internals/log-format.md.
  *
  * 1. Pure: bytes to structs and back; nothing here touches a disk.
  * 2. A header that decodes was written for exactly this segment and this offset.

@@ -1,5 +1,5 @@
 /* Recovery: replay the segments in order, classify what is behind the last readable record, and
- * leave a log that can be appended to. Source: docs/log-format.md, "Recovery".
+ * leave a log that can be appended to. Source: docs/internals/log-format.md, "Recovery".
  *
  * 1. Segments but the last one were durable as a whole before the next one began: their damage is
  * damage.

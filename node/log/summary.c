@@ -10,7 +10,7 @@
 #include "node/log/wal.h"
 #include "proto/base/limits.h"
 
-/* Source: docs/log-format.md, "Summary". */
+/* Source: docs/internals/log-format.md, "Summary". */
 enum { CHECKED_OFFSET = 16, HEADER_BYTES = 48, ITEM_BYTES = 32, ENTRY_BYTES = 4 };
 
 static const char magic[] = "pawl-sum";

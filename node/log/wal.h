@@ -8,7 +8,7 @@
  * synced; an undecidable tail counts as damage. Nothing is ever silently dropped.
  * 4. Any error from writing or syncing is final for this process: the caller ends it.
  *
- * Blocks on the disk; one thread at a time (the log thread). Source: docs/log-format.md.
+ * Blocks on the disk; one thread at a time (the log thread). Source: docs/internals/log-format.md.
  */
 #ifndef PAWL_NODE_LOG_WAL_H
 #define PAWL_NODE_LOG_WAL_H

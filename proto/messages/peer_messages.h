@@ -11,7 +11,7 @@
 
 /* What nodes of this release understand of each other, of a log and of a data directory. A release
  * that writes what those before it do not understand has the next number, and writes it only once
- * its cluster has come to that level (docs/contributing.md).
+ * its cluster has come to that level (docs/internals/contributing.md).
  *
  * 0: releases that tell no level. 1: an identity that tells the cluster's; runs that a person has
  * cancelled, paused or helped on. 2: runs that are deleted, and rules for that. 3: incidents that

@@ -79,7 +79,7 @@ static void test_pages_configuration_page_is_current(void **state)
         print_cell(&page, setting->help);
         print(&page, " |\n");
     }
-    is_page("docs/configuration.md", &page);
+    is_page("docs/reference/configuration.md", &page);
 }
 
 static void pack_setting(struct buffer *out, const struct setting *setting)
@@ -150,7 +150,7 @@ static void test_pages_metrics_page_is_current(void **state)
             print(&page, "| `%s` | %s | %s | %s |\n", about->name, about->type, about->labels,
                   about->help);
     }
-    is_page("docs/metrics.md", &page);
+    is_page("docs/reference/metrics.md", &page);
 }
 
 /* What Prometheus' own rules ask of a name. */

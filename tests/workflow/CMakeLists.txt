@@ -52,7 +52,7 @@ pawl_test(workflow_transcript_test SOURCES run/transcript_test.c ../transcripts/
   support/film.c support/film_show.c ROOMS workflow LIBRARIES support_workflow ARGS
   tests/transcripts/workflow)
 pawl_test(workflow_language_test SOURCES definition/language_test.c ROOMS workflow LIBRARIES
-  support_workflow ARGS docs/language.md)
+  support_workflow ARGS docs/reference/language/tasks.md)
 
 pawl_test(workflow_schema_test SOURCES definition/schema_test.c ROOMS workflow ARGS
   tests/vectors/json-schema)

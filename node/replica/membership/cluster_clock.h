@@ -13,7 +13,7 @@
  * leader that lags by more than CLOCK_JUMP_US later on jumps: its machine slept, or the clocks were
  * set.
  *
- * Times are microseconds; cluster and wall times since 1970 UTC. Source: docs/architecture.md,
+ * Times are microseconds; cluster and wall times since 1970 UTC. Source: docs/internals/architecture.md,
  * "Time".
  */
 #ifndef PAWL_NODE_REPLICA_CLUSTER_CLOCK_H

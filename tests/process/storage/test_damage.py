@@ -39,7 +39,7 @@ def _written_bytes(path):
 
 def _recorded_offsets(path):
     """Of a segment: every offset at which a byte means something. Padding behind a record's body
-    does not (docs/log-format.md)."""
+    does not (docs/internals/log-format.md)."""
     with open(path, 'rb') as file:
         content = file.read()
     salt, offsets, at = content[32:40], [], 1024

@@ -1,6 +1,6 @@
-/* docs/language.md is true: what it shows is deployed and run, and what it says is refused is.
+/* docs/reference/language/tasks.md is true: what it shows is deployed and run, and what it says is refused is.
  *
- *   workflow_language_test docs/language.md
+ *   workflow_language_test docs/reference/language/tasks.md
  *
  * An example is a ```yaml block. Lines below it say what comes of it:
  *
@@ -260,7 +260,7 @@ int main(int argc, char **argv)
     struct bytes served[TYPE_COUNT];
     FILE *file = argc == 2 ? fopen(argv[1], "r") : NULL;
     if (file == NULL) {
-        fprintf(stderr, "usage: %s docs/language.md\n", argv[0]);
+        fprintf(stderr, "usage: %s docs/reference/language/tasks.md\n", argv[0]);
         return 2;
     }
     for (size_t i = 0; i < TYPE_COUNT; i++)

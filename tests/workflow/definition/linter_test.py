@@ -197,7 +197,7 @@ def documents_of(source):
             if not path.name.endswith(".test.yaml"):  # scenarios
                 yield path.name, load(path.read_text())
     head = {"dsl": "1.0.3", "namespace": "test", "name": "example", "version": "1.0.0"}
-    page = (source / "docs/language.md").read_text()
+    page = (source / "docs/reference/language/tasks.md").read_text()
     for text in re.findall(r"^```yaml\n(.*?)^```", page, re.M | re.S):
         example = load(text)
         yield text, example if isinstance(example, dict) else {"document": head, "do": example}

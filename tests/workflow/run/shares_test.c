@@ -109,7 +109,7 @@ static void go_on(struct play *play)
                                              .output = step.input}});
 }
 
-/* The bound of docs/limits.md, at every moment. */
+/* The bound of docs/guides/rate-limits.md, at every moment. */
 static void test_keys_have_the_workers_by_their_weights(void **state)
 {
     (void)state;

@@ -8,7 +8,7 @@
 
 typedef unsigned long long ull;
 
-enum { OUT_MAX = 1024, AGED_US = 10 * 1000 * 1000 /* docs/limits.md */ };
+enum { OUT_MAX = 1024, AGED_US = 10 * 1000 * 1000 /* docs/guides/rate-limits.md */ };
 
 /* A step that is out. */
 struct out {
