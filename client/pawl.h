@@ -289,11 +289,11 @@ struct pawl_publish {
     uint32_t timeout_ms;           /* 0: the handle's */
 };
 
-/* Publish an event (docs/guides/events.md). Answer: id, source; known, true: an event with both had come
- * before, and nothing has happened now; of a signal run and workflowId. Every workflow sees events
- * in the order in which they were published, and each once. PAWL_E_LIMIT: it is too large, or too
- * many are kept. Of a signal PAWL_E_CONFLICT: the run has ended. One that is acknowledged is taken
- * by the run when it listens for it; or the run ends first, and its history says so. */
+/* Publish an event (docs/guides/events.md). Answer: id, source; known, true: an event with both had
+ * come before, and nothing has happened now; of a signal run and workflowId. Every workflow sees
+ * events in the order in which they were published, and each once. PAWL_E_LIMIT: it is too large,
+ * or too many are kept. Of a signal PAWL_E_CONFLICT: the run has ended. One that is acknowledged is
+ * taken by the run when it listens for it; or the run ends first, and its history says so. */
 enum pawl_error pawl_publish(struct pawl *pawl, const struct pawl_publish *publish,
                              struct pawl_answer **answer_out, struct pawl_diag *diag);
 PAWL_MUST_USE enum pawl_error pawl_publish_async(struct pawl *pawl,
@@ -312,7 +312,8 @@ struct pawl_events {
 };
 
 /* What happens in all workflows of the handle's namespace, or of all if it names none, in the order
- * of the log (docs/guides/event-feed.md). The answer is a page; keep `next` once you have dealt with it:
+ * of the log (docs/guides/event-feed.md). The answer is a page; keep `next` once you have dealt
+ * with it:
  *   events       each as in a history, with id (no other event ever has it; as pawl_target.after it
  *                stands for what came after it), namespace, workflowId, run and definition;
  *                valueOmitted, true when the answer has no room for its value
@@ -380,7 +381,7 @@ struct pawl_limit {
     size_t size;
     const char *type; /* of the steps */
     enum pawl_limit_act act;
-    const char *limits_json; /* SET: {"running": 20, "rate": "100/s", ..}, as docs/guides/rate-limits.md says */
+    const char *limits_json; /* SET: {"running": 20, ..}; docs/guides/rate-limits.md */
     const char *key;         /* PAUSE, RESUME: only steps of this key; NULL: all */
     const char *request_id;  /* a UUID; NULL: drawn */
 };
@@ -404,7 +405,7 @@ enum pawl_error pawl_limits(struct pawl *pawl, const char *type, const char *aft
 
 struct pawl_quota {
     size_t size;
-    const char *quota_json; /* {"open": 1000, ..}, as docs/operating/quotas.md says; NULL: none any more */
+    const char *quota_json; /* {"open": 1000, ..} (docs/operating/quotas.md); NULL: none any more */
     const char *request_id; /* a UUID; NULL: drawn */
 };
 
@@ -478,9 +479,9 @@ struct pawl_batch {
     const char *request_id; /* a UUID, to try an earlier one again; NULL: drawn */
 };
 
-/* Ask many workflows of the handle's namespace for one thing (docs/guides/repairing.md). The cluster comes to
- * one after the other, each once, whatever nodes fail; those that begin later do not belong to it.
- * Answer: the batch, as pawl_batches has it. */
+/* Ask many workflows of the handle's namespace for one thing (docs/guides/repairing.md). The
+ * cluster comes to one after the other, each once, whatever nodes fail; those that begin later do
+ * not belong to it. Answer: the batch, as pawl_batches has it. */
 enum pawl_error pawl_batch(struct pawl *pawl, const struct pawl_batch *batch,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* The newest batches, or the one that is named. Answer: batches, each with batch, namespace, verb,

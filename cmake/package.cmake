@@ -39,9 +39,11 @@ set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "The header of libpawl, and its page
 install(FILES packaging/pawld.service packaging/pawl-connect@.service
   DESTINATION lib/systemd/system COMPONENT node)
 install(FILES packaging/pawld.schema.json DESTINATION share/pawl COMPONENT node)
-install(FILES docs/reference/configuration.md docs/guides/connectors.md docs/guides/searching.md docs/guides/rate-limits.md
-  docs/reference/metrics.md docs/operating/cluster.md docs/guides/repairing.md
-  DESTINATION share/doc/pawl COMPONENT node)
+# The manual keeps its place relative to the examples and the header, to which it links.
+install(DIRECTORY docs examples DESTINATION share/doc/pawl USE_SOURCE_PERMISSIONS COMPONENT node
+  PATTERN CMakeLists.txt EXCLUDE)
+install(FILES README.md DESTINATION share/doc/pawl COMPONENT node)
+install(FILES client/pawl.h DESTINATION share/doc/pawl/client COMPONENT node)
 install(FILES packaging/pawld.yaml DESTINATION /etc/pawl COMPONENT node
   EXCLUDE_FROM_ALL) # whoever installs by hand, elsewhere, has his own
 string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=/usr/share/pawl/pawld.schema.json
 #
-# What this node is told. /usr/share/doc/pawl/configuration.md has every key.
+# The settings of this node. /usr/share/doc/pawl/docs/reference/configuration.md lists them all.
 #   pawld --config /etc/pawl/pawld.yaml --check-config      says what is wrong here
 #   systemctl restart pawld                                 takes it on
 

@@ -70,9 +70,12 @@ def tree_read(root):
     tree = {}
     for folder, folders, files in os.walk(root):
         folders[:] = [name for name in folders if name[0] != "."
-                      and name not in ("build", "__pycache__", "corpus")]
+                      and name not in ("build", "__pycache__")]
         for name in files:
             path = pathlib.Path(folder, name)
+            if path.parent.parent.name == "corpus":
+                tree[path.relative_to(root).as_posix()] = ""
+                continue
             try:
                 tree[path.relative_to(root).as_posix()] = path.read_text(encoding="utf-8")
             except UnicodeDecodeError:

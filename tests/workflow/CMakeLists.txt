@@ -51,8 +51,9 @@ pawl_test(workflow_compensated_history_test SOURCES query/compensated_history_te
 pawl_test(workflow_transcript_test SOURCES run/transcript_test.c ../transcripts/transcript.c
   support/film.c support/film_show.c ROOMS workflow LIBRARIES support_workflow ARGS
   tests/transcripts/workflow)
+file(GLOB language_pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/reference/language/*.md)
 pawl_test(workflow_language_test SOURCES definition/language_test.c ROOMS workflow LIBRARIES
-  support_workflow ARGS docs/reference/language/tasks.md)
+  support_workflow ARGS ${language_pages})
 
 pawl_test(workflow_schema_test SOURCES definition/schema_test.c ROOMS workflow ARGS
   tests/vectors/json-schema)

@@ -24,7 +24,8 @@ int32_t zone_ahead_s(const struct zone *zone, int64_t utc_s);
 
 /* The rule of a zone by its name; else the name, which may be a rule itself. */
 struct bytes zone_rule(const struct zones *zones, struct bytes name);
-/* By its name, by the rule itself or by an offset such as +02:00; zones NULL: none is known but UTC. False: there is none. */
+/* By its name, by the rule itself or by an offset such as +02:00; zones NULL: none is known but
+ * UTC. False: there is none. */
 bool zone_find(const struct zones *zones, struct bytes name, struct zone *zone_out);
 
 #endif

@@ -56,7 +56,7 @@ static void stop(struct partition *partition, const struct msg_raft *message)
         why, sizeof why,
         "node %llu leads in term %llu without entries that are committed here (up to %llu): a "
         "majority has lost its data. This node keeps its own and takes no part; what to do is in "
-        "docs/operating/cluster.md",
+        "docs/operating/recovery.md",
         (unsigned long long)message->from, (unsigned long long)message->term,
         (unsigned long long)raft_commit_index(partition->raft));
     stopped_begin(partition, bytes_of(why, (size_t)size));

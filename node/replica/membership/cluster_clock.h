@@ -13,8 +13,8 @@
  * leader that lags by more than CLOCK_JUMP_US later on jumps: its machine slept, or the clocks were
  * set.
  *
- * Times are microseconds; cluster and wall times since 1970 UTC. Source: docs/internals/architecture.md,
- * "Time".
+ * Times are microseconds; cluster and wall times since 1970 UTC. Source:
+ * docs/internals/architecture.md, "Time".
  */
 #ifndef PAWL_NODE_REPLICA_CLUSTER_CLOCK_H
 #define PAWL_NODE_REPLICA_CLUSTER_CLOCK_H

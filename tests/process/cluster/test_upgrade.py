@@ -56,7 +56,7 @@ def _restart_with(node, release, kill=False):
 
 
 def case_node_by_node(test):
-    """As operating.md has it: whoever `cluster status` names is next. Orders never stop."""
+    """As upgrading.md has it: whoever `cluster status` names is next. Orders never stop."""
     old, new = _releases(test)
     cluster, shop = _open_shop(test, old, new)
 

@@ -1,6 +1,7 @@
-/* docs/reference/language/tasks.md is true: what it shows is deployed and run, and what it says is refused is.
+/* docs/reference/language/ is true: what it shows is deployed and run, and what it says is refused
+ * is.
  *
- *   workflow_language_test docs/reference/language/tasks.md
+ *   workflow_language_test PAGE...
  *
  * An example is a ```yaml block. Lines below it say what comes of it:
  *
@@ -8,7 +9,7 @@
  *   - `INPUT` fails with `ERROR TYPE`     after `STEP TYPE`, `STEP TYPE`
  *
  * Workers return what they are given; bank.charge can be reached from its third attempt on. A row
- * of a table whose first cell is a part of a task or a document, under "What is refused", is
+ * of a table whose first cell is a part of a task or a document, under "Unsupported features", is
  * refused.
  */
 #include <assert.h>
@@ -33,6 +34,7 @@ static const char *const types[] = {
 enum { TYPE_COUNT = sizeof types / sizeof types[0] };
 
 struct page {
+    const char *path;
     struct world world;
     struct bytes definition; /* the name of the last example; in lasting */
     struct arena lasting;
@@ -44,7 +46,7 @@ struct page {
 
 static void fail(struct page *page, const char *what, struct bytes detail)
 {
-    printf("line %u: %s%.*s\n", page->line, what, (int)detail.size,
+    printf("%s:%u: %s%.*s\n", page->path, page->line, what, (int)detail.size,
            detail.size > 0 ? (const char *)detail.data : "");
     page->failure_count++;
 }
@@ -244,7 +246,7 @@ static void page_read(struct page *page, FILE *file)
             buffer_append(&example, line, strlen(line));
             buffer_append(&example, "\n", 1);
         } else if (strncmp(line, "## ", 3) == 0) {
-            is_refused = strcmp(line, "## What is refused") == 0;
+            is_refused = strcmp(line, "## Unsupported features") == 0;
         } else if (is_refused && strncmp(line, "| `", 3) == 0) {
             refusal_check(page, line);
         } else if (strstr(line, "` gives `") != NULL || strstr(line, "` fails with `") != NULL) {
@@ -258,9 +260,8 @@ int main(int argc, char **argv)
 {
     static struct page page;
     struct bytes served[TYPE_COUNT];
-    FILE *file = argc == 2 ? fopen(argv[1], "r") : NULL;
-    if (file == NULL) {
-        fprintf(stderr, "usage: %s docs/reference/language/tasks.md\n", argv[0]);
+    if (argc < 2) {
+        fprintf(stderr, "usage: %s PAGE...\n", argv[0]);
         return 2;
     }
     for (size_t i = 0; i < TYPE_COUNT; i++)
@@ -269,8 +270,14 @@ int main(int argc, char **argv)
     enum pawl_error error =
         dispatch_session_put(page.world.dispatch, world_id(1000000), served, TYPE_COUNT, 2);
     assert(error == PAWL_OK);
-    page_read(&page, file);
-    (void)fclose(file);
+    for (int i = 1; i < argc; i++) {
+        FILE *file = fopen(argv[i], "r");
+        assert(file != NULL);
+        page.path = argv[i];
+        page.line = 0;
+        page_read(&page, file);
+        (void)fclose(file);
+    }
     printf("%u examples, %u runs, %u refusals: %u wrong\n", page.example_count, page.run_count,
            page.refused_count, page.failure_count);
     world_done(&page.world);

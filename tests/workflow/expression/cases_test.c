@@ -2,7 +2,8 @@
  * after each. "!message" is an error with that message as its value, after the outputs before it;
  * "!!" a limit. Lines that begin with "## " are headings.
  *
- * Who compares with jq will also meet these differences, which docs/reference/language/tasks.md leaves out:
+ * Who compares with jq will also meet these differences, which docs/reference/language/tasks.md
+ * leaves out:
  *   - values nested deeper than 64 and strings over 1 MiB are past a limit;
  *   - `reduce` and `foreach` inside `path(f)` follow the state, where jq fails;
  *   - `{a: 1 + 2}` is an error of the text that says to add parentheses;

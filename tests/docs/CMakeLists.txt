@@ -1,0 +1,9 @@
+pawl_test(docs_reference_test SOURCES reference_test.c ROOMS shell)
+
+find_package(Python3 COMPONENTS Interpreter)
+if(Python3_FOUND AND NOT PAWL_SANITIZE)
+  add_test(NAME docs_pages_test
+           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/pages.py ${PROJECT_BINARY_DIR}
+                   ${PROJECT_SOURCE_DIR})
+  set_tests_properties(docs_pages_test PROPERTIES LABELS plain)
+endif()

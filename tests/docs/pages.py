@@ -1,0 +1,85 @@
+"""Check the manual: its links, in the source and as installed, and the messages that it quotes.
+
+Usage: pages.py BUILD_DIR SOURCE_DIR
+"""
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+
+PRODUCT = ("client", "node", "proto", "wire", "workflow")
+
+
+def prose(path):
+    return re.sub(r"^ *```.*?^ *```", "", path.read_text(), flags=re.M | re.S)
+
+
+def anchors(path):
+    headings = re.findall(r"^#+ (.*)", prose(path), re.M)
+    return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+def broken_links(pages):
+    errors = []
+    for page in pages:
+        for link in re.findall(r"\]\(([^)\s]+)\)", re.sub(r"`[^`\n]*`", "", prose(page))):
+            name, _, anchor = link.partition("#")
+            target = page.parent / name if name else page
+            if "://" not in link and not (target.exists() and
+                                          (not anchor or anchor in anchors(target))):
+                errors.append(f"{page}: broken link {link}")
+    return errors
+
+
+def unlisted_pages(source):
+    readme = (source / "README.md").read_text()
+    return [f"{page} is not listed in the README" for page in (source / "docs").rglob("*.md")
+            if f"]({page.relative_to(source)})" not in readme]
+
+
+def unknown_messages(page, code):
+    """The first cell of each row quotes an error code or a fragment of a message in the code."""
+    code = re.sub(r'"\s*\n\s*"', "", code)
+    cells = re.findall(r"^\| (`.*?`) \|", page, re.M)
+    quoted = [text for cell in cells for text in re.findall(r"`(.+?)`", cell)]
+    return [f"no program prints '{text}'" for text in quoted
+            if re.sub(r"^PAWL_(\w+)$", r"PAWL_ERROR(\1,", text) not in code]
+
+
+def check_installed(build):
+    with tempfile.TemporaryDirectory() as root:
+        subprocess.run(["cmake", "--install", build, "--prefix", "/usr", "--component", "node"],
+                       env=dict(os.environ, DESTDIR=root), check=True, stdout=subprocess.DEVNULL)
+        pages = list(pathlib.Path(root).rglob("*.md"))
+        errors = broken_links(pages) + ([] if len(pages) > 20 else ["the manual is not installed"])
+        for unit in [*pathlib.Path(root).rglob("*.service"), *pathlib.Path(root).glob("etc/*/*")]:
+            errors += [f"{unit.name} names {path}, which is not installed"
+                       for path in re.findall(r"/usr/share/doc/\S+\.md", unit.read_text())
+                       if not os.path.exists(root + path)]
+        return errors
+
+
+def check_can_fail():
+    with tempfile.TemporaryDirectory() as directory:
+        page = pathlib.Path(directory, "a.md")
+        page.write_text("# A b\n[1](a.md#a-b) [2](#missing) [3](missing.md)\n")
+        found = broken_links([page]) + unknown_messages("| `a b`, `c` | |\n", '"a "\n  "b"')
+    return [] if len(found) == 3 else [f"the wrong fixtures gave {found}"]
+
+
+def main():
+    build, source = (pathlib.Path(word).resolve() for word in sys.argv[1:3])
+    pages = [source / "README.md", *source.glob("[!.b]*/**/*.md")]
+    code = "".join(path.read_text() for top in PRODUCT for pattern in ("*.[ch]", "*.def")
+                   for path in (source / top).rglob(pattern))
+    errors = broken_links(pages) + unlisted_pages(source) + check_installed(build)
+    errors += unknown_messages((source / "docs/operating/troubleshooting.md").read_text(), code)
+    errors += check_can_fail()
+    print(*errors, f"{len(pages)} pages, {len(errors)} errors", sep="\n")
+    return 1 if errors else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,166 @@
+/* The reference pages for error codes and size limits match the tables in the source.
+ * PAWL_REWRITE=1 regenerates them.
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "client/shell/print.h"
+#include "proto/base/limits.h"
+
+enum unit { HEADING, COUNT, BYTES, MILLISECONDS };
+
+static const struct limit {
+    enum unit unit;
+    uint64_t value;
+    const char *text;
+} limits[] = {
+    {HEADING, 0, "Data"},
+    {BYTES, VALUE_BYTES_MAX, "One value (an input, an output or `$context`), as MessagePack"},
+    {COUNT, VALUE_NODES_MAX, "Scalars, arrays and objects in one value"},
+    {COUNT, VALUE_DEPTH_MAX, "Nesting depth of a value"},
+    {BYTES, TEXT_BYTES_MAX, "One JSON or YAML document"},
+    {COUNT, TEXT_ANCHORS_MAX, "YAML anchors in one document"},
+    {BYTES, INSTANCE_BYTES_MAX, "The current data of one run"},
+    {BYTES, NAME_BYTES_MAX, "A workflow ID, step type or node name"},
+    {BYTES, FAULT_TEXT_BYTES_MAX, "One string of an error"},
+    {BYTES, CONTROL_TEXT_BYTES_MAX, "A `--reason` or a task path"},
+    {BYTES, QUERY_BYTES_MAX, "A search query"},
+    {HEADING, 0, "Definitions"},
+    {BYTES, DEFINITION_BYTES_MAX, "A definition"},
+    {COUNT, DEFINITION_TASKS_MAX, "Tasks in a definition"},
+    {COUNT, TASK_DEPTH_MAX, "Nesting depth of tasks"},
+    {COUNT, BRANCHES_MAX, "Concurrent branches of a run"},
+    {COUNT, CHILD_DEPTH_MAX, "Nesting depth of awaited child workflows"},
+    {COUNT, UNDOS_PENDING_MAX, "Pending compensations of a run"},
+    {BYTES, EXPRESSION_BYTES_MAX, "The text of an expression"},
+    {BYTES, REGEX_BYTES_MAX, "A regular expression"},
+    {HEADING, 0, "Events"},
+    {BYTES, PUBLISH_BYTES_MAX, "An event, including its attributes"},
+    {BYTES, EVENT_TYPE_BYTES_MAX, "An event type"},
+    {MILLISECONDS, EVENT_KEPT_MS_MAX, "An event's time to live"},
+    {COUNT, EVENTS_KEPT_MAX, "Kept events in a namespace"},
+    {BYTES, EVENTS_KEPT_BYTES_MAX, "Total size of the kept events in a namespace"},
+    {COUNT, EVENT_FILTERS_MAX, "Filters in a `listen` task"},
+    {COUNT, LISTENERS_MAX, "Active filters of a run"},
+    {COUNT, ARRIVALS_MAX, "Unconsumed signals of a run"},
+    {HEADING, 0, "Clients and clusters"},
+    {MILLISECONDS, REQUEST_HORIZON_MS, "Time for which a request ID is remembered"},
+    {COUNT, SESSION_TYPES_MAX, "Step types of one worker"},
+    {COUNT, SESSION_CREDIT_MAX, "Concurrency of one worker"},
+    {COUNT, TYPES_SERVED_MAX, "Step types of all connected workers"},
+    {COUNT, STEP_LEASE_LOSSES_MAX, "Lost workers before a step fails"},
+    {COUNT, CLIENT_CONNECTIONS_MAX, "Client connections to a node"},
+    {COUNT, CONNECTION_REQUESTS_MAX, "Unanswered requests on one connection"},
+    {COUNT, MEMBERS_MAX, "Nodes in a cluster"},
+    {COUNT, CREDENTIALS_MAX, "Credentials"},
+    {COUNT, AUDIT_ROWS_MAX, "Audit records that are kept"},
+};
+
+struct page {
+    FILE *stream;
+    char *text;
+    size_t size;
+};
+
+static void page_open(struct page *page, const char *introduction)
+{
+    page->stream = open_memstream(&page->text, &page->size);
+    assert_non_null(page->stream);
+    fputs(introduction, page->stream);
+}
+
+static void page_compare(struct page *page, const char *path)
+{
+    static char committed[1 << 16];
+    assert_int_equal(fclose(page->stream), 0);
+    FILE *file = fopen(path, getenv("PAWL_REWRITE") != NULL ? "w+" : "r");
+    assert_non_null(file);
+    if (getenv("PAWL_REWRITE") != NULL) {
+        fputs(page->text, file);
+        rewind(file);
+    }
+    committed[fread(committed, 1, sizeof committed - 1, file)] = '\0';
+    assert_int_equal(fclose(file), 0);
+    assert_string_equal(committed, page->text);
+    free(page->text);
+}
+
+static void test_reference_errors_page_is_current(void **state)
+{
+    struct page page;
+    (void)state;
+    page_open(&page,
+              "# Error codes\n\n"
+              "libpawl returns these codes as `PAWL_E_NAME`, and `pawl` prints them as "
+              "`PAWL_NAME`. If the outcome\nis unknown, the request may have taken effect; repeat "
+              "it with the same request ID. A retryable\nrequest may succeed later without "
+              "changes.\n\n"
+              "See [troubleshooting](../operating/troubleshooting.md) for remedies, and\n"
+              "[error handling](language/error-handling.md) for errors inside a workflow. This "
+              "page is generated\nfrom `proto/base/errors.def`.\n\n"
+              "| Name | Number | Exit code | Outcome | Retryable | Message |\n"
+              "|---|---|---|---|---|---|\n");
+#define OUTCOME_TEXT_NONE    "no effect"
+#define OUTCOME_TEXT_UNKNOWN "unknown"
+#define PAWL_ERROR(name, number, http, outcome, retryable, text)                                   \
+    fprintf(page.stream, "| `%s` | %d | %d | %s | %s | %s |\n", #name, number,                     \
+            (int)exit_code_of(PAWL_E_##name), OUTCOME_TEXT_##outcome, (retryable) ? "yes" : "no",  \
+            text);
+#include "proto/base/errors.def"
+#undef PAWL_ERROR
+    page_compare(&page, "docs/reference/errors.md");
+}
+
+static void limit_print(FILE *stream, const struct limit *limit)
+{
+    static const char *const byte_units[] = {" bytes", " KiB", " MiB", " GiB"};
+    uint64_t value = limit->value;
+    const char *unit = "";
+    if (limit->unit == MILLISECONDS) {
+        assert_int_equal(value % 3600000, 0);
+        value /= 3600000;
+        unit = " hours";
+    } else if (limit->unit == BYTES) {
+        size_t power = 0;
+        for (; value % 1024 == 0 && power < 3; power++)
+            value /= 1024;
+        unit = byte_units[power];
+    }
+    fprintf(stream, "| %s | %llu%s |\n", limit->text, (unsigned long long)value, unit);
+}
+
+static void test_reference_limits_page_is_current(void **state)
+{
+    struct page page;
+    (void)state;
+    page_open(&page,
+              "# Size limits\n\n"
+              "Exceeding a limit rejects the request with `LIMIT`, fails the task or raises an "
+              "incident. Other work\ncontinues. Store larger data elsewhere and pass a reference."
+              "\n\n"
+              "These limits are fixed. For configurable ones, see [rate limits]"
+              "(../guides/rate-limits.md) and\n[quotas](../operating/quotas.md). This page is "
+              "generated from `proto/base/limits.h`.\n");
+    for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
+        if (limits[i].unit == HEADING)
+            fprintf(page.stream, "\n## %s\n\n| Subject | Maximum |\n|---|---|\n", limits[i].text);
+        else
+            limit_print(page.stream, &limits[i]);
+    }
+    page_compare(&page, "docs/reference/limits.md");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_reference_errors_page_is_current),
+        cmocka_unit_test(test_reference_limits_page_is_current),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
