@@ -17,8 +17,10 @@
 #include "proto/base/utf8.h"
 #include "proto/text/json_build.h"
 #include "proto/text/yaml_anchor.h"
+#include "proto/text/yaml_hint.h"
 #include "proto/text/yaml_merge.h"
 #include "proto/text/yaml_scalar.h"
+#include "proto/text/yaml_tag.h"
 
 struct spot {
     size_t character;
@@ -31,7 +33,20 @@ struct open {
     uint32_t merge_node; /* its key `<<`; 0: none */
 };
 
+/* libyaml rejects a tab at the start of the first line of a literal block, which YAML allows. Such
+ * a tab is masked in a copy of the text, which is then parsed again, and restored in the scalar. */
+struct tabs {
+    uint8_t *copy;   /* NULL until a tab is masked */
+    size_t masked;   /* offset of the last masked tab */
+    size_t restored; /* offset of the last restored tab */
+    size_t rejected; /* offset of a tab that may need masking; 0: none */
+};
+#define TAB_CANNOT_INDENT  "a tab cannot indent; YAML wants spaces"
+#define TAB_MASK           'x'
+#define REPARSED_BYTES_MAX ((size_t)4 << 20)
+
 struct reader {
+    struct tabs *tabs;
     yaml_parser_t parser;
     struct bytes text;
     struct spot spot;
@@ -84,26 +99,44 @@ static enum pawl_error parser_fail(struct reader *reader)
     if (parser->error == YAML_READER_ERROR)
         return fail(reader, parser->problem_offset, PAWL_E_INVALID, problem);
     const size_t offset = offset_of(reader, parser->problem_mark);
-    if (offset < reader->text.size && reader->text.data[offset] == '\t')
-        return fail(reader, offset, PAWL_E_INVALID, "a tab cannot indent; YAML wants spaces");
+    if (offset < reader->text.size && reader->text.data[offset] == '\t') {
+        const size_t context = offset_of(reader, parser->context_mark);
+        if (parser->context != NULL && context < offset && reader->text.data[context] == '|')
+            reader->tabs->rejected = offset;
+        return fail(reader, offset, PAWL_E_INVALID, TAB_CANNOT_INDENT);
+    }
+    const char *hint = yaml_hint(reader->text, offset);
     text_place_tell(reader->text, offset, reader->diag);
     if (parser->context == NULL)
-        return diag_fail(reader->diag, PAWL_E_INVALID, "%s", problem);
-    return diag_fail(reader->diag, PAWL_E_INVALID, "%s, %s", parser->context, problem);
+        return diag_fail(reader->diag, PAWL_E_INVALID, "%s%s", problem, hint);
+    return diag_fail(reader->diag, PAWL_E_INVALID, "%s, %s%s", parser->context, problem, hint);
 }
 
 /* Also the tag `!`, which libyaml does not tell; it stands before or behind an anchor. */
-static enum pawl_error tag_check(const struct reader *reader, size_t offset,
-                                 const yaml_char_t *anchor, const yaml_char_t *tag)
+static const char *scalar_tag(const struct reader *reader, const yaml_event_t *event, size_t at)
 {
-    size_t at = offset;
+    const yaml_char_t *anchor = event->data.scalar.anchor;
+    if (event->data.scalar.tag != NULL)
+        return (const char *)event->data.scalar.tag;
     if (anchor != NULL && at < reader->text.size && reader->text.data[at] == '&')
         for (at += 1 + strlen((const char *)anchor); at < reader->text.size; at++)
             if (strchr(" \t\r\n", reader->text.data[at]) == NULL)
                 break;
-    if (tag != NULL || (at < reader->text.size && reader->text.data[at] == '!'))
-        return fail(reader, offset, PAWL_E_INVALID, "tags are not taken");
-    return PAWL_OK;
+    return at < reader->text.size && reader->text.data[at] == '!' ? "!" : NULL;
+}
+
+/* libyaml ends the name of an anchor at a colon, and reads the rest of it as the value. */
+static enum pawl_error anchor_check(const struct reader *reader, size_t offset,
+                                    const yaml_char_t *anchor)
+{
+    const struct bytes text = reader->text;
+    const uint8_t *sign =
+        anchor != NULL ? memchr(text.data + offset, '&', text.size - offset) : NULL;
+    const uint8_t *end = sign != NULL ? sign + 1 + strlen((const char *)anchor) : NULL;
+    if (end == NULL || end >= text.data + text.size || (*end != ':' && *end != '?'))
+        return PAWL_OK;
+    return fail(reader, offset, PAWL_E_INVALID,
+                "the name of an anchor can have only letters, digits, '-' and '_'");
 }
 
 static enum pawl_error document_start(struct reader *reader, const yaml_event_t *event,
@@ -113,7 +146,7 @@ static enum pawl_error document_start(struct reader *reader, const yaml_event_t 
         return fail(reader, offset, PAWL_E_INVALID, "expected one document only");
     if (event->data.document_start.tag_directives.start !=
         event->data.document_start.tag_directives.end)
-        return fail(reader, offset, PAWL_E_INVALID, "tags are not taken");
+        return fail(reader, offset, PAWL_E_INVALID, "%TAG is not supported");
     reader->has_document = true;
     return PAWL_OK;
 }
@@ -126,9 +159,14 @@ static enum pawl_error anchors_fail(const struct reader *reader, size_t offset)
 }
 
 static enum pawl_error container_start(struct reader *reader, bool is_map,
-                                       const yaml_char_t *anchor, size_t offset)
+                                       const yaml_char_t *anchor, const yaml_char_t *tag,
+                                       size_t offset)
 {
     struct value_builder *builder = reader->builder;
+    const char *problem = yaml_tag_check_collection((const char *)tag, is_map);
+    if (problem != NULL)
+        return fail(reader, offset, PAWL_E_INVALID, problem);
+    TRY(anchor_check(reader, offset, anchor));
     if (value_builder_is_at_key(builder))
         return fail(reader, offset, PAWL_E_INVALID, "a key must be a scalar");
     const enum pawl_error error = value_builder_open(builder, is_map, (uint32_t)offset);
@@ -145,16 +183,14 @@ static enum pawl_error sequence_start(struct reader *reader, const yaml_event_t 
                                       size_t offset)
 {
     const yaml_char_t *anchor = event->data.sequence_start.anchor;
-    TRY(tag_check(reader, offset, anchor, event->data.sequence_start.tag));
-    return container_start(reader, false, anchor, offset);
+    return container_start(reader, false, anchor, event->data.sequence_start.tag, offset);
 }
 
 static enum pawl_error mapping_start(struct reader *reader, const yaml_event_t *event,
                                      size_t offset)
 {
     const yaml_char_t *anchor = event->data.mapping_start.anchor;
-    TRY(tag_check(reader, offset, anchor, event->data.mapping_start.tag));
-    return container_start(reader, true, anchor, offset);
+    return container_start(reader, true, anchor, event->data.mapping_start.tag, offset);
 }
 
 static enum pawl_error container_end(struct reader *reader, size_t offset)
@@ -209,13 +245,33 @@ static enum pawl_error scalar_read(struct reader *reader, const struct yaml_scal
     return problem == NULL ? PAWL_OK : fail(reader, offset, PAWL_E_INVALID, problem);
 }
 
+static void tab_restore(struct reader *reader, const yaml_event_t *event, size_t offset)
+{
+    const size_t end = offset_of(reader, event->end_mark);
+    yaml_char_t *first = event->data.scalar.value;
+    while (offset < end && reader->tabs->copy[offset] == reader->text.data[offset])
+        offset++;
+    first += strspn((const char *)first, "\n");
+    if (offset < end && *first == TAB_MASK) {
+        *first = '\t';
+        reader->tabs->restored = offset;
+    }
+}
+
 static enum pawl_error scalar_event(struct reader *reader, const yaml_event_t *event, size_t offset)
 {
     const yaml_char_t *anchor = event->data.scalar.anchor;
-    const struct yaml_scalar scalar = {
-        bytes_of(event->data.scalar.value, event->data.scalar.length),
-        event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE};
-    TRY(tag_check(reader, offset, anchor, event->data.scalar.tag));
+    struct yaml_scalar scalar = {bytes_of(event->data.scalar.value, event->data.scalar.length),
+                                 event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE};
+    const char *problem = yaml_tag_apply(scalar_tag(reader, event, offset), &scalar);
+    if (problem == NULL && scalar.is_plain)
+        problem = yaml_plain_mistake(reader->text, offset, scalar.text,
+                                     value_builder_is_at_key(reader->builder));
+    if (problem != NULL)
+        return fail(reader, offset, PAWL_E_INVALID, problem);
+    TRY(anchor_check(reader, offset, anchor));
+    if (reader->tabs->copy != NULL && event->data.scalar.style == YAML_LITERAL_SCALAR_STYLE)
+        tab_restore(reader, event, offset);
     if (anchor != NULL && !yaml_anchor_scalar(&reader->anchors, (const char *)anchor, &scalar))
         return anchors_fail(reader, offset);
     return scalar_read(reader, &scalar, offset);
@@ -293,16 +349,21 @@ static enum pawl_error events_read(struct reader *reader)
     return PAWL_OK;
 }
 
-static enum pawl_error yaml_build(struct bytes text, struct value_builder *builder,
-                                  struct pawl_diag *diag)
+static enum pawl_error yaml_build(struct bytes text, struct tabs *tabs,
+                                  struct value_builder *builder, struct pawl_diag *diag)
 {
-    struct reader reader = {.text = text, .builder = builder, .diag = diag};
+    struct reader reader = {.tabs = tabs, .text = text, .builder = builder, .diag = diag};
+    const uint8_t *input = tabs->copy != NULL ? tabs->copy : text.data;
     TRY(text_check(text, diag));
     if (yaml_parser_initialize(&reader.parser) == 0)
         return fail(&reader, 0, PAWL_E_NO_MEMORY, "no memory to read the text");
     yaml_parser_set_encoding(&reader.parser, YAML_UTF8_ENCODING);
-    yaml_parser_set_input_string(&reader.parser, text.data, text.size);
-    const enum pawl_error error = events_read(&reader);
+    yaml_parser_set_input_string(&reader.parser, input, text.size);
+    enum pawl_error error = events_read(&reader);
+    if (tabs->restored != tabs->masked) { /* it was indentation after all */
+        tabs->rejected = 0;
+        error = fail(&reader, tabs->masked, PAWL_E_INVALID, TAB_CANNOT_INDENT);
+    }
     yaml_anchors_done(&reader.anchors);
     yaml_parser_delete(&reader.parser);
     return error;
@@ -349,9 +410,6 @@ static enum pawl_error places_keep(struct buffer *nodes, struct bytes text, stru
     return PAWL_OK;
 }
 
-typedef enum pawl_error build_function(struct bytes text, struct value_builder *builder,
-                                       struct pawl_diag *diag);
-
 struct request {
     struct bytes text;
     const struct value_limits *limits;
@@ -359,13 +417,15 @@ struct request {
     struct yaml_places *places_out;
 };
 
-static enum pawl_error read_with(build_function *build, const struct request *request,
+/* tabs NULL: reads the text as JSON. */
+static enum pawl_error read_with(struct tabs *tabs, const struct request *request,
                                  struct buffer *value_out, struct pawl_diag *diag)
 {
     struct value_builder builder;
     struct buffer nodes = {0};
     value_builder_init(&builder, value_out, &nodes, request->limits);
-    enum pawl_error error = build(request->text, &builder, diag);
+    enum pawl_error error = tabs != NULL ? yaml_build(request->text, tabs, &builder, diag)
+                                         : json_build(request->text, &builder, diag);
     if (error == PAWL_OK && request->places_out != NULL)
         error = places_keep(&nodes, request->text, request->arena, request->places_out, diag);
     buffer_done(&nodes);
@@ -378,9 +438,24 @@ enum pawl_error yaml_read(struct bytes text, const struct value_limits *limits, 
 {
     text = text_unmarked(text);
     const struct request request = {text, limits, arena, places_out};
-    if (looks_like_json(text) && read_with(json_build, &request, value_out, NULL) == PAWL_OK)
+    if (looks_like_json(text) && read_with(NULL, &request, value_out, NULL) == PAWL_OK)
         return PAWL_OK;
-    return read_with(yaml_build, &request, value_out, diag);
+    struct tabs tabs = {.copy = NULL};
+    enum pawl_error error = read_with(&tabs, &request, value_out, diag);
+    for (size_t reparsed = text.size; tabs.rejected != 0 && reparsed <= REPARSED_BYTES_MAX;
+         reparsed += text.size) {
+        if (tabs.copy == NULL && (tabs.copy = malloc(text.size)) != NULL)
+            memcpy(tabs.copy, text.data, text.size);
+        if (tabs.copy == NULL)
+            break;
+        tabs = (struct tabs){.copy = tabs.copy, .masked = tabs.rejected};
+        tabs.copy[tabs.masked] = TAB_MASK;
+        if (diag != NULL)
+            *diag = (struct pawl_diag){.line = 0};
+        error = read_with(&tabs, &request, value_out, diag);
+    }
+    free(tabs.copy);
+    return error;
 }
 
 const struct yaml_place *yaml_place_at(const struct yaml_places *places, size_t offset)

@@ -16,7 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct bytes schema, value;
     struct pawl_diag diag = {.text = ""};
     uint64_t fuel = EXPRESSION_FUEL;
-    const struct schema_means means = {&arena, &fuel};
+    const struct schema_means means = {.arena = &arena, .fuel = &fuel};
     if (json_read(bytes_of(data, size), NULL, &both, NULL) == PAWL_OK) {
         struct value_cursor cursor = value_cursor_of(buffer_bytes(&both));
         if (value_next(&cursor, &head) == PAWL_OK && head.kind == VALUE_ARRAY && head.count == 2 &&

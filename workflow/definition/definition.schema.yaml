@@ -344,7 +344,7 @@ $defs:
         additionalProperties: false
         properties:
           each: { description: 'What the item is called ($item).', $ref: '#/$defs/variable' }
-          in: { description: Gives an array., type: string }
+          in: { description: 'An array, or an expression that gives one.', type: [string, array] }
           at: { description: 'What its place is called ($index).', $ref: '#/$defs/variable' }
       while: { description: Asked before each round., $ref: '#/$defs/expression' }
       fork:
@@ -927,7 +927,7 @@ $defs:
         properties:
           command: { type: string }
           stdin: { type: string }
-          arguments: { type: array, items: { type: string } }
+          arguments: { type: [array, object], items: { type: string } }
           environment: { type: object }
       script:
         type: object
@@ -939,7 +939,7 @@ $defs:
           code: { type: string }
           source: { $ref: '#/$defs/resource' }
           stdin: { type: string }
-          arguments: { type: array, items: { type: string } }
+          arguments: { type: [array, object], items: { type: string } }
           environment: { type: object }
       container:
         type: object

@@ -3,27 +3,25 @@
  *     either     = both { "or" both }
  *     both       = one { "and" one }
  *     one        = "not" one | "(" either ")" | comparison
- *     comparison = name order value | name "in" "(" value { "," value } ")"
+ *     comparison = name order value | name ["not"] "in" "(" value { "," value } ")"
  */
 #include <stdio.h>
 
 #include "proto/base/suggestion.h"
 #include "proto/base/text_place.h"
+#include "proto/base/typography.h"
 #include "proto/base/utf8.h"
-#include "proto/value/number.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/filter/filter.h"
+#include "workflow/filter/literal.h"
 #include "workflow/filter/status.h"
 #include "workflow/time/duration.h"
-#include "workflow/time/time.h"
 #include "workflow/time/timestamp.h"
 
 enum {
     COMPARISONS_MAX = 100,
     DEPTH_MAX = 32,
 };
-
-#define DIGITS "0123456789"
 
 enum piece_kind {
     PIECE_END,
@@ -48,7 +46,8 @@ struct reader {
     struct arena *arena;
     struct pawl_diag *diag;
     uint32_t comparisons, depth;
-    bool is_extended; /* see struct filter */
+    bool is_extended;      /* see struct filter */
+    struct bytes spelling; /* of the last value, if that is a number and also a string */
 };
 
 /* ---- pieces ---- */
@@ -93,7 +92,7 @@ static struct piece quoted_take(struct reader *reader)
 
 static size_t sign_size(struct bytes rest)
 {
-    static const char *const signs[] = {"!=", "<=", ">=", "=", "<", ">", "(", ")", ","};
+    static const char *const signs[] = {"!=", "<>", "<=", ">=", "==", "=", "<", ">", "(", ")", ","};
     for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++)
         if (bytes_have_prefix(rest, bytes_string(signs[i])))
             return strlen(signs[i]);
@@ -113,9 +112,10 @@ static struct piece piece_take(struct reader *reader)
     const struct bytes rest = bytes_of(text.data + reader->at, text.size - reader->at);
     size_t size = sign_size(rest);
     piece.kind = size > 0 ? PIECE_SIGN : PIECE_WORD;
-    while (piece.kind == PIECE_WORD && size < rest.size && is_of_word(rest.data[size]))
+    while (piece.kind == PIECE_WORD && size < rest.size && is_of_word(rest.data[size]) &&
+           !starts_with_unusual_space(bytes_of(rest.data + size, rest.size - size)))
         size++;
-    if (size == 0) {
+    if (size == 0 || starts_with_typographic_quote(rest)) {
         piece.kind = PIECE_BROKEN;
         return piece;
     }
@@ -163,6 +163,15 @@ static enum pawl_error wrong_piece(struct reader *reader, const char *wanted)
     char why[240];
     const struct piece *piece = &reader->piece;
     const struct bytes shown = utf8_cut(piece->text, 60);
+    const struct bytes rest =
+        bytes_of(reader->text.data + piece->at, reader->text.size - piece->at);
+    if (starts_with_typographic_quote(rest))
+        return wrong(reader, piece, "this is a typographic quote; use straight quotes, \" or '");
+    if (starts_with_unusual_space(rest))
+        return wrong(reader, piece,
+                     "this is a no-break space or another unusual space; use a plain space");
+    if (is_sign(reader, ",") && rest.size > 1 && rest.data[1] >= '0' && rest.data[1] <= '9')
+        return wrong(reader, piece, "a number has no comma: write 1000 or 1.5");
     if (piece->kind == PIECE_BROKEN && piece->text.data == NULL)
         return wrong(reader, piece, "this character means nothing here; texts go into quotes");
     if (piece->kind == PIECE_BROKEN)
@@ -196,22 +205,9 @@ static struct name name_of(struct bytes text)
     return (struct name){NULL, OF_ATTRIBUTE, TYPE_ANY};
 }
 
-static bool is_number(struct bytes text)
-{
-    size_t at = text.size > 0 && (text.data[0] == '-' || text.data[0] == '+');
-    size_t digits = 0;
-    for (; at < text.size && text.data[at] >= '0' && text.data[at] <= '9'; at++)
-        digits++;
-    if (at < text.size && text.data[at] == '.')
-        for (at++; at < text.size && text.data[at] >= '0' && text.data[at] <= '9'; at++)
-            digits++;
-    return digits > 0 && at == text.size;
-}
-
 static enum pawl_error any_read(struct reader *reader, struct filter *filter)
 {
     const struct piece *piece = &reader->piece;
-    struct buffer number = {.limit = 0};
     filter->value = (struct value_head){.kind = VALUE_STRING, .bytes = piece->text};
     if (piece->kind == PIECE_TEXT || piece->is_beginning)
         return PAWL_OK;
@@ -219,14 +215,21 @@ static enum pawl_error any_read(struct reader *reader, struct filter *filter)
         filter->value = (struct value_head){.kind = VALUE_BOOL, .boolean = is_word(reader, "true")};
         return PAWL_OK;
     }
-    if (!is_number(piece->text))
+    struct value_head number;
+    const enum literal_kind kind = literal_classify(piece->text, &number);
+    const bool is_ordering = filter->order != IS_EQUAL && filter->order != IS_UNEQUAL;
+    if (kind == LITERAL_TOO_LARGE)
+        return wrong(reader, piece, "no number is that large");
+    if (kind == LITERAL_QUANTITY && is_ordering)
+        return wrong(reader, piece,
+                     "this is not a number: write digits only, such as 10000 or 1.5; put it in "
+                     "quotes to compare strings");
+    if (kind == LITERAL_TEXT || kind == LITERAL_QUANTITY)
         return PAWL_OK;
-    struct value_cursor cursor;
-    const bool is_read = number_read(piece->text, &number) && !number.is_failed;
-    cursor = value_cursor_of(buffer_bytes(&number));
-    const bool is_taken = is_read && value_next(&cursor, &filter->value) == PAWL_OK;
-    buffer_done(&number);
-    return is_taken ? PAWL_OK : wrong(reader, piece, "no number is that large");
+    filter->value = number;
+    if (kind == LITERAL_AMBIGUOUS || (kind == LITERAL_CODE && !is_ordering))
+        reader->spelling = piece->text;
+    return PAWL_OK;
 }
 
 static enum pawl_error status_read(struct reader *reader, struct filter *filter)
@@ -236,19 +239,18 @@ static enum pawl_error status_read(struct reader *reader, struct filter *filter)
     struct bytes status;
     if (piece->is_beginning || (filter->order != IS_EQUAL && filter->order != IS_UNEQUAL))
         return wrong(reader, piece, "a status is one (=) or is not (!=)");
-    if (query_status_read(piece->text, &status, &diag) != PAWL_OK)
+    uint8_t *lower = arena_room(reader->arena, piece->text.size + 1);
+    if (lower == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < piece->text.size; i++) {
+        const bool is_capital = piece->text.data[i] >= 'A' && piece->text.data[i] <= 'Z';
+        lower[i] = piece->text.data[i] | (is_capital ? 0x20 : 0);
+        reader->is_extended |= is_capital;
+    }
+    if (query_status_read(bytes_of(lower, piece->text.size), &status, &diag) != PAWL_OK)
         return wrong(reader, piece, diag.text);
     filter->value = (struct value_head){.kind = VALUE_STRING, .bytes = status};
     return PAWL_OK;
-}
-
-/* Timestamps are printed in milliseconds. A bound without finer digits covers its whole
- * millisecond, so that a run is neither before nor after the time that is printed for it. */
-static uint64_t bound_of(int64_t us, enum filter_order order)
-{
-    if (us < 0)
-        return 0;
-    return (uint64_t)us + (us % 1000 == 0 && (order == IS_AT_MOST || order == IS_ABOVE) ? 999 : 0);
 }
 
 /* Returns the text of the next words, up to the end of the comparison: a value such as
@@ -271,26 +273,6 @@ static struct bytes phrase_take(struct reader *reader)
     return phrase;
 }
 
-/* Removes a final " ago". Returns false if there is none. */
-static bool ago_remove(struct bytes *text)
-{
-    if (text->size < 4 || !is_space(text->data[text->size - 4]) ||
-        !word_is(bytes_of(text->data + text->size - 3, 3), "ago"))
-        return false;
-    for (text->size -= 4; text->size > 0 && is_space(text->data[text->size - 1]);)
-        text->size--;
-    return true;
-}
-
-/* Returns true if `text` has only the characters of `allowed`. */
-static bool consists_of(struct bytes text, const char *allowed)
-{
-    for (size_t i = 0; i < text.size; i++)
-        if (text.data[i] == 0 || strchr(allowed, text.data[i]) == NULL)
-            return false;
-    return true;
-}
-
 static enum pawl_error age_read(struct reader *reader, const struct piece *piece, struct bytes text,
                                 struct filter *filter)
 {
@@ -300,9 +282,7 @@ static enum pawl_error age_read(struct reader *reader, const struct piece *piece
         return wrong(reader, piece, problem != NULL ? problem : "the duration is negative");
     if (reader->now_us == 0)
         return wrong(reader, piece, "who asks has not said what time it is; name a date");
-    reader->is_extended |= text.size > 10 ||
-                           !consists_of(bytes_of(text.data, text.size - 1), DIGITS) ||
-                           strchr("smhdw", text.data[text.size - 1]) == NULL;
+    reader->is_extended |= !literal_is_plain_age(text);
     filter->value.unsigned_integer = (uint64_t)us < reader->now_us ? reader->now_us - us : 0;
     return PAWL_OK;
 }
@@ -317,7 +297,7 @@ static enum pawl_error moment_read(struct reader *reader, struct filter *filter)
     if (filter->order == IS_EQUAL || filter->order == IS_UNEQUAL)
         return wrong(reader, &piece, "timestamps are compared with < and >");
     struct bytes text = phrase_take(reader);
-    if (ago_remove(&text) || is_word(reader, "ago")) {
+    if (literal_remove_ago(&text) || is_word(reader, "ago")) {
         reader->is_extended |= reader->piece.kind == PIECE_TEXT;
         return age_read(reader, &piece, text, filter);
     }
@@ -330,12 +310,8 @@ static enum pawl_error moment_read(struct reader *reader, struct filter *filter)
         snprintf(why, sizeof why, "neither a timestamp nor an age such as 2h ago: %s", problem);
         return wrong(reader, &piece, why);
     }
-    char printed[25];
-    time_format(us > 0 ? (uint64_t)us : 0, printed);
-    const size_t same = text.size - (text.data[text.size - 1] == 'Z');
-    reader->is_extended |= same < 10 || memcmp(text.data, printed, same < 23 ? same : 23) != 0 ||
-                           (same > 23 && !consists_of(bytes_of(text.data + 23, same - 23), DIGITS));
-    filter->value.unsigned_integer = bound_of(us, filter->order);
+    reader->is_extended |= !literal_is_plain_timestamp(text, us);
+    filter->value.unsigned_integer = literal_bound_us(us, filter->order);
     return PAWL_OK;
 }
 
@@ -398,18 +374,37 @@ static enum pawl_error join(struct reader *reader, enum filter_kind kind,
     return PAWL_OK;
 }
 
+/* Reads the value of a comparison. One with two readings becomes two comparisons, of which only
+ * one can apply to the attribute of a run. */
+static enum pawl_error operand_read(struct reader *reader, enum type type,
+                                    const struct filter *like, const struct filter **filter_out)
+{
+    struct filter *filter = NULL;
+    reader->spelling = bytes_of(NULL, 0);
+    TRY(comparison_new(reader, like, &filter));
+    TRY(value_read(reader, type, filter));
+    *filter_out = filter;
+    if (reader->spelling.size == 0)
+        return PAWL_OK;
+    struct filter *text = ARENA_NEW(reader->arena, struct filter);
+    if (text == NULL)
+        return PAWL_E_NO_MEMORY;
+    *text = *filter;
+    text->value = (struct value_head){.kind = VALUE_STRING, .bytes = reader->spelling};
+    return join(reader, like->order == IS_UNEQUAL ? FILTER_BOTH : FILTER_EITHER, text, filter_out);
+}
+
 /* One of several values. */
 static enum pawl_error list_read(struct reader *reader, enum type type, const struct filter *like,
                                  const struct filter **filter_out)
 {
-    struct filter *filter;
+    const struct filter *filter;
     go_on(reader);
     if (!is_sign(reader, "("))
         return wrong_piece(reader, "'('");
     do {
         go_on(reader);
-        TRY(comparison_new(reader, like, &filter));
-        TRY(value_read(reader, type, filter));
+        TRY(operand_read(reader, type, like, &filter));
         if (*filter_out == NULL)
             *filter_out = filter;
         else
@@ -426,6 +421,10 @@ static bool order_take(struct reader *reader, enum filter_order *order_out)
     static const char *const signs[] = {
         [IS_EQUAL] = "=",    [IS_UNEQUAL] = "!=", [IS_BELOW] = "<",
         [IS_AT_MOST] = "<=", [IS_ABOVE] = ">",    [IS_AT_LEAST] = ">="};
+    if (is_sign(reader, "==") || is_sign(reader, "<>")) {
+        reader->is_extended = true;
+        reader->piece.text = bytes_string(is_sign(reader, "==") ? "=" : "!=");
+    }
     for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++)
         if (is_sign(reader, signs[i])) {
             *order_out = (enum filter_order)i;
@@ -440,20 +439,24 @@ static enum pawl_error comparison_read(struct reader *reader, const struct filte
     const struct bytes name = reader->piece.text;
     const struct name known = name_of(name);
     struct filter like = {.kind = FILTER_COMPARE, .subject = known.subject, .name = name};
-    struct filter *filter;
     if (reader->piece.kind != PIECE_WORD || reader->piece.is_beginning)
         return wrong_piece(reader, "what to compare, such as status or an attribute,");
     if (known.subject == OF_ATTRIBUTE && !attribute_name_is_valid(name))
         return wrong_piece(reader, "what to compare, such as status or an attribute,");
     go_on(reader);
+    if (is_word(reader, "not")) {
+        reader->is_extended = true;
+        go_on(reader);
+        if (!is_word(reader, "in"))
+            return wrong_piece(reader, "'in'");
+        TRY(list_read(reader, known.type, &like, filter_out));
+        return join(reader, FILTER_NOT, NULL, filter_out);
+    }
     if (is_word(reader, "in"))
         return list_read(reader, known.type, &like, filter_out);
     if (!order_take(reader, &like.order))
         return wrong_piece(reader, "one of = != < <= > >= in");
-    TRY(comparison_new(reader, &like, &filter));
-    TRY(value_read(reader, known.type, filter));
-    *filter_out = filter;
-    return PAWL_OK;
+    return operand_read(reader, known.type, &like, filter_out);
 }
 
 /* ---- the tree ---- */

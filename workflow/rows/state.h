@@ -307,6 +307,7 @@ struct definition_row {
     struct bytes value;
     uint64_t deployed_us;
     bool has_format_4_rules; /* imported: it catches errors as it did in store format 4 */
+    bool has_ecma_patterns;  /* in its schemas: it was deployed at LEVEL_WIDER_INPUT or later */
 };
 
 /* How long runs are kept after their end. */

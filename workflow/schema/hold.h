@@ -21,6 +21,9 @@ struct hold {
     /* Called for each of them, in the place of that; NULL: the first is enough. */
     schema_each each;
     void *user;
+    struct bytes pattern; /* the last one that was used */
+    struct datum translated;
+    bool has_jq_patterns, needs_ecma; /* see struct schema_means */
 };
 
 /* A part of the value, and the schema object that is asked about it. */

@@ -8,6 +8,7 @@
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/schema/hold.h"
+#include "workflow/schema/pattern.h"
 
 enum {
     NESTING_MAX = 256, /* schemas that are asked inside of each other: `$ref` may lead in a ring */
@@ -250,20 +251,48 @@ static bool is_type(struct datum datum)
     return false;
 }
 
-bool hold_meets(struct hold *hold, struct datum pattern, struct datum text, bool *is_met_out)
+static bool pattern_test(struct work *work, struct datum pattern, struct datum text,
+                         bool *is_met_out)
 {
     struct datum is_met;
-    if (!regex_test(hold->work, text, &pattern, &is_met))
+    if (!regex_test(work, text, &pattern, &is_met))
         return false;
     *is_met_out = is_met.kind == DATUM_TRUE;
     return true;
+}
+
+/* A pattern that is not valid in ECMA-262 has the meaning that it has in jq. */
+bool hold_meets(struct hold *hold, struct datum pattern, struct datum text, bool *is_met_out)
+{
+    if (hold->has_jq_patterns)
+        return pattern_test(hold->work, pattern, text, is_met_out);
+    if (hold->pattern.data != pattern.text || hold->pattern.size != pattern.size) {
+        if (!pattern_translate(hold->work, datum_bytes(pattern), &hold->translated))
+            return false;
+        hold->pattern = datum_bytes(pattern);
+    }
+    if (pattern_test(hold->work, hold->translated, text, is_met_out))
+        return true;
+    if (hold->work->failure != PAWL_E_EXPRESSION)
+        return false;
+    hold->work->failure = PAWL_OK;
+    hold->translated = pattern;
+    return pattern_test(hold->work, pattern, text, is_met_out);
 }
 
 static bool is_pattern(struct hold *hold, struct datum datum)
 {
     const struct datum empty = datum_text(BYTES_LITERAL(""));
     bool is_met;
-    return datum.kind == DATUM_STRING && hold_meets(hold, datum, empty, &is_met);
+    if (datum.kind != DATUM_STRING)
+        return false;
+    if (pattern_test(hold->work, datum, empty, &is_met))
+        return true;
+    if (hold->work->failure != PAWL_E_EXPRESSION)
+        return false;
+    hold->work->failure = PAWL_OK;
+    hold->needs_ecma = true;
+    return hold_meets(hold, datum, empty, &is_met);
 }
 
 /* One that has nothing inside. */
@@ -395,6 +424,8 @@ enum pawl_error schema_check(struct bytes schema, const struct schema_means *mea
     const struct way whole = {.from = NULL};
     bool fits = true;
     const bool is_done = schema_test(&hold, hold.root, &whole, &fits) && work.limit == NULL;
+    if (means->needs_ecma != NULL)
+        *means->needs_ecma = hold.needs_ecma;
     const enum pawl_error error = outcome(&work, means, is_done, fits, diag);
     return error == PAWL_E_EXPRESSION ? PAWL_E_INVALID : error;
 }
@@ -407,6 +438,8 @@ enum pawl_error schema_lint(struct bytes schema, const struct schema_means *mean
     const struct way whole = {.from = NULL};
     bool fits = true;
     const bool is_done = schema_test(&hold, hold.root, &whole, &fits) && work.limit == NULL;
+    if (means->needs_ecma != NULL)
+        *means->needs_ecma = hold.needs_ecma;
     return outcome(&work, means, is_done, true, NULL);
 }
 
@@ -414,7 +447,10 @@ enum pawl_error schema_hold(struct bytes schema, struct bytes value,
                             const struct schema_means *means, struct pawl_diag *diag)
 {
     struct work work = {.arena = means->arena, .fuel = *means->fuel};
-    struct hold hold = {.work = &work, .root = datum_of_value(schema), .diag = diag};
+    struct hold hold = {.work = &work,
+                        .root = datum_of_value(schema),
+                        .diag = diag,
+                        .has_jq_patterns = means->has_jq_patterns};
     const struct way whole = {.from = NULL};
     bool fits = true;
     const bool is_done = hold_schema(&hold, hold.root, datum_of_value(value), &whole, &fits);

@@ -18,6 +18,22 @@ struct emit_spec {
     struct duration keep; /* for whoever comes to listen later */
 };
 
+static enum pawl_error literals_check(struct compile *compile, struct bytes with)
+{
+    struct node_pairs pairs = node_pairs_of(with);
+    struct node_pair pair;
+    struct bytes text;
+    size_t begin, end;
+    while (compile_is_new(compile) && node_pair_next(&pairs, &pair)) {
+        const char *problem = event_attribute_problem(with, &pair);
+        if (problem != NULL &&
+            !(value_string(pair.value, &text) && text_expression_find(text, 0, &begin, &end)))
+            TRY(compile_warn(compile, pair.value, "the %.*s of the event is invalid: %s",
+                             TEXT_OF(pair.key), problem));
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error emit_read(struct compile *compile, struct bytes node, struct task *task)
 {
     static const struct key_rule emit_rules[] = {{"event", NULL}, {NULL, NULL}};
@@ -32,6 +48,7 @@ static enum pawl_error emit_read(struct compile *compile, struct bytes node, str
     TRY(node_want(compile, event, "the event of an 'emit'", "with", &with));
     TRY(node_want_map(compile, with, "the 'with' of an event"));
     CHECK(compile, compile_event_attributes(compile, with));
+    TRY(literals_check(compile, with));
     TRY(node_want(compile, with, "an event", "type", &type));
     TRY(compile_template(compile, with, PLACE_TASK, &spec->with));
     compile_need_level(compile, LEVEL_LISTEN);

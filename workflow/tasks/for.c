@@ -18,16 +18,13 @@ struct for_spec {
     uint32_t item_slot, round_slot;     /* variables */
 };
 
-/* An expression. A list with expressions in it was taken once. */
+/* An expression, or a list that may have expressions in it. */
 static enum pawl_error in_read(struct compile *compile, struct bytes node, struct for_spec *spec)
 {
     struct bytes in, text;
     TRY(node_want(compile, node, "'for'", "in", &in));
-    if (value_kind_of(in) == VALUE_ARRAY && !compile_is_new(compile))
+    if (value_kind_of(in) == VALUE_ARRAY) /* every version can load this */
         return compile_template(compile, in, PLACE_TASK, &spec->in);
-    if (value_kind_of(in) == VALUE_ARRAY)
-        return compile_fail(compile, in, PAWL_E_INVALID,
-                            "for.in must be an expression; one can give a list, like '[1, 2]'");
     TRY(node_want_string(compile, in, "for.in", &text));
     return compile_filter(compile, in, PLACE_TASK, "for.in", &spec->in);
 }

@@ -329,7 +329,6 @@ static void test_what_only_the_schema_refuses_is_refused_with_its_place(void **s
          PAWL_E_INVALID, 3, 59, "a string"},
         {HEAD "do:\n- a: { raise: { error: { type: 'a://b', status: 1, instance: x } } }",
          PAWL_E_INVALID, 3, 62, "a pointer to a task"},
-        {HEAD "do:\n- a: { for: { in: [ 3 ] }, do: [] }", PAWL_E_INVALID, 3, 19, "like '[1, 2]'"},
     };
     CHECK_WRONG(rows);
 }

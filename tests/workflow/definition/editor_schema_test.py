@@ -24,6 +24,7 @@ BEYOND = [
     r"only one case without 'when'$",
     r"^'key' is no expression", r"^burst is a number from 1 to", r"^these are limits of '",
     r"is a time up to a day", r"need a 'key'",
+    r"a map needs dsl 1.0.0 to 1.0.2$", r"^there is no time zone",
     r"is no cron expression", r"without a 'schedule'$",
     r"nothing but the event: there is no workflow yet$", r"of each event, or of none$"]
 

@@ -69,6 +69,12 @@ def event_rewritten(event):
         event["with"].setdefault("source", "https://example.com")
 
 
+def loop_rewritten(loop):
+    """The schema that follows 1.0.3 allows a list in `for.in`."""
+    if isinstance(loop, dict) and isinstance(loop.get("in"), list):
+        loop["in"] = "."
+
+
 def rewritten(value):
     """The same as the schema would have it."""
     if isinstance(value, list):
@@ -80,6 +86,7 @@ def rewritten(value):
         error_rewritten(value)
     duration_rewritten(value)
     event_rewritten(value.get("event"))
+    loop_rewritten(value.get("for"))
     return value
 
 

@@ -33,7 +33,7 @@ static void test_run(struct tally *tally, const char *file, struct bytes group, 
 {
     struct arena arena = {.limit = 0};
     uint64_t fuel = EXPRESSION_FUEL;
-    const struct schema_means means = {&arena, &fuel};
+    const struct schema_means means = {.arena = &arena, .fuel = &fuel};
     struct pawl_diag diag = {.text = ""};
     const struct bytes what = value_map_string(test, BYTES_LITERAL("description"));
     const struct bytes of = value_map_string(group, BYTES_LITERAL("description"));
@@ -54,7 +54,7 @@ static void group_run(struct tally *tally, const char *file, struct bytes group)
 {
     struct arena arena = {.limit = 0};
     uint64_t fuel = EXPRESSION_FUEL;
-    const struct schema_means means = {&arena, &fuel};
+    const struct schema_means means = {.arena = &arena, .fuel = &fuel};
     struct pawl_diag diag;
     const struct bytes of = value_map_string(group, BYTES_LITERAL("description"));
     struct value_cursor cursor = value_cursor_of(member(group, "tests"));

@@ -6,7 +6,7 @@
  * leaves out:
  *   - values nested deeper than 64 and strings over 1 MiB are past a limit;
  *   - `reduce` and `foreach` inside `path(f)` follow the state, where jq fails;
- *   - `{a: 1 + 2}` is an error of the text that says to add parentheses;
+ *   - `{a: 1 + 2}` needs no parentheses, as in jq 1.8;
  *   - binary values pass as they are; their type is `binary`, their text base64;
  *   - 1.6 differs from 1.7, and so from us, in `error(null)` (no error at all), `"x" * 0` (null),
  *     `nth(9; f)` (the last output), `ltrimstr`, `getpath`, `limit(0; f)`, `.[1.5]`, `implode`. */

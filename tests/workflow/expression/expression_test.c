@@ -427,7 +427,10 @@ static void test_compile_wrong_text_says_where(void **state)
         {"1 2", 1, 3, "unexpected text here"},
         {"1 == 2 == 3", 1, 8, "these operators do not chain; add parentheses"},
         {".a = 1 = 2", 1, 8, "these operators do not chain; add parentheses"},
-        {"{a: 1 + 2}", 1, 7, "expected , or } here (a value with operators needs parentheses)"},
+        {"{a: 1 2}", 1, 7, "expected , or } here"},
+        {". + 'x'", 1, 5,
+         "no part of an expression begins with this character; a string in jq needs straight "
+         "double quotes (\")"},
         {"\"abc", 1, 1, "this string has no end or a wrong escape"},
         {"\"\\x\"", 1, 1, "this string has no end or a wrong escape"},
         {"@nothing", 1, 1, "there is no such format"},

@@ -26,10 +26,12 @@ static bool wants(const char *text)
                                 .version = BYTES_LITERAL("1.0.0"),
                                 .started_us = NOW_US - 3 * HOUR + 456,
                                 .ended_us = NOW_US - HOUR};
-    assert_int_equal(json_read(BYTES_LITERAL("{\"customer\":\"acme\",\"total\":120.5,\"paid\":true,"
-                                             "\"big\":9007199254740993,\"empty\":\"\"}"),
-                               NULL, &attributes, NULL),
-                     PAWL_OK);
+    assert_int_equal(
+        json_read(BYTES_LITERAL("{\"customer\":\"acme\",\"total\":120.5,\"paid\":true,"
+                                "\"big\":9007199254740993,\"empty\":\"\",\"zip\":\"01234\","
+                                "\"hash\":\"12e4\",\"name\":\"O’Brien\",\"size\":\"10k\"}"),
+                  NULL, &attributes, NULL),
+        PAWL_OK);
     if (filter_read(bytes_string(text), NOW_US, &arena, &filter, &diag) != PAWL_OK)
         fail_msg("%s: %s", text, diag.text);
     const struct filtered run = {.row = &row, .attributes = buffer_bytes(&attributes)};
@@ -58,6 +60,10 @@ static void test_query_finds_what_it_says(void **state)
         "started > 2026-12-30T21:59+01:00 and started < '2026-12-30 22:01 +01:00'",
         "started > 2026-12-30 20:59 and started < 2026-12-30 21:01",
         "started <= 2026-12-30T21:00:00.000Z and started > 2026-12-30T21:00:00.000455Z",
+        "status == FAILED and status <> running and status not in (running, paused)",
+        "total > 1e2 and total < 1_000 and total > 0x10 and total > −5 and total = 1.205E2",
+        "zip = 01234 and zip != 1234 and hash = 12e4 and zip in (1, 01234)",
+        "name = O’Brien and size = 10k and size > '10j' and customer > 1.2.3",
         "incident = false",
         "customer = acme and total > 100 and total <= 120.5 and total = 120.50 and paid = true",
         "big = 9007199254740993 and big != 9007199254740992",
@@ -75,6 +81,10 @@ static void test_query_finds_what_it_says(void **state)
         "ended > 30m ago",
         "started > 2026-12-30T21:00:00.000Z",
         "started < 2026-12-30T21:00:00.000Z",
+        "status not in (failed)",
+        "total > 1e3",
+        "zip != 01234",
+        "hash != 12e4",
         "incident = true",
         "customer = ac",
         "customer != ac*",
@@ -107,7 +117,18 @@ static void test_query_that_means_nothing_is_told_where_and_why(void **state)
         {"status > failed", "at column 10: a status is one (=) or is not (!=)"},
         {"customer", "at the end of the query: one of = != < <= > >= in is missing"},
         {"customer =", "at the end of the query: a value is missing"},
-        {"customer == x", "at column 11: a value is wanted in the place of '='"},
+        {"customer === x", "at column 12: a value is wanted in the place of '='"},
+        {"customer not x", "at column 14: 'in' is wanted"},
+        {"not customer = “acme”", "at column 16: this is a typographic quote"},
+        {"customer in (a, ‘b’)", "at column 17: this is a typographic quote"},
+        {"customer != «acme»", "at column 13: this is a typographic quote"},
+        {"customer !=\u00a0acme", "at column 12: this is a no-break space"},
+        {"customer != acme\u200b", "at column 17: this is a no-break space"},
+        {"total > 1,000", "at column 10: a number has no comma"},
+        {"total > 10k", "at column 9: this is not a number"},
+        {"total < 1.000.000", "at column 9: this is not a number"},
+        {"total >= €100", "at column 10: this is not a number"},
+        {"total >= 100€", "at column 10: this is not a number"},
         {"customer = x total = 1", "at column 14: 'and' or 'or' is wanted in the place of 'total'"},
         {"(customer = x", "at the end of the query: 'and', 'or' or ')' is missing"},
         {"customer in (x y)", "at column 16: ',' or ')' is wanted in the place of 'y'"},
@@ -163,11 +184,40 @@ static void test_query_without_an_end_is_refused(void **state)
     }
 }
 
+static void test_query_knows_whether_older_nodes_read_it(void **state)
+{
+    static const struct {
+        const char *query;
+        bool is_extended;
+    } cases[] = {
+        {"status = failed and started > 90d ago and ended < 2026-12-31T23:59Z and n = 1.50", false},
+        {"started > 2026-12-31 or ended > '2026-12-31T23:59:59.123456Z'", false},
+        {"started > 1h30m ago", true},
+        {"started > '2h ago'", true},
+        {"started > 2026-12-31T23:59+00:00", true},
+        {"started > 2026-12-31 23:59", true},
+        {"a == 1", true},
+        {"a not in (1)", true},
+        {"status = Failed", true},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct arena arena = {.limit = 0};
+        const struct filter *filter;
+        assert_int_equal(filter_read(bytes_string(cases[i].query), NOW_US, &arena, &filter, NULL),
+                         PAWL_OK);
+        if (filter->is_extended != cases[i].is_extended)
+            fail_msg("%s", cases[i].query);
+        arena_done(&arena);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_query_finds_what_it_says),
         cmocka_unit_test(test_query_that_means_nothing_is_told_where_and_why),
+        cmocka_unit_test(test_query_knows_whether_older_nodes_read_it),
         cmocka_unit_test(test_query_without_an_end_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

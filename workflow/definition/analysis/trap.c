@@ -5,6 +5,7 @@
  */
 #include "workflow/definition/analysis/trap.h"
 
+#include "workflow/definition/analysis/program_check.h"
 #include "workflow/definition/read/compile.h"
 
 /* ---- Where the flow goes. ---- */
@@ -220,6 +221,7 @@ enum pawl_error traps_find(struct compile *compile)
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];
         TRY(name_find(compile, task));
+        TRY(program_check(compile, task));
         if (task->kind->way != NULL)
             TRY(fall_through_find(compile, task));
         if (task->export_as != NULL)

@@ -1,6 +1,7 @@
 #include "workflow/definition/calls/connector.h"
 
 #include "proto/messages/peer_messages.h"
+#include "workflow/definition/calls/argument_map.h"
 #include "workflow/definition/calls/shape.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/secret.h"
@@ -163,14 +164,16 @@ SHAPE(returned, .takes = SHAPE_WORD, WORDS("stdout", "stderr", "code", "all", "n
 #define PROGRAM(KEY, WHAT)                                                                         \
     FIELDS(NEEDED(KEY, WHAT), MAYBE("await", truth), MAYBE("return", returned))
 
+SHAPE(program_arguments, .takes = SHAPE_LIST | SHAPE_MAP | SHAPE_FREE_MAP, .inner = &text);
 SHAPE(shell_program, .takes = SHAPE_MAP,
-      FIELDS(NEEDED("command", text), MAYBE("stdin", text), MAYBE("arguments", texts),
+      FIELDS(NEEDED("command", text), MAYBE("stdin", text), MAYBE("arguments", program_arguments),
              MAYBE("environment", members)));
 SHAPE(shell, .takes = SHAPE_MAP, PROGRAM("shell", shell_program));
 
 SHAPE(script_program, .takes = SHAPE_MAP,
       FIELDS(NEEDED("language", text), MAYBE("code", text), MAYBE("source", resource),
-             MAYBE("stdin", text), MAYBE("arguments", texts), MAYBE("environment", members)),
+             MAYBE("stdin", text), MAYBE("arguments", program_arguments),
+             MAYBE("environment", members)),
       .apart = {APART("code", "source")});
 SHAPE(script, .takes = SHAPE_MAP, PROGRAM("script", script_program));
 
@@ -252,6 +255,8 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
                       place, arguments);
     compile->takes_secrets = false;
     TRY(error);
+    if (connector->arguments == &shell || connector->arguments == &script)
+        TRY(argument_map_translate(compile, type, node, arguments));
     *template_out = arguments;
     return compile_secret_places(compile, arguments);
 }

@@ -178,9 +178,10 @@ static enum pawl_error pair_read(struct compile *compile, const struct node_pair
                                  enum expression_place place, struct template *out)
 {
     static const struct shape anything = {.takes = SHAPE_ANYTHING};
+    const bool is_free = shape->inner == NULL || (shape->takes & SHAPE_FREE_MAP) != 0;
     if (shape->fields == NULL)
-        return compile_shape(compile, pair->value, shape->inner != NULL ? shape->inner : &anything,
-                             what, place, out);
+        return compile_shape(compile, pair->value, is_free ? &anything : shape->inner, what, place,
+                             out);
     const struct shape_field *field = field_find(shape, pair->key);
     return compile_shape(compile, pair->value, field->shape, field->name, place, out);
 }

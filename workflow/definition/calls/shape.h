@@ -21,9 +21,10 @@ enum shape_takes {
     SHAPE_DURATION = 1 << 8,
     SHAPE_LIST = 1 << 9,
     SHAPE_MAP = 1 << 10,
-    SHAPE_SECRET = 1 << 11, /* { use: NAME } of use.secrets */
-    SHAPE_POLICY = 1 << 12, /* { use: NAME } of use.authentications */
-    SHAPE_UNREAD = 1 << 13, /* its task reads it; the step gets {} */
+    SHAPE_SECRET = 1 << 11,   /* { use: NAME } of use.secrets */
+    SHAPE_POLICY = 1 << 12,   /* { use: NAME } of use.authentications */
+    SHAPE_UNREAD = 1 << 13,   /* its task reads it; the step gets {} */
+    SHAPE_FREE_MAP = 1 << 14, /* `inner` applies to a list only; a map may hold anything */
 };
 
 struct shape_field {

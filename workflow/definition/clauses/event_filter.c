@@ -2,6 +2,7 @@
 
 #include "proto/text/json.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/time/timestamp.h"
 
 struct filter_reader {
     struct compile *compile;
@@ -46,6 +47,50 @@ enum pawl_error compile_event_attributes(const struct compile *compile, struct b
                   node_want_string(compile, pair.value, "this attribute of an event", &text));
     }
     return PAWL_OK;
+}
+
+static bool is_base64(struct bytes text)
+{
+    for (int padding = 0; padding < 2 && text.size > 0 && text.data[text.size - 1] == '=';
+         padding++)
+        text.size--;
+    for (size_t i = 0; i < text.size; i++) {
+        const uint8_t c = text.data[i], lower = c | 0x20;
+        if ((lower < 'a' || lower > 'z') && (c < '0' || c > '9') &&
+            memchr("+/-_\r\n", c, 6) == NULL)
+            return false;
+    }
+    return true;
+}
+
+static const char *text_attribute_problem(struct bytes name, struct bytes text)
+{
+    int64_t us;
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] < ' ' || text.data[i] == 0x7f)
+            return "it has a control character, such as a line break";
+    if (bytes_equal(name, BYTES_LITERAL("time")))
+        return timestamp_parse(text, &us);
+    if (!bytes_equal(name, BYTES_LITERAL("type")) || text.size == 0)
+        return NULL;
+    if (text.data[0] == ' ' || text.data[text.size - 1] == ' ')
+        return "it starts or ends with a space";
+    return text.data[0] == '{' ? "it looks like JSON, not like a name such as order.paid" : NULL;
+}
+
+const char *event_attribute_problem(struct bytes event, const struct node_pair *attribute)
+{
+    struct bytes text, data;
+    const bool is_text = value_string(attribute->value, &text);
+    if (!bytes_equal(attribute->key, BYTES_LITERAL("data_base64")))
+        return is_text && is_text_attribute(attribute->key)
+                   ? text_attribute_problem(attribute->key, text)
+                   : NULL;
+    if (value_kind_of(attribute->value) == VALUE_NULL)
+        return NULL;
+    if (node_get(event, "data", &data) && value_kind_of(data) != VALUE_NULL)
+        return "an event has either data or data_base64, not both";
+    return is_text && is_base64(text) ? NULL : "it is not base64";
 }
 
 static void add(struct buffer *text, const char *part)

@@ -37,4 +37,8 @@ bool is_attribute_name(struct bytes text);
 /* One of CloudEvents itself, which is a text. */
 bool is_text_attribute(struct bytes name);
 
+struct node_pair;
+/* Returns why an attribute of `event` is invalid in CloudEvents 1.0, or NULL. */
+const char *event_attribute_problem(struct bytes event, const struct node_pair *attribute);
+
 #endif

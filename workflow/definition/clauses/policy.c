@@ -293,14 +293,26 @@ static enum pawl_error error_words(struct compile *compile, struct bytes spec, c
     return node_want_string(compile, words->value, "a text of an error", &text);
 }
 
+static enum pawl_error type_spelling_check(struct compile *compile, struct bytes node,
+                                           struct bytes type)
+{
+    struct suggestion suggestion;
+    if (!problem_is_misspelt(problem_type_canonical(type), &suggestion))
+        return PAWL_OK;
+    return compile_warn(compile, node, "'%.*s' is not a standard error type%s", TEXT_OF(type),
+                        suggestion.text);
+}
+
 /* A URI, or the last word of one of the language's own. */
 static enum pawl_error error_type_check(struct compile *compile, struct bytes node)
 {
     struct bytes text, title;
     int64_t status;
     TRY(node_want_string(compile, node, "the type of an error", &text));
-    if (text_is_expression(text) || uri_has_scheme(text))
+    if (text_is_expression(text))
         return PAWL_OK;
+    if (uri_has_scheme(text))
+        return type_spelling_check(compile, node, text);
     const struct bytes type = problem_type_canonical(text);
     if (problem_standard(type, &status, &title))
         return compile_warn(compile, node, "other engines want the whole type here: %.*s",
@@ -367,7 +379,14 @@ static enum pawl_error filter_text(struct compile *compile, struct bytes with, c
     struct bytes node;
     if (!node_get(with, key, &node))
         return PAWL_OK;
-    return node_want_string(compile, node, "a field of an error filter", text_out);
+    TRY(node_want_string(compile, node, "a field of an error filter", text_out));
+    if (!compile_is_new(compile))
+        return PAWL_OK;
+    if (text_is_expression(*text_out))
+        return compile_warn(compile, node,
+                            "an error filter is compared literally, so this expression is not "
+                            "evaluated; use 'when'");
+    return strcmp(key, "type") == 0 ? type_spelling_check(compile, node, *text_out) : PAWL_OK;
 }
 
 enum pawl_error compile_error_filter(struct compile *compile, struct bytes node,

@@ -29,7 +29,9 @@ static enum pawl_error schema_read(struct compile *compile, struct bytes node,
         {"resource", "pawl fetches no schemas; write it under 'document'"},
         {NULL, NULL}};
     uint64_t fuel = EXPRESSION_FUEL;
-    const struct schema_means means = {.arena = compile->arena, .fuel = &fuel};
+    bool needs_ecma = false;
+    const struct schema_means means = {
+        .arena = compile->arena, .fuel = &fuel, .needs_ecma = &needs_ecma};
     struct pawl_diag found = {.text = "it is too large"};
     struct bytes format = BYTES_LITERAL("json"), part;
     CHECK(compile, node_want_keys(compile, node, "a schema", rules));
@@ -46,7 +48,7 @@ static enum pawl_error schema_read(struct compile *compile, struct bytes node,
                                       : schema_check(*schema_out, &means, &found);
     if (error != PAWL_OK)
         return compile_fail(compile, *schema_out, error, "the schema: %s", found.text);
-    compile_need_level(compile, LEVEL_SCHEMAS);
+    compile_need_level(compile, needs_ecma ? LEVEL_WIDER_INPUT : LEVEL_SCHEMAS);
     return PAWL_OK;
 }
 

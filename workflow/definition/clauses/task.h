@@ -99,7 +99,8 @@ struct definition {
      * the conditions of a catch and of its retry is the try's input, and the conditions of a
      * compensation's retry are ignored. */
     bool has_format_4_rules;
-    uint32_t level;                    /* nodes below it do not know all that it says */
+    bool has_jq_patterns; /* in its schemas, because it was deployed before they were ECMA-262 */
+    uint32_t level;       /* nodes below it do not know all that it says */
     const struct template *attributes; /* of its runs, found in their input; NULL: none */
     const struct template *priority;   /* likewise */
     const struct schedule *schedule;   /* when they begin by themselves; NULL: they do not */

@@ -102,6 +102,31 @@ void problem_suggest(struct bytes word, struct suggestion *suggestion_out)
         suggestion_offer(suggestion_out, word, bytes_string(standards[i].name));
 }
 
+bool problem_is_misspelt(struct bytes type, struct suggestion *suggestion_out)
+{
+    uint8_t lower[40];
+    size_t size = 0;
+    const bool is_of_language = name_of(type).data != type.data ||
+                                bytes_have_prefix(type, BYTES_LITERAL("https://pawl.dev/errors/"));
+    suggestion_begin(suggestion_out);
+    for (size_t i = 0; i < STANDARD_COUNT; i++)
+        if (problem_is(type, standards[i].kind))
+            return false;
+    for (size_t i = 0; i < type.size; i++) {
+        const uint8_t c = type.data[i];
+        if (c == '/' && !is_of_language)
+            return false;
+        if (c == '/' && i + 1 < type.size)
+            size = 0;
+        else if (size < sizeof lower)
+            lower[size++] = c >= 'A' && c <= 'Z' ? c | 0x20 : c;
+    }
+    if (size > 5 && memcmp(lower + size - 5, "error", 5) == 0) /* TimeoutError */
+        size -= 5;
+    problem_suggest(bytes_of(lower, size), suggestion_out);
+    return is_of_language || suggestion_out->text[0] != '\0';
+}
+
 bool problem_is(struct bytes type, enum problem_kind kind)
 {
     return bytes_equal(type, bytes_string(standards[kind].type));

@@ -42,6 +42,9 @@ struct bytes problem_type_canonical(struct bytes text);
 bool problem_standard(struct bytes type, int64_t *status_out, struct bytes *title_out);
 /* Which of the standard types a word may mean. */
 void problem_suggest(struct bytes word, struct suggestion *suggestion_out);
+/* Like problem_suggest for a type that is not standard, as a word or a URI of the language. Returns
+ * true if it is probably a misspelt standard type. */
+bool problem_is_misspelt(struct bytes type, struct suggestion *suggestion_out);
 bool problem_is(struct bytes type, enum problem_kind kind);
 /* What a person wants to read first: its detail, else its title, else its type. */
 struct bytes problem_reason(const struct problem *problem);

@@ -11,6 +11,15 @@
 
 #define BIT(slot) ((uint64_t)1 << (slot))
 
+bool text_is_foreign(struct bytes inside)
+{
+    if (inside.size == 0 || memchr(inside.data, '(', inside.size) != NULL)
+        return false;
+    const uint8_t first = inside.data[0];
+    return (first >= '0' && first <= '9') || ((first | 0x20) >= 'a' && (first | 0x20) <= 'z') ||
+           first == '_' || (inside.size == 1 && first != '.');
+}
+
 static uint64_t place_slots(enum expression_place place)
 {
     const uint64_t always = BIT(SLOT_WORKFLOW) | BIT(SLOT_RUNTIME);
@@ -29,6 +38,16 @@ static uint64_t place_slots(enum expression_place place)
         return always | BIT(SLOT_CONTEXT) | BIT(SLOT_TASK) | BIT(SLOT_INPUT) | BIT(SLOT_OUTPUT);
     }
     return always;
+}
+
+static const char *expression_hint(struct bytes node, struct bytes text)
+{
+    if (memmem(text.data, text.size, "$secret.", 8) != NULL)
+        return "; did you mean $secrets?";
+    const bool is_braced = text.size > 0 && text.data >= node.data + 2 &&
+                           text.data < node.data + node.size && text.data[-1] == '{' &&
+                           text.data[-2] == '$';
+    return is_braced && text_is_foreign(text) ? "; " TEMPLATE_ESCAPE_HINT : "";
 }
 
 static enum pawl_error expression_read(struct compile *compile, struct bytes node,
@@ -60,8 +79,8 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
     if (memmem(text.data, text.size, "$secrets", 8) != NULL)
         return compile_secret_misplaced(compile, node);
     return compile_fail(compile, node, error,
-                        "the expression '%.*s': %s (line %d, column %d of it)", TEXT_OF(text),
-                        diag.text, diag.line, diag.column);
+                        "the expression '%.*s': %s (line %d, column %d of it)%s", TEXT_OF(text),
+                        diag.text, diag.line, diag.column, expression_hint(node, text));
 }
 
 /* One level of what may be open inside an expression. */
@@ -261,7 +280,9 @@ static enum pawl_error template_of_text(struct compile *compile, struct bytes no
             break;
         size_t end = expression_end(text, begin);
         if (end == 0)
-            return compile_fail(compile, node, PAWL_E_INVALID, "'${' is not closed by a '}'");
+            return compile_fail(compile, node, PAWL_E_INVALID,
+                                "'${' is not closed by a '}'; '#' starts a comment in jq, and in "
+                                "YAML unless the whole value is in quotes; " TEMPLATE_ESCAPE_HINT);
         struct template *part = &parts[out->count++];
         struct bytes inside = bytes_of(text.data + begin + 2, end - begin - 3);
         CHECK(compile, template_of_expression(compile, node, inside, place, part));

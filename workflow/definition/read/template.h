@@ -46,6 +46,11 @@ enum expression_place {
     PLACE_UNDO, /* arguments of a compensation */
 };
 
+#define TEMPLATE_ESCAPE_HINT                                                                       \
+    "for a literal ${NAME}, such as a shell variable, write ${ \"${NAME}\" }"
+
+/* Returns true if the inside of a `${}` looks like shell or JavaScript: ${HOME}, ${1}, ${a.b}. */
+bool text_is_foreign(struct bytes inside);
 /* The whole text is one `${ }`. */
 bool text_is_expression(struct bytes text);
 /* The next `${ }` of a text, from a place on; false: there is none, and both are its end. */

@@ -1,12 +1,31 @@
 #include "workflow/expression/syntax/parser.h"
 
+#include "proto/base/typography.h"
 #include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
+
+/* Names the character at the error if it comes from another language or from a word processor. */
+static const char *hint_of(const struct parser *parser)
+{
+    const struct bytes text = parser->lexer.text;
+    if (parser->token.offset >= text.size)
+        return "";
+    const struct bytes rest =
+        bytes_of(text.data + parser->token.offset, text.size - parser->token.offset);
+    if (rest.data[0] == '\'' || rest.data[0] == '`' || starts_with_typographic_quote(rest))
+        return "; a string in jq needs straight double quotes (\")";
+    if (starts_with_unusual_space(rest))
+        return "; it is a no-break space or another unusual space";
+    if (bytes_have_prefix(rest, BYTES_LITERAL("&&")) || rest.data[0] == '!')
+        return "; the logical operators of jq are 'and', 'or' and '| not'";
+    return "";
+}
 
 struct node *parser_fail(struct parser *parser, const char *message)
 {
     if (parser->error != PAWL_OK)
         return NULL;
-    parser->error = diag_fail(parser->diag, PAWL_E_INVALID, "%s", message);
+    parser->error = diag_fail(parser->diag, PAWL_E_INVALID, "%s%s", message, hint_of(parser));
     if (parser->diag != NULL)
         lexer_place(parser->lexer.text, parser->token.offset, &parser->diag->line,
                     &parser->diag->column);
@@ -127,7 +146,8 @@ bool parser_expect(struct parser *parser, const char *symbol_or_keyword)
         return true;
     if (parser->error == PAWL_OK) {
         parser_fail(parser, "");
-        diag_fail(parser->diag, PAWL_E_INVALID, "expected %s here", symbol_or_keyword);
+        diag_fail(parser->diag, PAWL_E_INVALID, "expected %s here%s", symbol_or_keyword,
+                  hint_of(parser));
     }
     return false;
 }
@@ -249,9 +269,10 @@ static struct node *binary(struct parser *parser, const struct binary_operator *
 
 static struct node *parse_unary(struct parser *parser);
 
-static struct node *parse_binary(struct parser *parser, uint8_t level_min)
+static struct node *parse_binary(struct parser *parser, uint8_t level_min);
+
+static struct node *parse_operators(struct parser *parser, struct node *left, uint8_t level_min)
 {
-    struct node *left = parse_unary(parser);
     while (left != NULL) {
         const struct binary_operator *operator= binary_operator(parser);
         if (operator== NULL || operator->level<level_min)
@@ -267,6 +288,18 @@ static struct node *parse_binary(struct parser *parser, uint8_t level_min)
             return parser_fail(parser, "these operators do not chain; add parentheses");
     }
     return left;
+}
+
+static struct node *parse_binary(struct parser *parser, uint8_t level_min)
+{
+    return parse_operators(parser, parse_unary(parser), level_min);
+}
+
+struct node *parser_object_value(struct parser *parser, struct node *term)
+{
+    if (term != NULL && binary_operator(parser) != NULL)
+        parser->level = LEVEL_WIDER_INPUT;
+    return parse_operators(parser, term, LEVEL_ALTERNATIVE);
 }
 
 static struct node *negate(struct parser *parser, struct node *operand)

@@ -65,6 +65,8 @@ struct node *parser_term(struct parser *parser, bool with_as);
 /* The token is `"`. */
 struct node *parser_string(struct parser *parser, enum format format);
 struct node *parser_object(struct parser *parser);
+/* Continues the value of an object's entry after its first term: {a: .x + 1}, as in jq 1.8. */
+struct node *parser_object_value(struct parser *parser, struct node *term);
 
 /* What stands behind `as`: one pattern, or several with ?// between them. */
 struct patterns;

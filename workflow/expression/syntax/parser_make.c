@@ -53,7 +53,7 @@ static struct node *parse_value(struct parser *parser)
         struct node *term = parser_term(parser, false);
         if (is_negative && term != NULL)
             term = node_new(parser, NODE_NEGATE, 1, (struct node *[]){term});
-        if (!node_list_add(parser, &list, term))
+        if (!node_list_add(parser, &list, parser_object_value(parser, term)))
             return NULL;
     } while (parser_skip(parser, "|"));
     return list.count == 1 ? list.at[0] : node_new(parser, NODE_PIPE, list.count, list.at);
@@ -120,8 +120,7 @@ struct node *parser_object(struct parser *parser)
         if (!parse_entry(parser, &entries))
             return NULL;
         if (!parser_skip(parser, ",") && !parser_is(parser, "}"))
-            return parser_fail(parser, "expected , or } here (a value with operators needs "
-                                       "parentheses)");
+            return parser_fail(parser, "expected , or } here");
     }
     return node_new(parser, NODE_OBJECT, entries.count, entries.at);
 }

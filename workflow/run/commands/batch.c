@@ -155,6 +155,7 @@ static enum pawl_error event_make(struct decide *decide, struct id128 id, struct
     if (asked->event.size == 0)
         return PAWL_OK;
     TRY(wf_quota_payload(decide, asked->namespace_name, "the signal", asked->event));
+    TRY(wf_event_admit(asked->event, &decide->decision->diag));
     return wf_event_make(decide, asked->event, &defaults, &asked->event, &decide->decision->diag);
 }
 

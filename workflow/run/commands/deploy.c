@@ -10,6 +10,7 @@
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/throttle/declared.h"
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/read/node.h"
@@ -101,7 +102,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
 static enum pawl_error definition_put(struct decide *decide, const struct definition *definition)
 {
     struct definition_row row = {.value = definition->value,
-                                 .deployed_us = decide->context->now_us};
+                                 .deployed_us = decide->context->now_us,
+                                 .has_ecma_patterns = decide->context->level >= LEVEL_WIDER_INPUT};
     TRY(changes_put_row(&decide->changes, TABLE_DEFINITION,
                         key_definition(decide->arena, definition->namespace_name, definition->name,
                                        definition->version),

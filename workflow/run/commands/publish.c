@@ -77,6 +77,7 @@ static enum pawl_error event_take(struct decide *decide, struct bytes namespace_
         .id = bytes_of(id, 36),
         .source =
             wf_text(decide, "/%.*s", (int)namespace_name.size, (const char *)namespace_name.data)};
+    TRY(wf_event_admit(decide->command->publish.event, &decide->decision->diag));
     return wf_event_make(decide, decide->command->publish.event, &defaults, event_out,
                          &decide->decision->diag);
 }

@@ -90,6 +90,7 @@ enum pawl_error definition_of_row(struct bytes row, const struct task_kind *cons
     TRY(codec_decode(&schema_definition_row, row, work, &decoded, diag));
     TRY(definition_load(decoded.value, kinds, definition_out, diag));
     (*definition_out)->has_format_4_rules = decoded.has_format_4_rules;
+    (*definition_out)->has_jq_patterns = !decoded.has_ecma_patterns;
     return PAWL_OK;
 }
 
@@ -117,7 +118,8 @@ void computations_run(struct computations *computations)
     struct computation *last = computations->last;
     struct arena work = {.limit = HEAVY_ARENA_MAX + DEFINITION_COMPILED_MAX};
     uint64_t fuel = HEAVY_FUEL;
-    const struct schema_means means = {.arena = &work, .fuel = &fuel};
+    const struct schema_means means = {
+        .arena = &work, .fuel = &fuel, .has_jq_patterns = last->has_jq_patterns};
     struct bytes result = {NULL, 0};
     last->error = run(last, &means, &result);
     last->fuel_spent = HEAVY_FUEL - fuel;

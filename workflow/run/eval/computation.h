@@ -41,7 +41,8 @@ struct computation {
     bool is_anew; /* what was computed before does not fit any more: the run has changed since */
 
     enum computation_kind kind;
-    uint32_t ordinal; /* among all evaluations of the decision */
+    bool has_jq_patterns; /* of a schema */
+    uint32_t ordinal;     /* among all evaluations of the decision */
     uint64_t now_us;
     const struct task_kind *const *kinds; /* with which a definition is compiled */
     struct bytes *operands;

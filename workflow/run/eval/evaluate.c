@@ -408,13 +408,15 @@ static enum pawl_error schema_ask(struct decide *decide, const struct run *run, 
     struct pawl_diag diag;
     const uint64_t given = fuel_left(decide);
     uint64_t fuel = given;
-    const struct schema_means means = {.arena = decide->arena, .fuel = &fuel};
+    const struct schema_means means = {
+        .arena = decide->arena, .fuel = &fuel, .has_jq_patterns = run->definition->has_jq_patterns};
     TRY(memory_check(decide));
     enum pawl_error error =
         wf_heavy_is_next(decide) ? PAWL_E_LIMIT : schema_hold(schema, value, &means, &diag);
     decide->fuel_spent += given - fuel;
     if (error == PAWL_E_LIMIT) {
-        const struct evaluation heavy = {.schema = schema, .input = value};
+        const struct evaluation heavy = {
+            .has_jq_patterns = means.has_jq_patterns, .schema = schema, .input = value};
         error = heavy_get(decide, run, heavy, &value, &diag);
     }
     if (error != PAWL_E_EXPRESSION)

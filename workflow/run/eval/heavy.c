@@ -45,6 +45,7 @@ static struct computation *computation_of(struct decide *decide,
                                    .is_anew = decide->heavy.next != NULL,
                                    .ordinal = decide->heavy.ordinal,
                                    .kind = expression != NULL ? COMPUTE_EXPRESSION : COMPUTE_SCHEMA,
+                                   .has_jq_patterns = evaluation->has_jq_patterns,
                                    .now_us = decide->begun_us,
                                    .operands = operands,
                                    .operand_count = count};
@@ -94,7 +95,7 @@ static enum pawl_error operands_note(struct decide *decide, const struct computa
 static bool is_same(const struct computation *a, const struct computation *b)
 {
     if (a->ordinal != b->ordinal || a->kind != b->kind || a->now_us != b->now_us ||
-        a->operand_count != b->operand_count)
+        a->has_jq_patterns != b->has_jq_patterns || a->operand_count != b->operand_count)
         return false;
     for (size_t i = 0; i < a->operand_count; i++)
         if (!operand_is_shared(a->operands[i], b->operands[i]) &&

@@ -11,6 +11,7 @@
 struct evaluation {
     struct bytes namespace_name;
     bool is_relived;                     /* in the past of a fork */
+    bool has_jq_patterns;                /* of the schema */
     const struct expression *expression; /* NULL: the input is held against the schema */
     struct bytes schema, input;
     const struct bytes *variables; /* by slot */

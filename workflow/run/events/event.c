@@ -72,6 +72,20 @@ static enum pawl_error event_check(struct bytes given, struct pawl_diag *diag)
     return PAWL_OK;
 }
 
+enum pawl_error wf_event_admit(struct bytes given, struct pawl_diag *diag)
+{
+    struct node_pairs pairs = node_pairs_of(given);
+    struct node_pair pair;
+    while (node_pair_next(&pairs, &pair)) {
+        const char *problem = event_attribute_problem(given, &pair);
+        if (problem != NULL)
+            return diag_fail(diag, PAWL_E_INVALID,
+                             "the %.*s of the event is invalid: %s; nothing was sent",
+                             TEXT_OF(pair.key), problem);
+    }
+    return PAWL_OK;
+}
+
 static void firsts_pack(struct decide *decide, struct bytes given,
                         const struct event_defaults *defaults)
 {

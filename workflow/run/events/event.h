@@ -20,6 +20,9 @@ struct event_defaults {
 MUST_USE enum pawl_error wf_event_make(struct decide *decide, struct bytes given,
                                        const struct event_defaults *defaults,
                                        struct bytes *event_out, struct pawl_diag *diag);
+/* Further checks of an event from a client. A deployed `emit` is exempt, so that it keeps its
+ * meaning. PAWL_E_INVALID. */
+MUST_USE enum pawl_error wf_event_admit(struct bytes given, struct pawl_diag *diag);
 /* The number of the next event of this decision. */
 struct event_number wf_event_number(struct decide *decide);
 /* It is kept, and on its way to all who listen. is_known_out: it had come before, and nothing

@@ -1,0 +1,82 @@
+#include "workflow/definition/analysis/program_check.h"
+
+static bool contains(struct bytes text, const char *part)
+{
+    return text.size > 0 && memmem(text.data, text.size, part, strlen(part)) != NULL;
+}
+
+/* Returns true for one string literal without interpolation, such as the escape for `${`. */
+static bool is_literal(struct bytes expression)
+{
+    bool is_in_string = false;
+    for (size_t i = 0; i < expression.size; i++) {
+        const uint8_t c = expression.data[i];
+        if (c == '"')
+            is_in_string = !is_in_string;
+        else if (is_in_string ? c == '\\' && ++i < expression.size && expression.data[i] == '('
+                              : c != ' ')
+            return false;
+    }
+    return true;
+}
+
+static enum pawl_error interpolation_check(struct compile *compile, struct bytes node,
+                                           bool is_shell)
+{
+    struct bytes text;
+    size_t begin, end = 0;
+    if (!value_string(node, &text))
+        return PAWL_OK;
+    while (text_expression_find(text, end, &begin, &end)) {
+        const struct bytes inside = text_expression(bytes_of(text.data + begin, end - begin));
+        if (text_is_foreign(inside))
+            return compile_warn(compile, node, "'${%.*s}' is evaluated as jq; %s", TEXT_OF(inside),
+                                TEMPLATE_ESCAPE_HINT);
+        if (is_literal(inside) || contains(inside, "$secrets") ||
+            contains(inside, is_shell ? "@sh" : "json"))
+            continue;
+        return compile_warn(compile, node,
+                            "the value of '${%.*s}' is run as %s, which allows injection; pass it "
+                            "in 'arguments' or 'environment', or quote it with '| %s'",
+                            TEXT_OF(inside), is_shell ? "shell code" : "code",
+                            is_shell ? "@sh" : "tojson");
+    }
+    return PAWL_OK;
+}
+
+static bool reads_arguments(struct bytes command)
+{
+    for (size_t i = 0; i + 1 < command.size; i++) {
+        const size_t name = i + 1 + (command.data[i + 1] == '{');
+        if (command.data[i] == '$' && name < command.size &&
+            memchr("123456789@*#", command.data[name], 12) != NULL)
+            return true;
+    }
+    return text_is_expression(command);
+}
+
+static enum pawl_error command_check(struct compile *compile, struct bytes program)
+{
+    struct bytes node, command, arguments;
+    if (!node_get(program, "command", &node) || !value_string(node, &command))
+        return PAWL_OK;
+    TRY(interpolation_check(compile, node, true));
+    if (!node_get(program, "arguments", &arguments) || reads_arguments(command) ||
+        (node_elements_of(arguments).left == 0 && node_pairs_of(arguments).left == 0))
+        return PAWL_OK;
+    return compile_warn(compile, node_key(program, "arguments"),
+                        "the command ignores its arguments: the shell gets them as $1, $2 and so "
+                        "on; add \"$@\" to the command to pass them on");
+}
+
+enum pawl_error program_check(struct compile *compile, const struct task *task)
+{
+    struct bytes run, program, code;
+    if (!node_get(task->source, "run", &run))
+        return PAWL_OK;
+    if (node_get(run, "shell", &program) || node_get(run, "container", &program))
+        return command_check(compile, program);
+    if (node_get(run, "script", &program) && node_get(program, "code", &code))
+        return interpolation_check(compile, code, false);
+    return PAWL_OK;
+}
