@@ -118,7 +118,7 @@ static void job_done(struct replica *replica, struct job *job)
     uint64_t token;
     assert(replica->jobs_out > 0);
     replica->jobs_out--;
-    partition->jobs_finished[job->kind]++;
+    partition_count_finished(partition, job);
     weigh_damage(partition, job);
     tally_job(partition, job);
     switch (job->kind) {

@@ -107,4 +107,9 @@ static inline void partition_submit(struct partition *partition, struct job *job
     jobs->submit(jobs->self, job_take);
 }
 
+static inline void partition_count_finished(struct partition *partition, const struct job *job)
+{
+    partition->jobs_finished[job->kind]++;
+}
+
 #endif
