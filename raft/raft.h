@@ -68,9 +68,10 @@ struct raft_options {
     uint32_t heartbeat_ms;            /* 50 */
     uint32_t election_timeout_ms_min; /* 300: drawn afresh from [min, max] each time */
     uint32_t election_timeout_ms_max; /* 600 */
-    /* Keeps a long election timeout from delaying a node that has just started, and so has no leader
-     * to be patient with: its first campaign begins after one to two times this, and it asks for
-     * terms this often while its vote is withheld. 0, or anything longer: the election timeout. */
+    /* Keeps a long election timeout from delaying a node that has just started, and so has no
+     * leader to be patient with: its first campaign begins after one to two times this, and it asks
+     * for terms this often while its vote is withheld. 0, or anything longer: the election
+     * timeout. */
     uint32_t start_retry_ms;
     uint32_t append_bytes_max; /* payload bytes in an append message; one entry always fits */
     uint32_t append_entries_max;

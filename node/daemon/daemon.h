@@ -23,8 +23,8 @@ struct daemon_options {
 };
 
 /* Run until stop_fd, a signalfd, is readable. A node that leads hands that over first, for
- * timing_handover_us at most; told again, it ends at once. Errors are those that keep it from starting, with what to
- * do in diag; later ones that cannot be survived end the process. */
+ * timing_handover_us at most; told again, it ends at once. Errors are those that keep it from
+ * starting, with what to do in diag; later ones that cannot be survived end the process. */
 MUST_USE enum pawl_error daemon_run(const struct daemon_options *options, int stop_fd,
                                     struct pawl_diag *diag);
 

@@ -7,7 +7,8 @@
  * 2. An alias stands for the value that has its anchor, and the key `<<` for the pairs of a map, or
  *    of a list of maps, that the map around it lacks: its own go first, then those of the earlier
  *    map (YAML 1.1, type `merge`). In quotes it is a key like others.
- * 3. Refused, with line and column: tags outside the core schema, duplicate keys, keys that are no scalars, more than one
+ * 3. Refused, with line and column: tags outside the core schema, duplicate keys, keys that are no
+ * scalars, more than one
  *    document, anything past the limits, which hold for what aliases stand for. JSON is YAML and is
  *    read by the same call.
  * 4. The place of every node can be asked for afterwards, so that later checks can point at the

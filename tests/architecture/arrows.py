@@ -53,7 +53,7 @@ ARROWS = {
     "node/backup": (["proto", "node/store"], ["zstd", "xxhash"]),
     "node/replica": (["proto", "raft", "workflow", "node/log", "node/store", "node/backup",
                       "workflow/dispatch"], []),
-    "node/host": (["proto", "wire/noise", "node/log"], ["openssl"]),
+    "node/host": (["proto", "workflow/time", "wire/noise", "node/log"], ["openssl"]),
     "node/cluster": (["proto", "wire", "node/host", "node/replica"], ["sodium"]),
     "node/http": (["proto", "node/host"], ["microhttpd"]),
     "node": (["proto", "workflow", "wire", "node/log", "node/store", "node/replica", "node/host",

@@ -7,7 +7,7 @@
 #include <stdint.h>
 
 #include "proto/base/bytes.h"
-#include "workflow/rows/state.h"
+#include "workflow/engine.h"
 
 struct entry_chunk;
 
