@@ -43,6 +43,9 @@ enum wf_mutant {
     WF_MUTANT_BATCH_UNGUARDED,  /* a batch believes what was found before it moved on */
     WF_MUTANT_QUOTA_PASSED,     /* one run more is open than a quota allows */
     WF_MUTANT_CENSUS_STALE,     /* what runs do while they are being counted is lost */
+    WF_MUTANT_INHERITED_UNDO_REPLACED, /* a fork's retry drops a compensation that it inherited */
+    WF_MUTANT_MOVE_KEEPS_KEYS,         /* tasks that a move redoes keep their idempotency keys */
+    WF_MUTANT_ORPHAN_RETRIED,          /* a child continues although its parent has given it up */
 };
 
 #ifdef PAWL_MUTANTS

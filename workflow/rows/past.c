@@ -6,9 +6,11 @@ static const struct field past_fields[] = {
     FIELD(struct past, records, 3, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_journal_record),
     FIELD(struct past, attributes, 4, FIELD_BINARY),
-    FIELD(struct past, undone, 5, FIELD_STRING),
+    FIELD(struct past, undone, 5, FIELD_STRING, .is_list = true),
     FIELD(struct past, last_index, 6, FIELD_U64),
     FIELD(struct past, last_ordinal, 7, FIELD_U32),
+    FIELD(struct past, signals, 8, FIELD_MESSAGE, .schema = &schema_journal_record),
+    FIELD(struct past, keeper, 9, FIELD_ID),
 };
 const struct schema schema_past = SCHEMA("past", struct past, past_fields);
 

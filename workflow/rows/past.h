@@ -17,7 +17,13 @@ struct past {
     struct bytes task;       /* pointer of the step before which it ends */
     struct list records;     /* struct journal_record, the oldest first, with their values */
     struct bytes attributes; /* of the run, as a map; empty: it has none */
-    struct bytes undone; /* pointer of a task of that past which was undone later; empty: none */
+    struct list undone;      /* struct bytes: tasks whose compensation started after the step */
+    /* Of a finished run: the signals that it received after the step, newest first, unless the step
+     * or a task that follows it has taken them. */
+    struct journal_record signals;
+    /* The run is a fork that did not take over compensations, and the step is in the history that
+     * it copied: the run that kept them. None otherwise. */
+    struct id128 keeper;
     uint64_t last_index; /* the run's newest record, when this was read */
     uint32_t last_ordinal;
 };

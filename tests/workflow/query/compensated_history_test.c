@@ -10,7 +10,7 @@
 #include "tests/workflow/support/world.h"
 
 #define HEAD(name) "document: { dsl: '1.0.3', namespace: test, name: " name ", version: '1.0.0' }\n"
-#define BOOK       "do:\n- book: { call: work, metadata: { pawl: { compensate: { call: work } } } }\n"
+#define BOOK       "do:\n- b: { call: work, metadata: { pawl: { compensate: { call: work } } } }\n"
 
 static const char parent[] = HEAD(
     "parent") "do:\n"

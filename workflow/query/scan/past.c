@@ -16,6 +16,8 @@ struct search {
     uint32_t step;        /* that was meant, and whose first attempt is looked for; 0: not found */
     struct bytes *undone; /* tasks, behind the step */
     size_t undone_count, undone_capacity;
+    struct journal_event *later; /* events received or taken after the step, the newest first */
+    size_t later_count, later_capacity;
     struct journal_record *records; /* the newest first */
     size_t record_count, record_capacity, bytes;
     struct suggestion suggestion;
@@ -71,10 +73,38 @@ static size_t undone_find(const struct search *search, struct bytes task)
     return i;
 }
 
+/* The record of the event is about to be discarded, so its texts are copied. */
+static enum pawl_error later_keep(struct search *search, const struct journal_event *event)
+{
+    struct arena *arena = search->query->arena;
+    if (!ARENA_RESERVE(arena, &search->later, &search->later_capacity, search->later_count + 1))
+        return PAWL_E_NO_MEMORY;
+    struct journal_event *kept = &search->later[search->later_count++];
+    *kept = (struct journal_event){
+        .kind = event->kind,
+        .task = arena_copy(arena, event->task),
+        .by = arena_copy(arena, event->by),
+        .detail = arena_copy(arena, event->detail),
+        .session = event->session,
+        .value_number = event->value_number,
+        .value = arena_copy(arena, event->kind == EV_EVENT_TAKEN ? value_null : event->value)};
+    const bool is_copied = kept->task.size == event->task.size && kept->by.size == event->by.size &&
+                           kept->detail.size == event->detail.size &&
+                           (kept->value.size > 0 || event->value.size == 0);
+    return is_copied ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 static enum pawl_error later_look(struct search *search, const struct journal_event *event)
 {
     struct query *query = search->query;
-    if (event->kind != EV_UNDO_COMPLETED || undone_find(search, event->task) < search->undone_count)
+    const bool is_undo = event->kind == EV_STEP_SCHEDULED && event->detail.size > 0;
+    if (event->kind == EV_EVENT_RECEIVED || event->kind == EV_EVENT_TAKEN)
+        return later_keep(search, event);
+    if (event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("fork")) &&
+        !value_map_is_true(event->value, BYTES_LITERAL("undoes")))
+        (void)id128_parse(value_map_string(event->value, BYTES_LITERAL("from")),
+                          &search->past.keeper);
+    if (!is_undo || undone_find(search, event->task) < search->undone_count)
         return PAWL_OK;
     if (!ARENA_RESERVE(query->arena, &search->undone, &search->undone_capacity,
                        search->undone_count + 1))
@@ -83,17 +113,66 @@ static enum pawl_error later_look(struct search *search, const struct journal_ev
     return PAWL_OK;
 }
 
-/* Backwards: what was done before the step, and undone behind it. A step that was done again since
- * is that same work. */
-static void earlier_look(struct search *search, const struct journal_event *event)
+/* ---- signals ---- */
+
+/* Whether the two tasks are in different branches of one `fork` task. */
+static bool are_concurrent(struct bytes a, struct bytes b)
 {
-    const size_t at = undone_find(search, event->task);
-    if (at == search->undone_count)
-        return;
-    if (event->kind == EV_COMPENSATION_CAPTURED && search->past.undone.size == 0)
-        search->past.undone = search->undone[at];
-    if (event->kind == EV_UNDO_COMPLETED) /* so was what is older */
-        search->undone[at] = search->undone[--search->undone_count];
+    const struct bytes branches = BYTES_LITERAL("/fork/branches/");
+    size_t shared = 0;
+    while (shared < a.size && shared < b.size && a.data[shared] == b.data[shared])
+        shared++;
+    while (shared > 0 && a.data[shared - 1] != '/')
+        shared--;
+    return shared >= branches.size &&
+           bytes_equal(bytes_of(a.data + shared - branches.size, branches.size), branches);
+}
+
+struct signal_search {
+    struct bytes *consumed; /* ids of the events that the step or a later task has taken */
+    size_t consumed_count, consumed_capacity, signal_capacity;
+    struct journal_event *signals;
+};
+
+/* Newest events first, so a signal is seen to be taken before it is seen to be received. */
+static enum pawl_error signal_look(struct search *search, struct signal_search *found,
+                                   struct journal_event event)
+{
+    struct arena *arena = search->query->arena;
+    struct list *signals = &search->past.signals.events;
+    if (event.kind == EV_EVENT_TAKEN && !are_concurrent(event.task, search->past.task)) {
+        if (!ARENA_RESERVE(arena, &found->consumed, &found->consumed_capacity,
+                           found->consumed_count + 1))
+            return PAWL_E_NO_MEMORY;
+        found->consumed[found->consumed_count++] = event.detail;
+    }
+    if (event.kind != EV_EVENT_RECEIVED)
+        return PAWL_OK;
+    for (size_t i = found->consumed_count; i-- > 0;)
+        if (bytes_equal(found->consumed[i], event.detail))
+            return PAWL_OK;
+    TRY(query_event_value(search->query, search->run, &event));
+    event.value_number = 0;
+    search->bytes += event.value.size;
+    if (signals->count == ARRIVALS_MAX || search->bytes > PAST_BYTES_MAX)
+        return diag_fail(search->query->diag, PAWL_E_LIMIT,
+                         "the run received too many signals after '%.*s' to pass them on; no "
+                         "workflow was started; choose a later step, or start a new workflow",
+                         TEXT_OF(search->past.task));
+    if (!ARENA_RESERVE(arena, &found->signals, &found->signal_capacity, signals->count + 1))
+        return PAWL_E_NO_MEMORY;
+    found->signals[signals->count++] = event;
+    signals->elements = found->signals;
+    return PAWL_OK;
+}
+
+/* An open run keeps its signals. A finished one passes them on. */
+static enum pawl_error signals_collect(struct search *search)
+{
+    struct signal_search found = {.consumed_count = 0};
+    for (size_t i = 0; i < search->later_count && !run_status_is_open(search->run->row.status); i++)
+        TRY(signal_look(search, &found, search->later[i]));
+    return PAWL_OK;
 }
 
 /* ---- records ---- */
@@ -128,9 +207,6 @@ static enum pawl_error record_add(struct search *search, const struct journal_re
         return PAWL_E_NO_MEMORY;
     struct journal_record *added = &search->records[search->record_count++];
     *added = *record;
-    const struct journal_event *events = record->events.elements;
-    for (size_t i = record->events.count; i-- > 0;)
-        earlier_look(search, &events[i]);
     TRY(values_fill(search, added));
     if (search->record_count <= PAST_RECORDS_MAX && search->bytes <= PAST_BYTES_MAX)
         return PAWL_OK;
@@ -211,6 +287,8 @@ static enum pawl_error past_complete(struct search *search)
         search->records[k] = record;
     }
     past->records = (struct list){search->records, search->record_count};
+    past->undone = (struct list){search->undone, search->undone_count};
+    TRY(signals_collect(search));
     if (!search->run->row.has_attributes)
         return PAWL_OK;
     return changes_get(&query->rows, TABLE_ATTRIBUTES, key_run(query->arena, past->run),

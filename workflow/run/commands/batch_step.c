@@ -8,6 +8,7 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/execute/family.h"
 
 enum { REASONS_MAX = 10 };              /* that are told apart */
 #define BEHIND_US_MAX (uint64_t)1000000 /* what the rate allowed longer ago is not made up for */
@@ -54,47 +55,18 @@ static enum pawl_error run_signal(struct decide *decide)
     return wf_run_finish(decide, &run);
 }
 
-/* The run waits for that child, or has failed while it did. */
-static bool is_at_child(const struct run_row *row, struct id128 child)
-{
-    const struct token_row *tokens = row->tokens.elements;
-    for (size_t i = 0; i < row->tokens.count; i++)
-        if (tokens[i].awaited.is_child && id128_equal(tokens[i].awaited.session, child))
-            return true;
-    return false;
-}
-
-/* It has failed for good: another run goes on with what it has done, or has its workflow id. */
-static enum pawl_error is_replaced(struct decide *decide, struct id128 id,
-                                   const struct run_row *row, bool *is_so_out)
-{
-    struct id128 newest;
-    *is_so_out = false;
-    if (row->status != RUN_FAULTED)
-        return PAWL_OK;
-    const enum pawl_error error =
-        find_workflow(&decide->changes, row->namespace_name, row->workflow_id, &newest);
-    *is_so_out = !id128_is_none(row->heir) || (error == PAWL_OK && !id128_equal(newest, id));
-    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-}
-
 /* A child that has failed does not go on where its work was given up, or given to another one. */
 static enum pawl_error run_retry(struct decide *decide)
 {
-    struct run_row row, parent;
+    struct run_row row;
+    enum child_standing standing = CHILD_WANTED;
     TRY(find_run(&decide->changes, decide->command->control.run, &row));
-    for (; row.status == RUN_FAULTED && row.parent.depth > 0; row = parent) {
-        const enum pawl_error error = find_run(&decide->changes, row.parent.run, &parent);
-        bool is_given_up = true;
-        if (error != PAWL_E_NOT_FOUND)
-            TRY(error);
-        if (error == PAWL_OK && is_at_child(&parent, row.request))
-            TRY(is_replaced(decide, row.parent.run, &parent, &is_given_up));
-        if (is_given_up)
-            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                             "the workflow that ran it has gone on or ended without it: retry it "
-                             "by itself if its work is still wanted");
-    }
+    if (row.status == RUN_FAULTED)
+        TRY(wf_child_standing(decide, &row, &standing));
+    if (standing == CHILD_UNAWAITED) /* a retry by itself rejects an abandoned one too */
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the workflow that ran it has gone on or ended without it: retry it "
+                         "by itself if its work is still wanted");
     return wf_control_once(decide);
 }
 

@@ -9,6 +9,7 @@
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/execute/child.h"
+#include "workflow/run/execute/family.h"
 #include "workflow/run/state/fault.h"
 
 /* A cancellation is final at every level above the child: a retry policy would repeat the work that
@@ -238,10 +239,11 @@ static enum pawl_error undo_answer(struct decide *decide, struct run *run, enum 
 
 static enum pawl_error undo_closed(struct decide *decide, struct run *run)
 {
-    bool is_refused;
+    bool is_refused, have_work;
     if (run->row.status == RUN_TERMINATED)
         return undo_answer(decide, run, RUN_TERMINATED, "the workflow was terminated");
-    if (run->undo_count == 0)
+    TRY(wf_children_have_work(decide, run->id, &run->failed, &have_work));
+    if (run->undo_count == 0 && !have_work)
         return undo_answer(decide, run, RUN_CANCELLED, NULL);
     if (run->row.status == RUN_COMPLETED)
         TRY(wf_run_recall(decide, run, &is_refused));

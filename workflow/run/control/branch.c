@@ -115,8 +115,7 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
                          (int)event->task.size, (const char *)event->task.data);
     TRY(branch_pack(decide, branch, &event->value));
     TRY(wf_journal(decide, run, event));
-    if (!branch->undoes)
-        TRY(wf_undos_drop(decide, run));
+    TRY(branch->undoes ? wf_undos_detach(decide, run) : wf_undos_drop(decide, run));
     TRY(version_take(decide, run, branch));
     if (branch->input.size > 0) {
         const struct task_at at = {token->frames, token->frame_count, token->row.task};

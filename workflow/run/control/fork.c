@@ -7,7 +7,10 @@
  * that ran it may want that; else by the new one, its heir. One that has failed keeps what it has
  * done behind the step, and can be cancelled for that.
  * 3. What is done anew is other work: idempotency keys begin with the run.
+ * 4. If the other run has finished, the new one receives the signals that came after the step,
+ * except those taken by the tasks that it is asked to redo.
  */
+#include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/branch.h"
 #include "workflow/run/control/control.h"
@@ -17,6 +20,7 @@
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/start.h"
 #include "workflow/run/state/fault.h"
@@ -47,16 +51,61 @@ static bool is_undoing(const struct run_row *old)
     return false;
 }
 
-static enum pawl_error undone_check(struct decide *decide, const struct past *past,
-                                    const struct run_row *old)
+/* A visit as it was before a fork inherited it (wf_undos_detach). */
+static struct bytes visit_original(struct bytes visit)
+{
+    const uint8_t *mark = visit.size > 0 ? memchr(visit.data, '@', visit.size) : NULL;
+    if (mark != NULL)
+        visit.size = (size_t)(mark - visit.data);
+    return visit.size > 0 ? visit : BYTES_LITERAL("0");
+}
+
+/* The same among those of the other run; NULL: it is not there. What was done again since has
+ * another number, and under another version tasks have. */
+static struct pending_undo *undo_find(const struct run *run, const struct pending_undo *undo,
+                                      const struct run_row *old)
+{
+    struct pending_undo *undos = old->undos.elements;
+    const bool is_same_version = bytes_equal(run->row.version, old->version);
+    for (size_t i = 0; i < old->undos.count; i++)
+        if (undos[i].number == undo->number ||
+            (is_same_version && undos[i].number > run->row.undo_last &&
+             undos[i].task == undo->task &&
+             bytes_equal(visit_original(undos[i].visit), visit_original(undo->visit))))
+            return &undos[i];
+    return NULL;
+}
+
+/* Rejects the fork if the other run has started a compensation that the new run has as pending. */
+static enum pawl_error pending_check(struct decide *decide, const struct run *run,
+                                     const struct past *past)
+{
+    const struct bytes *undone = past->undone.elements;
+    for (size_t i = 0; i < run->undo_count && past->undone.count > 0; i++) {
+        struct undo_row undo;
+        TRY(wf_undo_get(decide, run, run->undos[i].number, &undo));
+        for (size_t k = 0; k < past->undone.count; k++)
+            if (bytes_equal(undone[k], undo.pointer))
+                return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                                 "what '%.*s' had done was undone since: choose a step that comes "
+                                 "before it, or start a new workflow",
+                                 TEXT_OF(undo.pointer));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error undone_check(struct decide *decide, const struct run *run,
+                                    const struct past *past, const struct run_row *old)
 {
     struct pawl_diag *diag = &decide->decision->diag;
     char heir[37];
-    if (past->undone.size > 0)
-        return diag_fail(diag, PAWL_E_CONFLICT,
-                         "what '%.*s' had done was undone since: choose a step that comes before "
-                         "it, or start a new workflow",
-                         (int)past->undone.size, (const char *)past->undone.data);
+    TRY(pending_check(decide, run, past));
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token->row.undoing.is_on)
+            return diag_fail(diag, PAWL_E_CONFLICT,
+                             "another branch was compensating when '%.*s' started; no workflow was "
+                             "started; choose a step before or after the branches",
+                             TEXT_OF(past->task));
     if (past->last_index != old->last_index || past->last_ordinal != old->last_ordinal)
         return diag_fail(diag, PAWL_E_BUSY, "the run has gone on meanwhile: ask again");
     if (is_undoing(old))
@@ -71,28 +120,21 @@ static enum pawl_error undone_check(struct decide *decide, const struct past *pa
                      heir);
 }
 
-/* The same among those of the other run; NULL: it is not there. What was done again since has
- * another number, and under another version tasks have. */
-static struct pending_undo *undo_find(const struct run *run, const struct pending_undo *undo,
-                                      const struct run_row *old)
+/* A run that keeps compensations must know exactly which of them the new run takes over. */
+static enum pawl_error inherited_mark(struct decide *decide, const struct run *run,
+                                      const struct past *past, struct run_row *old)
 {
-    struct pending_undo *undos = old->undos.elements;
-    const bool is_same_version = bytes_equal(run->row.version, old->version);
-    for (size_t i = 0; i < old->undos.count; i++)
-        if (bytes_equal(undos[i].visit, undo->visit) &&
-            (is_same_version ? undos[i].task == undo->task : undos[i].number == undo->number))
-            return &undos[i];
-    return NULL;
-}
-
-/* All or none: where it is not sure which they are, the other run undoes nothing any more. */
-static void inherited_mark(const struct run *run, struct run_row *old)
-{
-    for (size_t i = 0; i < run->undo_count; i++)
-        if (undo_find(run, &run->undos[i], old) == NULL)
-            return;
-    for (size_t i = 0; i < run->undo_count; i++)
-        undo_find(run, &run->undos[i], old)->is_inherited = true;
+    for (size_t i = 0; i < run->undo_count && old->undos.count > 0; i++) {
+        struct pending_undo *same = undo_find(run, &run->undos[i], old);
+        if (same == NULL)
+            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                             "a step before '%.*s' was skipped later, or repeated under another "
+                             "version, so the two runs cannot divide its compensation; no workflow "
+                             "was started; choose an earlier step, or use retry or move",
+                             TEXT_OF(past->task));
+        same->is_inherited = true;
+    }
+    return PAWL_OK;
 }
 
 /* The other run is told who takes over. */
@@ -104,13 +146,13 @@ static enum pawl_error undos_settle(struct decide *decide, const struct run *run
     branch->undoes = true;
     if (run->undo_count == 0)
         return PAWL_OK;
-    TRY(undone_check(decide, past, old));
+    TRY(undone_check(decide, run, past, old));
     TRY(wf_child_is_needed(decide, old, &is_needed));
-    branch->undoes = !is_needed && !run_status_is_open(old->status);
+    branch->undoes = !is_needed && !run_status_is_open(old->status) && id128_is_none(past->keeper);
     if (!branch->undoes)
         return PAWL_OK;
     TRY(wf_children_adopt(decide, run));
-    inherited_mark(run, old);
+    TRY(inherited_mark(decide, run, past, old));
     old->heir = run->id;
     return wf_header_put(decide, past->run, old, false);
 }
@@ -160,6 +202,19 @@ static enum pawl_error run_new(struct decide *decide, const struct command *star
                      (const char *)start->start.workflow_id.data);
 }
 
+/* Each signal gets a history record of its own, because a replay takes one input from a record. */
+static enum pawl_error signals_receive(struct decide *decide, struct run *run,
+                                       const struct past *past)
+{
+    const struct journal_event *signals = past->signals.events.elements;
+    for (size_t i = past->signals.events.count; i-- > 0 && run_status_is_open(run->row.status);) {
+        bool is_known;
+        TRY(wf_run_tell(decide, run));
+        TRY(wf_signal(decide, run, signals[i].value, &signals[i], &is_known));
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error run_fork(struct decide *decide, const struct past *past, struct run_row *old,
                                 struct run *run, bool *undoes_out)
 {
@@ -193,8 +248,10 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     TRY(undos_settle(decide, run, past, old, &branch));
     *undoes_out = branch.undoes;
     TRY(wf_branch(decide, run, &branch, &event));
-    return wf_has_fault(run) ? wf_refuse_fault(decide, "the new run would fail at once")
-                             : wf_run_finish(decide, run);
+    if (wf_has_fault(run))
+        return wf_refuse_fault(decide, "the new run would fail at once");
+    TRY(signals_receive(decide, run, past));
+    return wf_run_finish(decide, run);
 }
 
 static enum pawl_error answer_make(struct decide *decide, const struct run *run,
@@ -250,7 +307,8 @@ enum pawl_error wf_fork(struct decide *decide)
     TRY(wf_quota_given(decide, old.namespace_name));
     TRY(renamed_check(decide, past.run, &old));
     TRY(run_fork(decide, &past, &old, &run, &undoes));
-    TRY(answer_make(decide, &run, &past, undoes ? run.id : past.run));
+    const struct id128 keeper = id128_is_none(past.keeper) ? past.run : past.keeper;
+    TRY(answer_make(decide, &run, &past, undoes ? run.id : keeper));
     request.answer = decide->decision->answer;
     TRY(wf_request_keep(decide, &request));
     TRY(size_check(decide));

@@ -4,10 +4,13 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/execute/child.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
+#include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/state/visit.h"
 
 static bool is_named(const struct task *task, struct bytes wanted)
 {
@@ -62,24 +65,96 @@ static enum pawl_error input_choose(struct decide *decide, struct run *run,
                      "is to go on");
 }
 
+/* Returns the depth of the outermost `try` around the goal that can run again, or 0. */
+static uint32_t retrying_depth(const struct run *run, const struct goal *goal)
+{
+    for (uint32_t depth = 1; depth <= goal->depth; depth++) {
+        const struct task_frame *frame = &goal->token->frames[depth];
+        const struct task *task = wf_run_task(run, frame);
+        if (frame->phase == PHASE_RETRY || task->asks_person ||
+            (task->catch_spec != NULL && task->catch_spec->retry != NULL))
+            return depth;
+    }
+    return 0;
+}
+
+/* New keys inside a `try` hold for all iterations of a loop, so a retry would repeat the finished
+ * ones under other keys. */
+static enum pawl_error iterations_check(struct decide *decide, const struct run *run,
+                                        const struct goal *goal)
+{
+    const uint32_t first = retrying_depth(run, goal);
+    for (uint32_t depth = first; first != 0 && depth <= goal->depth; depth++) {
+        const struct task_frame *frame = &goal->token->frames[depth];
+        if (frame->loops == 0 && (frame->round == 0 || wf_run_task(run, frame)->catch_spec != NULL))
+            continue;
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "cannot move back inside a loop in '%.*s': a retry of that task would "
+                         "repeat finished iterations under new idempotency keys; nothing was "
+                         "changed; use set and retry, skip, or move forward",
+                         TEXT_OF(wf_run_task(run, &goal->token->frames[first])->name));
+    }
+    return PAWL_OK;
+}
+
+/* A child that is cancelled must not compensate what its successor does at the same time. */
+static enum pawl_error children_check(struct decide *decide, const struct run *run,
+                                      const struct goal *goal)
+{
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token == goal->token || wf_frames_shared(goal->token, token) > goal->depth + 1)
+            TRY(wf_child_restart_check(decide, run, &token->row.awaited));
+    return PAWL_OK;
+}
+
+/* Gives the goal and the tasks after it new idempotency keys. The count of jumps in the frame is no
+ * place for that where a retry resets it, or where other branches share it. */
+static enum pawl_error keys_renew(struct decide *decide, struct run *run, const struct goal *goal)
+{
+    struct task_frame *frame = &goal->token->frames[goal->depth];
+    if (WF_MUTANT(MOVE_KEEPS_KEYS))
+        return PAWL_OK;
+    if (wf_run_task(run, frame)->kind->has_branches)
+        return wf_visit_renew(decide, run, goal->task);
+    if (retrying_depth(run, goal) == 0) {
+        frame->loops++;
+        return PAWL_OK;
+    }
+    for (uint32_t task = goal->task; task != 0; task = run->definition->tasks[task]->next)
+        TRY(wf_visit_renew(decide, run, task));
+    return PAWL_OK;
+}
+
 static enum pawl_error token_move(struct decide *decide, struct run *run, const struct goal *goal)
 {
     struct token *token = goal->token;
     const uint32_t inside = goal->depth + 1;
     const uint32_t at = token->frame_count > inside ? token->frames[inside].task : token->row.task;
+    /* 0: it has come to the end of the list, or failed in it */
+    const bool is_backward = at == 0 || goal->task <= at;
+    const struct bytes given = decide->command->control.input;
     uint32_t input;
+    if (is_backward && run->reliving == NULL) {
+        TRY(iterations_check(decide, run, goal));
+        TRY(children_check(decide, run, goal));
+    }
     TRY(input_choose(decide, run, token, &input));
     TRY(wf_others_end(decide, run, token, inside));
     TRY(wf_token_interrupt(decide, run, token));
     while (token->frame_count > inside)
         TRY(wf_frame_pop(decide, run, token));
     struct task_frame *frame = wf_token_top(token);
-    if (at == 0 || goal->task <= at) /* 0: it has come to the end of the list, or failed in it */
-        frame->loops++;
+    if (is_backward)
+        TRY(keys_renew(decide, run, goal));
     if (frame->phase == PHASE_RETRY) { /* this is its next attempt */
         TRY(wf_limit_attempt(decide, run, token, frame));
-        frame->round = frame->forgiven = ++frame->retries;
+        frame->forgiven = ++frame->retries;
+        frame->loops = frame->round = 0;
         frame->phase = PHASE_BODY;
+    }
+    if (given.size > 0) { /* it holds in later attempts too, and overrides an earlier `set` */
+        const struct task_at target = {token->frames, token->frame_count, goal->task};
+        TRY(wf_correction_replace(decide, run, target, given));
     }
     wf_token_enter(token, goal->task, input);
     return PAWL_OK;

@@ -18,6 +18,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/family.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/fault.h"
@@ -34,31 +35,55 @@ static enum pawl_error refuse(struct decide *decide, const struct run *run)
 
 /* Something is for this run to undo, and for no other. An heir that has marked nothing as its own
  * may count on all. */
-static bool has_own_undos(const struct run *run)
+static enum pawl_error own_undos_find(struct decide *decide, const struct run *run,
+                                      bool *has_own_out)
 {
     size_t inherited_count = 0;
     for (size_t i = 0; i < run->undo_count; i++)
         inherited_count += run->undos[i].is_inherited;
-    return inherited_count < run->undo_count &&
-           (inherited_count > 0 || id128_is_none(run->row.heir));
+    *has_own_out = inherited_count < run->undo_count;
+    if (inherited_count == 0 && !id128_is_none(run->row.heir))
+        *has_own_out = false;
+    else if (!*has_own_out)
+        TRY(wf_children_have_work(decide, run->id, &run->failed, has_own_out));
+    return PAWL_OK;
 }
 
-static const char *rest_hint(const struct run *run)
+static const char *rest_hint(bool has_own_undos)
 {
-    return has_own_undos(run) ? "; cancel undoes what only this one has done" : "";
+    return has_own_undos ? "; cancel undoes what only this one has done" : "";
+}
+
+/* No ancestor would take the result of an abandoned child, or compensate its further work. */
+static enum pawl_error ancestors_check(struct decide *decide, const struct run *run)
+{
+    const struct command *command = decide->command;
+    enum child_standing standing;
+    if (command->control.act == CONTROL_CANCEL || command->parent.step != 0 ||
+        WF_MUTANT(ORPHAN_RETRIED))
+        return PAWL_OK;
+    TRY(wf_child_standing(decide, &run->row, &standing));
+    if (standing != CHILD_ABANDONED)
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the workflow that ran it has continued or finished without it, and would "
+                     "not compensate its further work; nothing was changed; fork it to do that "
+                     "work in an independent workflow");
 }
 
 /* No other run counts on what this one has, when it goes on. */
 static enum pawl_error heir_settle(struct decide *decide, struct run *run, enum control_act act)
 {
     char text[37];
+    bool has_own;
     if (id128_is_none(run->row.heir))
         return PAWL_OK;
+    TRY(own_undos_find(decide, run, &has_own));
     id128_format(run->row.heir, text);
-    if (act != CONTROL_CANCEL || !has_own_undos(run))
+    if (act != CONTROL_CANCEL || !has_own)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "run %s goes on with what this one has done, and undoes it if need be%s",
-                         text, rest_hint(run));
+                         text, rest_hint(has_own));
     for (size_t i = run->undo_count; i-- > 0;)
         if (run->undos[i].is_inherited)
             TRY(wf_undo_delete(decide, run, run->undos[i].number));
@@ -73,7 +98,11 @@ enum pawl_error wf_run_rename(struct decide *decide, struct run *run, struct byt
         find_workflow(&decide->changes, run->row.namespace_name, run->row.workflow_id, &newest);
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
-    if (error == PAWL_E_NOT_FOUND || id128_equal(newest, run->id) || !has_own_undos(run))
+    if (error == PAWL_E_NOT_FOUND || id128_equal(newest, run->id))
+        return PAWL_OK;
+    bool has_own;
+    TRY(own_undos_find(decide, run, &has_own));
+    if (!has_own)
         return PAWL_OK;
     const size_t begin = decide->scratch->size;
     pack_map(decide->scratch, 1);
@@ -101,10 +130,12 @@ static enum pawl_error name_take(struct decide *decide, const struct run *run)
     TRY(error);
     if (id128_equal(newest, run->id))
         return PAWL_OK;
+    bool has_own;
+    TRY(own_undos_find(decide, run, &has_own));
     id128_format(newest, text);
     return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                      "the run has failed, and run %s has its workflow id since%s", text,
-                     rest_hint(run));
+                     rest_hint(has_own));
 }
 
 static enum pawl_error frame_begin(struct decide *decide, struct run *run,
@@ -170,6 +201,7 @@ enum pawl_error wf_run_reopen(struct decide *decide, struct run *run)
         return refuse(decide, run);
     TRY(heir_settle(decide, run, (enum control_act)decide->command->control.act));
     TRY(name_take(decide, run));
+    TRY(ancestors_check(decide, run));
     if (!run->row.is_unnamed)
         TRY(wf_request_unexpire(decide, run->row.request, run->row.ended_us));
     run->failed = (struct list){NULL, 0};

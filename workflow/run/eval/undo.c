@@ -1,6 +1,7 @@
 #include "workflow/run/eval/undo.h"
 
 #include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
@@ -171,6 +172,41 @@ enum pawl_error wf_undo_capture_unknown(struct decide *decide, struct run *run, 
         return wf_fault_replace(decide, &fault);
     decide->fault = fault;
     return error;
+}
+
+/* Nodes of an earlier release count for all tasks together. */
+enum pawl_error wf_undo_keys_renew(struct decide *decide, struct run *run,
+                                   const struct undoing *undoing)
+{
+    if (undoing->count > 0)
+        return PAWL_OK;
+    if (undoing->has_scope && undoing->scope != 0 && decide->context->level >= LEVEL_FORK)
+        return wf_visit_renew(decide, run, undoing->scope);
+    run->row.undo_rounds++;
+    return PAWL_OK;
+}
+
+static enum pawl_error undo_detach(struct decide *decide, struct run *run,
+                                   struct pending_undo *pending)
+{
+    struct undo_row undo;
+    TRY(wf_undo_get(decide, run, pending->number, &undo));
+    const struct bytes visit = undo.visit.size > 0 ? undo.visit : BYTES_LITERAL("0");
+    if (!id128_is_none(undo.child) || memchr(visit.data, '@', visit.size) != NULL)
+        return PAWL_OK;
+    undo.visit =
+        wf_text(decide, "%.*s@%u", (int)visit.size, (const char *)visit.data, pending->number);
+    if (undo.visit.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    pending->visit = undo.visit;
+    return wf_undo_put(decide, run, pending->number, &undo);
+}
+
+enum pawl_error wf_undos_detach(struct decide *decide, struct run *run)
+{
+    for (size_t i = 0; i < run->undo_count && !WF_MUTANT(INHERITED_UNDO_REPLACED); i++)
+        TRY(undo_detach(decide, run, &run->undos[i]));
+    return PAWL_OK;
 }
 
 enum pawl_error wf_undos_drop(struct decide *decide, struct run *run)

@@ -31,6 +31,13 @@ MUST_USE enum pawl_error wf_undo_get(struct decide *decide, const struct run *ru
 MUST_USE enum pawl_error wf_undo_put(struct decide *decide, const struct run *run, uint32_t number,
                                      const struct undo_row *undo);
 MUST_USE enum pawl_error wf_undo_delete(struct decide *decide, struct run *run, uint32_t number);
+/* Gives the tasks in the scope of a compensation new idempotency keys, unless it has completed a
+ * step and so did that before: work that is redone after a compensation is new work. */
+MUST_USE enum pawl_error wf_undo_keys_renew(struct decide *decide, struct run *run,
+                                            const struct undoing *undoing);
+/* Gives each compensation that a fork inherits a visit of its own. If the fork runs the step again,
+ * it does so under another key, and both effects have to be compensated. */
+MUST_USE enum pawl_error wf_undos_detach(struct decide *decide, struct run *run);
 /* None is kept any more. */
 MUST_USE enum pawl_error wf_undos_drop(struct decide *decide, struct run *run);
 

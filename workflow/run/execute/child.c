@@ -25,6 +25,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/family.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
 
@@ -327,6 +328,23 @@ enum pawl_error wf_child_has_begun(struct decide *decide, const struct run *run,
     return PAWL_OK;
 }
 
+enum pawl_error wf_child_restart_check(struct decide *decide, const struct run *run,
+                                       const struct step_row *step)
+{
+    struct run_row child;
+    struct id128 id;
+    if (!step->is_child || id128_is_none(step->session))
+        return PAWL_OK;
+    const enum pawl_error error = find_child(&decide->changes, run->id, step->session, &id, &child);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    if (!run_status_is_open(child.status) || child.undos.count == 0)
+        return PAWL_OK;
+    return refuse_child(decide, step,
+                        "would be compensated while a new child repeats its work; nothing was "
+                        "changed; cancel that workflow and wait until it has finished");
+}
+
 /* What the record that is relived tells of the task of the step; NULL: nothing of that kind. */
 static const struct journal_event *lived_find(const struct run *run, const struct step_row *step,
                                               enum event_kind kind)
@@ -403,12 +421,14 @@ enum pawl_error wf_child_leave(struct decide *decide, struct run *run, const str
 {
     struct run_row child;
     TRY(former_find(decide, run, step, &child));
-    const bool is_open = run_status_is_open(child.status);
-    if (is_open)
+    if (run_status_is_open(child.status))
         TRY(wf_child_withdraw(decide, run, step));
-    const bool leaves_undos = run->reliving != NULL
-                                  ? lived_find(run, step, EV_COMPENSATION_CAPTURED) != NULL
-                                  : is_open || wf_child_is_counted_on(&child);
+    struct token_row place = {.awaited = *step};
+    bool leaves_undos;
+    if (run->reliving != NULL)
+        leaves_undos = lived_find(run, step, EV_COMPENSATION_CAPTURED) != NULL;
+    else
+        TRY(wf_children_have_work(decide, run->id, &(struct list){&place, 1}, &leaves_undos));
     return leaves_undos && wf_undo_of_child(run, step->session) == 0
                ? wf_undo_capture_child(decide, run, token, step)
                : PAWL_OK;
@@ -443,6 +463,8 @@ enum pawl_error wf_child_report(struct decide *decide, struct run *run, enum run
     errand.status = (uint8_t)status;
     errand.value = value;
     errand.leaves_undos = run->undo_count > 0;
+    if (!errand.leaves_undos)
+        TRY(wf_children_have_work(decide, run->id, &run->failed, &errand.leaves_undos));
     return errand_send(decide, run, run->id, &errand);
 }
 

@@ -65,6 +65,10 @@ static inline bool wf_child_is_counted_on(const struct run_row *row)
 /* The parent of such a run can still want that. */
 MUST_USE enum pawl_error wf_child_is_needed(struct decide *decide, const struct run_row *row,
                                             bool *is_needed_out);
+/* Returns PAWL_E_CONFLICT if the child that has the step is open and has work to compensate, so
+ * that no other child can be started in its place yet. */
+MUST_USE enum pawl_error wf_child_restart_check(struct decide *decide, const struct run *run,
+                                                const struct step_row *step);
 /* The run has taken over what another one had to undo: the children among that are its own. */
 MUST_USE enum pawl_error wf_children_adopt(struct decide *decide, const struct run *run);
 

@@ -132,31 +132,6 @@ enum pawl_error wf_compensate_begin(struct decide *decide, struct run *run, stru
     return undo_next(decide, run, token);
 }
 
-/* Whatever is done again in what was undone is new work; anything else is still what it was. Nodes
- * of an earlier release count for all together. */
-static enum pawl_error round_count(struct decide *decide, struct run *run,
-                                   const struct undoing *undoing)
-{
-    const struct list *scopes = &run->row.undo_scopes;
-    struct undo_scope *counted = arena_array(decide->arena, scopes->count + 1, sizeof *counted);
-    size_t at = 0;
-    if (!undoing->has_scope || undoing->scope == 0 || decide->context->level < LEVEL_FORK) {
-        run->row.undo_rounds++;
-        return PAWL_OK;
-    }
-    if (counted == NULL)
-        return PAWL_E_NO_MEMORY;
-    if (scopes->count > 0)
-        memcpy(counted, scopes->elements, scopes->count * sizeof *counted);
-    while (at < scopes->count && counted[at].task != undoing->scope)
-        at++;
-    counted[at].task = undoing->scope;
-    counted[at].rounds++;
-    run->row.undo_scopes =
-        (struct list){counted, at == scopes->count ? scopes->count + 1 : scopes->count};
-    return PAWL_OK;
-}
-
 enum pawl_error wf_undo_completed(struct decide *decide, struct run *run, struct token *token)
 {
     struct undoing *undoing = &token->row.undoing;
@@ -167,8 +142,8 @@ enum pawl_error wf_undo_completed(struct decide *decide, struct run *run, struct
     TRY(wf_journal(decide, run, &event));
     TRY(wf_undo_delete(decide, run, undoing->undo));
     undoing->undo = 0;
-    if (undoing->count++ == 0)
-        TRY(round_count(decide, run, undoing));
+    TRY(wf_undo_keys_renew(decide, run, undoing));
+    undoing->count++;
     return undo_next(decide, run, token);
 }
 
@@ -176,6 +151,7 @@ enum pawl_error wf_undo_skip(struct decide *decide, struct run *run, struct toke
 {
     TRY(wf_undo_delete(decide, run, token->row.undoing.undo));
     token->row.undoing.undo = 0;
+    TRY(wf_undo_keys_renew(decide, run, &token->row.undoing));
     return undo_next(decide, run, token);
 }
 

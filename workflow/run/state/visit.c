@@ -10,7 +10,8 @@
  * 3. A retry of a try begins its list's count anew, so every attempt visits its tasks under the
  * same names.
  * 4. Once a compensation has undone something, later visits carry the number of such compensations
- * behind a '+': what was undone is not the same work when it is done again.
+ * behind a '+': what was undone is not the same work when it is done again. A move counts there
+ * too if a retry could reset the count of jumps, or if branches share it.
  */
 #include "workflow/run/state/visit.h"
 
@@ -73,6 +74,24 @@ static uint32_t undo_rounds(const struct run *run, uint32_t task)
         if (scopes[i].task <= task && task <= run->definition->tasks[scopes[i].task]->last)
             rounds += scopes[i].rounds;
     return rounds;
+}
+
+enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, uint32_t task)
+{
+    const struct list *scopes = &run->row.undo_scopes;
+    struct undo_scope *counted = arena_array(decide->arena, scopes->count + 1, sizeof *counted);
+    size_t at = 0;
+    if (counted == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (scopes->count > 0)
+        memcpy(counted, scopes->elements, scopes->count * sizeof *counted);
+    while (at < scopes->count && counted[at].task != task)
+        at++;
+    counted[at].task = task;
+    counted[at].rounds++;
+    run->row.undo_scopes =
+        (struct list){counted, at == scopes->count ? scopes->count + 1 : scopes->count};
+    return PAWL_OK;
 }
 
 enum pawl_error wf_visit(struct decide *decide, const struct run *run, const struct token *token,

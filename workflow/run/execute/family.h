@@ -1,0 +1,22 @@
+/* Looks up and down the chain of a failed run's parents and children. An operator can continue any
+ * of them separately, and a later cancel has to reach that work. */
+#ifndef PAWL_WORKFLOW_RUN_EXECUTE_FAMILY_H
+#define PAWL_WORKFLOW_RUN_EXECUTE_FAMILY_H
+
+#include "workflow/run/eval/run.h"
+
+/* Whether a child at one of the places (struct token_row) where a run has failed is open or has
+ * work to compensate, at any depth. An operator may have retried it since. */
+MUST_USE enum pawl_error wf_children_have_work(struct decide *decide, struct id128 run,
+                                               const struct list *places, bool *have_work_out);
+
+enum child_standing {
+    CHILD_WANTED,    /* it is no child, or each ancestor has failed at it and can continue */
+    CHILD_UNAWAITED, /* an ancestor has moved on, but would compensate it or is beyond that */
+    CHILD_ABANDONED, /* cancelling its ancestors would leave its further work in place */
+};
+/* How the ancestors of a failed run relate to further work of it. */
+MUST_USE enum pawl_error wf_child_standing(struct decide *decide, const struct run_row *child,
+                                           enum child_standing *standing_out);
+
+#endif
