@@ -9,6 +9,7 @@
 #include "workflow/definition/read/problem.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/control/control.h"
 #include "workflow/run/eval/cache.h"
 
 /* How far back the journal is asked for what rows do not keep: errors, reasons, hours. What has led
@@ -23,6 +24,7 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, due_us, 9, FIELD_U64),     FIELD(struct wait, by, 10, FIELD_STRING),
     FIELD(struct wait, detail, 11, FIELD_STRING), FIELD(struct wait, count, 12, FIELD_U32),
     FIELD(struct wait, help, 13, FIELD_U8),       FIELD(struct wait, place, 14, FIELD_STRING),
+    FIELD(struct wait, accepted, 15, FIELD_U8),   FIELD(struct wait, obstacle, 16, FIELD_STRING),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -318,6 +320,43 @@ static enum pawl_error rescue_find(struct search *search, struct wait *wait)
     return PAWL_OK;
 }
 
+static enum pawl_error command_probe(struct search *search, enum control_act act, struct bytes task,
+                                     struct control_probe *probe_out)
+{
+    struct query *query = search->query;
+    const struct msg_control control = {.run = search->run->id, .act = (uint8_t)act, .task = task};
+    return wf_control_probe(query->engine, &query->rows, query->scratch, &control, probe_out);
+}
+
+/* The failed task suggests the advice, but another branch, a child or a parent can rule it out. */
+static enum pawl_error rescue_confirm(struct search *search, struct wait *wait)
+{
+    const struct bytes any = {NULL, 0};
+    const bool needs_data =
+        wait->help == HELP_SET || wait->help == HELP_DATA || wait->help == HELP_RAISE;
+    const bool has_skip = wait->help == HELP_SKIP || wait->help == HELP_NAMED;
+    struct control_probe retry, skip = {.is_rejected = true}, cancel;
+    if (!needs_data && !has_skip && wait->help != HELP_MOVE)
+        return PAWL_OK;
+    TRY(command_probe(search, CONTROL_RETRY, wait->help == HELP_NAMED ? wait->task : any, &retry));
+    TRY(command_probe(search, CONTROL_CANCEL, any, &cancel));
+    if (has_skip)
+        TRY(command_probe(search, CONTROL_SKIP, wait->place, &skip));
+    const bool is_retry_right = !retry.is_rejected || (needs_data && retry.fails_again);
+    if (is_retry_right && has_skip != skip.is_rejected && !cancel.is_rejected)
+        return PAWL_OK;
+    wait->accepted = (retry.is_rejected ? 0 : ACCEPTS_RETRY) |
+                     (skip.is_rejected ? 0 : ACCEPTS_SKIP) |
+                     (cancel.is_rejected ? 0 : ACCEPTS_CANCEL);
+    if (wait->help == HELP_NAMED && !retry.is_rejected) { /* a plain retry names the doubt */
+        TRY(command_probe(search, CONTROL_RETRY, any, &retry));
+        wait->accepted &= (uint8_t)~ACCEPTS_RETRY;
+    }
+    wait->obstacle = retry.reason;
+    wait->help = HELP_OTHER;
+    return PAWL_OK;
+}
+
 static enum pawl_error failure_tell(struct search *search)
 {
     const struct run_row *row = &search->run->row;
@@ -329,7 +368,8 @@ static enum pawl_error failure_tell(struct search *search)
     wait->task = problem.instance;
     wait->detail = problem_reason(&problem);
     wait->since_us = row->ended_us;
-    return rescue_find(search, wait);
+    TRY(rescue_find(search, wait));
+    return rescue_confirm(search, wait);
 }
 
 /* ---- from the journal ---- */

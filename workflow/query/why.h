@@ -36,7 +36,10 @@ enum wait_help {
     HELP_DATA,  /* the same, or move */
     HELP_RAISE, /* move; it would fail again with any data */
     HELP_NAMED, /* it may have run, and must not twice: skip, or retry if it is named */
+    HELP_OTHER, /* dry runs contradict those: only what `accepted` lists */
 };
+
+enum { ACCEPTS_RETRY = 1, ACCEPTS_SKIP = 2, ACCEPTS_CANCEL = 4 };
 
 /* One thing that a run waits for. */
 struct wait {
@@ -53,6 +56,8 @@ struct wait {
     uint8_t help;            /* enum wait_help; of WAIT_FOR_RETRY and WAIT_FOR_RESCUE */
     struct bytes place;      /* where it helps, if the run is at several places; CHILD: the workflow
                                 that an incident stops, which `detail` tells */
+    uint8_t accepted;        /* HELP_OTHER: ACCEPTS_... */
+    struct bytes obstacle;   /* HELP_OTHER: why retry is rejected */
 };
 
 struct why {

@@ -358,11 +358,32 @@ static void say_place(struct teller *teller, const struct wait *wait)
         say(teller, " (--task %.*s)", (int)wait->place.size, (const char *)wait->place.data);
 }
 
+static void accepted_tell(struct teller *teller, const struct wait *wait)
+{
+    if ((wait->accepted & ACCEPTS_RETRY) != 0) {
+        say(teller, "; retry has it go on from there");
+    } else {
+        say(teller, "; retry is rejected (");
+        say_bytes(teller, wait->obstacle);
+        say(teller, ")");
+    }
+    if ((wait->accepted & ACCEPTS_SKIP) != 0) {
+        say(teller, "; skip");
+        say_place(teller, wait);
+        say(teller, " continues without that task");
+    }
+    if ((wait->accepted & ACCEPTS_CANCEL) != 0)
+        say(teller, "; cancel undoes what it has done");
+}
+
 /* Only what is not refused there. */
 static void rescue_tell(struct teller *teller, const struct wait *wait)
 {
     switch ((enum wait_help)wait->help) {
     case HELP_NONE:
+        return;
+    case HELP_OTHER:
+        accepted_tell(teller, wait);
         return;
     case HELP_START:
         say(teller, "; it cannot go on, for what it had done is undone: start it again");

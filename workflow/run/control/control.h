@@ -13,6 +13,17 @@ MUST_USE enum pawl_error wf_control_again(struct decide *decide, struct run *run
 MUST_USE enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run);
 /* The same for the run that it names, which is found: all but what concerns who has sent it. */
 MUST_USE enum pawl_error wf_control_once(struct decide *decide);
+/* What a dry run of a command came to. */
+struct control_probe {
+    bool is_rejected;
+    bool fails_again;    /* the only obstacle: the run would fail again at once with its data */
+    struct bytes reason; /* of the rejection */
+};
+/* Tries a command on a failed run for a query, and changes nothing. Whatever cannot be decided
+ * immediately counts as accepted. `scratch` is restored to its size. */
+MUST_USE enum pawl_error wf_control_probe(struct engine *engine, const struct changes *rows,
+                                          struct buffer *scratch, const struct msg_control *control,
+                                          struct control_probe *probe_out);
 /* A run by its id, or the newest one of a workflow id. Namespaces separate: it is not to be reached
  * from another one. PAWL_E_NOT_FOUND: there is none, and the detail says so. */
 MUST_USE enum pawl_error wf_run_find(struct decide *decide, struct bytes namespace_name,

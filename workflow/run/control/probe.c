@@ -1,0 +1,47 @@
+/* Dry runs of operator commands for queries, so that `why` uses the rules of the engine itself. */
+#include "proto/messages/peer_messages.h"
+#include "workflow/run/control/control.h"
+
+static enum pawl_error probe_decide(struct decide *decide, struct command_context *context,
+                                    struct control_probe *probe_out)
+{
+    struct run run;
+    TRY(wf_run_load(decide, decide->command->control.run, &run));
+    context->now_us = decide->begun_us = run.row.ended_us;
+    const enum pawl_error error = wf_control_carry_out(decide, &run);
+    if (error != PAWL_E_CONFLICT)
+        return error == PAWL_E_NO_MEMORY || error == PAWL_E_CORRUPT ? error : PAWL_OK;
+    *probe_out = (struct control_probe){
+        .is_rejected = true,
+        .fails_again = run.is_reopened && wf_has_fault(&run),
+        .reason = arena_copy(decide->arena, bytes_string(decide->decision->diag.text))};
+    return probe_out->reason.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error wf_control_probe(struct engine *engine, const struct changes *rows,
+                                 struct buffer *scratch, const struct msg_control *control,
+                                 struct control_probe *probe_out)
+{
+    struct dispatch *no_workers = dispatch_new();
+    const struct command command = {.kind = CMD_CONTROL, .control = *control};
+    struct command_context context = {
+        .index = INT64_MAX, .level = RELEASE_LEVEL, .dispatch = no_workers, .arena = rows->arena};
+    struct decision decision = {.answer = value_null, .draft = {.arena = rows->arena}};
+    struct decide decide = {.engine = engine,
+                            .command = &command,
+                            .context = &context,
+                            .arena = rows->arena,
+                            .scratch = scratch,
+                            .decision = &decision,
+                            .changes = {.view = rows->view, .arena = rows->arena},
+                            .arena_begin = rows->arena->used,
+                            .fuel_end = MOVE_FUEL};
+    const size_t scratch_size = scratch->size;
+    *probe_out = (struct control_probe){.is_rejected = false};
+    if (no_workers == NULL)
+        return PAWL_E_NO_MEMORY;
+    const enum pawl_error error = probe_decide(&decide, &context, probe_out);
+    scratch->size = scratch_size;
+    dispatch_free(no_workers);
+    return error;
+}
