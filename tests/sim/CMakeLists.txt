@@ -9,7 +9,7 @@ add_executable(sim
   world/places.c plan.c check/engine/promises.c check/engine/quotas.c world/random.c actors/reader.c
   check/cluster/reads.c world/restoration.c world/rot.c sim.c world/staging.c
   actors/starter.c totals.c check/cluster/trail.c check/engine/versions.c actors/worker.c
-  actors/workload.c actors/handlers.c)
+  actors/workload.c actors/handlers.c actors/repairs.c ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_backup pawl_client)
 
 add_test(NAME sim_failing_seeds

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "tests/workflow/support/effects.h"
+
 #define HEAD(name)                                                                                 \
     "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " name ", version: '1.0.0' }\n"
 #define LATER(name)                                                                                \
@@ -329,6 +331,43 @@ static const char later_rounds[] =
     "      catch: { as: late }\n"                                                                  \
     "  - done: { call: a.three, with: { n: 2 } }\n"
 
+/* Effects in branches, in `try` and in children, for an operator who moves, forks and retries. */
+#define EFFECT(name, more)                                                                         \
+    "{ " name ": { call: " EFFECT_APPLY ", with: { item: 0 },\n"                                   \
+    "    metadata: { pawl: { " EFFECT_COMPENSATION more " } } } }"
+#define RETRY_ONCE "retry: { delay: PT0.3S, limit: { attempt: { count: 1 } } }"
+#define RUN_PART                                                                                   \
+    "run: { workflow: { namespace: " SIM_NAMESPACE ", name: " SIM_REPAIRED                         \
+    "-part, version: latest } }"
+// clang-format off
+#define REPAIRED_PART                                                                              \
+    "do: [ " EFFECT("pack", "") ",\n"                                                              \
+    "  " EFFECT("send", "") " ]\n"
+#define REPAIRED                                                                                   \
+    "do: [ " EFFECT("open", "") ",\n"                                                              \
+    "  { both: { fork: { branches: [\n"                                                            \
+    "    { goods: { do: [ " EFFECT("pick", "") ", { ship: { " RUN_PART " } } ] } },\n"             \
+    "    { money: { try: [ " EFFECT("hold", ", compensateOn: [completed, unknown]") ",\n"          \
+    "                      " EFFECT("pay", "") " ], catch: { " RETRY_ONCE " } } } ] } } },\n"      \
+    "  { safe: { try: [ " EFFECT("note", "") ", { extra: { " RUN_PART " } } ],\n"                  \
+    "            catch: { " RETRY_ONCE ", do: [ { undo: { call: pawl.compensate } } ] } } },\n"    \
+    "  { rest: { wait: PT3S } } ]\n"
+// clang-format on
+
+const char *const sim_repaired_tasks[SIM_REPAIRED_TASKS] = {
+    "/do/0/open",
+    "/do/1/both",
+    "/do/1/both/fork/branches/0/goods",
+    "/do/1/both/fork/branches/0/goods/do/0/pick",
+    "/do/1/both/fork/branches/0/goods/do/1/ship",
+    "/do/1/both/fork/branches/1/money",
+    "/do/1/both/fork/branches/1/money/try/0/hold",
+    "/do/1/both/fork/branches/1/money/try/1/pay",
+    "/do/2/safe",
+    "/do/2/safe/try/0/note",
+    "/do/2/safe/try/1/extra",
+    "/do/3/rest"};
+
 const struct sim_definition sim_definitions[] = {
     {"chain",
      HEAD("chain") "input: { from: '" HEAVY "' }\n"
@@ -482,6 +521,9 @@ const struct sim_definition sim_definitions[] = {
     {"haste", HASTE("1.0.0", "{ running: 2, breaker: { failures: 1, wait: 1s } }"),
      HASTE("2.0.0", "{ running: 1, key: .n, each: { breaker: { failures: 1, wait: 1s } } }"),
      false},
+    {SIM_REPAIRED, HEAD(SIM_REPAIRED) REPAIRED, LATER(SIM_REPAIRED) REPAIRED, false},
+    {SIM_REPAIRED "-part", HEAD(SIM_REPAIRED "-part") REPAIRED_PART,
+     LATER(SIM_REPAIRED "-part") REPAIRED_PART, false},
     {"news", NEWS("1.0.0"), NEWS("2.0.0"), false},
     {SIM_HEARD,
      HEAD(SIM_HEARD) "schedule: { on: { one: { with: { type: news } } }, read: envelope }\n" HEAR,

@@ -19,12 +19,16 @@ struct sim_definition {
 extern const struct sim_definition sim_definitions[];
 extern const size_t sim_definition_count;
 /* The last of them are for nodes of the newest release, and some wait for a person now and then. */
-enum { SIM_NEWEST_COUNT = 9 };
+enum { SIM_NEWEST_COUNT = 11 };
 /* The last of all begins by itself, until somebody pauses that. */
 #define SIM_SCHEDULED "tick"
 /* Before it: each event of the type "news" begins one, and two of them that are alike one. */
 #define SIM_HEARD  "hear"
 #define SIM_PAIRED "pair"
+/* The ledger of effects checks this definition and its child, whose name has it as a prefix. */
+#define SIM_REPAIRED "repaired"
+enum { SIM_REPAIRED_TASKS = 12 };
+extern const char *const sim_repaired_tasks[SIM_REPAIRED_TASKS]; /* pointers */
 /* What a run of "rounds" comes to whenever it completes: its steps, each once, in their order. */
 extern const char sim_rounds_result[];
 

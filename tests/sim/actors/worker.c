@@ -6,6 +6,7 @@
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
+#include "tests/workflow/support/effects.h"
 
 enum {
     STEP_TYPES_MAX = 32,
@@ -30,7 +31,8 @@ struct task_held {
     uint32_t step;
     uint64_t late_at_ms;
     struct step_script script;
-    uint8_t outcome; /* that it reports */
+    char effect[128]; /* the idempotency key, if the step returns it; else empty */
+    uint8_t outcome;  /* that it reports */
     bool is_withdrawn, is_reported_twice;
 };
 
@@ -85,7 +87,10 @@ static void report(struct worker *worker, uint64_t number)
     const struct task_held *task = &worker->tasks[number];
     struct host *host = worker->host;
     struct buffer body = {0}, output = {0};
-    workload_value(&output, "step", task->step);
+    if (task->effect[0] != '\0')
+        effect_result_pack(&output, bytes_string(task->effect));
+    else
+        workload_value(&output, "step", task->step);
     struct msg_report message = {
         .run = task->run, .step = task->step, .fence = task->fence, .outcome = task->outcome};
     if (task->outcome == REPORT_COMPLETED)
@@ -204,6 +209,9 @@ static void handout(void *self, const struct client_output *output)
                                .late_at_ms = output->late_at_ms,
                                .script = step_script_of(&sim->root, &sim->plan, handout)};
     task->outcome = (uint8_t)task->script.outcome;
+    if (effect_is_applied_by(handout))
+        snprintf(task->effect, sizeof task->effect, "%.*s", (int)handout->idempotency_key.size,
+                 (const char *)handout->idempotency_key.data);
     if (host->is_leaving)
         give_back(worker, worker->task_count - 1, REPORT_RETURNED);
     else

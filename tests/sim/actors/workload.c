@@ -12,7 +12,7 @@
 
 #define SECONDS(n) ((uint64_t)(n)*1000000)
 
-static struct intent *intent_add(struct workload *workload)
+struct intent *intent_add(struct workload *workload)
 {
     if (workload->intent_count == workload->intent_capacity) {
         workload->intent_capacity = workload->intent_capacity * 2 + 64;
@@ -371,6 +371,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     add_batches(workload, root, plan);
     add_quotas(workload, root, plan);
     add_bursts(workload, root, plan);
+    workload_add_repairs(workload, root, plan);
 }
 
 void workload_done(struct workload *workload)
@@ -454,8 +455,10 @@ static void control_encode(const struct intent *intent, struct buffer *out)
                                   .act = (uint8_t)intent->act};
     snprintf(step, sizeof step, "%u", (unsigned)intent->step);
     snprintf(renamed, sizeof renamed, "%s-from-%s", intent->workflow_id, step);
-    if (intent->act == CONTROL_FORK)
-        control.task = bytes_string(step);
+    if (intent->act == CONTROL_FORK || intent->act == CONTROL_MOVE)
+        control.task = bytes_string(intent->task != NULL ? intent->task : step);
+    if (intent->act == CONTROL_MOVE)
+        control.input = value_empty_map;
     if (intent->is_renamed)
         control.new_id = bytes_string(renamed);
     if (intent->act == CONTROL_SET)

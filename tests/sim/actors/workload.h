@@ -29,6 +29,7 @@ struct intent {
     bool is_of_key;           /* a pause, or its end */
     uint32_t step;            /* of a fork: from which it goes on ... */
     bool is_renamed;          /* ... under another workflow id */
+    const char *task;         /* pointer: the goal of a move; of a fork, used in place of `step` */
     bool is_signal;           /* of an event: for the workflow alone */
     uint32_t rate;            /* of a batch, runs a second */
     bool is_done;
@@ -43,6 +44,11 @@ struct workload {
 };
 
 void workload_draw(struct workload *workload, const struct random *root, const struct plan *plan);
+/* Appends an intent to start a workflow; the caller fills it in. */
+struct intent *intent_add(struct workload *workload);
+/* repairs.c */
+void workload_add_repairs(struct workload *workload, const struct random *root,
+                          const struct plan *plan);
 void workload_done(struct workload *workload);
 bool workload_is_done(const struct workload *workload);
 /* What it follows has been answered. */

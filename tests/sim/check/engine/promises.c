@@ -38,6 +38,7 @@ void promises_done(struct promises *promises)
         free(promises->stories[i].reports);
     }
     free(promises->stories);
+    effects_done(&promises->effects);
     arena_done(&promises->arena);
     engine_free(promises->engine);
 }
@@ -128,6 +129,8 @@ static void run_started(const struct page *page, struct id128 run)
                           .request = row.request,
                           .has_parent = !id128_is_none(row.parent.run),
                           .is_scheduled = row.is_scheduled,
+                          .is_in_ledger =
+                              bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_REPAIRED)),
                           .is_awaited = row.parent.step != 0};
     snprintf(story.workflow_id, sizeof story.workflow_id, "%.*s", (int)row.workflow_id.size,
              (const char *)row.workflow_id.data);
@@ -184,7 +187,23 @@ static bool undoes(const struct journal_event *event)
            bytes_equal(value, bytes_of("\xc3", 1));
 }
 
-static void undo_forget(struct story *story, struct bytes task);
+static void undo_remove(struct story *story, size_t at)
+{
+    memmove(story->undos[at], story->undos[at + 1],
+            (story->undo_count - at - 1) * sizeof story->undos[0]);
+    story->undo_count--;
+    story->inherited_count -= at < story->inherited_count;
+}
+
+/* The first effect of the task, if it has any. */
+static void undo_hand_over(struct story *story, const char *task)
+{
+    size_t at = 0;
+    while (at < story->undo_count && strcmp(story->undos[at], task) != 0)
+        at++;
+    if (at < story->undo_count)
+        undo_remove(story, at);
+}
 
 /* What a fork has taken over is not asked of the other run any more, nor are its children. */
 static void heir_follow(const struct page *page, const struct story *heir,
@@ -197,7 +216,7 @@ static void heir_follow(const struct page *page, const struct story *heir,
     if (old == NULL || heir->undo_count == 0 || !header_written(page, heir->run, &row))
         return;
     for (size_t i = 0; i < heir->undo_count; i++)
-        undo_forget(old, bytes_string(heir->undos[i]));
+        undo_hand_over(old, heir->undos[i]);
     for (size_t i = 0; i < old->step_count; i++) {
         struct story *child = child_of(page->promises, &old->steps[i]);
         if (child != NULL && old->steps[i].number <= row.step_last)
@@ -212,7 +231,7 @@ static void run_controlled(const struct page *page, struct story *story,
     const struct bytes act = event->type;
     struct run_row row;
     if (bytes_equal(act, BYTES_LITERAL("fork"))) {
-        story->undo_count = undoes(event) ? story->undo_count : 0;
+        story->inherited_count = story->undo_count = undoes(event) ? story->undo_count : 0;
         heir_follow(page, story, event);
         return;
     }
@@ -483,17 +502,14 @@ static void timer_fired(const struct page *page, struct story *story,
 
 /* ---- undoing ---- */
 
-/* The last effect of the task, if it has any. */
-static void undo_forget(struct story *story, struct bytes task)
+/* The last effect of the task from `first` on, if it has any. */
+static void undo_forget(struct story *story, struct bytes task, size_t first)
 {
     size_t behind = story->undo_count;
-    while (behind > 0 && !bytes_equal(bytes_string(story->undos[behind - 1]), task))
+    while (behind > first && !bytes_equal(bytes_string(story->undos[behind - 1]), task))
         behind--;
-    if (behind == 0)
-        return;
-    memmove(story->undos[behind - 1], story->undos[behind],
-            (story->undo_count - behind) * sizeof story->undos[0]);
-    story->undo_count--;
+    if (behind > first)
+        undo_remove(story, behind - 1);
 }
 
 /* The definitions have no loops: a task that is captured again was retried, and replaces its first
@@ -502,8 +518,10 @@ static void undo_captured(struct story *story, const struct journal_event *event
 {
     const struct bytes task = sim_task_name(event->task);
     const bool is_child = event->type.size > 0 && memchr(event->type.data, ':', event->type.size);
+    if (story->is_in_ledger)
+        return;
     if (!is_child) /* what is done again has one effect, but another run has its own */
-        undo_forget(story, task);
+        undo_forget(story, task, story->inherited_count);
     if (story->undo_count == story->undo_capacity) {
         story->undo_capacity = story->undo_capacity * 2 + 4;
         story->undos = must_resize(story->undos, story->undo_capacity * sizeof *story->undos);
@@ -516,6 +534,8 @@ static void undo_completed(const struct page *page, struct story *story,
                            const struct journal_event *event)
 {
     totals_count(&page->sim->totals, TOTAL_UNDONE);
+    if (story->is_in_ledger)
+        return;
     if (story->undo_count == 0 ||
         !bytes_equal(bytes_string(story->undos[story->undo_count - 1]), sim_task_name(event->task)))
         sim_fail(page->sim, "P8", "entry %llu undoes %.*s of %s, but the last effect is that of %s",
@@ -523,7 +543,7 @@ static void undo_completed(const struct page *page, struct story *story,
                  story->workflow_id,
                  story->undo_count == 0 ? "nothing" : story->undos[story->undo_count - 1]);
     else
-        story->undo_count--;
+        undo_remove(story, story->undo_count - 1);
 }
 
 static void step_skipped(const struct page *page, struct story *story,
@@ -535,7 +555,7 @@ static void step_skipped(const struct page *page, struct story *story,
     if (child != NULL)
         child->is_given_up = true;
     if (step->is_undo)
-        undo_forget(story, sim_task_name(event->task));
+        undo_forget(story, sim_task_name(event->task), 0);
 }
 
 /* ---- events ---- */
@@ -589,16 +609,16 @@ static void story_goes_on(const struct page *page, struct story *story,
 static void past_lived(const struct page *page, struct story *story,
                        const struct journal_event *event)
 {
-    const bool is_left = event->kind == EV_CONTROLLED &&
-                         bytes_equal(event->type, BYTES_LITERAL("fork")) && !undoes(event);
+    const bool is_fork =
+        event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("fork"));
     if (event->kind == EV_STEP_COMPLETED)
         step_find(story, event->step)->is_completed = true;
     else if (event->kind == EV_COMPENSATION_CAPTURED)
         undo_captured(story, event);
     else if (event->kind == EV_UNDO_COMPLETED && story->undo_count > 0)
-        story->undo_count--;
-    else if (is_left)
-        story->undo_count = 0;
+        undo_remove(story, story->undo_count - 1);
+    else if (is_fork)
+        story->inherited_count = story->undo_count = undoes(event) ? story->undo_count : 0;
     if (event->kind == EV_WORKFLOW_STARTED)
         totals_count(&page->sim->totals, TOTAL_RUNS_FORKED);
 }
@@ -617,6 +637,17 @@ static void record_deleted(const struct page *page, const struct row_write *writ
     if (story == NULL || !story->is_forgotten)
         sim_fail(page->sim, "P1", "entry %llu deletes a record of %s", (ull)page->index,
                  story != NULL ? story->workflow_id : "no run");
+}
+
+static void effects_checked(const struct page *page, const struct journal_record *record)
+{
+    const struct chain *chain = &page->sim->chain;
+    const struct story *story = story_find(page->promises, record->run);
+    struct rows_view over = {.rows = &chain->port, .snapshot = chain_snapshot(chain, page->index)};
+    const struct view view = rows_view_of(&over);
+    struct effects *effects = &page->promises->effects;
+    if (story != NULL && story->is_in_ledger && !effects_follow(effects, &view, record))
+        sim_fail(page->sim, "P8", "entry %llu: %s", (ull)page->index, effects->violation);
 }
 
 static void record_read(const struct page *page, const struct row_write *write)
@@ -646,6 +677,7 @@ static void record_read(const struct page *page, const struct row_write *write)
         else if (story != NULL)
             story_goes_on(page, story, &events[i]);
     }
+    effects_checked(page, &record);
 }
 
 /* ---- rows ---- */

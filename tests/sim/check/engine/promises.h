@@ -13,6 +13,7 @@
  *       its definition says, also by the true time unless wall clocks were set forward
  *   P8  undos come in reverse order of their captures, one at a time, each once; a run that undoes
  *       all leaves nothing that the runs have done which it had started and awaited
+ *       (for SIM_REPAIRED, whose runs are moved back, effects.h checks the compensations)
  *   P9  a run that was cancelled begins nothing but undos, and ends when all is undone; one that is
  *       paused begins nothing; nor does one long whose parent waits for it no more
  */
@@ -21,6 +22,7 @@
 
 #include "proto/messages/client_messages.h"
 #include "proto/messages/peer_messages.h"
+#include "tests/workflow/support/effects.h"
 
 struct sim;
 
@@ -64,6 +66,8 @@ struct story { /* of one run */
     char (*undos)[48]; /* tasks whose effects can be undone, in the order in which they were
                           captured */
     size_t undo_count, undo_capacity;
+    size_t inherited_count; /* so many of the first ones are effects of another run */
+    bool is_in_ledger;      /* `undos` stays empty: promises.effects follows the run */
     struct story_report *reports;
     size_t report_count, report_capacity;
     uint64_t wait_began_us, wait_due_us; /* the newest wait */
@@ -75,6 +79,7 @@ struct promises {
     struct arena arena;
     struct story *stories;
     size_t story_count, story_capacity;
+    struct effects effects;
 };
 
 void promises_begin(struct promises *promises);

@@ -1,0 +1,50 @@
+/* Checks the ledger of the workers: which effects they applied and compensated, under which
+ * idempotency keys. The random repair test and the cluster simulator share this checker.
+ *
+ * An effect is an idempotency key of a step of type EFFECT_APPLY. The checker requires:
+ *
+ * 1. An effect is compensated at most once, under a key that no other compensation has.
+ * 2. A cancelled run leaves no completed effect, and neither do its children. A fork that takes
+ *    over compensations takes over that obligation. `skip` and `terminate` waive it.
+ * 3. An attempt keeps its key: a task gets a new key only after a move or a compensation.
+ * 4. Redone work gets a new key: a completed key recurs only when a `try` runs again, and a key
+ *    that was compensated or replaced never does.
+ *
+ * The checker reads history events and assignments, never the engine's list of compensations.
+ */
+#ifndef TESTS_WORKFLOW_EFFECTS_H
+#define TESTS_WORKFLOW_EFFECTS_H
+
+#include "workflow/engine.h"
+
+/* Its arguments are {item}, which tells loop iterations apart. It returns {effect: KEY}. */
+#define EFFECT_APPLY "d.book"
+/* Its arguments are {effect, run}. `effect` is null if the outcome of the step is unknown. */
+#define EFFECT_REVERT "undo.cancel"
+#define EFFECT_COMPENSATION                                                                        \
+    "compensate: { call: " EFFECT_REVERT                                                           \
+    ", with: { effect: '${ $output.effect }', run: '${ $workflow.id }' } }"
+
+/* Zero is an empty ledger. The lists have the newest element first. */
+struct effects {
+    struct effect *effects;
+    struct effect_run *runs;
+    struct effect_assignment *assignments;
+    struct arena arena;
+    uint64_t compensated_count;
+    char violation[400]; /* the first one; empty: none */
+};
+
+void effects_done(struct effects *ledger);
+/* Follows one history record. `view` holds the rows after the entry that wrote the record. Returns
+ * false if the ledger has a violation. */
+bool effects_follow(struct effects *ledger, const struct view *view,
+                    const struct journal_record *record);
+/* Checks that no effect is left, after every run that accepts `cancel` was cancelled. */
+bool effects_are_settled(struct effects *ledger);
+/* Steps of that type without an `item` are not tracked. */
+bool effect_is_applied_by(const struct msg_handout *handout);
+/* Appends the result of an EFFECT_APPLY step. */
+void effect_result_pack(struct buffer *out, struct bytes idempotency_key);
+
+#endif
