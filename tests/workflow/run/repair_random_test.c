@@ -1,0 +1,468 @@
+/* An operator retries, moves, forks, skips and cancels runs of random definitions (shapes.h) while
+ * their steps complete and fail. Finally every run is cancelled. effects.h checks the outcome.
+ *
+ *   workflow_repair_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show]
+ *
+ * With a mutant, the test succeeds if a seed detects it. */
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tests/workflow/support/effects.h"
+#include "tests/workflow/support/shapes.h"
+#include "tests/workflow/support/world.h"
+#include "workflow/definition/clauses/task.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/rows/find.h"
+#include "workflow/rows/mutant.h"
+#include "workflow/run/eval/cache.h"
+
+enum { ACTIONS = 120, RUNS_MAX = 256, CLEANUP_ROUNDS_MAX = 2000 };
+#define NEAR_US ((uint64_t)3600 * 1000000) /* later timers never fire */
+
+struct scenario {
+    struct world world;
+    struct effects ledger;
+    struct id128 runs[RUNS_MAX];
+    size_t run_count;
+    uint64_t outcome_count; /* of a step; five of them are failures */
+    bool is_shown;
+    uint64_t accepted[CONTROL_FORK + 1], compensated_count;
+};
+
+static const struct bytes test = BYTES_INITIAL("test");
+
+static uint64_t draw(struct scenario *scenario, uint64_t below)
+{
+    return world_random(&scenario->world) % below;
+}
+
+static void fail(struct scenario *scenario, const char *what, const char *detail)
+{
+    char *violation = scenario->ledger.violation;
+    if (violation[0] == '\0')
+        (void)snprintf(violation, sizeof scenario->ledger.violation, "%s: %.300s", what, detail);
+}
+
+static void record_show(const struct journal_record *record)
+{
+    const struct journal_event *events = record->events.elements;
+    char run[37];
+    id128_format(record->run, run);
+    for (size_t i = 0; i < record->events.count && !record->is_past; i++)
+        printf("    %s %s %.*s %.*s %.*s\n", run + 32, event_name(events[i].kind),
+               TEXT_OF(events[i].task), TEXT_OF(events[i].type), TEXT_OF(events[i].detail));
+}
+
+static void record_follow(struct scenario *scenario, struct bytes value)
+{
+    const struct view view = world_view(&scenario->world);
+    struct journal_record record;
+    const enum pawl_error error = journal_record_read(value, &scenario->world.lasting, &record);
+    assert(error == PAWL_OK);
+    const struct journal_event *first = record.events.elements;
+    if (first->kind == EV_WORKFLOW_STARTED && scenario->run_count < RUNS_MAX)
+        scenario->runs[scenario->run_count++] = record.run;
+    if (scenario->is_shown)
+        record_show(&record);
+    (void)effects_follow(&scenario->ledger, &view, &record);
+}
+
+static const struct decision *decide(struct scenario *scenario, struct command command)
+{
+    command.request = world_id(scenario->world.index + 100);
+    if (command.kind == CMD_CONTROL && command.control.act == CONTROL_FORK)
+        world_past(&scenario->world, &command);
+    const struct decision *decision = world_decide(&scenario->world, &command);
+    const enum pawl_error rejection = decision->rejection;
+    if (rejection == PAWL_E_CORRUPT || rejection == PAWL_E_INTERNAL ||
+        rejection == PAWL_E_EXPRESSION || strstr(decision->diag.text, "earlier release") != NULL ||
+        (rejection != PAWL_OK && command.kind != CMD_CONTROL && command.kind != CMD_PUBLISH))
+        fail(scenario, pawl_error_name(rejection), decision->diag.text);
+    for (size_t i = 0; i < decision->write_count; i++)
+        if (decision->writes[i].table == TABLE_JOURNAL)
+            record_follow(scenario, decision->writes[i].value);
+    for (size_t i = 0; i < decision->handout_count && scenario->is_shown; i++)
+        printf("    -> %.*s\n", TEXT_OF(decision->handouts[i].handout.idempotency_key));
+    if (scenario->is_shown && rejection != PAWL_OK && !command.control.is_dry_run)
+        printf("    rejected: %s\n", decision->diag.text);
+    return decision;
+}
+
+static struct run_row header_of(struct scenario *scenario, struct id128 run)
+{
+    const struct view view = world_view(&scenario->world);
+    const struct changes rows = {.view = &view, .arena = &scenario->world.lasting};
+    struct run_row row;
+    const enum pawl_error error = find_run(&rows, run, &row);
+    assert(error == PAWL_OK);
+    return row;
+}
+
+/* ---- workers and timers ---- */
+
+/* Returns a random assignment that is still out, or NULL. */
+static const struct world_handout *assignment_choose(struct scenario *scenario)
+{
+    struct world *world = &scenario->world;
+    const struct world_handout *chosen = NULL;
+    uint64_t count = 0;
+    for (size_t i = 0; i < world->handout_count; i++) {
+        const struct world_handout *each = &world->handouts[i];
+        const struct bytes key = key_handout(&world->trial, each->session, &each->handout.fence);
+        struct bytes row;
+        if (world_get(world, TABLE_HANDOUT, key, &row) && draw(scenario, ++count) == 0)
+            chosen = each;
+    }
+    return chosen;
+}
+
+/* Returns false if no step is out. */
+static bool step_finish(struct scenario *scenario, bool may_fail)
+{
+    const struct world_handout *out = assignment_choose(scenario);
+    if (out == NULL)
+        return false;
+    const uint64_t outcome = may_fail ? draw(scenario, scenario->outcome_count) : UINT64_MAX;
+    struct buffer result = {0};
+    struct command command = {.kind = CMD_STEP_REPORT,
+                              .session = out->session,
+                              .report = {.run = out->handout.run,
+                                         .step = out->handout.step,
+                                         .fence = out->handout.fence,
+                                         .outcome = REPORT_FAILED}};
+    effect_result_pack(&result, out->handout.idempotency_key);
+    if (outcome == 0) {
+        command =
+            (struct command){.kind = CMD_LEASE_LOST, .lease = {out->session, out->handout.fence}};
+    } else if (outcome < 5) {
+        command.report.fault.type = bytes_string(outcome < 3 ? "timeout" : "runtime");
+        command.report.fault.is_final = outcome == 4;
+    } else {
+        command.report.outcome = REPORT_COMPLETED;
+        command.report.output = buffer_bytes(&result);
+    }
+    (void)decide(scenario, command);
+    buffer_done(&result);
+    return true;
+}
+
+/* Fires the first timer if it is due within `ahead_us`; returns whether it was. */
+static bool timer_fire(struct scenario *scenario, uint64_t ahead_us)
+{
+    struct world *world = &scenario->world;
+    const struct shelf_row *row = world_first(world, TABLE_TIMER);
+    if (row == NULL || timer_key_due_us(row->key) > world->now_us + ahead_us)
+        return false;
+    if (timer_key_due_us(row->key) > world->now_us)
+        world->now_us = timer_key_due_us(row->key);
+    const struct command command = {.kind = CMD_TIMER_FIRE,
+                                    .timer_key = arena_copy(&world->lasting, row->key)};
+    return decide(scenario, command)->rejection == PAWL_OK;
+}
+
+static void ready_dispatch(struct scenario *scenario)
+{
+    static const char *const types[] = {EFFECT_APPLY, EFFECT_REVERT};
+    struct world *world = &scenario->world;
+    for (size_t i = 0; i < 2 && world_first(world, TABLE_READY) != NULL; i++)
+        (void)decide(scenario,
+                     (struct command){.kind = CMD_DISPATCH,
+                                      .type = world_type(&world->lasting, "test", types[i])});
+}
+
+/* ---- the operator ---- */
+
+static bool control_send(struct scenario *scenario, struct msg_control control)
+{
+    char run[37];
+    id128_format(control.run, run);
+    if (scenario->is_shown && !control.is_dry_run)
+        printf("act %u on %s %.*s\n", control.act, run + 32, TEXT_OF(control.task));
+    control.namespace_name = test;
+    const bool is_accepted =
+        decide(scenario, (struct command){.kind = CMD_CONTROL, .control = control})->rejection ==
+        PAWL_OK;
+    scenario->accepted[control.act] += is_accepted && !control.is_dry_run;
+    return is_accepted;
+}
+
+static struct bytes task_choose(struct scenario *scenario, const struct run_row *row)
+{
+    const struct view view = world_view(&scenario->world);
+    struct changes rows = {.view = &view, .arena = &scenario->world.lasting};
+    const struct definition *definition;
+    const enum pawl_error error =
+        wf_definition_get(scenario->world.engine, &rows, row, &definition, NULL);
+    assert(error == PAWL_OK);
+    const uint64_t task = 1 + draw(scenario, definition->task_count - 1);
+    return arena_copy(rows.arena, definition->tasks[task]->pointer);
+}
+
+/* Tries several runs and tasks, because most combinations are rejected. */
+static void operator_act(struct scenario *scenario)
+{
+    static const uint8_t acts[] = {
+        CONTROL_RETRY, CONTROL_RETRY,  CONTROL_RETRY,  CONTROL_RETRY,  CONTROL_RETRY,
+        CONTROL_RETRY, CONTROL_MOVE,   CONTROL_MOVE,   CONTROL_MOVE,   CONTROL_MOVE,
+        CONTROL_FORK,  CONTROL_FORK,   CONTROL_FORK,   CONTROL_FORK,   CONTROL_SKIP,
+        CONTROL_PAUSE, CONTROL_RESUME, CONTROL_RESUME, CONTROL_CANCEL, CONTROL_TERMINATE};
+    struct msg_control control = {.act = acts[draw(scenario, sizeof acts)]};
+    const bool needs_task = control.act == CONTROL_MOVE || control.act == CONTROL_FORK;
+    char id[32];
+    (void)snprintf(id, sizeof id, "fork-%" PRIu64, scenario->world.index);
+    for (int tries = needs_task || control.act == CONTROL_RETRY ? 4 : 1; tries > 0; tries--) {
+        control.run = scenario->runs[draw(scenario, scenario->run_count)];
+        const struct run_row row = header_of(scenario, control.run);
+        control.task =
+            needs_task || draw(scenario, 4) == 0 ? task_choose(scenario, &row) : bytes_of(NULL, 0);
+        if (control.act == CONTROL_MOVE)
+            control.input = value_empty_map;
+        if (control.act == CONTROL_FORK)
+            control.new_id = bytes_string(draw(scenario, 3) == 0 ? id : "");
+        if (control_send(scenario, control))
+            return;
+    }
+}
+
+static void signal_send(struct scenario *scenario)
+{
+    struct buffer event = {0};
+    pack_map(&event, 1);
+    pack_pair_string(&event, "type", BYTES_LITERAL("go"));
+    const struct msg_publish publish = {.namespace_name = test,
+                                        .event = buffer_bytes(&event),
+                                        .is_for_run = true,
+                                        .run = scenario->runs[draw(scenario, scenario->run_count)]};
+    (void)decide(scenario, (struct command){.kind = CMD_PUBLISH, .publish = publish});
+    buffer_done(&event);
+}
+
+/* Returns the first sentence of `why`. */
+static const char *why_ask(struct scenario *scenario, struct id128 run)
+{
+    struct world *world = &scenario->world;
+    const struct view view = world_view(world);
+    const struct msg_target target = {.namespace_name = test, .run = run};
+    const struct workers_seen nobody = {.since_us = 0};
+    struct bytes found, answer, wait;
+    struct value_head head;
+    enum pawl_error error = wf_query(world->engine, &view, REQUEST_WHY,
+                                     codec_encode_in(&world->lasting, &schema_target, &target),
+                                     &world->lasting, &found, NULL, NULL);
+    assert(error == PAWL_OK);
+    error = wf_why_tell(found, &nobody, world->now_us, &world->lasting, &answer);
+    assert(error == PAWL_OK);
+    struct value_cursor waits = value_cursor_of(value_map_part(answer, BYTES_LITERAL("waits")));
+    if (value_next(&waits, &head) != PAWL_OK || value_take(&waits, &wait) != PAWL_OK)
+        return "";
+    return arena_string(&world->lasting, value_map_string(wait, BYTES_LITERAL("says")));
+}
+
+/* The engine accepts each command that `why` recommends for a failed run. */
+static void advice_check(struct scenario *scenario)
+{
+    static const struct {
+        const char *words;
+        uint8_t act;
+    } advice[] = {{"; retry has it go on from there, ", CONTROL_RETRY},
+                  {"else retry --task ", CONTROL_RETRY},
+                  {" skip (--task ", CONTROL_SKIP},
+                  {"; skip continues", CONTROL_SKIP},
+                  {"; retry has it go on from there;", CONTROL_RETRY},
+                  {", skip without", CONTROL_SKIP},
+                  {", skip goes on", CONTROL_SKIP},
+                  {"cancel undoes what it has done", CONTROL_CANCEL}};
+    const struct id128 run = scenario->runs[draw(scenario, scenario->run_count)];
+    if (header_of(scenario, run).status != RUN_FAULTED)
+        return;
+    const char *says = why_ask(scenario, run);
+    for (size_t i = 0; i < sizeof advice / sizeof advice[0]; i++) {
+        const char *found = strstr(says, advice[i].words);
+        struct msg_control control = {.run = run, .act = advice[i].act, .is_dry_run = true};
+        if (found == NULL)
+            continue;
+        const char *task = found + strlen(advice[i].words);
+        if (strstr(advice[i].words, "--task") != NULL)
+            control.task = bytes_of(task, strcspn(task, " )"));
+        if (!control_send(scenario, control))
+            fail(scenario, "a recommended command is rejected", says);
+    }
+}
+
+/* ---- the end ---- */
+
+/* A child cannot be compensated after it was terminated, or after a fork took over from it. */
+static bool incident_resolve(struct scenario *scenario, struct id128 run, uint32_t incident)
+{
+    struct arena *arena = &scenario->world.lasting;
+    const struct view view = world_view(&scenario->world);
+    const struct changes rows = {.view = &view, .arena = arena};
+    struct incident_row row;
+    const enum pawl_error error = changes_get_row(
+        &rows, TABLE_INCIDENT, key_run_number(arena, run, incident), &schema_incident_row, &row);
+    assert(error == PAWL_OK);
+    const char *detail = arena_string(arena, row.detail);
+    const bool is_hopeless =
+        strstr(detail, "was terminated") != NULL || strstr(detail, "goes on with what") != NULL;
+    return control_send(scenario,
+                        (struct msg_control){.run = run,
+                                             .act = is_hopeless ? CONTROL_SKIP : CONTROL_RETRY,
+                                             .incident = incident});
+}
+
+/* Returns whether a command was accepted. */
+static bool run_cancel(struct scenario *scenario, struct id128 run)
+{
+    const struct run_row row = header_of(scenario, run);
+    const struct token_row *token = row.tokens.elements;
+    if (row.tokens.count == 0)
+        return false;
+    const bool is_ending = token->undoing.is_for_cancel || token->undoing.is_for_fault;
+    if (is_ending && token->incident != 0)
+        return incident_resolve(scenario, run, token->incident);
+    if (is_ending ? !row.is_held : row.parent.depth > 0)
+        return false;
+    return control_send(scenario, (struct msg_control){.run = run, .act = CONTROL_CANCEL});
+}
+
+static void everything_cancel(struct scenario *scenario)
+{
+    bool has_progress = true;
+    for (int round = 0; has_progress && scenario->ledger.violation[0] == '\0'; round++) {
+        if (round == CLEANUP_ROUNDS_MAX)
+            fail(scenario, "cancelling does not finish", "too many rounds");
+        ready_dispatch(scenario);
+        has_progress = timer_fire(scenario, 0);
+        const size_t first = draw(scenario, scenario->run_count);
+        for (size_t i = 0; i < scenario->run_count && !has_progress; i++)
+            has_progress = run_cancel(scenario, scenario->runs[(first + i) % scenario->run_count]);
+        has_progress =
+            has_progress || step_finish(scenario, false) || timer_fire(scenario, NEAR_US);
+    }
+    (void)effects_are_settled(&scenario->ledger);
+}
+
+/* ---- scenarios ---- */
+
+static void scenario_start(struct scenario *scenario, uint64_t seed)
+{
+    struct world *world = &scenario->world;
+    world_init(world);
+    world->random = seed * 0xd1342543de82ef95u;
+    world->misses_rows = seed % 8 == 0;
+    scenario->ledger = (struct effects){.effects = NULL};
+    scenario->run_count = 0;
+    scenario->outcome_count = 10 + draw(scenario, 20);
+    const struct bytes types[] = {world_type(&world->lasting, "test", EFFECT_APPLY),
+                                  world_type(&world->lasting, "test", EFFECT_REVERT)};
+    const enum pawl_error error = dispatch_session_put(world->dispatch, world_id(1), types, 2,
+                                                       2 + (uint32_t)draw(scenario, 8));
+    assert(error == PAWL_OK);
+    for (unsigned level = 0; level < SHAPE_LEVELS; level++) {
+        struct buffer text = {0};
+        shape_write(level, &world->random, &text);
+        if (scenario->is_shown)
+            (void)fwrite(text.data, 1, text.size, stdout);
+        (void)decide(scenario, (struct command){.kind = CMD_DEPLOY,
+                                                .deploy = {.source = buffer_bytes(&text)}});
+        buffer_done(&text);
+    }
+    (void)decide(scenario, (struct command){.kind = CMD_START,
+                                            .start = {.namespace_name = test,
+                                                      .definition = BYTES_LITERAL("level0"),
+                                                      .workflow_id = BYTES_LITERAL("w")}});
+}
+
+/* Messages between runs are timers that are due at once. Sometimes a command overtakes them, as it
+ * can after a failover. */
+static void action_take(struct scenario *scenario)
+{
+    const uint64_t kind = draw(scenario, 20);
+    while (draw(scenario, 16) > 0 && timer_fire(scenario, 0))
+        continue;
+    if (draw(scenario, 4) > 0)
+        ready_dispatch(scenario);
+    scenario->world.now_us += 1000;
+    if (kind < 10)
+        (void)step_finish(scenario, true);
+    else if (kind < 13)
+        (void)timer_fire(scenario, NEAR_US);
+    else if (kind < 14)
+        signal_send(scenario);
+    else if (kind < 15)
+        advice_check(scenario);
+    else
+        operator_act(scenario);
+}
+
+/* Returns false if there is a violation. */
+static bool scenario_run(struct scenario *scenario, uint64_t seed)
+{
+    scenario_start(scenario, seed);
+    const uint64_t action_count = 10 + draw(scenario, ACTIONS);
+    for (uint64_t i = 0; i < action_count && scenario->ledger.violation[0] == '\0'; i++)
+        action_take(scenario);
+    if (scenario->ledger.violation[0] == '\0')
+        everything_cancel(scenario);
+    scenario->compensated_count += scenario->ledger.compensated_count;
+    effects_done(&scenario->ledger);
+    world_done(&scenario->world);
+    return scenario->ledger.violation[0] == '\0';
+}
+
+static bool mutant_choose(const char *name)
+{
+#ifdef PAWL_MUTANTS
+    static const struct {
+        const char *name;
+        enum wf_mutant mutant;
+    } mutants[] = {
+        {"inherited-undo-replaced", WF_MUTANT_INHERITED_UNDO_REPLACED},
+        {"move-keeps-keys", WF_MUTANT_MOVE_KEEPS_KEYS},
+        {"orphan-retried", WF_MUTANT_ORPHAN_RETRIED},
+    };
+    for (size_t i = 0; i < sizeof mutants / sizeof mutants[0]; i++)
+        if (strcmp(mutants[i].name, name) == 0) {
+            wf_mutant = mutants[i].mutant;
+            return true;
+        }
+#endif
+    fprintf(stderr, "this build has no mutant '%s'\n", name);
+    return false;
+}
+
+int main(int argc, char **argv)
+{
+    static struct scenario scenario;
+    uint64_t first = 1, count = 1, failure_count = 0;
+    bool is_mutant = false;
+    for (int i = 1; i < argc; i++) {
+        const bool has_value = i + 1 < argc;
+        if (strcmp(argv[i], "--show") == 0)
+            scenario.is_shown = true;
+        else if (strcmp(argv[i], "--seeds") == 0 && has_value)
+            count = strtoull(argv[++i], NULL, 0);
+        else if (strcmp(argv[i], "--seed") == 0 && has_value)
+            first = strtoull(argv[++i], NULL, 0);
+        else if (strcmp(argv[i], "--mutant") == 0 && has_value && mutant_choose(argv[++i]))
+            is_mutant = true;
+        else
+            return 2;
+    }
+    (void)setvbuf(stdout, NULL, _IOLBF, 0);
+    for (uint64_t seed = first; seed < first + count; seed++) {
+        if (scenario_run(&scenario, seed))
+            continue;
+        printf("seed %" PRIu64 ": %s\n", seed, scenario.ledger.violation);
+        if (is_mutant)
+            return 0;
+        failure_count++;
+    }
+    printf("%" PRIu64 " seeds: %" PRIu64 " retries, %" PRIu64 " moves, %" PRIu64 " forks, %" PRIu64
+           " effects compensated\n",
+           count, scenario.accepted[CONTROL_RETRY], scenario.accepted[CONTROL_MOVE],
+           scenario.accepted[CONTROL_FORK], scenario.compensated_count);
+    return is_mutant || failure_count > 0;
+}

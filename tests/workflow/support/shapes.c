@@ -1,0 +1,125 @@
+#include "tests/workflow/support/shapes.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "proto/base/random.h"
+#include "tests/workflow/support/effects.h"
+
+enum { DEPTH_MAX = 3 };
+
+struct writer {
+    uint64_t *random;
+    struct buffer *text;
+    unsigned level, task_count, depth, loop_count;
+};
+
+static void list_write(struct writer *writer, unsigned count_min, unsigned count_max);
+
+static unsigned draw(struct writer *writer, unsigned below)
+{
+    return (unsigned)(random_next(writer->random) % below);
+}
+
+static void put(struct writer *writer, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+static void put(struct writer *writer, const char *format, ...)
+{
+    char part[512];
+    va_list arguments;
+    va_start(arguments, format);
+    const int size = vsnprintf(part, sizeof part, format, arguments);
+    va_end(arguments);
+    buffer_append(writer->text, part, (size_t)size);
+}
+
+static void step_write(struct writer *writer)
+{
+    put(writer, "call: " EFFECT_APPLY ", with: { item: '${ [0");
+    for (unsigned i = 0; i < writer->loop_count; i++)
+        put(writer, ", $i%u", i);
+    put(writer, "] }' }, metadata: { pawl: { " EFFECT_COMPENSATION);
+    if (draw(writer, 4) == 0)
+        put(writer, ", compensateOn: [completed, unknown]");
+    put(writer, "%s } }", draw(writer, 12) == 0 ? ", atMostOnce: true" : "");
+}
+
+static void try_write(struct writer *writer)
+{
+    const unsigned handling = draw(writer, 8);
+    put(writer, "try: ");
+    list_write(writer, 1, 3);
+    put(writer, ", catch: { as: error");
+    if (handling < 6)
+        put(writer, ", retry: { delay: PT1S, limit: { attempt: { count: %u } } }",
+            1 + draw(writer, 2));
+    if (handling == 5 || handling == 6)
+        put(writer, ", do: [ { t%u: { call: pawl.compensate } } ]", writer->task_count++);
+    if (handling == 4 || handling == 7) {
+        put(writer, ", do: ");
+        list_write(writer, 1, 2);
+    }
+    put(writer, " }%s", handling == 0 ? ", metadata: { pawl: { onFault: pause } }" : "");
+}
+
+static void container_write(struct writer *writer)
+{
+    const unsigned kind = draw(writer, 10);
+    writer->depth++;
+    if (kind < 4) {
+        try_write(writer);
+    } else if (kind < 7) {
+        put(writer, "fork: { compete: %s, branches: ", draw(writer, 5) == 0 ? "true" : "false");
+        list_write(writer, 2, 3);
+        put(writer, " }");
+    } else if (kind < 9) {
+        put(writer, "do: ");
+        list_write(writer, 2, 3);
+    } else {
+        put(writer, "for: { each: i%u, in: '[1, 2]' }, do: ", writer->loop_count++);
+        list_write(writer, 1, 2);
+        writer->loop_count--;
+    }
+    writer->depth--;
+}
+
+static void task_write(struct writer *writer)
+{
+    const unsigned kind = draw(writer, 20);
+    put(writer, "\n%*s{ t%u: { ", 2 + 2 * (int)writer->depth, "", writer->task_count++);
+    if (writer->depth + writer->level < DEPTH_MAX && draw(writer, 2 + writer->depth) == 0)
+        container_write(writer);
+    else if (kind < 5 && writer->level + 1 < SHAPE_LEVELS)
+        put(writer, "run: { workflow: { namespace: test, name: level%u, version: latest } }",
+            writer->level + 1 + draw(writer, SHAPE_LEVELS - 1 - writer->level));
+    else if (kind == 5)
+        put(writer, "wait: PT2S");
+    else if (kind == 6)
+        put(writer, "listen: { to: { one: { with: { type: go } } } }");
+    else
+        step_write(writer);
+    put(writer, "%s } }", draw(writer, 16) == 0 ? ", timeout: { after: PT5S }" : "");
+}
+
+static void list_write(struct writer *writer, unsigned count_min, unsigned count_max)
+{
+    put(writer, "[");
+    for (unsigned left = count_min + draw(writer, count_max - count_min + 1); left > 0; left--) {
+        task_write(writer);
+        put(writer, "%s", left > 1 ? "," : " ]");
+    }
+}
+
+void shape_write(unsigned level, uint64_t *random, struct buffer *text)
+{
+    struct writer writer = {.random = random, .text = text, .level = level};
+    put(&writer, "document: { dsl: '1.0.3', namespace: test, name: level%u, version: '1.0.0'%s }\n",
+        level, draw(&writer, 8) == 0 ? ", metadata: { pawl: { onFault: compensate } }" : "");
+    put(&writer, "do:\n- all:\n    do: ");
+    writer.depth = 0;
+    list_write(&writer, level == 0 ? 2 : 1, level == 0 ? 3 : 2);
+    if (level == 0 && draw(&writer, 4) > 0) /* it stays open, so that it can be cancelled */
+        put(&writer, "\n- rest: { wait: P9D }");
+    put(&writer, "\n");
+}
