@@ -298,7 +298,7 @@ static const struct field schedule_fields[] = {
     FIELD(struct msg_schedule, definition, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "whose schedule it is"),
     FIELD(struct msg_schedule, act, 3, FIELD_U8,
-          .meaning = "1 pause, 2 resume, 3 trigger, 4 backfill"),
+          .meaning = "1 pause, 2 resume, 3 trigger, 4 backfill, 5 trigger that respects overlap"),
     FIELD(struct msg_schedule, from_us, 4, FIELD_U64, .meaning = "backfill: microseconds of 1970"),
     FIELD(struct msg_schedule, until_us, 5, FIELD_U64, .meaning = "likewise, not included"),
 };

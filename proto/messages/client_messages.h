@@ -267,6 +267,7 @@ enum schedule_act {
     SCHEDULE_RESUME = 2,
     SCHEDULE_TRIGGER = 3,  /* a run begins now */
     SCHEDULE_BACKFILL = 4, /* those that would have begun between two moments do now */
+    SCHEDULE_TRIGGER_RESPECT_OVERLAP = 5, /* like TRIGGER, unless `overlap: skip` forbids it */
 };
 struct msg_schedule {
     struct bytes namespace_name, definition;

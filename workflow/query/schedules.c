@@ -22,7 +22,7 @@ static enum pawl_error schedule_pack(struct query *query, const struct row *stor
     TRY(wf_definition_get(query->engine, &query->rows, &run, &definition, query->diag));
     if (definition->schedule == NULL)
         return PAWL_E_CORRUPT;
-    wf_schedule_pack(query->scratch, &place, &row, definition->schedule);
+    wf_schedule_pack(query->scratch, &place, &row, definition->schedule, 0);
     return PAWL_OK;
 }
 

@@ -308,6 +308,8 @@ static const struct field schedule_row_fields[] = {
     FIELD(struct schedule_row, topics, 12, FIELD_BINARY),
     FIELD(struct schedule_row, since_index, 13, FIELD_U64),
     FIELD(struct schedule_row, zone, 14, FIELD_STRING),
+    FIELD(struct schedule_row, overlapped, 15, FIELD_ID, .is_list = true),
+    FIELD(struct schedule_row, is_fill_blocked, 16, FIELD_BOOL),
 };
 const struct schema schema_schedule_row =
     SCHEMA("schedule-row", struct schedule_row, schedule_row_fields);

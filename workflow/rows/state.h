@@ -334,10 +334,12 @@ struct schedule_row {
     struct id128 last_run;
     uint64_t started_count, missed_count; /* missed: paused, too late, or the one before was open */
     uint64_t filled_us,
-        fill_until_us;    /* a backfill has come to the first, and goes to the second */
-    struct bytes topics;  /* where it is told of events */
-    uint64_t since_index; /* of the log: those published before begin nothing */
-    struct bytes zone;    /* the rule of its time zone, as a leader has known it last */
+        fill_until_us;      /* a backfill has come to the first, and goes to the second */
+    struct bytes topics;    /* where it is told of events */
+    uint64_t since_index;   /* of the log: those published before begin nothing */
+    struct bytes zone;      /* the rule of its time zone, as a leader has known it last */
+    struct list overlapped; /* struct id128: runs that were open when last_run started */
+    bool is_fill_blocked;   /* the backfill has no timer; it resumes when no run is open */
 };
 
 struct handout_row {

@@ -333,11 +333,13 @@ static bool do_publish(struct film *film, const struct line *line)
 /* schedule ACT NAME [FROM UNTIL, in milliseconds] */
 static bool do_schedule(struct film *film, const struct line *line)
 {
-    static const char *const acts[] = {"pause", "resume", "trigger", "backfill"};
+    static const char *const acts[] = {"pause", "resume", "trigger", "backfill",
+                                       "trigger-respecting-overlap"};
     uint8_t act = SCHEDULE_PAUSE;
     if (line->count < 3)
         return false;
-    while (act < SCHEDULE_BACKFILL && strcmp(line->words[1], acts[act - SCHEDULE_PAUSE]) != 0)
+    while (act < SCHEDULE_TRIGGER_RESPECT_OVERLAP &&
+           strcmp(line->words[1], acts[act - SCHEDULE_PAUSE]) != 0)
         act++;
     film->last = (struct command){
         .kind = CMD_SCHEDULE,

@@ -9,6 +9,7 @@
 #include "workflow/run/commands/schedule.h"
 
 #include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -22,6 +23,8 @@
 #include "workflow/run/events/schedule_events.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/time/time.h"
+
+enum { OVERLAPPED_MAX = 64 }; /* open runs that a schedule tracks in addition to the newest */
 
 /* One in use: its row, and what its definition says. */
 struct plan {
@@ -120,7 +123,19 @@ enum pawl_error wf_schedule_adopt(struct decide *decide, const struct definition
 struct beginning {
     struct bytes cause; /* of one schedule no two have the same */
     struct bytes workflow_id, input;
+    uint8_t on_reuse;
 };
+
+/* Makes `run` the newest run. With `overlap: skip`, older open runs keep blocking the schedule. */
+static enum pawl_error newest_set(struct decide *decide, struct plan *plan, struct bytes run)
+{
+    struct list open = {NULL, 0};
+    if (plan->schedule->skips)
+        TRY(wf_schedule_open_runs(decide, &plan->row, &open));
+    open.count = open.count < OVERLAPPED_MAX ? open.count : OVERLAPPED_MAX;
+    plan->row.overlapped = open;
+    return id128_parse(run, &plan->row.last_run) ? PAWL_OK : PAWL_E_INTERNAL;
+}
 
 /* refusal_out: why it has not begun, as the diag says. */
 static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
@@ -133,7 +148,8 @@ static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
                                             .definition = plan->place.name,
                                             .version = plan->row.version,
                                             .workflow_id = beginning->workflow_id,
-                                            .input = beginning->input}};
+                                            .input = beginning->input,
+                                            .on_reuse = beginning->on_reuse}};
     const size_t change_count = decide->changes.count;
     TRY(wf_decide_if_allowed(decide, &start, wf_start, refusal_out));
     if (*refusal_out == PAWL_OK && decide->changes.count == change_count)
@@ -143,12 +159,12 @@ static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
         return PAWL_OK;
     const struct bytes run = value_map_string(decide->decision->answer, BYTES_LITERAL("run"));
     plan->row.started_count++;
-    return id128_parse(run, &plan->row.last_run) ? PAWL_OK : PAWL_E_INTERNAL;
+    return newest_set(decide, plan, run);
 }
 
 /* Called after the moment that it is for. */
 static enum pawl_error run_begin_at(struct decide *decide, struct plan *plan, uint64_t at_us,
-                                    enum pawl_error *refusal_out)
+                                    uint8_t on_reuse, enum pawl_error *refusal_out)
 {
     char at[25];
     uint8_t cause[8];
@@ -158,7 +174,8 @@ static enum pawl_error run_begin_at(struct decide *decide, struct plan *plan, ui
                                         .workflow_id =
                                             wf_text(decide, "%.*s@%s", (int)plan->place.name.size,
                                                     (const char *)plan->place.name.data, at),
-                                        .input = plan->schedule->input};
+                                        .input = plan->schedule->input,
+                                        .on_reuse = on_reuse};
     return run_begin(decide, plan, &beginning, refusal_out);
 }
 
@@ -180,7 +197,7 @@ static enum pawl_error time_take(struct decide *decide, struct plan *plan, uint6
     if (plan->schedule->skips)
         TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
     if (!plan->row.is_paused && !is_open && (is_after || due_us >= oldest_us))
-        TRY(run_begin_at(decide, plan, due_us, &refusal));
+        TRY(run_begin_at(decide, plan, due_us, ON_REUSE_ALLOW, &refusal));
     TRY(missed_count(decide, plan, refusal));
     if (!is_after)
         return wf_schedule_arm(decide, &plan->place, &plan->row,
@@ -276,32 +293,29 @@ enum pawl_error wf_schedule_hear(struct decide *decide, const struct timer_row *
 
 /* ---- backfill ---- */
 
-static enum pawl_error fill_arm(struct decide *decide, const struct plan *plan, uint64_t due_us)
-{
-    const struct timer_row timer = {
-        .kind = TIMER_SCHEDULE,
-        .errand = {.namespace_name = plan->place.namespace_name, .type = plan->place.name}};
-    return changes_put_row(&decide->changes, TABLE_TIMER,
-                           key_timer(decide->arena, due_us, plan->row.id, SCHEDULE_FILL_TIMER),
-                           &schema_timer_row, &timer, false);
-}
-
-/* One run at a time, so that others have their turn. */
+/* One run at a time, so that others have their turn. A request id is only remembered for a day, so
+ * the workflow id decides whether a time has had its run. */
 static enum pawl_error fill_on(struct decide *decide, struct plan *plan)
 {
     const uint64_t at_us = next_us(plan, plan->row.filled_us);
     enum pawl_error refusal;
+    bool is_open = false;
     if (at_us == 0 || at_us >= plan->row.fill_until_us) {
         plan->row.filled_us = plan->row.fill_until_us = 0;
         return PAWL_OK;
     }
-    TRY(run_begin_at(decide, plan, at_us, &refusal));
+    if (plan->schedule->skips && decide->context->level >= LEVEL_SERIAL_BACKFILL)
+        TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
+    plan->row.is_fill_blocked = is_open;
+    if (is_open)
+        return PAWL_OK;
+    TRY(run_begin_at(decide, plan, at_us, ON_REUSE_REJECT, &refusal));
     uint64_t due_us = decide->context->now_us + 1;
     if (refusal == PAWL_E_QUOTA)
         TRY(wf_quota_wait(decide, plan->place.namespace_name, UINT64_MAX, &due_us));
     else
         plan->row.filled_us = at_us;
-    return fill_arm(decide, plan, due_us);
+    return wf_schedule_fill_arm(decide, &plan->place, &plan->row, due_us);
 }
 
 enum pawl_error wf_schedule_due(struct decide *decide, const struct errand *what, uint64_t due_us,
@@ -337,23 +351,42 @@ static enum pawl_error fill_begin(struct decide *decide, struct plan *plan)
                          "an earlier backfill has not ended: nothing was done");
     plan->row.filled_us = asked->from_us - (asked->from_us > 0); /* that moment included */
     plan->row.fill_until_us = asked->until_us;
-    return fill_arm(decide, plan, decide->context->now_us + 1);
+    return wf_schedule_fill_arm(decide, &plan->place, &plan->row, decide->context->now_us + 1);
+}
+
+static enum pawl_error trigger(struct decide *decide, struct plan *plan, bool respects_overlap)
+{
+    struct list open = {NULL, 0};
+    enum pawl_error refusal;
+    char run[37];
+    if (respects_overlap && plan->schedule->skips)
+        TRY(wf_schedule_open_runs(decide, &plan->row, &open));
+    if (open.count > 0) {
+        id128_format(*(const struct id128 *)open.elements, run);
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "run %s is open and the schedule has 'overlap: skip'; no workflow was "
+                         "started; trigger it again when that run has finished",
+                         run);
+    }
+    TRY(run_begin_at(decide, plan, decide->begun_us, ON_REUSE_ALLOW, &refusal));
+    return refusal;
 }
 
 static enum pawl_error act_carry_out(struct decide *decide, struct plan *plan)
 {
-    enum pawl_error refusal;
     switch ((enum schedule_act)decide->command->schedule.act) {
     case SCHEDULE_PAUSE:
         plan->row.filled_us = plan->row.fill_until_us = 0; /* it could not be stopped otherwise */
+        plan->row.is_fill_blocked = false;
         plan->row.is_paused = true;
         return PAWL_OK;
     case SCHEDULE_RESUME:
         plan->row.is_paused = false;
         return PAWL_OK;
     case SCHEDULE_TRIGGER:
-        TRY(run_begin_at(decide, plan, decide->begun_us, &refusal));
-        return refusal;
+        return trigger(decide, plan, false);
+    case SCHEDULE_TRIGGER_RESPECT_OVERLAP:
+        return trigger(decide, plan, true);
     case SCHEDULE_BACKFILL:
         return fill_begin(decide, plan);
     }
@@ -366,8 +399,32 @@ static const char *act_name(uint8_t act)
     static const char *const names[] = {[SCHEDULE_PAUSE] = "schedule-paused",
                                         [SCHEDULE_RESUME] = "schedule-resumed",
                                         [SCHEDULE_TRIGGER] = "schedule-triggered",
-                                        [SCHEDULE_BACKFILL] = "schedule-backfilled"};
+                                        [SCHEDULE_BACKFILL] = "schedule-backfilled",
+                                        [SCHEDULE_TRIGGER_RESPECT_OVERLAP] = "schedule-triggered"};
     return names[act];
+}
+
+/* After a trigger, the decision's answer is that of the start. */
+static enum pawl_error answer_make(struct decide *decide, const struct plan *plan)
+{
+    const struct bytes started =
+        value_map_string(decide->decision->answer, BYTES_LITERAL("workflowId"));
+    const struct id128 *overlapped = plan->row.overlapped.elements;
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    wf_schedule_pack(out, &plan->place, &plan->row, plan->schedule, started.size > 0 ? 3 : 0);
+    if (started.size > 0) {
+        pack_pair_string(out, "workflowId", started);
+        pack_pair_id(out, "run", plan->row.last_run);
+        pack_text(out, "overlaps");
+        pack_array(out, (uint32_t)plan->row.overlapped.count);
+        for (size_t i = 0; i < plan->row.overlapped.count; i++) {
+            char run[37];
+            id128_format(overlapped[i], run);
+            pack_text(out, run);
+        }
+    }
+    return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
 
 enum pawl_error wf_schedule(struct decide *decide)
@@ -391,8 +448,6 @@ enum pawl_error wf_schedule(struct decide *decide)
     TRY(act_carry_out(decide, &plan));
     TRY(wf_schedule_put(decide, &place, &plan.row));
     TRY(wf_audit(decide, act_name(asked->act), place.name));
-    const size_t begin = decide->scratch->size;
-    wf_schedule_pack(decide->scratch, &place, &plan.row, plan.schedule);
-    TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
+    TRY(answer_make(decide, &plan));
     return wf_request_answer_keep(decide);
 }

@@ -42,35 +42,68 @@ enum pawl_error wf_schedule_arm(struct decide *decide, const struct schedule_pla
                            &schema_timer_row, &timer, true);
 }
 
+enum pawl_error wf_schedule_fill_arm(struct decide *decide, const struct schedule_place *place,
+                                     struct schedule_row *row, uint64_t due_us)
+{
+    const struct timer_row timer = {
+        .kind = TIMER_SCHEDULE,
+        .errand = {.namespace_name = place->namespace_name, .type = place->name}};
+    row->is_fill_blocked = false;
+    return changes_put_row(&decide->changes, TABLE_TIMER,
+                           key_timer(decide->arena, due_us, row->id, SCHEDULE_FILL_TIMER),
+                           &schema_timer_row, &timer, false);
+}
+
+enum pawl_error wf_schedule_open_runs(struct decide *decide, const struct schedule_row *row,
+                                      struct list *runs_out)
+{
+    const struct id128 *overlapped = row->overlapped.elements;
+    struct id128 *runs = arena_array(decide->arena, row->overlapped.count + 1, sizeof *runs);
+    if (runs == NULL)
+        return PAWL_E_NO_MEMORY;
+    *runs_out = (struct list){runs, 0};
+    for (size_t i = 0; i <= row->overlapped.count && !id128_is_none(row->last_run); i++) {
+        const struct id128 run = i < row->overlapped.count ? overlapped[i] : row->last_run;
+        struct ending ending;
+        const enum pawl_error error = find_ending(&decide->changes, run, &ending);
+        if (error != PAWL_E_NOT_FOUND)
+            TRY(error);
+        if (error == PAWL_OK && run_status_is_open(ending.status))
+            runs[runs_out->count++] = run;
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error wf_schedule_is_running(struct decide *decide, const struct schedule_row *row,
                                        bool *is_running_out)
 {
-    struct ending ending;
-    *is_running_out = false;
-    if (id128_is_none(row->last_run))
-        return PAWL_OK;
-    const enum pawl_error error = find_ending(&decide->changes, row->last_run, &ending);
-    if (error == PAWL_E_NOT_FOUND)
-        return PAWL_OK;
-    *is_running_out = run_status_is_open(ending.status);
-    return error;
+    struct list runs;
+    TRY(wf_schedule_open_runs(decide, row, &runs));
+    *is_running_out = runs.count > 0;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_schedule_goes_on(struct decide *decide, const struct run *run)
 {
     const struct schedule_place place = {run->row.namespace_name, run->row.definition};
+    const uint64_t now_us = decide->context->now_us;
     struct schedule_row row;
-    bool is_running = false;
+    struct list open;
     const enum pawl_error error = wf_schedule_get(decide, &place, &row);
-    if (error == PAWL_E_NOT_FOUND ||
-        (error == PAWL_OK && (row.next_us != 0 || row.interval_us == 0)))
+    if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
     TRY(error);
-    if (!id128_equal(row.last_run, run->id)) /* one that was retried, or begun by a person */
-        TRY(wf_schedule_is_running(decide, &row, &is_running));
-    if (is_running)
+    const bool is_waiting = row.next_us == 0 && row.interval_us != 0;
+    if (!is_waiting && !row.is_fill_blocked)
         return PAWL_OK;
-    TRY(wf_schedule_arm(decide, &place, &row, decide->context->now_us + row.interval_us));
+    TRY(wf_schedule_open_runs(decide, &row, &open));
+    for (size_t i = 0; i < open.count; i++) /* the stored header of this run is still open */
+        if (!id128_equal(((const struct id128 *)open.elements)[i], run->id))
+            return PAWL_OK;
+    if (is_waiting)
+        TRY(wf_schedule_arm(decide, &place, &row, now_us + row.interval_us));
+    if (row.is_fill_blocked)
+        TRY(wf_schedule_fill_arm(decide, &place, &row, now_us + 1));
     return wf_schedule_put(decide, &place, &row);
 }
 
@@ -83,13 +116,14 @@ struct id128 wf_schedule_request(struct id128 schedule, struct bytes cause)
 }
 
 void wf_schedule_pack(struct buffer *out, const struct schedule_place *place,
-                      const struct schedule_row *row, const struct schedule *schedule)
+                      const struct schedule_row *row, const struct schedule *schedule,
+                      uint32_t extra_count)
 {
     static const char *const kinds[] = {[SCHEDULE_EVERY] = "every",
                                         [SCHEDULE_CRON] = "cron",
                                         [SCHEDULE_AFTER] = "after",
                                         [SCHEDULE_ON] = "on"};
-    pack_map(out, 12);
+    pack_map(out, 12 + extra_count);
     pack_pair_string(out, "namespace", place->namespace_name);
     pack_pair_string(out, "definition", place->name);
     pack_pair_string(out, "version", row->version);

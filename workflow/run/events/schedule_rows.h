@@ -20,14 +20,23 @@ MUST_USE enum pawl_error wf_schedule_put(struct decide *decide, const struct sch
 /* It is due then, and at no other time; 0: not at all. The row is not put. */
 MUST_USE enum pawl_error wf_schedule_arm(struct decide *decide, const struct schedule_place *place,
                                          struct schedule_row *row, uint64_t next_us);
-/* The newest run that has begun so is not over. */
+/* Sets the timer at which the backfill continues. The row is not put. */
+MUST_USE enum pawl_error wf_schedule_fill_arm(struct decide *decide,
+                                              const struct schedule_place *place,
+                                              struct schedule_row *row, uint64_t due_us);
+/* Lists the ids of the open runs among the newest one and those that it overlapped, oldest first.
+ */
+MUST_USE enum pawl_error
+wf_schedule_open_runs(struct decide *decide, const struct schedule_row *row, struct list *runs_out);
+/* That list is not empty. */
 MUST_USE enum pawl_error
 wf_schedule_is_running(struct decide *decide, const struct schedule_row *row, bool *is_running_out);
 /* Of the run that begins for a cause, a time or an event: the same for the same. */
 struct id128 wf_schedule_request(struct id128 schedule, struct bytes cause);
-/* For answers; schedule: what its definition says. */
+/* For answers; schedule: what its definition says. The caller packs extra_count more pairs. */
 void wf_schedule_pack(struct buffer *out, const struct schedule_place *place,
-                      const struct schedule_row *row, const struct schedule *schedule);
+                      const struct schedule_row *row, const struct schedule *schedule,
+                      uint32_t extra_count);
 /* A run that had begun by itself has ended: that may be what its schedule waits for. */
 MUST_USE enum pawl_error wf_schedule_goes_on(struct decide *decide, const struct run *run);
 
