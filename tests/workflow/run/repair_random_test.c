@@ -219,8 +219,9 @@ static void operator_act(struct scenario *scenario)
             needs_task || draw(scenario, 4) == 0 ? task_choose(scenario, &row) : bytes_of(NULL, 0);
         if (control.act == CONTROL_MOVE)
             control.input = value_empty_map;
+        const struct bytes ids[] = {bytes_string(id), row.workflow_id, {NULL, 0}};
         if (control.act == CONTROL_FORK)
-            control.new_id = bytes_string(draw(scenario, 3) == 0 ? id : "");
+            control.new_id = ids[draw(scenario, 3)];
         if (control_send(scenario, control))
             return;
     }

@@ -502,20 +502,18 @@ static enum pawl_error child_adopt(struct decide *decide, const struct run *run,
 {
     struct undo_row undo;
     struct run_row row;
-    struct id128 id;
-    char text[37];
+    struct request_row request;
     TRY(wf_undo_get(decide, run, number, &undo));
     if (id128_is_none(undo.child))
         return PAWL_OK;
-    const struct errand errand = {.namespace_name = run->row.namespace_name, .type = undo.type};
-    id128_format(undo.child, text);
-    TRY(find_workflow(&decide->changes, wf_child_name(&errand).namespace_name, bytes_of(text, 36),
-                      &id));
-    TRY(find_run(&decide->changes, id, &row));
+    /* Its workflow id may name a fork of it by now. */
+    TRY(changes_get_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, undo.child),
+                        &schema_request_row, &request));
+    TRY(find_run(&decide->changes, request.run, &row));
     if (!wf_child_is_counted_on(&row))
         return PAWL_OK;
     row.parent.run = run->id;
-    return wf_header_put(decide, id, &row, false);
+    return wf_header_put(decide, request.run, &row, false);
 }
 
 /* All are looked at, so that what is not in memory is loaded at once. */
