@@ -293,6 +293,13 @@ static const struct field definition_row_fields[] = {
 const struct schema schema_definition_row =
     SCHEMA("definition-row", struct definition_row, definition_row_fields);
 
+static const struct field time_span_fields[] = {
+    FIELD(struct time_span, first_us, 1, FIELD_U64),
+    FIELD(struct time_span, last_us, 2, FIELD_U64),
+};
+static const struct schema schema_time_span =
+    SCHEMA("time-span", struct time_span, time_span_fields);
+
 static const struct field schedule_row_fields[] = {
     FIELD(struct schedule_row, id, 1, FIELD_ID),
     FIELD(struct schedule_row, version, 2, FIELD_STRING),
@@ -310,6 +317,9 @@ static const struct field schedule_row_fields[] = {
     FIELD(struct schedule_row, zone, 14, FIELD_STRING),
     FIELD(struct schedule_row, overlapped, 15, FIELD_ID, .is_list = true),
     FIELD(struct schedule_row, is_fill_blocked, 16, FIELD_BOOL),
+    FIELD(struct schedule_row, served, 17, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_time_span),
+    FIELD(struct schedule_row, served_sum, 18, FIELD_U64),
 };
 const struct schema schema_schedule_row =
     SCHEMA("schedule-row", struct schedule_row, schedule_row_fields);

@@ -323,6 +323,11 @@ struct retention_row {
     uint64_t forgotten_index; /* the newest entry that told of a run that was deleted since */
 };
 
+/* Consecutive scheduled times that have all had their run. */
+struct time_span {
+    uint64_t first_us, last_us;
+};
+
 /* When runs of a definition begin by themselves, as its newest release says. */
 struct schedule_row {
     struct id128 id; /* of its timers, and how the requests of its runs begin */
@@ -340,6 +345,8 @@ struct schedule_row {
     struct bytes zone;      /* the rule of its time zone, as a leader has known it last */
     struct list overlapped; /* struct id128: runs that were open when last_run started */
     bool is_fill_blocked;   /* the backfill has no timer; it resumes when no run is open */
+    struct list served;     /* struct time_span, ascending; it outlives the runs */
+    uint64_t served_sum;    /* of the timetable that `served` refers to */
 };
 
 struct handout_row {

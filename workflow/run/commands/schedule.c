@@ -24,7 +24,10 @@
 #include "workflow/run/events/topics.h"
 #include "workflow/time/time.h"
 
-enum { OVERLAPPED_MAX = 64 }; /* open runs that a schedule tracks in addition to the newest */
+enum {
+    OVERLAPPED_MAX = 64, /* open runs that a schedule tracks in addition to the newest */
+    SERVED_MAX = 64,     /* spans of served times; the earliest are dropped */
+};
 
 /* One in use: its row, and what its definition says. */
 struct plan {
@@ -117,6 +120,54 @@ enum pawl_error wf_schedule_adopt(struct decide *decide, const struct definition
     return wf_schedule_put(decide, &plan.place, &plan.row);
 }
 
+/* ---- times that have had their run ---- */
+
+/* Discards the spans if a release has changed the timetable, so that they would cover other times.
+ */
+static void served_refresh(struct plan *plan)
+{
+    const struct schedule *schedule = plan->schedule;
+    const uint64_t origin_us = schedule->kind == SCHEDULE_EVERY ? plan->row.begun_us : 0;
+    const uint64_t sum = wf_sum(wf_sum(origin_us, schedule->text), schedule->zone);
+    if (plan->row.served_sum != sum)
+        plan->row.served = (struct list){NULL, 0};
+    plan->row.served_sum = sum;
+}
+
+/* Returns the span that contains the time, or NULL. */
+static const struct time_span *served_find(struct plan *plan, uint64_t at_us)
+{
+    served_refresh(plan);
+    const struct time_span *spans = plan->row.served.elements;
+    for (size_t i = 0; i < plan->row.served.count; i++)
+        if (spans[i].first_us <= at_us && at_us <= spans[i].last_us)
+            return &spans[i];
+    return NULL;
+}
+
+static enum pawl_error served_add(struct decide *decide, struct plan *plan, uint64_t at_us)
+{
+    if (served_find(plan, at_us) != NULL)
+        return PAWL_OK;
+    const struct list before = plan->row.served;
+    const struct time_span *old = before.elements;
+    struct time_span *spans = arena_array(decide->arena, before.count + 1, sizeof *spans);
+    size_t from = 0, count = 0;
+    if (spans == NULL)
+        return PAWL_E_NO_MEMORY;
+    while (from < before.count && old[from].last_us < at_us)
+        spans[count++] = old[from++];
+    if (count == 0 || next_us(plan, spans[count - 1].last_us) != at_us)
+        spans[count++].first_us = at_us;
+    const bool joins_next = from < before.count && next_us(plan, at_us) == old[from].first_us;
+    spans[count - 1].last_us = joins_next ? old[from++].last_us : at_us;
+    while (from < before.count)
+        spans[count++] = old[from++];
+    const size_t dropped = count > SERVED_MAX;
+    plan->row.served = (struct list){spans + dropped, count - dropped};
+    return PAWL_OK;
+}
+
 /* ---- beginning runs ---- */
 
 /* What a run begins for, and what that makes of it. */
@@ -199,6 +250,8 @@ static enum pawl_error time_take(struct decide *decide, struct plan *plan, uint6
     if (!plan->row.is_paused && !is_open && (is_after || due_us >= oldest_us))
         TRY(run_begin_at(decide, plan, due_us, ON_REUSE_ALLOW, &refusal));
     TRY(missed_count(decide, plan, refusal));
+    if (refusal == PAWL_OK && !is_after)
+        TRY(served_add(decide, plan, due_us));
     if (!is_after)
         return wf_schedule_arm(decide, &plan->place, &plan->row,
                                next_us(plan, due_us > oldest_us ? due_us : oldest_us));
@@ -293,8 +346,8 @@ enum pawl_error wf_schedule_hear(struct decide *decide, const struct timer_row *
 
 /* ---- backfill ---- */
 
-/* One run at a time, so that others have their turn. A request id is only remembered for a day, so
- * the workflow id decides whether a time has had its run. */
+/* One run at a time, so that others have their turn. A request id is only remembered for a day.
+ * Where no span says that a time has had its run, its workflow id does until the run is deleted. */
 static enum pawl_error fill_on(struct decide *decide, struct plan *plan)
 {
     const uint64_t at_us = next_us(plan, plan->row.filled_us);
@@ -304,12 +357,20 @@ static enum pawl_error fill_on(struct decide *decide, struct plan *plan)
         plan->row.filled_us = plan->row.fill_until_us = 0;
         return PAWL_OK;
     }
+    const struct time_span *served = served_find(plan, at_us);
+    if (served != NULL) {
+        plan->row.filled_us =
+            served->last_us < plan->row.fill_until_us ? served->last_us : plan->row.fill_until_us;
+        return wf_schedule_fill_arm(decide, &plan->place, &plan->row, decide->context->now_us + 1);
+    }
     if (plan->schedule->skips && decide->context->level >= LEVEL_SERIAL_BACKFILL)
         TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
     plan->row.is_fill_blocked = is_open;
     if (is_open)
         return PAWL_OK;
     TRY(run_begin_at(decide, plan, at_us, ON_REUSE_REJECT, &refusal));
+    if (refusal == PAWL_OK)
+        TRY(served_add(decide, plan, at_us));
     uint64_t due_us = decide->context->now_us + 1;
     if (refusal == PAWL_E_QUOTA)
         TRY(wf_quota_wait(decide, plan->place.namespace_name, UINT64_MAX, &due_us));
