@@ -1,12 +1,14 @@
 /* One run in full. */
 #include "workflow/query/scan/answer.h"
 
+#include "proto/base/utf8.h"
 #include "workflow/definition/clauses/task.h"
+#include "workflow/rows/topic.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/time/time.h"
 
 enum { SHOWN_MAX = 200 }; /* the newest steps, and of what else a run has many */
-/* Past this, compensations are shown without what they will be called with. */
+/* Past this size, the answer omits variables and the input of steps and compensations. */
 #define SHOWN_BYTES_MAX (FRAME_BYTES_MAX / 2)
 
 static const char *step_state_name(uint8_t state)
@@ -38,9 +40,24 @@ static void fence_pack(struct buffer *out, const struct msg_fence *fence)
     pack_pair_unsigned(out, "ordinal", fence->ordinal);
 }
 
-static void step_pack(struct buffer *out, uint32_t number, const struct step_row *step)
+/* One pair: the value at `key`, or `omitted_key: true` if the answer has no room for it. */
+static void bounded_pack(struct buffer *out, const char *key, const char *omitted_key,
+                         struct bytes value)
 {
-    pack_map(out, step_was_out(step) ? 8 : 6);
+    if (out->size + value.size <= SHOWN_BYTES_MAX) {
+        pack_text(out, key);
+        pack_value(out, value);
+    } else {
+        pack_text(out, omitted_key);
+        pack_bool(out, true);
+    }
+}
+
+/* input has no bytes for a step that has ended: its arguments are not stored. */
+static void step_pack(struct buffer *out, uint32_t number, const struct step_row *step,
+                      struct bytes input)
+{
+    pack_map(out, (step_was_out(step) ? 8u : 6u) + (input.size > 0));
     pack_pair_unsigned(out, "step", number);
     pack_pair_string(out, "type", step->type);
     pack_pair_string(out, "task", step->pointer);
@@ -49,6 +66,8 @@ static void step_pack(struct buffer *out, uint32_t number, const struct step_row
     pack_pair_unsigned(out, "attempt", step->attempt);
     pack_text(out, "undo");
     pack_bool(out, step->is_undo);
+    if (input.size > 0)
+        bounded_pack(out, "input", "inputOmitted", input);
     if (!step_was_out(step))
         return;
     pack_pair_id(out, step->is_child ? "workflow" : "session", step->session);
@@ -133,7 +152,10 @@ static enum pawl_error steps_pack(struct query *query, const struct query_run *r
                              query->diag));
             TRY(step_name(query, run, number, &found, &step));
         }
-        step_pack(query->scratch, number, awaited != NULL ? awaited : &step);
+        struct bytes input = awaited != NULL ? awaited->arguments : bytes_of(NULL, 0);
+        if (awaited != NULL && awaited->arguments_value != 0)
+            TRY(query_value(query, run->id, &run->row.values, awaited->arguments_value, &input));
+        step_pack(query->scratch, number, awaited != NULL ? awaited : &step, input);
     }
     return PAWL_OK;
 }
@@ -149,17 +171,10 @@ static enum pawl_error undos_pack(struct query *query, const struct query_run *r
     for (size_t i = 0; i < count; i++) {
         struct undo_row undo;
         TRY(codec_decode(&schema_undo_row, rows[i].value, query->arena, &undo, query->diag));
-        const bool has_room = out->size + undo.arguments.size <= SHOWN_BYTES_MAX;
         pack_map(out, 4);
         pack_pair_string(out, "task", undo.pointer);
         pack_pair_string(out, "type", undo.type);
-        if (has_room) {
-            pack_text(out, "input");
-            pack_value(out, undo.arguments);
-        } else {
-            pack_text(out, "inputOmitted");
-            pack_bool(out, true);
-        }
+        bounded_pack(out, "input", "inputOmitted", undo.arguments);
         pack_text(out, "capturedAt");
         time_pack(undo.captured_us, out);
     }
@@ -286,6 +301,37 @@ static enum pawl_error attributes_pack(struct query *query, const struct query_r
     return PAWL_OK;
 }
 
+static enum pawl_error variables_pack(struct query *query, const struct query_run *run)
+{
+    struct bytes variables;
+    if (run->row.context == 0)
+        return PAWL_OK;
+    TRY(query_value(query, run->id, &run->row.values, run->row.context, &variables));
+    bounded_pack(query->scratch, "variables", "variablesOmitted", variables);
+    return PAWL_OK;
+}
+
+/* The events that were delivered to the run and that no task has consumed. */
+static enum pawl_error pending_events_pack(struct query *query, const struct query_run *run)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    const size_t count = run->row.arrivals.count < SHOWN_MAX ? run->row.arrivals.count : SHOWN_MAX;
+    struct buffer *out = query->scratch;
+    if (count == 0)
+        return PAWL_OK;
+    pack_text(out, "pendingEvents");
+    pack_array(out, (uint32_t)count);
+    for (size_t i = 0; i < count; i++) {
+        struct bytes event;
+        TRY(query_value(query, run->id, &run->row.values, arrivals[i].value, &event));
+        pack_map(out, 2);
+        pack_pair_string(out, "type", value_map_string(event, BYTES_LITERAL("type")));
+        pack_pair_string(out, "id",
+                         utf8_cut(value_map_string(event, BYTES_LITERAL("id")), NAME_BYTES_MAX));
+    }
+    return PAWL_OK;
+}
+
 static void parent_pack(struct buffer *out, const struct run_row *row)
 {
     if (id128_is_none(row->parent.run))
@@ -308,7 +354,8 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     for (size_t i = 0; i < 3; i++)
         kinds += omitted[i].count > 0;
     pack_map(out, 15u + (run->row.priority != 0) + (kinds > 0) + (run->row.tokens.count > 1) +
-                      (run->row.has_attributes ? 1 : 0) + !id128_is_none(run->row.parent.run));
+                      (run->row.has_attributes ? 1 : 0) + !id128_is_none(run->row.parent.run) +
+                      (run->row.context != 0) + (run->row.arrivals.count > 0));
     query_head_pack(out, run);
     parent_pack(out, &run->row);
     if (run->row.priority != 0)
@@ -319,6 +366,8 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     pack_value(out, input);
     pack_text(out, run->row.status == RUN_COMPLETED ? "output" : "fault");
     pack_value(out, result);
+    TRY(variables_pack(query, run));
+    TRY(pending_events_pack(query, run));
     TRY(steps_pack(query, run));
     TRY(undos_pack(query, run));
     TRY(incidents_pack(query, run));

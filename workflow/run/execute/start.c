@@ -89,19 +89,24 @@ static enum pawl_error start_touch(struct decide *decide, const struct target *t
     return PAWL_OK;
 }
 
-static enum pawl_error answer_make(struct decide *decide, struct id128 run,
-                                   struct bytes workflow_id, bool is_existing)
+static void answer_pairs_pack(struct buffer *buffer, struct id128 run, struct bytes workflow_id,
+                              bool is_existing)
 {
     char text[37];
     id128_format(run, text);
-    struct buffer *buffer = decide->scratch;
-    size_t begin = buffer->size;
-    pack_map(buffer, 3);
     pack_text(buffer, "run");
     pack_text(buffer, text);
     pack_pair_string(buffer, "workflowId", workflow_id);
     pack_text(buffer, "existing");
     pack_bool(buffer, is_existing);
+}
+
+static enum pawl_error answer_make(struct decide *decide, struct id128 run,
+                                   struct bytes workflow_id, bool is_existing)
+{
+    size_t begin = decide->scratch->size;
+    pack_map(decide->scratch, 3);
+    answer_pairs_pack(decide->scratch, run, workflow_id, is_existing);
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
 
@@ -117,9 +122,36 @@ static enum pawl_error answer_keep(struct decide *decide, struct id128 run,
     return wf_request_keep(decide, &request);
 }
 
+/* Adds `status` and `fault` to the answer of a start whose run has already failed, usually on its
+ * input schema. The request row keeps that answer for retries. */
+static enum pawl_error answer_add_fault(struct decide *decide, struct run *run)
+{
+    enum { FAULT_BYTES_MAX = 8192 };
+    struct buffer *out = decide->scratch;
+    struct request_row request;
+    struct bytes fault;
+    const struct bytes key = key_run(decide->arena, decide->command->request);
+    TRY(changes_get_row(&decide->changes, TABLE_REQUEST, key, &schema_request_row, &request));
+    TRY(wf_value_get(decide, run, run->row.result, &fault));
+    const size_t begin = out->size;
+    pack_map(out, 5);
+    answer_pairs_pack(out, run->id, run->row.workflow_id, false);
+    pack_pair_string(out, "status", BYTES_LITERAL("faulted"));
+    pack_text(out, "fault");
+    pack_value(out, fault.size <= FAULT_BYTES_MAX ? fault : value_null);
+    TRY(wf_scratch_take(decide, begin, &request.answer));
+    decide->decision->answer = request.answer;
+    return changes_put_row(&decide->changes, TABLE_REQUEST, key, &schema_request_row, &request,
+                           false);
+}
+
 static enum pawl_error answer_again(struct decide *decide, const struct request_row *request)
 {
     struct bytes workflow_id;
+    if (request->answer.size > 0) {
+        decide->decision->answer = arena_copy(decide->arena, request->answer);
+        return decide->decision->answer.data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    }
     TRY(workflow_id_default(decide, request->workflow_id, &workflow_id));
     return answer_make(decide, request->run, workflow_id, request->is_existing);
 }
@@ -302,5 +334,7 @@ enum pawl_error wf_start(struct decide *decide)
     TRY(run_name(decide, &target, &run));
     TRY(wf_run_enter(decide, &run));
     TRY(wf_advance(decide, &run));
+    if (run.row.status == RUN_FAULTED && !run.row.is_scheduled && id128_is_none(run.row.parent.run))
+        TRY(answer_add_fault(decide, &run));
     return wf_run_finish(decide, &run);
 }
