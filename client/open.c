@@ -54,7 +54,7 @@ static enum pawl_error core_open(struct pawl *pawl, const struct pawl_options *o
     if (gethostname(host, sizeof host - 1) == 0 && utf8_is_valid(bytes_string(host)))
         core.host = bytes_string(host);
     if (sodium_init() < 0)
-        return diag_fail(diag, PAWL_E_INTERNAL, "the random generator does not start");
+        return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
     randombytes_buf(&core.session, sizeof core.session);
     randombytes_buf(&core.seed, sizeof core.seed);
     return client_new(&core, handle_now_ms(), &pawl->core, diag);
@@ -98,7 +98,7 @@ static enum pawl_error handle_start(struct pawl *pawl, const struct pawl_options
     TRY(core_open(pawl, options, fallback_nodes, diag));
     TRY(wire_new(&(struct wire_options){.connections_max = 64}, &pawl->wire, diag));
     if (!thread_start(pawl))
-        return diag_fail(diag, PAWL_E_NO_MEMORY, "no thread for a handle");
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create the handle's thread");
     return PAWL_OK;
 }
 
@@ -161,8 +161,8 @@ static enum pawl_error access_take(struct pawl_options *options, struct access *
     const bool is_socket = access->socket[0] != '\0';
     if (is_socket && options->nodes != NULL)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "other nodes are reached with a credential, and a socket is none: name a "
-                         "connection line, or a context that has one");
+                         "a local socket cannot be combined with other node addresses; use a "
+                         "connection string, or a context that has one");
     if (options->nodes != NULL)
         access->members[0] = '\0'; /* the caller means these nodes */
     else

@@ -7,7 +7,7 @@ enum exit_code connector_become(const struct arguments *arguments)
 {
     arguments->given[0] = (char[]){"pawl-connect"};
     sibling_become(arguments->given);
-    return error_print(
-        arguments, PAWL_E_NOT_FOUND,
-        "pawl-connect is not installed here: install it, or put its folder into PATH", NULL);
+    return error_print(arguments, PAWL_E_NOT_FOUND,
+                       "pawl-connect was not found; install it, or add its directory to PATH",
+                       NULL);
 }

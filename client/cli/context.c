@@ -119,8 +119,8 @@ enum exit_code context_show(const struct arguments *arguments)
         return show(arguments, arguments->words[0]);
     if (used[0] != '\0')
         return show(arguments, used);
-    const enum pawl_error error =
-        diag_fail(&diag, PAWL_E_NOT_FOUND, "no context is in use; pawl context ls names them");
+    const enum pawl_error error = diag_fail(
+        &diag, PAWL_E_NOT_FOUND, "no context is selected; pawl context ls lists the contexts");
     return fail(arguments, error, &diag);
 }
 

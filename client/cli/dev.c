@@ -135,7 +135,7 @@ static void node_tell(struct dev *dev, uint32_t number, const char *what)
         snprintf(last, sizeof last, "%.*s", (int)strcspn(line, "\n"), line);
     if (log != NULL)
         fclose(log);
-    (void)diag_fail(&dev->diag, PAWL_OK, "node n%u %s; the last that it said: %s", number + 1, what,
+    (void)diag_fail(&dev->diag, PAWL_OK, "node n%u %s; its last log line: %s", number + 1, what,
                     last);
 }
 
@@ -170,7 +170,7 @@ static enum pawl_error node_look(struct dev *dev, uint32_t number)
         return PAWL_OK;
     return WIFEXITED(status) && WEXITSTATUS(status) == PAWLD_NOT_INSTALLED
                ? diag_fail(&dev->diag, PAWL_E_NOT_FOUND, "%s", pawld_missing)
-               : node_failed(dev, number, "has ended");
+               : node_failed(dev, number, "exited");
 }
 
 /* By its socket, as soon as it listens there. */
@@ -181,12 +181,13 @@ static enum pawl_error node_open(struct dev *dev, uint32_t number, struct pawl *
         .size = sizeof options, .connection = path, .name = "pawl dev", .timeout_ms = PATIENCE_MS};
     snprintf(path, sizeof path, "%s/n%u/pawl.sock", dev->place.directory, number + 1);
     if (strlen(path) >= SOCKET_PATH_BYTES)
-        return diag_fail(&dev->diag, PAWL_E_LIMIT,
-                         "%s is too long for a socket; name another directory: --data DIR", path);
+        return diag_fail(
+            &dev->diag, PAWL_E_LIMIT,
+            "%s is too long for a socket path; choose another directory with --data DIR", path);
     for (uint32_t waited_ms = 0; !is_listening(path); waited_ms += LOOK_MS) {
         TRY(node_look(dev, number));
         if (waited_ms > PATIENCE_MS)
-            return node_failed(dev, number, "does not start");
+            return node_failed(dev, number, "did not start");
         pause_ms(LOOK_MS);
     }
     return pawl_open(&options, pawl_out, &dev->diag);
@@ -286,7 +287,7 @@ static enum pawl_error member_await(struct dev *dev, struct pawl *first)
         if (is_in)
             return PAWL_OK;
         if (waited_ms == TELL_MS) {
-            node_tell(dev, 0, "does not begin yet");
+            node_tell(dev, 0, "is not ready yet");
             fprintf(stderr, "%s\n", dev->diag.text);
         }
         pause_ms(LOOK_MS);
@@ -302,7 +303,7 @@ static enum pawl_error first_begin(struct dev *dev, struct pawl *first)
     const bool is_told = key != NULL && key_parse(bytes_string(key), cluster);
     pawl_answer_free(answer);
     if (!is_told)
-        return diag_fail(&dev->diag, PAWL_E_VERSION, "pawld is of another release than pawl");
+        return diag_fail(&dev->diag, PAWL_E_VERSION, "pawld and pawl are different versions");
     TRY(dev_place_keep(&dev->place, cluster, &dev->diag));
     TRY(member_await(dev, first));
     return credential_make(dev, first);
@@ -404,7 +405,7 @@ static void dev_end(struct dev *dev)
     pthread_mutex_lock(&dev->mutex);
     if (dev->context[0] != '\0' &&
         context_remove(dev->context, dev->place.connection, &dev->diag) != PAWL_OK)
-        fprintf(stderr, "its context %s was not removed: %s\n", dev->context, dev->diag.text);
+        fprintf(stderr, "cannot remove the context %s: %s\n", dev->context, dev->diag.text);
     for (uint32_t i = 0; i < dev->place.node_count; i++)
         if (dev->nodes[i] > 0)
             (void)kill(dev->nodes[i], SIGKILL);
@@ -445,7 +446,7 @@ static enum pawl_error signals_take(struct dev *dev)
     signal(SIGPIPE, SIG_IGN); /* who reads what it says may go */
     return pthread_create(&thread, NULL, signal_await, dev) == 0
                ? PAWL_OK
-               : diag_fail(&dev->diag, PAWL_E_NO_MEMORY, "no thread");
+               : diag_fail(&dev->diag, PAWL_E_NO_MEMORY, "cannot create a thread");
 }
 
 /* ---- while it runs ---- */
@@ -455,16 +456,17 @@ static void explain(const struct dev *dev)
     char by[CONTEXT_NAME_BYTES + 8] = "";
     if (dev->context[0] != '\0' && !dev->is_in_use)
         snprintf(by, sizeof by, " -c %s", dev->context);
-    printf("a cluster of %u runs until Ctrl-C. In another terminal:\n\n", dev->place.node_count);
+    printf("a %u-node cluster is running; press Ctrl-C to stop it. In another terminal:\n\n",
+           dev->place.node_count);
     if (dev->context[0] == '\0')
         printf("  export PAWL_CONNECTION=%s\n", dev->place.connection);
     printf("  pawl%s wf start sample -i '{\"name\":\"Ada\"}' --wait\n"
            "  pawl%s cluster status\n\n"
            "%s %s\n",
            by, by,
-           dev->place.is_kept ? "it is kept in"
-                              : "it is gone afterwards; --data DIR keeps "
-                                "it. What nodes say is in",
+           dev->place.is_kept
+               ? "data and logs are kept in"
+               : "the data is deleted at exit (keep it with --data DIR); logs are in",
            dev->place.directory);
 }
 
@@ -489,8 +491,8 @@ static enum pawl_error node_ended(struct dev *dev, uint32_t number, int status)
 {
     dev->nodes[number] = 0;
     if (WIFEXITED(status) && WEXITSTATUS(status) != 0)
-        return node_failed(dev, number, "has ended");
-    fprintf(stderr, "n%u has ended, and is started again\n", number + 1);
+        return node_failed(dev, number, "exited");
+    fprintf(stderr, "n%u exited and is being restarted\n", number + 1);
     return node_start(dev, number);
 }
 
@@ -531,9 +533,8 @@ static enum pawl_error node_count_read(const struct arguments *arguments, uint32
     if (nodes == NULL)
         return PAWL_OK;
     TRY(cli_number(nodes, MEMBERS_MAX, count_out, diag));
-    return *count_out % 2 == 1
-               ? PAWL_OK
-               : diag_fail(diag, PAWL_E_INVALID, "a cluster has 1, 3, 5, 7 or 9 nodes");
+    return *count_out % 2 == 1 ? PAWL_OK
+                               : diag_fail(diag, PAWL_E_INVALID, "--nodes must be 1, 3, 5, 7 or 9");
 }
 
 static enum pawl_error nodes_begin(struct dev *dev, uint32_t node_count)

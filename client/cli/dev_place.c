@@ -119,7 +119,7 @@ static enum pawl_error passing_make(struct dev_place *place, struct pawl_diag *d
             return diag_fail(diag, PAWL_E_LIMIT, "the path in TMPDIR is too long");
         if (mkdtemp(place->directory) == NULL) {
             place->directory[0] = '\0';
-            return fail(diag, "make a directory in", temporary());
+            return fail(diag, "create a directory in", temporary());
         }
         place->lock = lock_try(place->directory, passing_lock, O_CREAT);
         if (place->lock >= 0 && fstat(place->lock, &file) == 0 && file.st_nlink > 0)
@@ -145,9 +145,9 @@ static enum pawl_error kept_make(struct dev_place *place, const char *path, stru
     place->lock = lock_try(place->directory, kept_lock, O_CREAT);
     if (place->lock >= 0)
         return PAWL_OK;
-    return errno == EWOULDBLOCK
-               ? diag_fail(diag, PAWL_E_LOCKED, "another pawl dev runs in %s", place->directory)
-               : fail(diag, "lock", place->directory);
+    return errno == EWOULDBLOCK ? diag_fail(diag, PAWL_E_LOCKED,
+                                            "another pawl dev is running in %s", place->directory)
+                                : fail(diag, "lock", place->directory);
 }
 
 /* ---- where its nodes listen ---- */
@@ -217,7 +217,7 @@ static enum pawl_error ports_read(struct dev_place *place, uint32_t node_count,
         place->ports[place->node_count++] = (uint16_t)strtoul(++at, NULL, 10);
     if (node_count != 0 && node_count != place->node_count)
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "%s has a cluster of %u; leave --nodes out, or name another directory",
+                         "%s holds a %u-node cluster; omit --nodes, or choose another directory",
                          place->directory, place->node_count);
     return PAWL_OK;
 }
@@ -246,10 +246,10 @@ static enum pawl_error connection_take(struct dev_place *place, uint32_t node_co
         return ports_read(place, node_count, diag);
     }
     if (!is_unused(place->directory))
-        return diag_fail(diag, PAWL_E_CONFLICT,
-                         "%s has something else in it, and nothing was changed; name a new "
-                         "directory: --data DIR",
-                         place->directory);
+        return diag_fail(
+            diag, PAWL_E_CONFLICT,
+            "%s is not empty; nothing was changed; choose a new directory with --data DIR",
+            place->directory);
     place->node_count = node_count != 0 ? node_count : 1;
     randombytes_buf(place->line.secret, sizeof place->line.secret);
     return PAWL_OK;
@@ -260,7 +260,7 @@ enum pawl_error dev_place_open(struct dev_place *place, const char *path, uint32
 {
     *place = (struct dev_place){.lock = -1};
     if (sodium_init() < 0)
-        return diag_fail(diag, PAWL_E_INTERNAL, "the random generator does not start");
+        return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
     TRY(path != NULL ? kept_make(place, path, diag) : passing_make(place, diag));
     snprintf(place->connection, sizeof place->connection, "%s/connection", place->directory);
     TRY(connection_take(place, node_count, diag));

@@ -59,7 +59,8 @@ enum pawl_error addresses_init(struct addresses *addresses, struct bytes text,
         const uint8_t *stop = comma != NULL ? comma : end;
         struct bytes one = trimmed(bytes_of(at, (size_t)(stop - at)));
         if (!address_is_sound(one))
-            return diag_fail(diag, PAWL_E_INVALID, "\"%.*s\" is no address like host:port",
+            return diag_fail(diag, PAWL_E_INVALID,
+                             "\"%.*s\" is not an address of the form host:port",
                              (int)utf8_cut(one, 100).size, (const char *)one.data);
         size_t place = address_learn(addresses, one, 0);
         if (place == ADDRESSES_MAX)

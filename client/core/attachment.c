@@ -46,7 +46,7 @@ void leader_take(struct client_core *core, struct link *link, struct bytes body)
 {
     struct msg_leader news;
     if (codec_decode(&schema_leader, body, &core->arena, &news, NULL) != PAWL_OK) {
-        link_close(core, link, "a message that is not one");
+        link_close(core, link, "malformed message");
         return;
     }
     if (news.partition != PARTITION_FIRST)
@@ -260,7 +260,7 @@ bool attached_take(struct client_core *core, struct link *link, struct bytes bod
     struct msg_attached attached;
     struct attachment *attachment = &core->attachment;
     if (codec_decode(&schema_attached, body, &core->arena, &attached, NULL) != PAWL_OK) {
-        link_close(core, link, "a message that is not one");
+        link_close(core, link, "malformed message");
         return false;
     }
     if (attached.partition != PARTITION_FIRST || attachment->state != ATTACHMENT_ASKED ||
@@ -297,7 +297,7 @@ void withdrawn_take(struct client_core *core, struct link *link, struct bytes bo
 {
     struct msg_withdrawn withdrawn;
     if (codec_decode(&schema_withdrawn, body, &core->arena, &withdrawn, NULL) != PAWL_OK)
-        link_close(core, link, "a message that is not one");
+        link_close(core, link, "malformed message");
     else if (core->attachment.state == ATTACHMENT_HELD &&
              is_newest(core, link, withdrawn.term, withdrawn.attachment))
         tell_withdrawn(core, link, &withdrawn.fences);
@@ -307,7 +307,7 @@ void heartbeat_take(struct client_core *core, struct link *link, struct bytes bo
 {
     struct msg_heartbeat heartbeat;
     if (codec_decode(&schema_heartbeat, body, &core->arena, &heartbeat, NULL) != PAWL_OK) {
-        link_close(core, link, "a message that is not one");
+        link_close(core, link, "malformed message");
     } else if (core->attachment.state == ATTACHMENT_HELD &&
                is_newest(core, link, heartbeat.term, heartbeat.attachment) &&
                heartbeat.sent_ms <= core->now_ms) {
@@ -324,7 +324,7 @@ void handouts_take(struct client_core *core, struct link *link, struct bytes bod
 {
     struct msg_handouts handouts;
     if (codec_decode(&schema_handouts, body, &core->arena, &handouts, NULL) != PAWL_OK) {
-        link_close(core, link, "a message that is not one");
+        link_close(core, link, "malformed message");
         return;
     }
     bool is_current = core->attachment.state == ATTACHMENT_HELD &&
@@ -362,7 +362,7 @@ static void heartbeat(struct client_core *core, struct link *link)
 {
     struct attachment *attachment = &core->attachment;
     if (attachment->heartbeats_unheard >= HEARTBEATS_UNHEARD_MAX) {
-        attachment_break(core, link, "the leader is silent");
+        attachment_break(core, link, "the leader stopped responding");
         return;
     }
     const struct msg_heartbeat message = {.partition = PARTITION_FIRST,

@@ -63,7 +63,7 @@ static void frame_take(struct client_core *core, struct link *link, uint8_t type
         if (type == FRAME_WELCOME)
             link_welcome(core, link, body);
         else
-            link_close(core, link, "it does not greet first");
+            link_close(core, link, "the node sent a message before the handshake");
     } else if (type == FRAME_LEADER) {
         leader_take(core, link, body);
     } else if (type == FRAME_ATTACHED) {

@@ -274,7 +274,7 @@ void link_welcome(struct client_core *core, struct link *link, struct bytes body
     struct msg_welcome welcome;
     if (link->state != LINK_GREETING ||
         codec_decode(&schema_welcome, body, &core->arena, &welcome, NULL) != PAWL_OK) {
-        link_close(core, link, "its answer to the greeting is not one");
+        link_close(core, link, "malformed handshake response");
         return;
     }
     if (welcome.error == 0) {
@@ -438,9 +438,9 @@ static void links_expire(struct client_core *core)
     for (size_t i = 0; i < LINKS_MAX; i++) {
         struct link *link = &core->links[i];
         if (link->state == LINK_GREETING && core->now_ms >= link->since_ms + WELCOME_MS)
-            link_close(core, link, "it does not answer the greeting");
+            link_close(core, link, "no response to the handshake");
         else if (link->state == LINK_DIALLING && core->now_ms >= link->since_ms + DIAL_GIVE_UP_MS)
-            link_lost(core, link, BYTES_LITERAL("no connection in time"));
+            link_lost(core, link, BYTES_LITERAL("connection timed out"));
     }
 }
 
@@ -471,7 +471,7 @@ static void leader_missed(struct client_core *core)
     struct link *link = stranded(core);
     if (link != NULL && !is_asking && hopeful_count(core) >= LINKS_WANTED &&
         candidate(core) < ADDRESSES_MAX)
-        link_close(core, link, "it knows no leader");
+        link_close(core, link, "the node knows of no leader");
 }
 
 void links_tick(struct client_core *core)

@@ -56,7 +56,7 @@ void response_take(struct client_core *core, struct link *link, struct bytes bod
 {
     struct msg_response response;
     if (codec_decode(&schema_response, body, &core->arena, &response, NULL) != PAWL_OK) {
-        link_close(core, link, "a message that is not one");
+        link_close(core, link, "malformed message");
         return;
     }
     struct request *request = requests_find_correlation(&core->requests, response.correlation);

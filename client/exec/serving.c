@@ -56,8 +56,7 @@ static void greeting_answered(struct pawl_answer *answer, void *user)
     if (error == PAWL_E_CANCELLED || exit_code_of(error) == EXIT_DENIED)
         return; /* the worker is told itself */
     if (error == PAWL_OK) {
-        fprintf(stderr,
-                "serving %s in namespace %s; Ctrl-C stops when the steps at hand are done\n",
+        fprintf(stderr, "serving %s in namespace %s; Ctrl-C stops after the running steps finish\n",
                 server->types, pawl_namespace(server->session.pawl));
         return;
     }
@@ -116,8 +115,10 @@ static enum exit_code serve(struct server *server, struct pawl_worker *worker)
     if (server->refusal != PAWL_OK)
         return error_print(session->arguments, server->refusal, server->refused_because, NULL);
     if (error != PAWL_OK)
-        return error_print(session->arguments, error,
-                           "not every step was done in time; they will be handed out again", NULL);
+        return error_print(
+            session->arguments, error,
+            "some steps did not finish within the grace period; they will be dispatched again",
+            NULL);
     return EXIT_OK;
 }
 

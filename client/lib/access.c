@@ -1,4 +1,6 @@
 #include "client/lib/access.h"
+#include "client/lib/redact.h"
+#include "proto/messages/address.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -62,11 +64,11 @@ static enum pawl_error socket_take(const char *path, struct access *access, stru
 {
     char whole[ACCESS_PATH_BYTES];
     if (realpath(path, whole) == NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "%s cannot be opened: %s", path, strerror(errno));
+        return diag_fail(diag, PAWL_E_INVALID, "cannot open %s: %s", path, strerror(errno));
     if (strlen(whole) >= sizeof access->socket)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "the path of a socket has at most %zu bytes, and %s has more; a shorter "
-                         "--data of its node would help",
+                         "a socket path can have at most %zu bytes, and %s is longer; start the "
+                         "node with a shorter --data",
                          sizeof access->socket - 1, whole);
     strcpy(access->socket, whole);
     return PAWL_OK;
@@ -80,12 +82,12 @@ static enum pawl_error owner_check(int fd, const char *path, struct pawl_diag *d
         return diag_fail(diag, PAWL_E_INVALID, "%s is neither a file nor a node's socket", path);
     if (file.st_uid != geteuid() && file.st_uid != 0)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "%s belongs to another user, who could have put anything there; copy it",
+                         "%s belongs to another user and cannot be trusted; make your own copy",
                          path);
     if ((file.st_mode & 077) != 0)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "others can read %s, and who reads it can do all that you may: chmod 600 "
-                         "%s; if somebody may have read it, replace the credential",
+                         "other users can read the credential %s; run chmod 600 %s, and replace "
+                         "the credential if it may have leaked",
                          path, path);
     return PAWL_OK;
 }
@@ -114,7 +116,7 @@ static enum pawl_error path_take(const char *path, struct access *access, struct
         return socket_take(path, access, diag);
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0)
-        return diag_fail(diag, PAWL_E_INVALID, "%s cannot be opened: %s", path, strerror(errno));
+        return diag_fail(diag, PAWL_E_INVALID, "cannot open %s: %s", path, strerror(errno));
     const enum pawl_error error = file_take(fd, path, access, diag);
     close(fd);
     context_identify(path, access);
@@ -122,22 +124,32 @@ static enum pawl_error path_take(const char *path, struct access *access, struct
     return error;
 }
 
-static enum pawl_error given_take(const char *given, struct access *access, struct pawl_diag *diag)
-{
-    if (connection_line_is_one(bytes_string(given)))
-        return connection_line_read(bytes_string(given), &access->line, diag);
-    return path_take(given, access, diag);
-}
-
-/* ---- what is there ---- */
-
 static bool is_there(const char *path)
 {
     struct stat file;
     return lstat(path, &file) == 0;
 }
 
-enum pawl_error access_find(const char *given, struct access *access_out, struct pawl_diag *diag)
+static enum pawl_error given_take(const char *given, struct access *access, struct pawl_diag *diag)
+{
+    if (connection_line_is_one(bytes_string(given)))
+        return connection_line_read(bytes_string(given), &access->line, diag);
+    if (!is_there(given) && (strstr(given, "://") != NULL || strstr(given, "secret=") != NULL))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the connection is neither a file nor a connection string; a connection "
+                         "string starts with pawl:// and has nothing before it");
+    if (!is_there(given) && strchr(given, '/') == NULL &&
+        address_is_sound(bytes_of(given, strcspn(given, ","))))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "\"%s\" is an address, but a connection also needs a credential; pass the "
+                         "file that pawl auth create wrote, and use --nodes for other addresses",
+                         given);
+    return path_take(given, access, diag);
+}
+
+/* ---- what is there ---- */
+
+static enum pawl_error find(const char *given, struct access *access_out, struct pawl_diag *diag)
 {
     const char *told = secure_getenv("PAWL_CONNECTION");
     char context[ACCESS_PATH_BYTES];
@@ -153,14 +165,28 @@ enum pawl_error access_find(const char *given, struct access *access_out, struct
         const enum pawl_error error = path_take(context, access_out, &why);
         return error == PAWL_OK ? error
                                 : diag_fail(diag, error,
-                                            "the context in use does not work; choose one with "
-                                            "pawl context use: %s",
+                                            "the current context is unusable; select another one "
+                                            "with pawl context use: %s",
                                             why.text);
     }
     if (is_there(usual_socket))
         return path_take(usual_socket, access_out, diag);
+    if (errno == EACCES)
+        return diag_fail(diag, PAWL_E_NOT_FOUND,
+                         "no connection is configured, and permission to access the local node's "
+                         "socket %s is denied; run the command as the node's user (sudo), or ask "
+                         "an administrator for a credential",
+                         usual_socket);
     return diag_fail(diag, PAWL_E_NOT_FOUND,
-                     "nothing says which cluster is meant: no connection was given, no context is "
-                     "in use, and no node of this machine has a socket at %s",
+                     "no connection is configured: none was passed, no context is selected, and "
+                     "there is no local node socket at %s",
                      usual_socket);
+}
+
+enum pawl_error access_find(const char *given, struct access *access_out, struct pawl_diag *diag)
+{
+    const enum pawl_error error = find(given, access_out, diag);
+    if (error != PAWL_OK && diag != NULL)
+        secrets_redact(diag->text);
+    return error;
 }

@@ -24,7 +24,7 @@ static enum pawl_error values_read(const struct pawl_batch *batch, struct batch_
 static enum pawl_error batch_read(const char *text, struct id128 *batch_out, struct pawl_diag *diag)
 {
     if (text != NULL && !id128_parse(bytes_string(text), batch_out))
-        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no batch: a UUID is one", text);
+        return diag_fail(diag, PAWL_E_INVALID, "invalid batch id \"%s\"; expected a UUID", text);
     return PAWL_OK;
 }
 

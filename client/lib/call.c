@@ -26,11 +26,12 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
     struct buffer input = {0}, attributes = {0};
     struct pawl_start start = {.size = sizeof start};
     TRY(options_take(&start, sizeof start, given, diag));
-    TRY(text_given_check(start.definition, "the name of the definition", diag));
+    TRY(text_given_check(start.definition, "the definition name", diag));
     TRY(text_given_check(start.version, "the version", diag));
     TRY(text_given_check(start.workflow_id, "the workflow id", diag));
+    TRY(text_edges_check(start.workflow_id, "the workflow id", diag));
     if (start.priority > PRIORITY_LAST)
-        return diag_fail(diag, PAWL_E_INVALID, "a priority is a number from 1 (first) to 5");
+        return diag_fail(diag, PAWL_E_INVALID, "the priority must be from 1 (first) to 5");
     enum pawl_error error = input_read(&start, &input, diag);
     if (error == PAWL_OK && start.attributes_json != NULL)
         error = json_read(bytes_string(start.attributes_json), NULL, &attributes, diag);
@@ -88,9 +89,10 @@ static enum pawl_error target_by(struct pawl *pawl, enum request_kind kind,
     message.is_told = kind == REQUEST_RESULT && !target.is_patient;
     message.workflow_id = bytes_string(target.workflow_id);
     if (target.run != NULL && !id128_parse(bytes_string(target.run), &message.run))
-        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no run: a UUID is one", target.run);
+        return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
+                         target.run);
     if (message.workflow_id.size == 0 && id128_is_none(message.run))
-        return diag_fail(diag, PAWL_E_INVALID, "neither a workflow id nor a run is given");
+        return diag_fail(diag, PAWL_E_INVALID, "missing workflow id or run id");
     const struct question question = {
         .kind = kind,
         .message = &message,
@@ -190,7 +192,8 @@ static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control 
         .new_id = bytes_string(control->new_id),
     };
     if (control->run != NULL && !id128_parse(bytes_string(control->run), &message.run))
-        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no run: a UUID is one", control->run);
+        return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
+                         control->run);
     const struct question question = {.kind = REQUEST_CONTROL,
                                       .message = &message,
                                       .request_id = control->request_id,
@@ -208,8 +211,9 @@ static enum pawl_error control_by(struct pawl *pawl, const struct pawl_control *
     TRY(options_take(&control, sizeof control, given, diag));
     TRY(text_given_check(control.workflow_id, "the workflow id", diag));
     TRY(text_given_check(control.task, "the task", diag));
-    TRY(text_given_check(control.seen, "what was seen of its history", diag));
+    TRY(text_given_check(control.seen, "the history cursor", diag));
     TRY(text_given_check(control.new_id, "the new workflow id", diag));
+    TRY(text_edges_check(control.new_id, "the new workflow id", diag));
     enum pawl_error error = control_read(&control, &values, diag);
     if (error == PAWL_OK)
         error = control_ask(pawl, &control, &values, way, diag);
@@ -246,7 +250,8 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
         .workflow_id = bytes_string(publish->workflow_id),
     };
     if (publish->run != NULL && !id128_parse(bytes_string(publish->run), &message.run))
-        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no run: a UUID is one", publish->run);
+        return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
+                         publish->run);
     const struct question question = {.kind = REQUEST_PUBLISH,
                                       .message = &message,
                                       .request_id = publish->request_id,
@@ -323,9 +328,9 @@ static enum pawl_error events_by(struct pawl *pawl, const struct pawl_events *gi
 {
     struct pawl_events events = {.size = sizeof events};
     TRY(options_take(&events, sizeof events, given, diag));
-    TRY(text_given_check(events.after, "the place", diag));
-    TRY(text_given_check(events.types, "the types of events", diag));
-    TRY(text_given_check(events.definition, "the name of the definition", diag));
+    TRY(text_given_check(events.after, "the cursor", diag));
+    TRY(text_given_check(events.types, "the event type list", diag));
+    TRY(text_given_check(events.definition, "the definition name", diag));
     const uint32_t timeout_ms = question_timeout_ms(pawl, events.timeout_ms);
     const struct msg_events message = {.namespace_name = question_namespace(pawl),
                                        .definition = bytes_string(events.definition),

@@ -14,13 +14,22 @@ static bool is_space(uint8_t byte)
     return byte == ' ' || byte == '\t' || byte == '\r' || byte == '\n';
 }
 
-static struct bytes trimmed(struct bytes text)
+static struct bytes without_spaces(struct bytes text)
 {
     while (text.size > 0 && is_space(text.data[0]))
         text = bytes_of(text.data + 1, text.size - 1);
     while (text.size > 0 && is_space(text.data[text.size - 1]))
         text.size--;
     return text;
+}
+
+/* Also removes enclosing quotes, which `docker --env-file` and similar tools keep. */
+static struct bytes trimmed(struct bytes text)
+{
+    text = without_spaces(text);
+    const bool is_quoted = text.size >= 2 && (text.data[0] == '"' || text.data[0] == '\'') &&
+                           text.data[text.size - 1] == text.data[0];
+    return is_quoted ? without_spaces(bytes_of(text.data + 1, text.size - 2)) : text;
 }
 
 /* What stands before the first such byte, or all. The byte itself is passed, too. */
@@ -42,10 +51,11 @@ static enum pawl_error nodes_read(struct bytes text, struct connection_line *lin
         count++;
         if (!address_is_sound(take_until(&rest, ',')))
             return diag_fail(diag, PAWL_E_INVALID,
-                             "address %d of the connection is not like host:port", count);
+                             "address %d of the connection string is not of the form host:port",
+                             count);
         if (count > ADDRESSES_MAX)
-            return diag_fail(diag, PAWL_E_INVALID, "the connection has more than %d addresses",
-                             ADDRESSES_MAX);
+            return diag_fail(diag, PAWL_E_INVALID,
+                             "the connection string has more than %d addresses", ADDRESSES_MAX);
     } while (rest.data != NULL);
     memcpy(line->nodes, text.data, text.size);
     return PAWL_OK;
@@ -61,8 +71,8 @@ static enum pawl_error namespace_read(struct bytes text, struct connection_line 
                   (text.data[i] >= 'a' && text.data[i] <= 'z');
     if (!is_name)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "the namespace of the connection is not made of letters, digits and '-', "
-                         "%zu of them at most",
+                         "the namespace in the connection string must consist of at most %zu "
+                         "letters, digits and '-'",
                          sizeof line->namespace_name - 1);
     if (text.size > 0)
         memcpy(line->namespace_name, text.data, text.size);
@@ -73,11 +83,13 @@ static enum pawl_error key_read(struct bytes text, const char *name, uint8_t *ke
                                 struct pawl_diag *diag)
 {
     if (*is_there)
-        return diag_fail(diag, PAWL_E_INVALID, "the connection has two keys named %s", name);
+        return diag_fail(diag, PAWL_E_INVALID, "the connection string has the parameter %s twice",
+                         name);
     *is_there = true;
     if (!key_parse(text, key))
         return diag_fail(diag, PAWL_E_INVALID,
-                         "the key named %s is not whole: it has 43 letters, digits, '-' and '_'",
+                         "the %s key in the connection string is malformed; expected 43 letters, "
+                         "digits, '-' and '_'",
                          name);
     return PAWL_OK;
 }
@@ -95,13 +107,13 @@ static enum pawl_error keys_read(struct bytes text, struct connection_line *line
             TRY(key_read(value, "secret", line->secret, &has_secret, diag));
         else
             return diag_fail(diag, PAWL_E_INVALID,
-                             "behind its '?' the connection has something else than cluster=KEY "
+                             "the connection string has an unknown parameter; expected cluster=KEY "
                              "and secret=KEY");
     }
     if (!has_cluster || !has_secret)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "the connection has no %s=KEY; copy the whole line, and put it in quotes "
-                         "for a shell",
+                         "the connection string is missing %s=KEY; copy the complete line, and "
+                         "quote it in a shell",
                          has_cluster ? "secret" : "cluster");
     return PAWL_OK;
 }
@@ -117,7 +129,7 @@ enum pawl_error connection_line_read(struct bytes text, struct connection_line *
     struct connection_line line = {0};
     if (!connection_line_is_one(text))
         return diag_fail(diag, PAWL_E_INVALID,
-                         "this is no connection: one begins with pawl:// and is one line");
+                         "not a connection string; expected one line that starts with pawl://");
     struct bytes rest = trimmed(text);
     rest = bytes_of(rest.data + scheme.size, rest.size - scheme.size);
     struct bytes place = take_until(&rest, '?');

@@ -228,10 +228,10 @@ static void met_take(struct pawl *pawl, const struct wire_event *event)
         return;
     }
     wire_close(pawl->wire, event->connection);
-    (void)handle_step(pawl,
-                      (struct client_input){.kind = CLIENT_IN_CLOSED,
-                                            .slot = (uint32_t)event->tag,
-                                            .body = BYTES_LITERAL("another cluster is there")});
+    (void)handle_step(
+        pawl, (struct client_input){.kind = CLIENT_IN_CLOSED,
+                                    .slot = (uint32_t)event->tag,
+                                    .body = BYTES_LITERAL("the node belongs to another cluster")});
 }
 
 static void closed_take(struct pawl *pawl, const struct wire_event *event)

@@ -15,7 +15,7 @@ enum pawl_error pawl_schedule(struct pawl *pawl, const struct pawl_schedule *giv
     if (answer_out != NULL)
         *answer_out = NULL;
     TRY(options_take(&schedule, sizeof schedule, given, diag));
-    TRY(text_given_check(schedule.definition, "the name of the definition", diag));
+    TRY(text_given_check(schedule.definition, "the definition name", diag));
     const struct msg_schedule message = {.namespace_name = question_namespace(pawl),
                                          .definition = bytes_string(schedule.definition),
                                          .act = (uint8_t)schedule.act,
@@ -176,7 +176,7 @@ enum pawl_error pawl_retention_set(struct pawl *pawl, const struct pawl_retentio
     if (answer_out != NULL)
         *answer_out = NULL;
     TRY(options_take(&given, sizeof given, rule, diag));
-    TRY(text_given_check(given.definition, "the name of the definition", diag));
+    TRY(text_given_check(given.definition, "the definition name", diag));
     const struct msg_retention message = {.namespace_name = question_namespace(pawl),
                                           .definition = bytes_string(given.definition),
                                           .keep_s = given.keep_s,
@@ -202,7 +202,7 @@ enum pawl_error pawl_definition_show(struct pawl *pawl, const char *name, const 
 {
     if (answer_out != NULL)
         *answer_out = NULL;
-    TRY(text_given_check(name, "the name of the definition", diag));
+    TRY(text_given_check(name, "the definition name", diag));
     TRY(text_given_check(version, "the version", diag));
     const struct msg_definition message = {.namespace_name = question_namespace(pawl),
                                            .name = bytes_string(name),
@@ -341,7 +341,8 @@ static enum pawl_error credential_message(const struct pawl_credential *given, s
 {
     struct bytes *nodes = arena_array(arena, given->node_count, sizeof *nodes);
     if (given->name == NULL || given->key == NULL || given->can == NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "a credential has a name, a key and rights");
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a credential needs a name, a public key and permissions");
     if (nodes == NULL && given->node_count > 0)
         return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < given->node_count; i++)

@@ -18,4 +18,9 @@ MUST_USE enum pawl_error options_take(void *options, size_t size, const void *gi
 MUST_USE enum pawl_error text_given_check(const char *text, const char *what,
                                           struct pawl_diag *diag);
 
+/* For a name that creates or selects something by exact match, where an invisible character at
+ * either end would silently mean something else. text may be NULL. Returns PAWL_E_INVALID. */
+MUST_USE enum pawl_error text_edges_check(const char *text, const char *what,
+                                          struct pawl_diag *diag);
+
 #endif

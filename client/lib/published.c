@@ -1,5 +1,6 @@
 #include "client/lib/published.h"
 
+#include "client/lib/options.h"
 #include "proto/text/json.h"
 #include "proto/value/value.h"
 
@@ -52,7 +53,7 @@ static enum pawl_error rest_add(struct draft *draft, struct bytes event, struct 
     struct value_head head;
     struct bytes key, name, value;
     if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_MAP)
-        return diag_fail(diag, PAWL_E_INVALID, "an event is an object with its attributes");
+        return diag_fail(diag, PAWL_E_INVALID, "an event must be a JSON object of attributes");
     for (uint32_t i = 0; i < head.count; i++) {
         TRY(value_take(&cursor, &key));
         TRY(value_take(&cursor, &value));
@@ -68,6 +69,8 @@ static enum pawl_error rest_add(struct draft *draft, struct bytes event, struct 
 static enum pawl_error draft_make(struct draft *draft, struct pawl_diag *diag)
 {
     struct buffer whole = {0};
+    TRY(text_edges_check(draft->publish->type, "the event type", diag));
+    TRY(text_edges_check(draft->publish->id, "the event id", diag));
     text_add(draft, "type");
     text_add(draft, "id");
     text_add(draft, "source");

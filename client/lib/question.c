@@ -32,7 +32,7 @@ static enum pawl_error request_id(const struct question *question, struct id128 
     if (question->request_id == NULL)
         return PAWL_OK;
     if (!id128_parse(bytes_string(question->request_id), id_out) || id128_is_none(*id_out))
-        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no request id: a UUID is one",
+        return diag_fail(diag, PAWL_E_INVALID, "invalid request id \"%s\"; expected a UUID",
                          question->request_id);
     return PAWL_OK;
 }
@@ -105,7 +105,8 @@ enum pawl_error question_wait(struct pawl *pawl, const struct question *question
     if (answer_out != NULL)
         *answer_out = NULL;
     if (handle_enter(pawl) == PAWL_OK && handle_is_own_thread(pawl))
-        return diag_fail(diag, PAWL_E_INVALID, "a call that waits cannot be made in a callback");
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a blocking call is not allowed in a callback; use the _async variant");
     pthread_mutex_init(&waiter.mutex, NULL);
     pthread_cond_init(&waiter.changed, NULL);
     enum pawl_error error = ask(pawl, question, waiter_answered, &waiter, diag);
@@ -169,7 +170,7 @@ enum pawl_error question_list(struct pawl *pawl, enum request_kind kind,
     if (way.answer_out != NULL)
         *way.answer_out = NULL;
     TRY(options_take(&list, sizeof list, given, diag));
-    TRY(text_given_check(list.definition, "the name of the definition", diag));
+    TRY(text_given_check(list.definition, "the definition name", diag));
     TRY(text_given_check(list.status, "the status", diag));
     const struct msg_list message = {
         .namespace_name = question_namespace(pawl),

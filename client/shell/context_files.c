@@ -24,9 +24,10 @@ static bool is_name(const char *name)
 static enum pawl_error path_find(const char *below, char out[ACCESS_PATH_BYTES],
                                  struct pawl_diag *diag)
 {
-    return access_path(below, out) ? PAWL_OK
-                                   : diag_fail(diag, PAWL_E_NOT_FOUND,
-                                               "there is no home to keep contexts in; set HOME");
+    return access_path(below, out)
+               ? PAWL_OK
+               : diag_fail(diag, PAWL_E_NOT_FOUND,
+                           "cannot locate the configuration directory; set HOME");
 }
 
 enum pawl_error contexts_path(char out[ACCESS_PATH_BYTES], struct pawl_diag *diag)
@@ -39,8 +40,8 @@ enum pawl_error context_path(const char *name, char out[ACCESS_PATH_BYTES], stru
     char below[sizeof folder + CONTEXT_NAME_BYTES];
     if (!is_name(name))
         return diag_fail(diag, PAWL_E_INVALID,
-                         "\"%s\" is no name for a context: letters, digits, '-', '_' and '.' are, "
-                         "%d at most, and no '.' comes first",
+                         "invalid context name \"%s\"; use at most %d letters, digits, '-', '_' "
+                         "and '.', and do not start with '.'",
                          name, CONTEXT_NAME_BYTES - 1);
     snprintf(below, sizeof below, "%s%s", folder, name);
     return path_find(below, out, diag);
@@ -128,8 +129,7 @@ enum pawl_error connection_file_make(const struct connection_line *line, const c
     enum pawl_error error = PAWL_OK;
     if (fd < 0 || !line_write(line, fd) || (is_nameless && !file_name(fd, path)))
         error = errno == EEXIST
-                    ? diag_fail(diag, PAWL_E_EXISTS,
-                                "there is a file %s already, which was left alone", path)
+                    ? diag_fail(diag, PAWL_E_EXISTS, "%s already exists and was not changed", path)
                     : fail(diag, "write", path);
     if (fd >= 0)
         close(fd);
@@ -167,8 +167,8 @@ static enum pawl_error keep(const char *name, const char *path, const struct acc
         return is_same(path, access)
                    ? PAWL_OK
                    : diag_fail(diag, PAWL_E_EXISTS,
-                               "there is a context \"%s\" already, with another connection; choose "
-                               "another name, or remove it first: pawl context rm %s",
+                               "the context \"%s\" already exists with another connection; choose "
+                               "another name, or run pawl context rm %s",
                                name, name);
     if (access->socket[0] == '\0')
         return connection_file_make(&access->line, path, diag);
@@ -284,7 +284,7 @@ enum pawl_error context_find(const char *name, struct pawl_diag *diag)
     return lstat(path, &file) == 0
                ? PAWL_OK
                : diag_fail(diag, PAWL_E_NOT_FOUND,
-                           "there is no context \"%s\"; pawl context ls names them", name);
+                           "unknown context \"%s\"; pawl context ls lists the contexts", name);
 }
 
 void context_in_use(char name_out[CONTEXT_NAME_BYTES])
@@ -341,7 +341,8 @@ static enum pawl_error removed(const char *name, const char *file, struct pawl_d
     char path[ACCESS_PATH_BYTES], used[CONTEXT_NAME_BYTES], there[ACCESS_PATH_BYTES];
     TRY(context_find(name, diag));
     if (file != NULL && (!context_linked(name, there) || strcmp(there, file) != 0))
-        return diag_fail(diag, PAWL_E_CONFLICT, "the context \"%s\" leads elsewhere by now", name);
+        return diag_fail(diag, PAWL_E_CONFLICT,
+                         "the context \"%s\" now points to another connection", name);
     context_in_use(used);
     if (strcmp(used, name) == 0 && access_path("context", path) && unlink(path) != 0)
         return fail(diag, "remove", path);

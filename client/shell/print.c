@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/lib/redact.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
 
@@ -149,8 +150,10 @@ enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_
     const bool is_own =
         text != NULL && text[0] != '\0' && strcmp(text, pawl_error_text(error)) != 0;
     const char *advice = hint == NULL && is_own ? advice_of(error) : hint;
-    if (!is_own)
-        text = pawl_error_text(error);
+    char redacted[1024];
+    snprintf(redacted, sizeof redacted, "%s", is_own ? text : pawl_error_text(error));
+    secrets_redact(redacted);
+    text = redacted;
     if (wants_json(arguments)) {
         problem_print(error, text, advice, outcome);
         return exit_code_of(error);

@@ -17,7 +17,7 @@ enum pawl_error session_options(const struct arguments *arguments, char path[ACC
     const char *context = arguments->values[OPTION_CONTEXT];
     const char *connection = arguments->values[OPTION_CONNECTION];
     if (context != NULL && connection != NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "--context and --connection say two things");
+        return diag_fail(diag, PAWL_E_INVALID, "pass either --context or --connection, not both");
     const char *nodes = arguments->values[OPTION_NODES], *from_environment = getenv("PAWL_NODES");
     if (nodes == NULL && context == NULL && connection == NULL &&
         bytes_string(from_environment).size > 0)
@@ -43,17 +43,42 @@ static enum pawl_error handle_open(const struct arguments *arguments, uint32_t t
     return pawl_open(&options, pawl_out, diag);
 }
 
+static void probe_answered(struct pawl_answer *answer, void *user)
+{
+    const enum pawl_error error = pawl_answer_error(answer);
+    (void)user;
+    if (error != PAWL_E_NO_LEADER && error != PAWL_E_TIMEOUT)
+        return;
+    fputs("waiting for the cluster: ", stderr);
+    text_print(stderr, bytes_string(pawl_answer_detail(answer)));
+    fputc('\n', stderr);
+}
+
+/* Requests are retried for 30 seconds. On a terminal, a second request with a short time limit
+ * reports the reason for the silence. */
+static void probe_start(const struct session *session)
+{
+    enum { PROBE_MS = 2000 };
+    if (session->timeout_ms != 0 || wants_json(session->arguments) || !isatty(STDERR_FILENO))
+        return;
+    const enum pawl_error ignored =
+        pawl_whoami_async(session->pawl, PROBE_MS, probe_answered, NULL, NULL);
+    (void)ignored;
+}
+
 enum exit_code session_open(struct session *session, const struct arguments *arguments)
 {
     *session = (struct session){.arguments = arguments,
                                 .timeout_ms = option_number(arguments, OPTION_TIMEOUT)};
     enum pawl_error error =
         handle_open(arguments, session->timeout_ms, &session->pawl, &session->diag);
-    if (error == PAWL_OK)
+    if (error == PAWL_OK) {
+        probe_start(session);
         return EXIT_OK;
+    }
     (void)session_fail(session, error,
-                       "name a context (pawl context ls), or a connection: --connection, "
-                       "PAWL_CONNECTION");
+                       "select a context (pawl context ls), pass --connection or set "
+                       "PAWL_CONNECTION; pawl dev starts a local cluster");
     return error == PAWL_E_INVALID || error == PAWL_E_NOT_FOUND ? EXIT_USAGE : exit_code_of(error);
 }
 
@@ -95,12 +120,18 @@ enum exit_code session_fail(struct session *session, enum pawl_error error, cons
     return error_print(session->arguments, error, session->diag.text, hint);
 }
 
-enum exit_code session_missed(struct session *session)
+enum exit_code session_missed_or(struct session *session, const char *advice)
 {
-    char hint[NAME_BYTES_MAX + 64];
-    snprintf(hint, sizeof hint, "looked in namespace \"%s\"; -n names another one",
+    char hint[NAME_BYTES_MAX + 256];
+    snprintf(hint, sizeof hint, "%s%ssearched in namespace \"%s\"; -n selects another one",
+             advice != NULL ? advice : "", advice != NULL ? "; " : "",
              pawl_namespace(session->pawl));
     return session_fail(session, PAWL_E_NOT_FOUND, hint);
+}
+
+enum exit_code session_missed(struct session *session)
+{
+    return session_missed_or(session, NULL);
 }
 
 struct bytes session_value(const struct session *session)
@@ -128,7 +159,7 @@ enum exit_code session_page(struct session *session, enum pawl_error error,
     enum exit_code code = session_answered(session, error, print);
     const char *next = code == EXIT_OK ? pawl_answer_text(session->answer, "next") : NULL;
     if (next != NULL && !wants_json(session->arguments))
-        fprintf(stderr, "there are more: add --after %s\n", next);
+        fprintf(stderr, "more results: add --after %s\n", next);
     return code;
 }
 
@@ -182,7 +213,7 @@ bool session_waits(const struct session *session, enum pawl_error error)
     enum { TRY_MS = 500 };
     if (!pawl_error_is_retryable(error) || session->timeout_ms != 0)
         return false;
-    fprintf(stderr, "waiting: the cluster does not answer (%s)\n", pawl_error_name(error));
+    fprintf(stderr, "waiting: the cluster is unavailable (%s)\n", pawl_error_name(error));
     pause_ms(TRY_MS);
     return true;
 }

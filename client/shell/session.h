@@ -27,6 +27,8 @@ enum exit_code session_fail(struct session *session, enum pawl_error error, cons
 /* The same of a thing that is not there: in which namespace it was looked for, since a forgotten -n
  * is the usual mistake. */
 enum exit_code session_missed(struct session *session);
+/* The same, with advice on a more likely mistake first. advice may be NULL. */
+enum exit_code session_missed_or(struct session *session, const char *advice);
 /* A request id of our own, so that an unknown outcome can be told how to be tried again; "": there
  * is none. */
 void request_draw(char text_out[37]);

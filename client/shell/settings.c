@@ -73,12 +73,14 @@ enum pawl_error settings_read(const char *const *words, size_t count, struct buf
 {
     struct setting *settings = calloc(count, sizeof *settings);
     if (settings == NULL)
-        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for what is set");
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the settings");
     enum pawl_error error = PAWL_OK;
     for (size_t i = 0; i < count && error == PAWL_OK; i++) {
         const char *sign = strchr(words[i], '=');
         if (sign == NULL || sign == words[i])
-            error = diag_fail(diag, PAWL_E_INVALID, "'%s' sets nothing: running=20 does", words[i]);
+            error = diag_fail(diag, PAWL_E_INVALID,
+                              "invalid setting '%s'; expected NAME=VALUE, such as running=20",
+                              words[i]);
         else
             settings[i] = (struct setting){.name = bytes_of(words[i], (size_t)(sign - words[i])),
                                            .value = bytes_string(sign + 1)};

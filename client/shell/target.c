@@ -44,16 +44,15 @@ static enum exit_code target_find(struct session *session, const char *id,
     }
     if (error == PAWL_OK && is_workflow && is_run)
         error = diag_fail(&session->diag, PAWL_E_CONFLICT,
-                          "\"%s\" is the id of a workflow and that of a run of another one", id);
+                          "\"%s\" is both a workflow ID and the run ID of another workflow", id);
     if (error == PAWL_OK && !is_workflow && !is_run)
-        error = diag_fail(&session->diag, PAWL_E_NOT_FOUND,
-                          "there is neither a workflow nor a run \"%s\"", id);
+        error =
+            diag_fail(&session->diag, PAWL_E_NOT_FOUND, "no workflow or run has the ID \"%s\"", id);
     if (error == PAWL_E_NOT_FOUND)
         return session_missed(session);
     if (error != PAWL_OK)
         return session_fail(session, error,
-                            error == PAWL_E_CONFLICT ? "say which is meant: --by id, or --by run"
-                                                     : NULL);
+                            error == PAWL_E_CONFLICT ? "pass --by id or --by run" : NULL);
     *target_out = target_by(session, id, is_run ? BY_RUN : BY_WORKFLOW_ID);
     return EXIT_OK;
 }

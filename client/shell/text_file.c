@@ -54,7 +54,7 @@ enum pawl_error text_read(const char *path, size_t bytes_max, struct buffer *tex
     const uint8_t *zero = text->size > 0 ? memchr(text->data, '\0', text->size) : NULL;
     if (zero != NULL) {
         text_place_tell(buffer_bytes(text), (size_t)(zero - text->data), diag);
-        return diag_fail(diag, PAWL_E_INVALID, "this is no text: it has a zero byte");
+        return diag_fail(diag, PAWL_E_INVALID, "the file is not text: it contains a NUL byte");
     }
     const struct bytes unmarked = text_unmarked(buffer_bytes(text));
     if (unmarked.size < text->size)

@@ -71,16 +71,17 @@ static enum pawl_error notice_send(struct pawl_worker *worker, uint32_t credit, 
 enum pawl_error pawl_worker_start(struct pawl_worker *worker, struct pawl_diag *diag)
 {
     if (worker->state != WORKER_NEW)
-        return diag_fail(diag, PAWL_E_CONFLICT, "the worker was started already");
+        return diag_fail(diag, PAWL_E_CONFLICT, "the worker is already started");
     if (worker->handler_count == 0)
         return diag_fail(diag, PAWL_E_INVALID, "the worker has no handler");
     if (!pool_start(worker)) {
         pool_end(worker);
-        return diag_fail(diag, PAWL_E_NO_MEMORY, "no threads for the worker");
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create the worker's threads");
     }
     worker->state = WORKER_STARTED;
     enum pawl_error error = notice_send(worker, worker->concurrency, false);
-    return error == PAWL_OK ? error : diag_fail(diag, error, "the handle cannot take the worker");
+    return error == PAWL_OK ? error
+                            : diag_fail(diag, error, "cannot attach the worker to the handle");
 }
 
 /* Wait until `is_true` of the worker or until it is orphaned. False: the time is up. */

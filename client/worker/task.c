@@ -157,7 +157,7 @@ static enum pawl_error task_end(struct pawl_task *task, const struct msg_report 
     }
     if (atomic_exchange(&task->is_ended, true)) {
         buffer_done(&body);
-        return diag_fail(diag, PAWL_E_CONFLICT, "the task has ended already");
+        return diag_fail(diag, PAWL_E_CONFLICT, "the task is already finished");
     }
     task->report.body = body;
     enum pawl_error error = report_submit(task);

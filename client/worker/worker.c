@@ -79,9 +79,11 @@ static enum pawl_error worker_options_check(const struct pawl_worker_options *op
                                             struct pawl_diag *diag)
 {
     if (options->concurrency > SESSION_CREDIT_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "at most %d steps at once", SESSION_CREDIT_MAX);
+        return diag_fail(diag, PAWL_E_LIMIT, "the concurrency can be at most %d",
+                         SESSION_CREDIT_MAX);
     if (options->threads > THREADS_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "at most %d threads", THREADS_MAX);
+        return diag_fail(diag, PAWL_E_LIMIT, "the number of threads can be at most %d",
+                         THREADS_MAX);
     return PAWL_OK;
 }
 
@@ -104,7 +106,7 @@ enum pawl_error pawl_worker_new(struct pawl *pawl, const struct pawl_worker_opti
     pthread_mutex_unlock(&pawl->mutex);
     if (!is_first) {
         worker_destroy(worker);
-        return diag_fail(diag, PAWL_E_EXISTS, "the handle has a worker already");
+        return diag_fail(diag, PAWL_E_EXISTS, "the handle already has a worker");
     }
     *worker_out = worker;
     return PAWL_OK;
@@ -123,14 +125,17 @@ static enum pawl_error handler_check(const struct pawl_worker *worker, const cha
 {
     struct bytes name = bytes_string(type);
     if (worker->state != WORKER_NEW)
-        return diag_fail(diag, PAWL_E_CONFLICT, "the worker was started already");
+        return diag_fail(diag, PAWL_E_CONFLICT, "the worker is already started");
     if (handler == NULL || name.size == 0 || name.size > NAME_BYTES_MAX || !utf8_is_valid(name))
         return diag_fail(diag, PAWL_E_INVALID,
-                         "a step type is 1 to %d bytes of text and has a handler", NAME_BYTES_MAX);
+                         "a step type needs a handler and a name of 1 to %d bytes of UTF-8",
+                         NAME_BYTES_MAX);
+    TRY(text_edges_check(type, "the step type", diag));
     if (handler_find(worker, name) != NULL)
-        return diag_fail(diag, PAWL_E_EXISTS, "%s has a handler already", type);
+        return diag_fail(diag, PAWL_E_EXISTS, "%s already has a handler", type);
     if (worker->handler_count == SESSION_TYPES_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "at most %d step types", SESSION_TYPES_MAX);
+        return diag_fail(diag, PAWL_E_LIMIT, "a worker can serve at most %d step types",
+                         SESSION_TYPES_MAX);
     return PAWL_OK;
 }
 

@@ -5,6 +5,7 @@ pawl_test(client_core_lease_test SOURCES core_lease_test.c ROOMS client LIBRARIE
 pawl_test(client_core_ways_test SOURCES core_ways_test.c ROOMS client LIBRARIES support_client)
 pawl_test(client_core_random_test SOURCES core_random_test.c ROOMS client TIMEOUT 120)
 pawl_test(client_access_test SOURCES access_test.c ROOMS client)
+target_link_options(client_access_test PRIVATE -Wl,--wrap=lstat)
 pawl_test(client_connection_line_test SOURCES connection_line_test.c ROOMS client)
 pawl_test(client_held_test SOURCES held_test.c ROOMS client)
 pawl_test(client_ids_test SOURCES ids_test.c ROOMS client)

@@ -5,6 +5,7 @@
 
 #include <cmocka.h>
 
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +21,20 @@
     "&secret=AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8"
 
 static char home[] = "/tmp/pawl-access.XXXXXX";
+
+/* Replaces the socket of a node that may be installed on this machine. */
+static int local_socket_errno = ENOENT;
+
+int __real_lstat(const char *path, struct stat *file);
+int __wrap_lstat(const char *path, struct stat *file);
+
+int __wrap_lstat(const char *path, struct stat *file)
+{
+    if (strcmp(path, "/var/lib/pawl/pawl.sock") != 0)
+        return __real_lstat(path, file);
+    errno = local_socket_errno;
+    return -1;
+}
 
 static const char *in_home(const char *name)
 {
@@ -66,12 +81,32 @@ static void test_access_given_is_a_line_or_a_private_file(void **state)
     finds(file_write("own", "pawl://b:1" KEYS, 0400), "b:1");
     refuses(file_write("own", "pawl://b:1" KEYS, 0640), PAWL_E_INVALID, "chmod 600");
     refuses(file_write("own", "pawl://b:1" KEYS, 0604), PAWL_E_INVALID, "chmod 600");
-    refuses(file_write("own", "", 0600), PAWL_E_INVALID, "begins with pawl://");
+    refuses(file_write("own", "", 0600), PAWL_E_INVALID, "starts with pawl://");
     refuses(file_write("own", "pawl://b:1" KEYS "\npawl://a:1" KEYS, 0600), PAWL_E_INVALID,
-            "not whole");
+            "malformed");
     refuses(in_home("missing"), PAWL_E_INVALID, "No such file");
     refuses(home, PAWL_E_INVALID, "neither a file nor");
     refuses("/dev/null", PAWL_E_INVALID, "neither a file nor");
+}
+
+static void test_access_connection_string_may_be_quoted_and_is_never_printed(void **state)
+{
+    (void)state;
+    finds("\"pawl://a:1" KEYS "\"", "a:1");
+    finds(file_write("own", "'pawl://b:1" KEYS "'\r\n", 0600), "b:1");
+    refuses("\"pawl://a:1" KEYS, PAWL_E_INVALID, "starts with pawl://");
+    refuses("PAWL_CONNECTION=pawl://a:1" KEYS, PAWL_E_INVALID, "starts with pawl://");
+    refuses("a:1" KEYS, PAWL_E_INVALID, "starts with pawl://");
+    refuses("pawl1AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8", PAWL_E_INVALID, "pawl1***");
+    refuses("a:1,b:1", PAWL_E_INVALID, "needs a credential");
+}
+
+static void test_access_inaccessible_local_socket_is_not_called_missing(void **state)
+{
+    (void)state;
+    local_socket_errno = EACCES;
+    refuses(NULL, PAWL_E_NOT_FOUND, "run the command as the node's user");
+    local_socket_errno = ENOENT;
 }
 
 static void test_access_file_of_another_user_is_refused(void **state)
@@ -109,7 +144,7 @@ static void test_access_socket_is_known_by_its_kind(void **state)
 static void test_access_without_being_given_is_looked_for(void **state)
 {
     (void)state;
-    refuses(NULL, PAWL_E_NOT_FOUND, "nothing says which cluster");
+    refuses(NULL, PAWL_E_NOT_FOUND, "no connection is configured");
     assert_int_equal(mkdir(in_home(".config"), 0700), 0);
     assert_int_equal(mkdir(in_home(".config/pawl"), 0700), 0);
     file_write("shop", "pawl://c:1" KEYS, 0600);
@@ -119,13 +154,13 @@ static void test_access_without_being_given_is_looked_for(void **state)
     finds(NULL, "d:1");
     finds("pawl://a:1" KEYS, "a:1");
     setenv("PAWL_CONNECTION", "nowhere", 1);
-    refuses(NULL, PAWL_E_INVALID, "PAWL_CONNECTION: nowhere cannot be opened");
+    refuses(NULL, PAWL_E_INVALID, "PAWL_CONNECTION: cannot open nowhere");
     setenv("PAWL_CONNECTION", "", 1);
     finds(NULL, "c:1");
     unlink(in_home("shop"));
     refuses(NULL, PAWL_E_INVALID, "pawl context use");
     setenv("XDG_CONFIG_HOME", in_home("elsewhere"), 1);
-    refuses(NULL, PAWL_E_NOT_FOUND, "nothing says which cluster");
+    refuses(NULL, PAWL_E_NOT_FOUND, "no connection is configured");
 }
 
 static int setup(void **state)
@@ -148,6 +183,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_access_given_is_a_line_or_a_private_file),
+        cmocka_unit_test(test_access_connection_string_may_be_quoted_and_is_never_printed),
+        cmocka_unit_test(test_access_inaccessible_local_socket_is_not_called_missing),
         cmocka_unit_test(test_access_file_of_another_user_is_refused),
         cmocka_unit_test(test_access_socket_is_known_by_its_kind),
         cmocka_unit_test(test_access_without_being_given_is_looked_for),

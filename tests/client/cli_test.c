@@ -418,8 +418,8 @@ static void test_cli_failures_have_their_exit_codes(void **state)
                "\"code\":\"PAWL_NO_LEADER\"");
     expect_run(NULL, "wf start x -i '{bad'", NULL, 1, "", "error[PAWL_INVALID]");
     expect_run(NULL, "wf start x -i @/no/such/file", NULL, 2, "", "cannot read /no/such/file");
-    expect_run(NULL, "wf move o1", NULL, 2, "", "--to is missing");
-    expect_run(NULL, "wf migrate o1", NULL, 2, "", "--to is missing");
+    expect_run(NULL, "wf move o1", NULL, 2, "", "; pass --to ");
+    expect_run(NULL, "wf migrate o1", NULL, 2, "", "; pass --to ");
     expect_run(NULL, "archive d -n a --older-than 5x", NULL, 2, "",
                "--older-than: \"5x\" is not a duration");
     expect_run(NULL, "run --type t -- no-such-program x", NULL, 3, "",
@@ -441,7 +441,7 @@ static void test_cli_resolving_many_ends_in_time_and_says_what_is_known(void **s
     snprintf(line, sizeof line, "incident resolve 0000000000000001 retry --timeout 2s --request %s",
              request);
     expect_run(&bed, line, NULL, 5,
-               "10 resolved, 1 refused, 64 may have been resolved, 125 were not\n", request);
+               "10 resolved, 1 rejected, 64 with unknown outcome, 125 not attempted\n", request);
     fake_node_free(bed.node);
 }
 
@@ -466,8 +466,9 @@ static void test_cli_resolving_many_tells_what_it_did_when_it_is_interrupted(voi
     buffer_append(&program.errors, "", 1);
     assert_int_equal(program.exit_code, 5);
     assert_string_equal((const char *)program.output.data,
-                        "0 resolved, 1 refused, 64 may have been resolved, 135 were not\n");
-    assert_non_null(strstr((const char *)program.errors.data, "interrupted\nhint: --request "));
+                        "0 resolved, 1 rejected, 64 with unknown outcome, 135 not attempted\n");
+    assert_non_null(
+        strstr((const char *)program.errors.data, "interrupted\nhint: to retry safely"));
     program_done(&program);
     ending_close(&ending);
     fake_node_free(bed.node);

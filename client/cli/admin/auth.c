@@ -40,7 +40,10 @@ static void created_print(const struct session *session, const char *path)
         json_print(buffer_bytes(&out));
     } else {
         map_print(buffer_bytes(&out));
-        fprintf(stderr, "whoever has this file can do that: pawl wf ls --connection %s\n", path);
+        fprintf(
+            stderr,
+            "the file contains a private key; to test it, run: pawl auth whoami --connection %s\n",
+            path);
     }
     buffer_done(&out);
 }
@@ -62,7 +65,7 @@ static enum exit_code create_in(struct session *session, const char *path,
     request_draw(request);
     enum pawl_error error = connection_file_make(&drawn->line, path, &session->diag);
     if (error != PAWL_OK)
-        return session_fail(session, error, "name another file: --out FILE");
+        return session_fail(session, error, "choose another file with --out FILE");
     FAILPOINT("credential-file-written");
     error = pawl_credential_create(session->pawl, &credential, &session->answer, &session->diag);
     FAILPOINT("credential-created");
@@ -71,7 +74,7 @@ static enum exit_code create_in(struct session *session, const char *path,
         return EXIT_OK;
     }
     snprintf(hint, sizeof hint,
-             "its file may work or not: pawl auth ls says whether there is a credential \"%.64s\"",
+             "the credential may or may not exist; look for \"%.64s\" in pawl auth ls",
              drawn->name);
     if (pawl_error_outcome(error) == PAWL_OUTCOME_UNKNOWN)
         return session_fail(session, error, hint);
@@ -108,7 +111,7 @@ static enum pawl_error can_check(const struct arguments *arguments, const char *
     struct list rights;
     if (can == NULL)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "--can is missing: what it may do, like start,read,serve:payment.*");
+                         "missing permissions; pass --can, such as start,read,serve:payment.*");
     const enum pawl_error error =
         rights_parse(can, bytes_string(arguments->values[OPTION_NAMESPACE]), &arena, &rights, diag);
     arena_done(&arena);
@@ -223,7 +226,7 @@ enum exit_code auth_can_i(const struct arguments *arguments)
 static void acts_print(struct bytes answer)
 {
     static const struct column columns[] = {
-        {"TIME", "at"}, {"BY", "by"}, {"ACT", "act"}, {"DETAIL", "detail"}, {0},
+        {"TIME", "at"}, {"BY", "by"}, {"OPERATION", "act"}, {"DETAIL", "detail"}, {0},
     };
     struct bytes acts;
     if (value_map_get(answer, BYTES_LITERAL("acts"), &acts))

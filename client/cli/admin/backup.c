@@ -114,7 +114,7 @@ static enum pawl_error name_file(struct copy *copy, const char *path)
     const bool is_synced = fd >= 0 && fsync(fd) == 0;
     if (fd >= 0)
         close(fd);
-    return is_synced ? PAWL_OK : fail(copy, "sync the folder of");
+    return is_synced ? PAWL_OK : fail(copy, "sync the directory of");
 }
 
 /* Only an older file may lose its name to the new one, never a device, a folder or a link. */
@@ -123,9 +123,9 @@ static enum pawl_error check_place(struct copy *copy, const char *path)
     struct stat there;
     if (lstat(path, &there) != 0 || S_ISREG(there.st_mode))
         return PAWL_OK;
-    return diag_fail(&copy->session.diag, PAWL_E_INVALID,
-                     "%s is there already and is no file; nothing was written. Name a new file",
-                     path);
+    return diag_fail(
+        &copy->session.diag, PAWL_E_INVALID,
+        "%s exists and is not a regular file; nothing was written; choose another path", path);
 }
 
 static enum pawl_error copy_all(struct copy *copy, const char *path)
@@ -155,12 +155,12 @@ enum exit_code backup_create(const struct arguments *arguments)
     const enum pawl_error error = copy_all(&copy, arguments->words[0]);
     if (error == PAWL_E_NOT_FOUND)
         code = session_fail(&copy.session, error,
-                            "the cluster changes faster than the file is written; try again when "
-                            "there is less to do, or write to a faster disk");
+                            "the cluster changes faster than the backup is written; retry under "
+                            "less load, or write to a faster disk");
     else if (error != PAWL_OK)
         code = session_fail(&copy.session, error, NULL);
     else
-        printf("%s: %llu bytes, as of entry %lld\n", arguments->words[0],
+        printf("%s: %llu bytes, up to log index %lld\n", arguments->words[0],
                (unsigned long long)copy.bytes, (long long)copy.index);
     buffer_done(&copy.place);
     session_close(&copy.session);
@@ -194,6 +194,6 @@ enum exit_code backup_restore(const struct arguments *arguments)
     if (arguments->values[OPTION_DATA] != NULL)
         return pawld_ask(arguments, &words);
     (void)error_print(arguments, PAWL_E_INVALID,
-                      "--data is missing: the data directory of the new node", NULL);
+                      "missing data directory of the new node; pass --data DIR", NULL);
     return EXIT_USAGE;
 }

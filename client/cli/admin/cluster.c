@@ -22,7 +22,7 @@ static void members_print(struct bytes answer)
         {"PEER", "peerAddress"},
         {"CLIENT", "clientAddress"},
         {"MATCH", "matchIndex"},
-        {"HEARD MS AGO", "lastHeardMs"},
+        {"LAST SEEN (MS)", "lastHeardMs"},
         {0},
     };
     struct bytes members;
@@ -281,12 +281,11 @@ static enum exit_code ask(const struct arguments *arguments,
         return code;
     const enum pawl_error error = call(&session);
     if (error == PAWL_E_NOT_BOOTSTRAPPED)
-        code =
-            session_fail(&session, error,
-                         "begin a cluster at one node with pawl cluster init; then run this again");
+        code = session_fail(
+            &session, error,
+            "create the cluster with pawl cluster init on one node, then repeat this command");
     else if (pawl_error_is_retryable(error))
-        code =
-            session_fail(&session, error, "run the same command again; it finishes what was begun");
+        code = session_fail(&session, error, "repeat the command; it continues where it stopped");
     else
         code = session_answered(&session, error, status_print);
     session_close(&session);
@@ -427,9 +426,9 @@ static enum pawl_error ask_at(struct session *session, const char *address, uint
                 &pawl, &session->diag));
     enum pawl_error error = request(pawl, node, &session->answer, &session->diag);
     if (error == PAWL_E_NO_LEADER) /* nobody was asked */
-        error = diag_fail(&session->diag, PAWL_E_NOT_READY,
-                          "%s does not answer at %s, and nothing changed",
-                          session->arguments->words[0], address);
+        error =
+            diag_fail(&session->diag, PAWL_E_NOT_READY, "%s does not answer at %s; nothing changed",
+                      session->arguments->words[0], address);
     pawl_close(pawl);
     return error;
 }
@@ -442,7 +441,8 @@ static enum pawl_error ask_node(struct session *session, node_request request)
     TRY(pawl_status(session->pawl, &session->answer, &session->diag));
     if (!find_member(session_value(session), name, &member))
         return diag_fail(&session->diag, PAWL_E_NOT_FOUND,
-                         "there is no member %s; pawl cluster status names them", name);
+                         "the cluster has no member %s; pawl cluster status lists the members",
+                         name);
     const uint64_t node = (uint64_t)node_of(member);
     const struct bytes told = value_map_string(member, BYTES_LITERAL("clientAddress"));
     snprintf(address, sizeof address, "%.*s", (int)told.size, (const char *)told.data);

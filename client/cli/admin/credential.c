@@ -62,8 +62,8 @@ static enum pawl_error cluster_ask(struct session *session, struct connection_li
         pause_ms(LOOK_MS);
     }
     return diag_fail(&session->diag, PAWL_E_NO_LEADER,
-                     "this node has joined, and has not heard yet who the members are. Nothing was "
-                     "made; try again, or ask another node");
+                     "this node has joined but has not received the member list yet; nothing was "
+                     "created; retry, or use another node");
 }
 
 enum pawl_error credential_draw(struct session *session, const char *name, const char *kind,
@@ -72,7 +72,8 @@ enum pawl_error credential_draw(struct session *session, const char *name, const
     const char *namespace_name = pawl_namespace(session->pawl);
     *credential_out = (struct new_credential){.name = ""};
     if (sodium_init() < 0)
-        return diag_fail(&session->diag, PAWL_E_INTERNAL, "the random generator does not start");
+        return diag_fail(&session->diag, PAWL_E_INTERNAL,
+                         "cannot initialize the random number generator");
     key_draw(credential_out);
     if (name != NULL)
         snprintf(credential_out->name, sizeof credential_out->name, "%s", name);
@@ -108,7 +109,7 @@ void credentials_print(struct bytes answer)
     static const struct column columns[] = {
         {"NAME", "name"},
         {"KIND", "kind"},
-        {"CAN", "can"},
+        {"PERMISSIONS", "can"},
         {"EXPIRES", "expiresAt"},
         {"CREATED BY", "createdBy"},
         {"KEY", "key"},
@@ -122,7 +123,7 @@ void credentials_print(struct bytes answer)
 static void deleted_print(struct bytes answer)
 {
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("name")));
-    puts(" is deleted, and opens nothing any more");
+    puts(" is revoked");
 }
 
 /* The last word is its name. */
@@ -172,10 +173,10 @@ void administrator_begin(struct session *session)
         return;
     snprintf(context, sizeof context, "cluster-%.8s", cluster);
     if (administrator_make(session, context) == PAWL_OK)
-        fprintf(stderr, "you are its administrator, by the context %s\n", context);
+        fprintf(stderr, "created an administrator credential in the context %s\n", context);
     else
         fprintf(stderr,
-                "nobody is its administrator yet (%s); on this node, pawl auth create --can "
-                "admin makes one\n",
+                "could not create an administrator credential (%s); run pawl auth create --can "
+                "admin on this node\n",
                 session->diag.text);
 }

@@ -51,7 +51,7 @@ static void limits_print(struct bytes answer)
     table_print(buffer_bytes(&lines), columns);
     buffer_done(&lines);
     if (value_map_is_true(answer, BYTES_LITERAL("areMore")))
-        puts("(there are more: name a namespace)");
+        puts("(more results: select a namespace with -n)");
 }
 
 /* What holds for a type. */
@@ -72,17 +72,17 @@ static void state_print(struct bytes limit)
     putchar('\n');
     buffer_done(&words);
     if (value_map_is_true(limit, BYTES_LITERAL("isPaused")))
-        puts("paused: its steps wait until 'pawl limit resume'");
+        puts("paused: steps wait until 'pawl limit resume'");
     while (node_element_next(&paused, &key))
         if (value_string(key, &text)) {
-            fputs("paused, of this key: ", stdout);
+            fputs("paused key: ", stdout);
             text_print(stdout, text);
             putchar('\n');
         }
     if (elements_at(limit, "pausedKeys").left > 0)
         printf("%s until 'pawl limit resume TYPE KEY'\n",
                has_key ? "the steps of a paused key wait"
-                       : "new steps have no key; those that have a paused one wait");
+                       : "new steps have no key; older steps with a paused key wait");
 }
 
 static void limit_print(struct bytes answer)
@@ -109,7 +109,7 @@ static void limit_print(struct bytes answer)
     putchar('\n');
     table_print(keys, columns);
     if (value_map_is_true(limit, BYTES_LITERAL("areMoreKeys")))
-        puts("(there are more: add --after with the last of these keys)");
+        puts("(more results: add --after with the last key)");
 }
 
 static enum exit_code list(const struct arguments *arguments, void (*print)(struct bytes answer))
@@ -200,10 +200,10 @@ enum exit_code limit_set(const struct arguments *arguments)
     struct pawl_diag diag;
     if (strchr(arguments->words[0], '=') == NULL)
         return ask(arguments, PAWL_LIMIT_SET);
-    (void)diag_fail(&diag, PAWL_E_INVALID, "the type is missing before '%s': nothing was set",
+    (void)diag_fail(&diag, PAWL_E_INVALID, "missing step type before '%s'; nothing was changed",
                     arguments->words[0]);
     (void)error_print(arguments, PAWL_E_INVALID, diag.text,
-                      "the type of the steps comes first: pawl limit set charge running=20");
+                      "the step type comes first: pawl limit set charge running=20");
     return EXIT_USAGE;
 }
 

@@ -11,7 +11,7 @@ static enum exit_code ask(const struct arguments *arguments, const char *what, c
     if (arguments->values[OPTION_DATA] != NULL)
         return pawld_ask(arguments, &words);
     (void)error_print(arguments, PAWL_E_INVALID,
-                      "--data is missing: the data directory of the stopped node", NULL);
+                      "missing data directory of the stopped node; pass --data DIR", NULL);
     return EXIT_USAGE;
 }
 

@@ -11,7 +11,7 @@
 #include "client/shell/sibling.h"
 #include "proto/text/json.h"
 
-const char pawld_missing[] = "pawld is not installed here: install it, or put its folder into PATH";
+const char pawld_missing[] = "pawld was not found; install it, or add its directory to PATH";
 
 /* ---- running it ---- */
 
@@ -122,8 +122,8 @@ static enum exit_code outcome_print(const struct arguments *arguments, struct by
     struct bytes answer, failure;
     enum exit_code code = EXIT_OK;
     if (json_read(text, NULL, &value, NULL) != PAWL_OK) {
-        code = error_print(arguments, PAWL_E_INTERNAL,
-                           "pawld ended before it could say what came of it", NULL);
+        code = error_print(arguments, PAWL_E_INTERNAL, "pawld exited without reporting a result",
+                           NULL);
     } else {
         if (value_map_get(buffer_bytes(&value), BYTES_LITERAL("answer"), &answer))
             answer_print(arguments, answer);

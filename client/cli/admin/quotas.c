@@ -45,7 +45,7 @@ static void line_pack(struct bytes quota, struct buffer *out)
 {
     char starts[TEXT_BYTES] = "any", payload[SIZE_TEXT_BYTES] = "any";
     if (number_at(quota, "startsMax") > 0)
-        snprintf(starts, sizeof starts, "%llu in %g s, %llu at once", number_at(quota, "startsMax"),
+        snprintf(starts, sizeof starts, "%llu per %g s, burst %llu", number_at(quota, "startsMax"),
                  (double)number_at(quota, "startsMs") / 1000, number_at(quota, "burst"));
     if (number_at(quota, "payloadBytesMax") > 0)
         size_write(number_at(quota, "payloadBytesMax"), payload);
@@ -91,9 +91,9 @@ static void quotas_print(struct bytes answer)
     table_print(buffer_bytes(&lines), columns);
     buffer_done(&lines);
     if (!are_counted(answer))
-        puts("(workflows that are older than their quota are still being counted)");
+        puts("(workflows started before the quota was set are still being counted)");
     if (value_map_is_true(answer, BYTES_LITERAL("areMore")))
-        puts("(there are more: name a namespace)");
+        puts("(more results: select a namespace with -n)");
 }
 
 static enum exit_code all_show(struct session *session)
@@ -115,7 +115,7 @@ static enum exit_code own_show(struct session *session)
     const enum pawl_error error = own_ask(session);
     if (error != PAWL_OK || quotas_of(session_value(session)).left > 0)
         return session_answered(session, error, quotas_print);
-    (void)diag_fail(&session->diag, PAWL_E_NOT_FOUND, "there is no quota");
+    (void)diag_fail(&session->diag, PAWL_E_NOT_FOUND, "the namespace has no quota");
     return session_missed(session);
 }
 
@@ -140,7 +140,7 @@ static enum exit_code counted_show(struct session *session)
     }
     if (error != PAWL_OK)
         return error_print_outcome(session->arguments, error, session->diag.text,
-                                   "the quota is set; pawl quota show says what is used",
+                                   "the quota is set; pawl quota show prints the usage",
                                    "accepted");
     return session_answered(session, error, quotas_print);
 }
@@ -164,7 +164,7 @@ static enum exit_code own_set(struct session *session)
 static void removed_print(struct bytes quota)
 {
     text_print(stdout, value_map_string(quota, BYTES_LITERAL("namespace")));
-    puts(" has no quota any more");
+    puts(" no longer has a quota");
 }
 
 static enum exit_code own_remove(struct session *session)

@@ -231,27 +231,26 @@ static void node_problems(struct scene *scene, const struct node *node)
     if (stopped.size > 0)
         problem(scene, "%.*s has stopped: %.*s", TEXT(node->name), TEXT(stopped));
     else if (quarantined.size > 0)
-        problem(scene, "%.*s has a damaged store, and does not lead: %.*s", TEXT(node->name),
+        problem(scene, "%.*s has a corrupt store and cannot be the leader: %.*s", TEXT(node->name),
                 TEXT(quarantined));
     else if (waits.size > 0)
         problem(scene, "%.*s waits for %.*s", TEXT(node->name), TEXT(waits));
     else if (flag_of(node->status, "voteWithheld"))
-        problem(scene,
-                "%.*s had lost something, and does not count until the others have filled it",
-                TEXT(node->name));
+        problem(scene, "%.*s lost data and is non-voting until it has caught up", TEXT(node->name));
     else if (node->votes && node->behind > LEVEL_ENTRIES)
         problem(scene, "%.*s is %llu entries behind", TEXT(node->name),
                 (unsigned long long)node->behind);
     if (text_of(node->status, "rowsDisputed").size > 0)
-        problem(scene, "%.*s has other rows than another node: %.*s", TEXT(node->name),
+        problem(scene, "%.*s has data that differs from another node: %.*s", TEXT(node->name),
                 TEXT(text_of(node->status, "rowsDisputed")));
     if (flag_of(node->status, "drained"))
-        problem(scene, "%.*s is drained and leads no more; that ends with pawl node resume %.*s",
+        problem(scene,
+                "%.*s is drained and cannot be the leader; to undo this, run pawl node resume %.*s",
                 TEXT(node->name), TEXT(node->name));
     else if (unfit.size > 0 && quarantined.size == 0)
-        problem(scene, "%.*s had better not lead: %.*s", TEXT(node->name), TEXT(unfit));
+        problem(scene, "%.*s is unfit to be the leader: %.*s", TEXT(node->name), TEXT(unfit));
     if (flag_of(node->status, "clockOff"))
-        problem(scene, "the clock of %.*s is off; run NTP there", TEXT(node->name));
+        problem(scene, "the clock of %.*s is off; synchronize it with NTP", TEXT(node->name));
 }
 
 /* A withheld vote comes back from a leader alone, and who has stopped votes no more. */
@@ -267,9 +266,9 @@ static void votes_problem(struct scene *scene, bool of_before)
     }
     if (voters - lost < voters / 2 + 1)
         problem(scene,
-                "%zu of %zu votes are lost, and no leader can be elected ever again. Stop all "
-                "nodes, and put back copies of their directories, or go on from one that is left: "
-                "pawl offline check, pawl offline recover",
+                "%zu of %zu voters are permanently lost, so no leader can be elected; stop all "
+                "nodes, then restore copies of their data directories, or recover from a remaining "
+                "node: pawl offline check, pawl offline recover",
                 lost, voters);
 }
 
@@ -282,23 +281,24 @@ static void find_problems(struct scene *scene)
         voters += scene->nodes[i].votes;
     }
     if (scene->node_count > 0 && !scene->has_leader)
-        problem(scene, "no node leads: nothing is decided");
+        problem(scene, "there is no leader; the cluster cannot process requests");
     if (scene->node_count > 0 && !scene->has_leader)
         votes_problem(scene, false);
     if (scene->is_joint && !scene->has_leader)
         votes_problem(scene, true);
     if (wanted > 0 && !flag_of(scene->best, "formed"))
         problem(scene,
-                "%zu of %llu voters: no work is taken before there are as many. Let others join: "
-                "pawl cluster join TOKEN",
+                "%zu of %llu voters; the cluster accepts no work until all have joined: pawl "
+                "cluster join TOKEN",
                 voters, (unsigned long long)wanted);
     else if (voters < wanted)
-        problem(scene, "%zu voters, and %llu are wanted: let others join", voters,
-                (unsigned long long)wanted);
+        problem(scene, "%zu voters, but %llu are configured; add nodes with pawl cluster join",
+                voters, (unsigned long long)wanted);
     if (scene->is_joint)
-        problem(scene, "voters are changing: restart no node before that is over");
+        problem(scene,
+                "a membership change is in progress; do not restart a node until it completes");
     if (flag_of(scene->best, "outOfSpace"))
-        problem(scene, "disks are full: new workflows are refused");
+        problem(scene, "disks are full; new workflows are rejected");
 }
 
 /* ---- writing ---- */

@@ -41,8 +41,8 @@ static void created_print(const struct session *session, struct bytes line)
     }
     printf("%.*s\n", (int)line.size, (const char *)line.data);
     fprintf(stderr, "on the new node: pawl cluster join 'pawl1...'; %s\n",
-            arguments->word_count > 1 ? "it lets in the nodes of these names, until it is deleted"
-                                      : "it lets in one node");
+            arguments->word_count > 1 ? "the token admits the named nodes until it is deleted"
+                                      : "the token admits one node");
 }
 
 static enum exit_code create(struct session *session)
@@ -76,7 +76,7 @@ static enum exit_code create(struct session *session)
     if (error == PAWL_OK)
         return EXIT_OK;
     const char *hint = error == PAWL_E_NOT_BOOTSTRAPPED
-                           ? "begin a cluster at one node first: pawl cluster init"
+                           ? "first create the cluster with pawl cluster init on one node"
                            : NULL;
     return session_fail(session, error, hint);
 }
@@ -100,7 +100,7 @@ static enum exit_code act_run(const struct arguments *arguments, const enum opti
     if (options_refuse(arguments, others, what, &diag) == PAWL_OK)
         return with_session(arguments, run);
     (void)error_print(arguments, PAWL_E_INVALID, diag.text,
-                      "--ttl and --name go with create, --request with delete");
+                      "--ttl and --name apply to create; --request applies to delete");
     return EXIT_USAGE;
 }
 
@@ -117,8 +117,6 @@ enum exit_code cluster_token(const struct arguments *arguments)
     if (strcmp(act, "delete") == 0 && arguments->word_count == 2)
         return act_run(arguments, of_create, credential_delete);
     (void)error_print(arguments, PAWL_E_INVALID,
-                      "a token is made, listed or deleted: pawl cluster token create [NODE...], "
-                      "ls, or delete NAME",
-                      NULL);
+                      "usage: pawl cluster token create [NODE...] | ls | delete NAME", NULL);
     return EXIT_USAGE;
 }

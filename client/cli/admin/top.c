@@ -72,7 +72,7 @@ static enum pawl_error look(struct top *top)
     top->session.answer = NULL;
     if (error == PAWL_OK && top->now.report.size == 0)
         return diag_fail(&top->session.diag, PAWL_E_NOT_BOOTSTRAPPED,
-                         "the node that answers is in no cluster: pawl node status");
+                         "the node is not part of a cluster; see pawl node status");
     return error;
 }
 
@@ -84,7 +84,7 @@ static enum pawl_error glance(struct top *top, enum pawl_error error)
         pawl_steps, ask_workers, ask_incidents, ask_open, ask_limits};
     enum { ASKS = sizeof asks / sizeof asks[0] };
     struct pawl_answer *answers[ASKS] = {NULL};
-    const char *what = error == PAWL_OK ? "what waits is not known" : "no node is heard";
+    const char *what = error == PAWL_OK ? "cannot read the queues" : "no node responds";
     char trouble[sizeof top->session.diag.text + 32] = "";
     for (size_t i = 0; i < ASKS && error == PAWL_OK; i++) {
         error = asks[i](top->session.pawl, &answers[i], &top->session.diag);
@@ -214,14 +214,14 @@ static void glance_tell(FILE *file, struct bytes glance)
     const bool are_more = value_map_is_true(glance, BYTES_LITERAL("areMoreOpen"));
     const bool is_led = value_map_string(glance, BYTES_LITERAL("leader")).size > 0;
     line_write(file, glance,
-               is_led ? "cluster {cluster}: {leader} leads, {survives} more may fail\n"
-                      : "cluster {cluster}: nobody leads\n");
+               is_led ? "cluster {cluster}: leader {leader}, {survives} more may fail\n"
+                      : "cluster {cluster}: no leader\n");
     line_write(file, glance,
-               "workflows: {startedPerSecond} started and {endedPerSecond} ended a second, ");
+               "workflows: {startedPerSecond} started and {endedPerSecond} finished per second, ");
     line_write(file, glance, are_more ? "at least " : "");
     line_write(file, glance, "{workflowsOpen} open in namespace {namespace}\n");
     line_write(file, glance,
-               "steps: {stepsPerSecond} a second, {stepsOut} at work, {stepsWaiting} waiting; "
+               "steps: {stepsPerSecond} per second, {stepsOut} running, {stepsWaiting} waiting; "
                "incidents: {incidentsWaiting}\n");
     problems_print(file, glance);
     table_tell(file, glance, "nodes", nodes);

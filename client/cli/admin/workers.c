@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "client/cli/admin/commands.h"
+#include "client/cli/workflow/wait.h"
 #include "client/shell/target.h"
 #include "proto/value/value.h"
 #include "workflow/definition/read/node.h"
@@ -52,7 +53,7 @@ static struct bytes held_by(struct bytes queue, struct bytes limits)
 static void queues_print(struct bytes queues, struct bytes limits)
 {
     static const struct column columns[] = {{"NAMESPACE", "namespace"}, {"STEPS", "type"},
-                                            {"WAITING", "count"},       {"FOR SECONDS", "seconds"},
+                                            {"WAITING", "count"},       {"OLDEST (S)", "seconds"},
                                             {"HELD BY", "heldBy"},      {0}};
     struct node_elements elements = node_elements_of(queues);
     struct buffer lines = {0};
@@ -153,7 +154,7 @@ static void why_print(struct bytes answer)
         return;
     if (head.count == 0) {
         text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
-        printf(" waits for nothing: it is %.*s\n", (int)status.size, (const char *)status.data);
+        printf(" is not waiting: it is %.*s\n", (int)status.size, (const char *)status.data);
     }
     for (uint32_t i = 0; i < head.count && value_take(&cursor, &wait) == PAWL_OK; i++) {
         const struct bytes task = value_map_string(wait, BYTES_LITERAL("task"));
@@ -168,8 +169,13 @@ static void why_print(struct bytes answer)
 
 static enum exit_code why(struct session *session, const struct pawl_target *target)
 {
-    return session_answered(
-        session, pawl_why(session->pawl, target, &session->answer, &session->diag), why_print);
+    const enum pawl_error error = pawl_why(session->pawl, target, &session->answer, &session->diag);
+    if (error == PAWL_E_NOT_FOUND)
+        return session_missed(session);
+    const enum exit_code code = session_answered(session, error, why_print);
+    if (code == EXIT_OK && !wants_json(session->arguments))
+        pending_events_print(session, target, stderr);
+    return code;
 }
 
 enum exit_code workflow_why(const struct arguments *arguments)

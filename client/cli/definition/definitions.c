@@ -75,7 +75,7 @@ static enum exit_code refused(struct session *session, const char *path, struct 
         if (definition_read(source, task_kinds, &definition, &here) == PAWL_OK)
             definition_free(definition);
         else
-            hint = "pawl def lint tells all that is wrong with it";
+            hint = "pawl def lint lists all errors in the file";
         session->diag.line = here.line;
         session->diag.column = here.column;
     }
@@ -83,10 +83,25 @@ static enum exit_code refused(struct session *session, const char *path, struct 
     return session_fail(session, error, hint);
 }
 
+/* The document names its namespace, so -n can only confirm it. */
+static enum pawl_error namespace_check(const struct arguments *arguments, const char *path,
+                                       const struct definition *definition, struct pawl_diag *diag)
+{
+    const char *wanted = arguments->values[OPTION_NAMESPACE];
+    const struct bytes actual = definition_namespace(definition);
+    if (wanted == NULL || bytes_equal(actual, bytes_string(wanted)))
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "%s has document.namespace \"%.*s\", but -n is \"%s\"; the file was not "
+                     "deployed; change document.namespace or omit -n",
+                     path_name(path), (int)actual.size, (const char *)actual.data, wanted);
+}
+
 /* Functions that stand elsewhere come into the text; false: one cannot, or is wrong, and that was
  * told. What else is wrong the cluster says. */
 static bool source_complete(const struct arguments *arguments, const char *path,
-                            struct buffer *source, enum pawl_error *error_out)
+                            struct buffer *source, enum pawl_error *error_out,
+                            struct pawl_diag *diag)
 {
     struct arena arena = {.limit = 0};
     struct document document;
@@ -98,6 +113,8 @@ static bool source_complete(const struct arguments *arguments, const char *path,
         findings_print(path, &document.findings);
     else if (*error_out == PAWL_OK && document.definition != NULL)
         *error_out = document_write(&document, source);
+    if (*error_out == PAWL_OK && document.definition != NULL)
+        *error_out = namespace_check(arguments, path, document.definition, diag);
     definition_free(document.definition);
     arena_done(&arena);
     return !is_wrong;
@@ -111,7 +128,8 @@ static enum exit_code deploy_one(struct session *session, const char *path)
     session->answer = NULL;
     session->diag = (struct pawl_diag){0};
     enum pawl_error error = text_read(path, DEFINITION_BYTES_MAX, &source, &session->diag);
-    if (error == PAWL_OK && !source_complete(session->arguments, path, &source, &error)) {
+    if (error == PAWL_OK &&
+        !source_complete(session->arguments, path, &source, &error, &session->diag)) {
         code = EXIT_FAILED;
     } else if (error != PAWL_OK) {
         diag_locate(path_name(path), &session->diag);
@@ -141,8 +159,8 @@ enum exit_code definition_deploy(const struct arguments *arguments)
         worst = code != EXIT_OK ? code : worst;
     }
     if (done < arguments->word_count)
-        fprintf(stderr, "not tried: the %zu files from %s on\n", arguments->word_count - done,
-                arguments->words[done]);
+        fprintf(stderr, "not attempted: %zu files, starting with %s\n",
+                arguments->word_count - done, arguments->words[done]);
     session_close(&session);
     return worst;
 }

@@ -19,17 +19,17 @@ static void difference_print(struct bytes difference, const struct definition *t
 {
     static const struct column changes[] = {
         {"CHANGE", "change"}, {"TASK", "task"}, {"FROM", "from"}, {"PARTS", "parts"}, {0}};
-    static const struct column refusals[] = {{"AT", "task"}, {"BECAUSE", "because"}, {0}};
+    static const struct column refusals[] = {{"AT", "task"}, {"REASON", "because"}, {0}};
     const struct bytes changed = value_map_part(difference, BYTES_LITERAL("changes"));
     const struct bytes refused = value_map_part(difference, BYTES_LITERAL("refusals"));
     const struct bytes version = definition_version(to);
     if (is_empty(changed)) {
-        printf("the same tasks\n");
+        printf("the tasks are identical\n");
         return;
     }
     table_print(changed, changes);
-    printf(is_empty(refused) ? "\nruns can go on under %.*s, wherever they are\n"
-                             : "\nruns cannot go on under %.*s while they are at these tasks:\n",
+    printf(is_empty(refused) ? "\nruns can migrate to %.*s from any task\n"
+                             : "\nruns cannot migrate to %.*s while they are at these tasks:\n",
            (int)version.size, (const char *)version.data);
     if (!is_empty(refused))
         table_print(refused, refusals);

@@ -66,7 +66,7 @@ static enum pawl_error library_add(struct library *library, const struct wanted 
     struct buffer value = {.limit = 0};
     enum pawl_error error = yaml_read(source, NULL, &arena, &value, NULL, diag);
     if (error == PAWL_OK && value_kind_of(buffer_bytes(&value)) != VALUE_MAP)
-        error = diag_fail(diag, PAWL_E_INVALID, "what is there is no function");
+        error = diag_fail(diag, PAWL_E_INVALID, "the document is not a function");
     if (error == PAWL_OK) {
         pack_string(&library->pairs, wanted->name);
         function_pack(buffer_bytes(&value), source, wanted->request, &library->pairs);
@@ -110,7 +110,7 @@ static void missing_tell(struct findings *findings, const struct wanted *wanted,
         struct pawl_diag *diag = &findings->finding[i].diag;
         if (findings->finding[i].error == PAWL_E_UNSUPPORTED && diag->line == wanted->line &&
             diag->column == wanted->column)
-            (void)diag_fail(diag, PAWL_OK, "the function '%.*s' cannot be had: %s",
+            (void)diag_fail(diag, PAWL_OK, "cannot fetch the function '%.*s': %s",
                             TEXT_OF(wanted->name), why->text);
     }
 }
@@ -125,7 +125,8 @@ static bool wanted_get(const struct arguments *arguments, struct findings *findi
         struct pawl_diag diag = {.line = 0};
         enum pawl_error error =
             library->count == FUNCTIONS_MAX
-                ? diag_fail(&diag, PAWL_E_LIMIT, "there are more than %d of them", FUNCTIONS_MAX)
+                ? diag_fail(&diag, PAWL_E_LIMIT,
+                            "the definition uses more than %d remote functions", FUNCTIONS_MAX)
                 : fetch(arguments, wanted->request, &source, &diag);
         if (error == PAWL_OK)
             error = library_add(library, wanted, buffer_bytes(&source), &diag);

@@ -53,7 +53,7 @@ static void file_lint(const struct arguments *arguments, const char *path, struc
         error =
             document_read(arguments, bytes_of(source.data, source.size - 1), arena, document_out);
     if (error == PAWL_E_NO_MEMORY)
-        (void)diag_fail(diag, error, "there is not enough memory to check this");
+        (void)diag_fail(diag, error, "not enough memory to check this file");
     if (error != PAWL_OK)
         document_out->findings =
             (struct findings){.finding = unread, .count = unread != NULL, .error_count = 1};

@@ -12,6 +12,7 @@
 #include "client/shell/print.h"
 #include "client/shell/text_file.h"
 #include "proto/base/limits.h"
+#include "proto/text/yaml.h"
 #include "proto/value/value.h"
 #include "workflow/definition/definition.h"
 #include "workflow/tasks/kinds.h"
@@ -157,6 +158,23 @@ static bool definitions_open(struct trial *trial, struct report *report)
     return true;
 }
 
+/* Passing the definition in place of its scenarios would otherwise give several schema errors. */
+static enum pawl_error scenarios_expect(struct trial *trial, struct pawl_diag *diag)
+{
+    struct buffer value = {0};
+    struct bytes header;
+    const bool is_definition =
+        yaml_read(bytes_of(trial->text.data, trial->text.size - 1), NULL, &trial->arena, &value,
+                  NULL, NULL) == PAWL_OK &&
+        value_map_get(buffer_bytes(&value), BYTES_LITERAL("document"), &header);
+    buffer_done(&value);
+    if (!is_definition)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "this file is a definition; pass a file of scenarios (usually "
+                     "NAME.test.yaml), or check the definition with pawl def lint");
+}
+
 /* False: why nothing can be played was reported. */
 static bool trial_open(struct trial *trial, struct report *report)
 {
@@ -164,6 +182,8 @@ static bool trial_open(struct trial *trial, struct report *report)
     struct findings *findings = &trial->findings;
     findings->arena = &trial->arena;
     enum pawl_error error = text_read(trial->path, DEFINITION_BYTES_MAX, &trial->text, &diag);
+    if (error == PAWL_OK)
+        error = scenarios_expect(trial, &diag);
     if (error == PAWL_OK)
         error = scenarios_read(bytes_of(trial->text.data, trial->text.size - 1), &trial->arena,
                                findings, &trial->scenarios);

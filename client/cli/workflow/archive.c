@@ -350,7 +350,7 @@ static void staying_tell(const struct archive *archive)
 {
     if (archive->staying_count == 0)
         return;
-    fprintf(stderr, "%zu left for a later time, as run %s: ", archive->staying_count,
+    fprintf(stderr, "%zu postponed; for example, run %s: ", archive->staying_count,
             archive->staying);
     text_print(stderr, bytes_string(archive->reason.text));
     fputc('\n', stderr);
@@ -411,14 +411,15 @@ static enum pawl_error arguments_check(const struct arguments *arguments, int64_
     const char *age = arguments->values[OPTION_OLDER_THAN];
     if (age == NULL)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "--older-than is missing: how long ago they ended, 30d or 12h");
+                         "missing minimum age; pass --older-than, such as 30d or 12h");
     const char *problem = duration_parse(bytes_string(age), age_us_out);
     if (problem != NULL || *age_us_out < 0)
         return diag_fail(diag, PAWL_E_INVALID, "--older-than: \"%s\" is %s", age,
                          problem != NULL ? problem : "negative");
     if (arguments->values[OPTION_NAMESPACE] == NULL)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "-n is missing: the namespace whose workflows are archived and deleted");
+        return diag_fail(
+            diag, PAWL_E_INVALID,
+            "missing namespace; pass -n to select the workflows to archive and delete");
     return PAWL_OK;
 }
 

@@ -30,7 +30,8 @@ static enum pawl_error parent_sync(const struct archive_file *file, bool is_made
     if (fd < 0 && errno == EACCES && !is_made)
         return PAWL_OK;
     const bool is_synced = fd >= 0 && fsync(fd) == 0;
-    const enum pawl_error error = is_synced ? PAWL_OK : fail(file, "sync what holds", diag);
+    const enum pawl_error error =
+        is_synced ? PAWL_OK : fail(file, "sync the parent directory of", diag);
     if (fd >= 0)
         close(fd);
     return error;
@@ -46,10 +47,11 @@ enum pawl_error archive_open(const char *folder, struct archive_file *file_out,
     if (file.folder_fd < 0)
         error = fail(&file, "open", diag);
     else if (file.zstd == NULL)
-        error = diag_fail(diag, PAWL_E_NO_MEMORY, "no memory to compress with");
+        error = diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for compression");
     else if (flock(file.folder_fd, LOCK_EX | LOCK_NB) != 0)
         error = errno == EWOULDBLOCK
-                    ? diag_fail(diag, PAWL_E_LOCKED, "another pawl archive writes to %s", folder)
+                    ? diag_fail(diag, PAWL_E_LOCKED,
+                                "another pawl archive process is writing to %s", folder)
                     : fail(&file, "lock", diag);
     else
         error = parent_sync(&file, is_made, diag);
@@ -66,7 +68,7 @@ static enum pawl_error begin(struct archive_file *file, struct pawl_diag *diag)
 {
     file->fd = openat(file->folder_fd, unfinished, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (file->fd < 0)
-        return fail(file, "make a file in", diag);
+        return fail(file, "create a file in", diag);
     file->bytes = 0;
     (void)ZSTD_CCtx_reset(file->zstd, ZSTD_reset_session_only);
     return PAWL_OK;
@@ -133,7 +135,7 @@ enum pawl_error archive_finish(struct archive_file *file, struct pawl_diag *diag
         return fail(file, "sync a file in", diag);
     if (!name_draw(file->name) ||
         renameat(file->folder_fd, unfinished, file->folder_fd, file->name) != 0)
-        return fail(file, "name a file in", diag);
+        return fail(file, "rename a file in", diag);
     if (fsync(file->folder_fd) != 0)
         return fail(file, "sync", diag);
     close(file->fd);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "client/cli/workflow/commands.h"
+#include "client/cli/workflow/event_argument.h"
 #include "client/shell/json_given.h"
 #include "client/shell/session.h"
 #include "proto/base/limits.h"
@@ -24,9 +25,9 @@ static uint64_t number_of(struct bytes map, const char *key)
 static void batches_print(struct bytes answer)
 {
     static const struct column columns[] = {
-        {"BATCH", "batch"},   {"NAMESPACE", "namespace"}, {"ASKS", "verb"},
-        {"STATE", "state"},   {"DONE", "done"},           {"REFUSED", "refused"},
-        {"BEGUN", "begunAt"}, {"QUERY", "query"},         {0}};
+        {"BATCH", "batch"},     {"NAMESPACE", "namespace"}, {"OPERATION", "verb"},
+        {"STATE", "state"},     {"DONE", "done"},           {"REJECTED", "refused"},
+        {"STARTED", "begunAt"}, {"QUERY", "query"},         {0}};
     struct bytes batches;
     if (value_map_get(answer, BYTES_LITERAL("batches"), &batches))
         table_print(batches, columns);
@@ -40,7 +41,7 @@ static void title_print(struct bytes batch)
     text_print(stdout, value_map_string(batch, BYTES_LITERAL("state")));
     fputs(": ", stdout);
     text_print(stdout, value_map_string(batch, BYTES_LITERAL("verb")));
-    fputs(", of workflows with ", stdout);
+    fputs(", for workflows matching ", stdout);
     text_print(stdout, value_map_string(batch, BYTES_LITERAL("query")));
     putchar('\n');
 }
@@ -48,7 +49,7 @@ static void title_print(struct bytes batch)
 static void refusals_print(struct bytes batch)
 {
     static const struct column columns[] = {
-        {"REFUSED", "count"}, {"WHY", "reason"}, {"FIRST RUN", "run"}, {0}};
+        {"REJECTED", "count"}, {"WHY", "reason"}, {"FIRST RUN", "run"}, {0}};
     struct bytes refusals;
     if (number_of(batch, "refused") > 0 &&
         value_map_get(batch, BYTES_LITERAL("refusals"), &refusals))
@@ -67,12 +68,12 @@ static void batch_print(struct bytes answer)
         return;
     const bool are_more = value_map_is_true(batch, BYTES_LITERAL("leftAreMore"));
     title_print(batch);
-    printf("done %llu, refused %llu, left %s%llu\n", (unsigned long long)number_of(batch, "done"),
+    printf("done %llu, rejected %llu, remaining %s%llu\n",
+           (unsigned long long)number_of(batch, "done"),
            (unsigned long long)number_of(batch, "refused"), are_more ? "more than " : "",
            (unsigned long long)number_of(batch, "left"));
     if (number_of(batch, "passed") > 0)
-        printf("%llu had changed before it came to them, or end with the workflow that runs "
-               "them, and were left alone\n",
+        printf("%llu skipped: they no longer matched, or finish with their parent workflow\n",
                (unsigned long long)number_of(batch, "passed"));
     refusals_print(batch);
 }
@@ -115,9 +116,9 @@ enum exit_code batch_move(const struct arguments *arguments)
                                            OPTION_COUNT};
     struct pawl_diag diag;
     struct session session;
-    if (options_refuse(arguments, of_query, "a batch that has begun", &diag) != PAWL_OK) {
+    if (options_refuse(arguments, of_query, "a running batch", &diag) != PAWL_OK) {
         (void)error_print(arguments, PAWL_E_INVALID, diag.text,
-                          "that option goes with --query; pawl batch show tells of a batch");
+                          "the option applies only with --query; pawl batch show prints a batch");
         return EXIT_USAGE;
     }
     enum exit_code code = session_open(&session, arguments);
@@ -194,9 +195,9 @@ static enum exit_code preview(const struct session *of_batch, const char *query,
         return code;
     const enum pawl_error error = count(&session, query, &run_count);
     if (error == PAWL_OK) {
-        printf("%llu workflows are so now in namespace \"%s\"; nothing was done%s\n",
+        printf("%llu matching workflow(s) in namespace \"%s\"; nothing was changed%s\n",
                (unsigned long long)run_count, pawl_namespace(session.pawl),
-               is_dry ? "" : ": add --yes to begin");
+               is_dry ? "" : "; add --yes to start the batch");
         code = is_dry ? EXIT_OK : EXIT_USAGE;
     } else {
         code = session_fail(&session, error, NULL);
@@ -209,7 +210,7 @@ static void begun(struct bytes batch)
 {
     const struct bytes id = value_map_string(batch, BYTES_LITERAL("batch"));
     title_print(batch);
-    printf("how far it is: pawl batch show %.*s\n", (int)id.size, (const char *)id.data);
+    printf("progress: pawl batch show %.*s\n", (int)id.size, (const char *)id.data);
 }
 
 static enum exit_code begin(struct session *session, struct pawl_batch *batch)
@@ -228,7 +229,7 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
         pawl_batch(session->pawl, batch, &session->answer, &session->diag);
     if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN)
         return session_answered(session, error, begun);
-    snprintf(hint, sizeof hint, "to try exactly this again, add --request %s",
+    snprintf(hint, sizeof hint, "to retry safely, repeat the command with --request %s",
              batch->request_id != NULL ? batch->request_id : "UUID");
     return session_fail(session, error, hint);
 }
@@ -244,14 +245,13 @@ static enum pawl_error given_read(struct session *session, struct given *given,
 {
     const struct arguments *arguments = session->arguments;
     const char *word = arguments->word_count > 0 ? arguments->words[0] : NULL;
-    const bool is_whole = word != NULL && (word[0] == '@' || strcmp(word, "-") == 0);
-    if (is_whole)
-        TRY(json_given_text("the event", word, &given->whole, &session->diag));
+    if (word != NULL)
+        TRY(event_argument_read(word, &given->whole, &session->diag));
     TRY(json_given_text("--data", arguments->values[OPTION_DATA], &given->data, &session->diag));
     TRY(json_given_text("--input", arguments->values[OPTION_INPUT], &given->input, &session->diag));
     TRY(pairs_given_text(arguments, &given->map, &session->diag));
     given->event = (struct pawl_publish){.size = sizeof given->event,
-                                         .type = is_whole ? NULL : word,
+                                         .type = given->whole.size > 0 ? NULL : word,
                                          .event_json = (const char *)given->whole.data,
                                          .data_json = (const char *)given->data.data,
                                          .id = arguments->values[OPTION_ID],
@@ -294,13 +294,13 @@ enum exit_code batch_begin(const struct arguments *arguments)
     if (arguments->word_count > 0 && batch.asks != 0 && batch.query == NULL)
         return batch_move(arguments); /* pause and resume: a batch, by its id */
     if (batch.query == NULL)
-        wrong = "--query is missing: which workflows are meant";
+        wrong = "missing query; pass --query QUERY to select the workflows";
     else if (arguments->word_count > 0 && batch.asks != 0)
-        wrong = "either a batch is meant, or with --query the workflows that are so";
+        wrong = "pass either a batch ID or --query, not both";
     else if (batch.asks == PAWL_ACT_MIGRATE && batch.version == NULL)
-        wrong = "--to is missing: the version under which they are to go on";
+        wrong = "missing target version; pass --to VERSION";
     else if (values[OPTION_RATE] != NULL && !rate_read(values[OPTION_RATE], &batch))
-        wrong = "a rate is written 100/s, 5/m or 20/h";
+        wrong = "invalid --rate; expected a rate such as 100/s, 5/m or 20/h";
     if (wrong == NULL)
         return query_begin(arguments, &batch);
     (void)error_print(arguments, PAWL_E_INVALID, wrong, NULL);

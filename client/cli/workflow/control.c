@@ -25,11 +25,12 @@ static void told_fork(struct bytes answer)
     const struct bytes run = value_map_string(answer, BYTES_LITERAL("run"));
     const struct bytes undoer = value_map_string(answer, BYTES_LITERAL("undoneBy"));
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
-    fputs(" goes on from ", stdout);
+    fputs(" continues from ", stdout);
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("task")));
     printf(", as run %.*s\n", (int)run.size, (const char *)run.data);
     if (undoer.size > 0 && !bytes_equal(undoer, run))
-        printf("cancelling it undoes nothing of what was done before: that is left to run %.*s\n",
+        printf("cancelling this run does not compensate the earlier steps; run %.*s remains "
+               "responsible for them\n",
                (int)undoer.size, (const char *)undoer.data);
 }
 
@@ -47,15 +48,15 @@ static void told(struct bytes answer)
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
     printf(" is %.*s", (int)status.size, (const char *)status.data);
     if (version.size > 0)
-        printf(", under version %.*s", (int)version.size, (const char *)version.data);
+        printf(", on version %.*s", (int)version.size, (const char *)version.data);
     if (to_undo > 0)
-        printf(", and ends when what it has done is undone: %lld %s to go", (long long)to_undo,
+        printf(", and finishes after compensation: %lld %s remaining", (long long)to_undo,
                to_undo == 1 ? "step" : "steps");
     else if (bytes_equal(status, BYTES_LITERAL("paused")) && limit.size > 0)
-        printf("; its time limits go on, the first ends at %.*s", (int)limit.size,
+        printf("; its timeouts keep running, and the first expires at %.*s", (int)limit.size,
                (const char *)limit.data);
     else if (version.size > 0 && bytes_equal(status, BYTES_LITERAL("faulted")))
-        fputs("; retry has it go on", stdout);
+        fputs("; pawl wf retry continues it", stdout);
     putchar('\n');
 }
 
@@ -102,7 +103,7 @@ static void told_tasks(struct bytes answer)
 
 static void told_dry(struct bytes answer)
 {
-    fputs("nothing has changed; it would be so: ", stdout);
+    fputs("dry run, nothing was changed: ", stdout);
     told(answer);
     told_change(answer, "variables");
     told_change(answer, "input");
@@ -149,9 +150,9 @@ static void told_skipped(struct bytes event)
     puts(" is skipped");
     if (child.size == 0)
         return;
-    fputs("the workflow ", stdout);
+    fputs("the child workflow ", stdout);
     text_print(stdout, child);
-    puts(", which it ran, is terminated: what that has done is not undone");
+    puts(" is terminated without compensation");
 }
 
 /* The history has it, in the entry of the request: nothing is said where it cannot be had. */
@@ -170,11 +171,11 @@ static void places_tell(struct session *session, const char *act)
         told_skipped(skipped);
     const bool is_ending = number_of(session_value(session), "toUndo") > 0;
     if (next.size > 0 && !is_ending && status != NULL && strcmp(status, "running") == 0) {
-        fputs("it goes on at ", stdout);
+        fputs("it continues at ", stdout);
         text_print(stdout, next);
         putchar('\n');
     } else if (strcmp(act, "move") == 0 && status != NULL && strcmp(status, "paused") == 0) {
-        fputs("it goes on at ", stdout);
+        fputs("it continues at ", stdout);
         text_print(stdout, bytes_string(session->arguments->values[OPTION_TO]));
         puts(" when it is resumed");
     }
@@ -233,9 +234,11 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
     const enum pawl_error error =
         pawl_control(session->pawl, &control, &session->answer, &session->diag);
     if (error == PAWL_E_NOT_FOUND)
-        return session_missed(session);
+        return session_missed_or(
+            session, control.version != NULL ? "pawl def ls lists the deployed versions" : NULL);
     if (error == PAWL_E_CONFLICT && act == PAWL_ACT_SKIP)
-        return session_fail(session, error, "pawl wf why says what it waits for, and what helps");
+        return session_fail(session, error,
+                            "pawl wf why explains what the workflow is waiting for");
     if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN) {
         const enum exit_code code =
             session_answered(session, error, control.is_dry_run ? told_dry : told);
@@ -244,7 +247,7 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
             places_tell(session, act_that_moves(act));
         return code;
     }
-    snprintf(hint, sizeof hint, "to try exactly this again, add --request %s",
+    snprintf(hint, sizeof hint, "to retry safely, repeat the command with --request %s",
              control.request_id != NULL ? control.request_id : "UUID");
     return session_fail(session, error, hint);
 }
@@ -294,8 +297,8 @@ static void earlier_tell(struct session *session, const char *id)
         uint32_t left = value_next(&cursor, &head) == PAWL_OK ? head.count : 0;
         while (left-- > 0 && value_take(&cursor, &run) == PAWL_OK) {
             const struct bytes name = value_map_string(run, BYTES_LITERAL("run"));
-            printf("an earlier run of that id is kept: pawl wf delete %.*s\n", (int)name.size,
-                   (const char *)name.data);
+            printf("an earlier run of this ID remains; to delete it: pawl wf delete %.*s\n",
+                   (int)name.size, (const char *)name.data);
         }
     }
     pawl_answer_free(answer);
@@ -436,12 +439,12 @@ static enum exit_code with_goal(const struct arguments *arguments, const char *m
 
 enum exit_code workflow_move(const struct arguments *arguments)
 {
-    return with_goal(arguments, "--to is missing: the task at which it is to go on", move);
+    return with_goal(arguments, "missing target task; pass --to TASK", move);
 }
 
 enum exit_code workflow_migrate(const struct arguments *arguments)
 {
-    return with_goal(arguments, "--to is missing: the version under which it is to go on", migrate);
+    return with_goal(arguments, "missing target version; pass --to VERSION", migrate);
 }
 
 enum exit_code workflow_fork(const struct arguments *arguments)

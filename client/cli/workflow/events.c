@@ -59,12 +59,12 @@ static void page_tell(const struct session *session, bool is_first)
         return;
     }
     if (index_get(page, "setBackTo", &index))
-        fprintf(stderr,
-                "the cluster was restored from a backup: what was told of entries behind %lld has "
-                "not happened\n",
-                (long long)index);
+        fprintf(
+            stderr,
+            "the cluster was restored from a backup; discard earlier output after log index %lld\n",
+            (long long)index);
     if (index_get(page, "missingUpTo", &index))
-        fprintf(stderr, "workflows were deleted: some events up to entry %lld may be missing\n",
+        fprintf(stderr, "workflows were deleted; some events up to log index %lld may be missing\n",
                 (long long)index);
     rows_tell(events, is_first);
 }
@@ -106,7 +106,7 @@ enum exit_code events_ls(const struct arguments *arguments)
     if (error != PAWL_OK)
         code = session_fail(&session, error, NULL);
     else if (!wants_json(arguments))
-        fprintf(stderr, "what happens later: add --after %s\n", follower.place);
+        fprintf(stderr, "for later events, add --after %s\n", follower.place);
     session_close(&session);
     return code;
 }

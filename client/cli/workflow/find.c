@@ -7,6 +7,7 @@
 #include "client/cli/workflow/commands.h"
 #include "client/shell/session.h"
 #include "proto/value/value.h"
+#include "workflow/definition/read/node.h"
 
 enum { LIMIT_DEFAULT = 50, NEXT_BYTES = 64 };
 
@@ -72,8 +73,8 @@ static void scan_tell(struct finding *finding)
         !value_map_is_true(session_value(&finding->session), BYTES_LITERAL("scans")))
         return;
     finding->was_told = true;
-    fprintf(stderr, "this looks through all workflows, one by one: an attribute, the time of the "
-                    "start, or a status that few have would find them at once\n");
+    fprintf(stderr, "this query scans all workflows; to use an index, filter by an attribute, the "
+                    "start time or a rare status\n");
 }
 
 static enum pawl_error page_ask(struct finding *finding, ask_list ask)
@@ -150,7 +151,7 @@ static void list_print(const struct finding *finding)
     } else {
         table_print(buffer_bytes(&out), columns);
         if (finding->next[0] != '\0')
-            fprintf(stderr, "there are more: add --after %s\n", finding->next);
+            fprintf(stderr, "more results: add --after %s\n", finding->next);
     }
     buffer_done(&out);
 }
@@ -182,6 +183,27 @@ static void count_print(const struct finding *finding)
 
 /* ---- the commands ---- */
 
+/* Namespaces are implicit, so a misspelt one looks like an empty one. */
+static void namespace_warn(struct session *session)
+{
+    const struct pawl_list first = {.size = sizeof first, .limit = 1};
+    struct pawl_answer *answer;
+    size_t size;
+    if (session->arguments->values[OPTION_NAMESPACE] == NULL || wants_json(session->arguments))
+        return;
+    if (pawl_definition_list(session->pawl, &first, &answer, NULL) == PAWL_OK) {
+        const void *data = pawl_answer_msgpack(answer, &size);
+        if (node_elements_of(value_map_part(bytes_of(data, size), BYTES_LITERAL("definitions")))
+                .left == 0) {
+            fputs("warning: namespace \"", stderr);
+            text_print(stderr, bytes_string(pawl_namespace(session->pawl)));
+            fputs("\" has no definitions; pawl def ls without -n lists the namespaces in use\n",
+                  stderr);
+        }
+    }
+    pawl_answer_free(answer);
+}
+
 static enum exit_code find(const struct arguments *arguments, ask_list ask,
                            void (*take)(struct finding *finding),
                            void (*print)(const struct finding *finding))
@@ -201,6 +223,8 @@ static enum exit_code find(const struct arguments *arguments, ask_list ask,
             scan_tell(&finding);
     } while (finding.next[0] != '\0' && finding.list.limit > 0);
     print(&finding);
+    if (finding.count == 0)
+        namespace_warn(&finding.session);
     return finding_close(&finding, EXIT_OK);
 }
 

@@ -132,7 +132,7 @@ static void truncation_tell(const struct session *session, const struct history_
     size_t size;
     const void *data = pawl_answer_msgpack(oldest, &size);
     if (value_map_is_true(bytes_of(data, size), BYTES_LITERAL("truncated")))
-        fprintf(stderr, "the beginning is missing: events that old are no longer kept\n");
+        fprintf(stderr, "the oldest events are no longer retained\n");
 }
 
 enum pawl_error history_tell(struct session *session, struct history_pages *pages)
@@ -185,13 +185,13 @@ static enum pawl_error follow_on(struct session *session, struct history_pages *
 {
     if (error == PAWL_E_NOT_FOUND && pages->has_begun)
         return diag_fail(&session->diag, error,
-                         "the workflow has ended and was deleted; its last events may be missing");
+                         "the workflow finished and was deleted; its last events may be missing");
     if (session_waits(session, error))
         return PAWL_OK;
     if (error == PAWL_OK && pages->told[0] == '\0')
         return diag_fail(&session->diag, PAWL_E_VERSION,
-                         "not all nodes run this release yet: upgrade them first. This is all that "
-                         "has happened so far");
+                         "cannot follow the history until all nodes are upgraded; the events so "
+                         "far were printed");
     return error;
 }
 

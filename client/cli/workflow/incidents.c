@@ -20,7 +20,7 @@ static void causes_print(struct bytes answer)
         {"NAMESPACE", "namespace"},   {"CAUSE", "cause"},
         {"COUNT", "count"},           {"KIND", "kind"},
         {"DEFINITION", "definition"}, {"TASK", "task"},
-        {"SINCE", "raisedAt"},        {"ONE OF THEM", "workflowId"},
+        {"SINCE", "raisedAt"},        {"EXAMPLE", "workflowId"},
         {"DETAIL", "detail"},         {0},
     };
     struct bytes incidents;
@@ -181,7 +181,7 @@ static enum pawl_error crowd_find(struct session *session, struct crowd *crowd)
                                               .timeout_ms = left_ms};
         if (!is_time_left || is_interrupted)
             return diag_fail(&session->diag, PAWL_E_TIMEOUT,
-                             "not all that waits was found in time; nothing was resolved");
+                             "timed out while listing the incidents; nothing was resolved");
         TRY(pawl_incidents(session->pawl, &wanted, &session->answer, &session->diag));
         if (!page_add(session, crowd))
             return diag_fail(&session->diag, PAWL_E_NO_MEMORY, "no memory for the incidents");
@@ -314,12 +314,12 @@ static void refusal_tell(const struct session *session, const struct incident *i
 /* Those that are not settled: why, once for all of them, and how to go on. */
 static void rest_tell(const struct crowd *crowd, const char *request)
 {
-    const char *why = is_interrupted ? "interrupted" : "the time was over";
+    const char *why = is_interrupted ? "interrupted" : "timed out";
     for (size_t i = 0; i < crowd->count && !is_interrupted; i++)
         if (crowd->at[i].detail != NULL && fate_of(&crowd->at[i]) != REFUSED)
             why = crowd->at[i].detail;
     text_print(stderr, bytes_string(why));
-    fprintf(stderr, "\nhint: --request %s asks for the same again\n", request);
+    fprintf(stderr, "\nhint: to retry safely, repeat the command with --request %s\n", request);
 }
 
 /* Answers may still come meanwhile, and wait. */
@@ -334,9 +334,9 @@ static enum exit_code crowd_tell(const struct session *session, struct crowd *cr
         counts[fate_of(&crowd->at[i])]++;
     const bool is_settled = counts[UNKNOWN] + counts[LEFT] == 0;
     if (!wants_json(session->arguments)) {
-        printf("%u resolved, %u refused", counts[RESOLVED], counts[REFUSED]);
+        printf("%u resolved, %u rejected", counts[RESOLVED], counts[REFUSED]);
         if (!is_settled)
-            printf(", %u may have been resolved, %u were not", counts[UNKNOWN], counts[LEFT]);
+            printf(", %u with unknown outcome, %u not attempted", counts[UNKNOWN], counts[LEFT]);
         putchar('\n');
         (void)fflush(stdout);
     }
@@ -373,20 +373,20 @@ static enum pawl_error act_read(const char *word, enum pawl_act *act_out, struct
             *act_out = acts[i].act;
             return PAWL_OK;
         }
-    return diag_fail(diag, PAWL_E_INVALID, "\"%s\" resolves nothing: retry, skip or give-up do",
+    return diag_fail(diag, PAWL_E_INVALID, "unknown resolution \"%s\"; use retry, skip or give-up",
                      word);
 }
 
 static enum exit_code nobody_tell(struct session *session, const struct crowd *crowd)
 {
     char hint[NAME_BYTES_MAX + 64] =
-        "pawl incident ls lists what does, and -n names another namespace";
+        "pawl incident ls lists the open incidents; select another namespace with -n";
     if (crowd->elsewhere[0] != '\0')
-        snprintf(hint, sizeof hint, "something does in another namespace: add -n %s",
+        snprintf(hint, sizeof hint, "this cause has incidents in another namespace; add -n %s",
                  crowd->elsewhere);
     return session_fail(session,
                         diag_fail(&session->diag, PAWL_E_NOT_FOUND,
-                                  "nothing waits for a person because of that in namespace \"%s\"",
+                                  "no open incident has this cause in namespace \"%s\"",
                                   pawl_namespace(session->pawl)),
                         hint);
 }

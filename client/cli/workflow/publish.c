@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "client/cli/workflow/commands.h"
+#include "client/cli/workflow/event_argument.h"
+#include "client/cli/workflow/wait.h"
 #include "client/shell/json_given.h"
 #include "client/shell/session.h"
 #include "client/shell/target.h"
@@ -14,9 +16,9 @@ static void told(struct bytes answer)
     const struct bytes workflow = value_map_string(answer, BYTES_LITERAL("workflowId"));
     text_print(stdout, id);
     if (value_map_is_true(answer, BYTES_LITERAL("known")))
-        fputs(" had come before: nothing has happened now", stdout);
+        fputs(" is a duplicate and was ignored", stdout);
     else
-        fputs(workflow.size > 0 ? " is with " : " is published", stdout);
+        fputs(workflow.size > 0 ? " is delivered to " : " is published", stdout);
     if (workflow.size > 0 && !value_map_is_true(answer, BYTES_LITERAL("known")))
         text_print(stdout, workflow);
     putchar('\n');
@@ -39,10 +41,10 @@ static enum exit_code publish(struct session *session, struct pawl_publish *even
     const enum pawl_error error =
         pawl_publish(session->pawl, event, &session->answer, &session->diag);
     if (error == PAWL_E_NOT_FOUND)
-        return session_missed(session);
+        return session_missed_or(session, "the workflow ID comes first: pawl wf signal ID TYPE");
     if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN)
         return session_answered(session, error, told);
-    snprintf(hint, sizeof hint, "to try exactly this again, add --request %s",
+    snprintf(hint, sizeof hint, "to retry safely, repeat the command with --request %s",
              event->request_id != NULL ? event->request_id : "UUID");
     return session_fail(session, error, hint);
 }
@@ -52,20 +54,18 @@ static enum exit_code event_send(struct session *session, const char *word,
                                  struct pawl_publish *event)
 {
     const char *given = session->arguments->values[OPTION_DATA];
-    const bool is_whole = word[0] == '@' || strcmp(word, "-") == 0;
     struct buffer whole = {0}, data = {0};
-    enum pawl_error error = PAWL_OK;
-    if (is_whole)
-        error = json_given_text("the event", word, &whole, &session->diag);
+    enum pawl_error error = event_argument_read(word, &whole, &session->diag);
+    const bool is_event_read = error == PAWL_OK;
     if (error == PAWL_OK)
         error = json_given_text("--data", given, &data, &session->diag);
-    event->type = is_whole ? NULL : word;
+    event->type = whole.size > 0 ? NULL : word;
     event->event_json = (const char *)whole.data;
     event->data_json = (const char *)data.data;
     const enum exit_code code =
         error == PAWL_OK
             ? publish(session, event)
-            : session_fail(session, error, given != NULL ? json_given_advice(given) : NULL);
+            : session_fail(session, error, is_event_read ? json_given_advice(given) : NULL);
     buffer_done(&whole);
     buffer_done(&data);
     return code;
@@ -87,7 +87,10 @@ static enum exit_code signal_send(struct session *session, const struct pawl_tar
 {
     struct pawl_publish event = {
         .size = sizeof event, .workflow_id = target->workflow_id, .run = target->run};
-    return event_send(session, session->arguments->words[1], &event);
+    const enum exit_code code = event_send(session, session->arguments->words[1], &event);
+    if (code == EXIT_OK && !wants_json(session->arguments))
+        pending_events_print(session, target, stderr);
+    return code;
 }
 
 enum exit_code workflow_signal(const struct arguments *arguments)

@@ -18,7 +18,7 @@ static enum pawl_error keep_read(const char *text, uint64_t *seconds_out, struct
 {
     int64_t us = 0;
     *seconds_out = 0;
-    if (strcmp(text, "forever") == 0 || strcmp(text, "for ever") == 0)
+    if (strcmp(text, "forever") == 0 || strcmp(text, "forever") == 0)
         return PAWL_OK;
     const char *problem = duration_parse(bytes_string(text), &us);
     if (problem != NULL || us <= 0)
@@ -33,7 +33,7 @@ static void keep_pack(struct bytes seconds, struct buffer *out)
     int64_t number = 0;
     char text[32];
     if (!value_integer(seconds, &number) || number <= 0) {
-        pack_text(out, "for ever");
+        pack_text(out, "forever");
         return;
     }
     const struct unit *unit = units;
@@ -77,13 +77,13 @@ static void rules_print(struct bytes answer)
     if (head.count > 0) {
         table_print(buffer_bytes(&lines), columns);
     } else {
-        fputs("there are no rules in ", stdout);
+        fputs("no retention rules in ", stdout);
         text_print(stdout, space.size > 0 ? space : BYTES_LITERAL("any namespace"));
-        puts(": what has ended is kept for ever");
+        puts("; finished workflows are kept forever");
     }
     buffer_done(&lines);
     if (!value_map_is_true(answer, BYTES_LITERAL("inForce")))
-        puts("(what had ended before is still being looked through)");
+        puts("(the rules are still being applied to workflows that finished earlier)");
 }
 
 static enum exit_code change(const struct arguments *arguments, const char *keep, bool is_removed)

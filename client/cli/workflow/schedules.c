@@ -19,7 +19,7 @@ static void schedules_print(struct bytes answer)
     if (value_map_get(answer, BYTES_LITERAL("schedules"), &schedules))
         table_print(schedules, columns);
     if (value_map_is_true(answer, BYTES_LITERAL("areMore")))
-        puts("(there are more: name a namespace)");
+        puts("(more results: select a namespace with -n)");
 }
 
 static void told(struct bytes answer)
@@ -27,13 +27,13 @@ static void told(struct bytes answer)
     const struct bytes next = value_map_string(answer, BYTES_LITERAL("nextAt"));
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("definition")));
     if (value_map_is_true(answer, BYTES_LITERAL("isPaused")))
-        fputs(" begins by itself no more until it is resumed", stdout);
+        fputs(" is paused; its schedule starts nothing until it is resumed", stdout);
     else if (next.size > 0)
-        printf(" begins next at %.*s", (int)next.size, (const char *)next.data);
+        printf(" starts next at %.*s", (int)next.size, (const char *)next.data);
     else if (bytes_equal(value_map_string(answer, BYTES_LITERAL("kind")), BYTES_LITERAL("on")))
-        fputs(" begins with the next event", stdout);
+        fputs(" starts with the next event", stdout);
     else
-        fputs(" begins next when the one that runs has ended", stdout);
+        fputs(" starts next when the current run has finished", stdout);
     putchar('\n');
 }
 

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "proto/value/value.h"
+#include "workflow/definition/read/node.h"
 
 /* A look at a run that has not ended: the first one soon, since most end at once or wait long. */
 enum { FIRST_LOOK_MS = 2000, LOOK_MS = 10000, LOOK_TIMEOUT_MS = 5000 };
@@ -124,6 +125,26 @@ static void look(struct session *session, const struct pawl_target *target, stru
     fputc('\n', stderr);
 }
 
+void pending_events_print(struct session *session, const struct pawl_target *target, FILE *file)
+{
+    struct pawl_answer *answer;
+    struct pawl_target run = *target;
+    struct bytes event;
+    size_t size;
+    run.timeout_ms = LOOK_TIMEOUT_MS;
+    if (pawl_show(session->pawl, &run, &answer, NULL) == PAWL_OK) {
+        const void *data = pawl_answer_msgpack(answer, &size);
+        struct node_elements events =
+            node_elements_of(value_map_part(bytes_of(data, size), BYTES_LITERAL("pendingEvents")));
+        while (node_element_next(&events, &event)) {
+            fputs("note: the event \"", file);
+            text_print(file, value_map_string(event, BYTES_LITERAL("type")));
+            fputs("\" is buffered until a listen task matches it; check its type\n", file);
+        }
+    }
+    pawl_answer_free(answer);
+}
+
 /* The end */
 
 static void overdue_tell(struct session *session, const struct pawl_target *target,
@@ -132,10 +153,10 @@ static void overdue_tell(struct session *session, const struct pawl_target *targ
     struct hindrance hindrance = {.because = ""};
     const char *within = session->arguments->values[OPTION_TIMEOUT];
     (void)hindrance_ask(session, target, &hindrance);
-    (void)diag_fail(&session->diag, PAWL_E_TIMEOUT, "%s and has not ended within %s%s%s",
-                    has_started ? "the workflow has started" : "the workflow runs",
-                    within != NULL ? within : "its time",
-                    hindrance.because[0] != '\0' ? ": " : "; it goes on", hindrance.says.text);
+    (void)diag_fail(&session->diag, PAWL_E_TIMEOUT, "%s and has not finished within %s%s%s",
+                    has_started ? "the workflow has started" : "the workflow is running",
+                    within != NULL ? within : "the time limit",
+                    hindrance.because[0] != '\0' ? ": " : "; it continues", hindrance.says.text);
 }
 
 /* No end was heard of. The run goes on all the same. */
@@ -146,7 +167,8 @@ static enum exit_code unheard_print(struct session *session, const struct pawl_t
     const char *id = target->run != NULL ? target->run : target->workflow_id;
     if (error == PAWL_E_TIMEOUT)
         overdue_tell(session, target, has_started);
-    snprintf(hint, sizeof hint, "pawl wf result %s waits on, pawl wf show says where it is", id);
+    snprintf(hint, sizeof hint, "pawl wf result %s keeps waiting; pawl wf show prints its state",
+             id);
     return error_print_outcome(session->arguments, error, session->diag.text,
                                has_started || error == PAWL_E_TIMEOUT ? hint : NULL,
                                has_started ? "accepted" : "none");
@@ -158,10 +180,12 @@ static enum exit_code ending_print(struct session *session, const struct pawl_ta
     enum exit_code code = EXIT_OK;
     session->diag = ending->diag;
     if (ending->error == PAWL_E_WORKFLOW_FAILED)
-        code = session_fail(session, ending->error, "pawl wf show and pawl wf history say more");
-    else if (ending->error == PAWL_E_WAITS_FOR_PERSON)
         code = session_fail(session, ending->error,
-                            "pawl incident ls has its cause, and pawl incident resolve goes on");
+                            "pawl wf show and pawl wf history print the details");
+    else if (ending->error == PAWL_E_WAITS_FOR_PERSON)
+        code =
+            session_fail(session, ending->error,
+                         "pawl incident ls lists the cause; resolve it with pawl incident resolve");
     else if (ending->error != PAWL_OK)
         return unheard_print(session, target, ending->error, has_started);
     if (ending->json != NULL) {

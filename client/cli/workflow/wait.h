@@ -10,4 +10,8 @@
 enum exit_code result_await(struct session *session, const struct pawl_target *target,
                             bool has_started);
 
+/* Prints a line for each event that the run has received and not consumed, which usually means a
+ * misspelt type. Prints nothing if the run cannot be read. */
+void pending_events_print(struct session *session, const struct pawl_target *target, FILE *file);
+
 #endif

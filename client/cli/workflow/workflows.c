@@ -19,6 +19,22 @@ static void started_print(struct session *session, FILE *file)
     fprintf(file, "  run %s\n", run != NULL ? run : "-");
 }
 
+/* The start was accepted, so the exit code is 0, but the run has already failed. */
+static void fault_warn(struct bytes answer)
+{
+    struct bytes fault;
+    if (!value_map_get(answer, BYTES_LITERAL("fault"), &fault))
+        return;
+    const struct bytes detail = value_map_string(fault, BYTES_LITERAL("detail"));
+    const struct bytes title = value_map_string(fault, BYTES_LITERAL("title"));
+    const struct bytes cause = detail.size > 0 ? detail : title;
+    fputs("warning: the workflow failed immediately", stderr);
+    fputs(cause.size > 0 ? ": " : "", stderr);
+    text_print(stderr, cause);
+    fputs("\nhint: pawl wf show prints the error; with --wait, a failure exits with code 7\n",
+          stderr);
+}
+
 static enum exit_code started(struct session *session)
 {
     const char *run = pawl_answer_text(session->answer, "run");
@@ -32,6 +48,8 @@ static enum exit_code started(struct session *session)
         json_print(session_value(session));
     else if (!wants_json(session->arguments))
         started_print(session, waits ? stderr : stdout);
+    if (!waits && !wants_json(session->arguments))
+        fault_warn(session_value(session));
     return waits ? result_await(session, &target, true) : EXIT_OK;
 }
 
@@ -46,13 +64,14 @@ static enum exit_code start_run(struct session *session, struct pawl_start *star
     if (error == PAWL_OK)
         return started(session);
     if (error == PAWL_E_NOT_FOUND)
-        return session_fail(session, error,
-                            "pawl def ls lists what is deployed, -n names another namespace");
-    if (error == PAWL_E_EXISTS && start->on_reuse == PAWL_REUSE_ALLOW)
         return session_fail(
             session, error,
-            "--on-conflict use-existing takes the one that runs, terminate ends it");
-    snprintf(hint, sizeof hint, "to try exactly this start again, add --request %s",
+            "pawl def ls lists the deployed definitions; select another namespace with -n");
+    if (error == PAWL_E_EXISTS && start->on_reuse == PAWL_REUSE_ALLOW)
+        return session_fail(session, error,
+                            "pass --on-conflict use-existing to reuse the open run, or "
+                            "--on-conflict terminate to replace it");
+    snprintf(hint, sizeof hint, "to retry safely, repeat the command with --request %s",
              start->request_id != NULL ? start->request_id : "UUID");
     bool is_unknown = pawl_error_outcome(error) == PAWL_OUTCOME_UNKNOWN;
     return session_fail(session, error, is_unknown ? hint : NULL);
@@ -140,13 +159,15 @@ static void show_print(struct bytes answer)
     if (value_map_get(answer, BYTES_LITERAL("steps"), &steps) && steps.size > 1)
         table_print(steps, columns);
     if (value_map_get(answer, BYTES_LITERAL("omitted"), &omitted))
-        fprintf(stderr, "only the newest steps are shown; pawl wf history has all of them\n");
+        fprintf(stderr, "only the newest entries are shown; pawl wf history lists all of them\n");
 }
 
 static enum exit_code instance_show(struct session *session, const struct pawl_target *target)
 {
-    return session_answered(
-        session, pawl_show(session->pawl, target, &session->answer, &session->diag), show_print);
+    const enum pawl_error error =
+        pawl_show(session->pawl, target, &session->answer, &session->diag);
+    return error == PAWL_E_NOT_FOUND ? session_missed(session)
+                                     : session_answered(session, error, show_print);
 }
 
 enum exit_code workflow_show(const struct arguments *arguments)

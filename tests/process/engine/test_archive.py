@@ -73,7 +73,7 @@ def case_what_is_written(test):
     young = test.pawl_ok('archive', folder, '--older-than', '1d', namespace='shop')
     test.check('what has ended today stays', not young.out and _there(test) == {'open', 'other'},
                young)
-    for words, what in (((folder,), '--older-than'), ((folder, *OLD), '-n is missing')):
+    for words, what in (((folder,), '--older-than'), ((folder, *OLD), 'missing namespace')):
         wrong = test.pawl('archive', *words)
         test.check(f'{what} is needed', wrong.code == 2 and what in wrong.err, wrong)
     wrong = test.pawl('archive', folder, '--older-than', 'long', namespace='shop')
@@ -138,7 +138,7 @@ def case_what_is_still_needed(test):
     folder = test.path('archive')
     early = test.pawl_ok('archive', folder, *OLD, namespace='shop')
     test.check('it is not written, and why is said', not early.out
-               and '1 left for a later time' in early.err and 'undo' in early.err, early)
+               and '1 postponed' in early.err and 'undo' in early.err, early)
     _end(test, 'trip')
     late = test.pawl_ok('archive', folder, *OLD, '--definition', 'part', namespace='shop')
     test.check('it goes once nobody needs it', '1 workflows archived, 1 deleted' in late.out

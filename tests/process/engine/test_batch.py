@@ -40,7 +40,7 @@ def case_many_are_cancelled_while_the_leader_dies(test):
     words = ('batch', 'cancel', '--query', 'definition = order', '--rate', f'{RATE}/s')
     preview = test.pawl(*words, namespace='shop')
     test.check('without --yes it only says how many it is',
-               f'{RUNS} workflows' in preview.out and _asked(test) == [], preview)
+               f'{RUNS} matching' in preview.out and _asked(test) == [], preview)
     begin = time.monotonic()
     batch = test.pawl_ok('-o', 'json', *words, '--yes', namespace='shop').json['batch']
     test.pawl_ok('wf', 'start', 'order', '--id', 'late', namespace='shop')

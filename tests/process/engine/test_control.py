@@ -120,7 +120,7 @@ def case_skip_a_workflow_that_it_runs(test):
     test.pawl_ok('wf', 'start', 'outer', '--id', 'outer', namespace='shop')
     child = _shown(test, 'outer')['steps'][0]['workflow']
     told = test.pawl_ok('wf', 'skip', 'outer', namespace='shop').out
-    test.check('it is named', f'{child}, which it ran, is terminated' in told, told)
+    test.check('it is named', f'{child} is terminated without compensation' in told, told)
     wait_until('it undoes nothing', lambda: _shown(test, child)['status'] == 'terminated')
 
 
@@ -167,7 +167,7 @@ def case_set_and_move(test):
     wrong = test.pawl('wf', 'move', 'trip', '--to', 'nowhere', namespace='shop')
     test.check('there is no such task', wrong.code == 4 and 'no list' in wrong.err, wrong)
     told = test.pawl_ok('wf', 'move', 'trip', '--to', 'car', '--input', '{}', namespace='shop').out
-    test.check('where it goes on is told', '\nit goes on at /do/1/car\n' in told, told)
+    test.check('where it goes on is told', '\nit continues at /do/1/car\n' in told, told)
     wait_until('the car is booked again, and the trip has failed again',
                lambda: _lines(notes['car.book']) == ['trip', 'trip']
                and _shown(test, 'trip')['status'] == 'faulted')

@@ -60,7 +60,7 @@ def case_another_version_from_a_step_on(test):
              '--request', str(uuid.uuid4())]
     first, again = _fork(test, *words), _fork(test, *words)
     test.check('the same request is answered the same', first.code == 0 and
-               first.out.startswith('o-1 goes on from /do/1/charge, as run ') and
+               first.out.startswith('o-1 continues from /do/1/charge, as run ') and
                first.out == again.out, (first, again))
     test.check('the new one goes on under that version', _result(test, 'o-1') == {'paid': 20})
     test.check('what came before is not done again', _lines(notes['stock.reserve']) == ['o-1'] and
@@ -84,7 +84,7 @@ def case_beside_one_that_runs(test):
     test.check('a step that was mistyped is told', wrong.code == 4 and
                "did you mean 'charge'" in wrong.err, wrong)
     other = _fork(test, 'o-2', '--from', 'send', '--id', 'o-3', '--input', '{"paid":1}')
-    test.check('it can have an id of its own', other.code == 0 and 'o-3 goes on' in other.out,
+    test.check('it can have an id of its own', other.code == 0 and 'o-3 continues' in other.out,
                other)
     test.check('and other data', _result(test, 'o-3') == {'paid': 1})
     test.check('the other one is as it was', _result(test, 'o-2') == {'paid': 200})

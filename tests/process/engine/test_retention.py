@@ -37,7 +37,7 @@ def case_delete(test):
                and 'terminate' in early.err and _is_there(test, 'first'), early)
     _end(test, 'first')
     dry = test.pawl_ok('wf', 'delete', 'first', '--dry-run', namespace='shop')
-    test.check('a dry run deletes nothing', 'nothing has changed' in dry.out
+    test.check('a dry run deletes nothing', 'nothing was changed' in dry.out
                and _is_there(test, 'first'), dry)
     run = test.pawl_ok('-o', 'json', 'wf', 'show', 'first', namespace='shop').json['run']
     test.pawl_ok('wf', 'delete', 'first', namespace='shop')
@@ -64,7 +64,7 @@ def case_delete(test):
 def _rules(test, namespace):
     """The table, without the line that follows it until the leader has had its next look."""
     listed = test.pawl_ok('retention', 'ls', namespace=namespace).out
-    return listed.removesuffix('(what had ended before is still being looked through)\n')
+    return listed.removesuffix('(the rules are still being applied to workflows that finished earlier)\n')
 
 
 def case_rules(test):
@@ -72,16 +72,16 @@ def case_rules(test):
     for name in ('before', 'open', 'later'):
         _start(test, name)
     _end(test, 'before')
-    wrong = test.pawl('retention', 'set', '5 days', namespace='shop')
+    wrong = test.pawl('retention', 'set', 'soon', namespace='shop')
     test.check('a time that is none changes nothing', wrong.code == 1 and '30d' in wrong.err
-               and 'for ever' in test.pawl_ok('retention', 'ls', namespace='shop').out, wrong)
+               and 'forever' in test.pawl_ok('retention', 'ls', namespace='shop').out, wrong)
     short = test.pawl('retention', 'set', '1s', namespace='shop')
     test.check('too short a time is refused', short.code == 1 and 'ten seconds' in short.err, short)
     test.pawl_ok('retention', 'set', '10s', namespace='shop')
     test.pawl_ok('retention', 'set', 'forever', '--definition', 'kept', namespace='shop')
     rules = _rules(test, 'shop')
     test.check('the rules are listed', re.search(r'(?m)^shop +\(all others\) +10s$', rules)
-               and re.search(r'(?m)^shop +kept +for ever$', rules), rules)
+               and re.search(r'(?m)^shop +kept +forever$', rules), rules)
     everywhere = _rules(test, None)
     test.check('those of all namespaces, unless one is named', everywhere == rules, everywhere)
     _end(test, 'later')

@@ -35,7 +35,7 @@ def case_what_the_commands_say(test):
     whole = test.write('event.json', '{"type":"order.paid","id":"e1","data":{"order":7}}')
     publish, signal = ['-n', 'shop', 'event', 'publish'], ['-n', 'shop', 'wf', 'signal']
     _expect(test, 'a whole event', 0, publish + [f'@{whole}'], '^e1 is published$', '^$')
-    _expect(test, 'once is enough', 0, publish + [f'@{whole}'], '^e1 had come before', '^$')
+    _expect(test, 'once is enough', 0, publish + [f'@{whole}'], '^e1 is a duplicate', '^$')
     empty = test.write('empty.json', '{}')
     _expect(test, 'an event without a type', 1, publish + [f'@{empty}'], '^$', 'has no type')
     _expect(test, 'data that is no JSON', 1, publish + ['a', '--data', '{a'], '^$', 'single quotes')
@@ -46,7 +46,7 @@ def case_what_the_commands_say(test):
     result = test.pawl_ok('-o', 'json', 'wf', 'result', 'ear', namespace='shop').json
     test.check('both have come', result == {'by': None, 'as': 'a1'}, result)
     _expect(test, 'a signal that has come to one that has ended', 0,
-            signal + ['ear', 'approved', '--id', 'a1'], '^a1 had come before', '^$')
+            signal + ['ear', 'approved', '--id', 'a1'], '^a1 is a duplicate', '^$')
     _expect(test, 'a signal that is too late', 4, signal + ['ear', 'approved'], '^$', 'completed')
 
 

@@ -62,7 +62,7 @@ def case_each_reason(test):
     test.pawl_ok('wf', 'terminate', 'trip', namespace='shop')
     text = test.pawl_ok('wf', 'why', 'trip', namespace='shop').out
     test.check('what has ended waits for nothing',
-               text == 'trip waits for nothing: it is terminated\n', text)
+               text == 'trip is not waiting: it is terminated\n', text)
     _worker(test, 'till', 'payment.charge', 'exit 65')
     _start(test, 'spoilt', 'step')
     _soon(test, 'spoilt', 'failed', r'^it has failed, .* ago: .*; retry has it go on from there')

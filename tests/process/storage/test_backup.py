@@ -25,7 +25,7 @@ def _backup(test, name, count=60, nodes=1):
     shop.wait_ended(count)
     path = test.path(name)
     made = test.pawl_ok('backup', 'create', path)
-    test.check('a backup is made while orders come', 'as of entry' in made.out, made)
+    test.check('a backup is made while orders come', 'up to log index' in made.out, made)
     test.check('nothing else is left beside it',
                [entry for entry in os.listdir(test.directory) if name in entry] == [name])
     return shop, path

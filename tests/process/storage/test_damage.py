@@ -394,7 +394,7 @@ def case_changed_store_of_the_only_node(test):
     answer = test.pawl('--timeout', '2s', 'wf', 'show', 'kept-3', namespace='shop')
     test.check('it does not answer from a damaged store', answer.code == 5, answer)
     problems = test.pawl('cluster', 'status')
-    test.check('the status of the cluster says so', 'has a damaged store' in problems.out, problems)
+    test.check('the status of the cluster says so', 'has a corrupt store' in problems.out, problems)
     node.stop()
     node.start()
     test.check('it remembers', node.status().get('quarantinedBecause') == why)

@@ -79,7 +79,7 @@ def case_versions(test):
     expect(test, 'a definition that goes back is drawn', 0, ['def', 'graph', new],
             r'flowchart TD.*t1 --> t1')
     expect(test, 'what another version changes', 0, ['def', 'diff', old, new],
-            r'changed +/do/0/only .*cannot go on under 1.0.0.*/do/0/only is another kind of task')
+            r'changed +/do/0/only .*cannot migrate to 1.0.0.*/do/0/only is another kind of task')
     changes = expect(test, 'as JSON', 0, ['def', 'diff', old, new, '-o', 'json']).json
     test.check('with both lists', set(changes) == {'changes', 'refusals'}, changes)
     expect(test, 'one that is wrong is neither', 1,

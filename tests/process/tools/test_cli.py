@@ -41,7 +41,7 @@ def case_without_a_cluster(test):
                         (['batch', 'resume', str(uuid4()), '--rate', '5/s'], 'takes no --rate'),
                         (['cluster', 'token', 'delete', 'a', '--name', 'b'], 'takes no --name'),
                         (['cluster', 'token', 'create', '--request', 'a'], 'takes no --request'),
-                        (['limit', 'set', 'running=1', 'rate=1/s'], 'the type is missing'),
+                        (['limit', 'set', 'running=1', 'rate=1/s'], 'missing step type'),
                         (['cluster', 'join'], 'TOKEN')):
         _expect(test, f'`{" ".join(words)}` is wrong usage', 2, words, '',
                 rf'error\[PAWL_INVALID\].*{hint}')
@@ -167,7 +167,7 @@ def case_definitions_and_workflows(test):
     _expect(test, 'wf ls as a table', 0, ['wf', 'ls'], r'WORKFLOW +STATUS.*one +completed', r'^$')
     _expect(test, 'a page of it says that there are more, and what follows', 0,
             ['wf', 'ls', '--limit', 2], r'WORKFLOW +STATUS',
-            rf'^there are more: add --after {page["next"]}$')
+            rf'^more results: add --after {page["next"]}$')
     _expect(test, 'no page has more rows than the largest', 2, ['wf', 'ls', '--limit', 1001], '^$',
             'from 1 to 1000')
     _expect(test, 'wf show for people', 0, ['wf', 'show', 'one'],
@@ -177,13 +177,13 @@ def case_definitions_and_workflows(test):
     _expect(test, 'node status for people', 0, ['node', 'status'],
             r'role: \w+\n.*NODE +NAME +ROLE +PEER +CLIENT.*\n3 +n3 ')
     _expect(test, 'node compact of one that is none', 3, ['node', 'compact', 'n9'], '^$',
-            'there is no member n9')
+            'has no member n9')
     _expect(test, 'cluster status for people', 0, ['cluster', 'status'],
             r'survives: 1\n.*NAME +ROLE +UP .*\nn3 +\w+ +true ')
 
     test.pawl_ok('def', 'deploy', _flow(test, 'take', '{ set: { taken: true } }'))
     page = _expect(test, 'def ls in pages says so too', 0, ['def', 'ls', '--limit', 1], 'give',
-                   r'^there are more: add --after \S+$')
+                   r'^more results: add --after \S+$')
     _expect(test, 'its other page', 0, ['def', 'ls', '--after', page.err.split()[-1]],
             r'VERSION +DEPLOYED\ndefault +take +1\.0\.0 +\S+\n$', r'^$')
 
@@ -237,9 +237,9 @@ def case_names_and_runs(test):
         test.pawl_ok('wf', 'start', 'give', '--id', name, '-i', '{"n":1}')
         shown = test.pawl_ok('-o', 'json', 'wf', 'show', '--', name).json
         test.check(f'{name!r} is found again', shown['workflowId'] == name, shown)
-    steering = test.pawl_ok('wf', 'start', 'give', '--id', 'a\x1b[31m\n')
+    steering = test.pawl_ok('wf', 'start', 'give', '--id', 'a\n\x1b[31m')
     test.check('an id does not steer the terminal',
-               steering.out.startswith('started a?[31m?  run '), steering)
+               steering.out.startswith('started a??[31m  run '), steering)
     text = '\x1b[31m\x9b31m\x7f'
     result = test.pawl_ok('wf', 'start', 'give', '--wait', '-i', json.dumps({'n': text}))
     test.check('nor does a result, and it is what it was',
@@ -260,11 +260,11 @@ def case_names_and_runs(test):
                    test.pawl_ok('-o', 'json', 'wf', verb, run).json['run'] == run)
     test.check('so does wf result', test.pawl_ok('wf', 'result', run).json == {'got': 1})
     _expect(test, 'but not from another namespace', 3, ['wf', 'show', run], '',
-            'neither a workflow nor a run', namespace='other')
+            'no workflow or run has', namespace='other')
 
     test.pawl_ok('wf', 'start', 'give', '--id', run, '-i', '{"n":3}')
     _expect(test, 'a workflow that is named like a run', 4, ['wf', 'result', run], '',
-            'is the id of a workflow and that of a run.*--by id')
+            'is both a workflow ID and the run ID.*--by id')
     test.check('--by run', test.pawl_ok('wf', 'result', run, '--by', 'run').json == {'got': 1})
     test.check('--by id', test.pawl_ok('wf', 'result', run, '--by', 'id').json == {'got': 3})
 
@@ -321,7 +321,7 @@ def case_wrong_ports(test):
     for address in ('http://127.0.0.1:4770', '127.0.0.1', '127.0.0.1:99999', 'localhost:http',
                     ':4770'):
         _expect(test, f'{address} is no address', 2, ['wf', 'ls'], '',
-                'is no address like host:port', nodes=address)
+                'is not an address of the form host:port', nodes=address)
 
 
 LOOP = '''
@@ -355,9 +355,9 @@ def case_waiting_in_vain(test):
     test.pawl_ok('def', 'deploy', _flow(test, 'lost', '{ call: nobody.serves }'))
     words = ['wf', 'start', 'lost', '--id', 'x', '--wait', '--on-conflict', 'terminate']
     late = _expect_late(test, 'who waits in vain', words, '^$',
-                        r'started x.*has started and has not ended within \d+s: nobody serves '
+                        r'started x.*has started and has not finished within \d+s: nobody serves '
                         r"'nobody\.serves' in namespace ")
-    run = re.search(r'pawl wf result (\S+) waits on', late.err).group(1)
+    run = re.search(r'pawl wf result (\S+) keeps waiting', late.err).group(1)
     problem = json.loads(test.pawl_expiring('-o', 'json', 'wf', 'result', run).err)
     test.check('a result that does not come changes nothing',
                problem['outcome'] == 'none' and 'nobody.serves' in problem['detail'], problem)

@@ -73,7 +73,7 @@ def _definitions_and_workflows(story):
     story(f'def test {os.path.join(ORDER, "order.test.yaml")}', 'ok .*shipped')
     story(f'def graph {hold}', 'charge')
     story('def schema', 'json-schema.org')
-    story(f'def diff {hold} {_newer(story.test, hold)}', 'the same')
+    story(f'def diff {hold} {_newer(story.test, hold)}', 'are identical')
     story(f'def deploy {hold} {os.path.join(SUPPORT, "ask.yaml")}', 'hold')
     story('def ls', 'hold +1.0.0')
     story('def show hold', 'payment.charge')
@@ -93,7 +93,7 @@ def _definitions_and_workflows(story):
     story('wf result one', 'true')
     story('wf show one', 'completed')
     story('wf history one', 'workflow-completed')
-    story('wf fork one --from charge', 'one goes on from /do/')
+    story('wf fork one --from charge', 'one continues from /do/')
     story('wf skip one', 'completed')
     story('wf delete one')
     story('wf cancel two', 'cancelled')
@@ -105,7 +105,7 @@ def _events(story):
     story('wf start hear --id ear --input \'{"order":7}\'')
     story('wf why ear', "an event of 'order.paid' with .data.order 7")
     story('event publish order.paid --data \'{"order":7}\'', 'is published')
-    story('wf signal ear approved --id a1 --subject ada', 'a1 is with ear')
+    story('wf signal ear approved --id a1 --subject ada', 'a1 is delivered to ear')
     story('wf result ear', '"by":"ada","as":"a1"')
 
 
@@ -133,15 +133,15 @@ def _workers_and_incidents(story):
 def _limits(story):
     story('limit set charge running=2 key=.customer each.running=1',
           'charge is limited: each.running=1 key=.customer running=2\n')
-    story('limit pause charge acme', 'of this key: acme')
+    story('limit pause charge acme', 'paused key: acme')
     story('limit ls', 'charge .*running=2')
     story('limit show charge', 'OUT +WAITING')
-    story('limit rm charge', 'charge has no limits\npaused, of this key: acme\n.*limit resume')
+    story('limit rm charge', 'charge has no limits\npaused key: acme\n.*limit resume')
     story('limit resume charge acme', 'charge has no limits\n$')
     story('quota set open=1000 stored=1GiB', r'\d of 1000 .* of 1.0 GiB')
     story('quota ls', 'of 1000')
     story('quota show', 'OPEN +STORED')
-    story('quota rm', 'has no quota any more')
+    story('quota rm', 'no longer has a quota')
 
 
 def _connector(story, test):
@@ -197,12 +197,12 @@ do: [ { doze: { wait: PT1H } } ]
     story('wf start sleep --id asleep')
     sleepers = "--query 'definition = sleep'"
     story(f'batch cancel {sleepers} --dry-run',
-          '^1 workflows are so now in namespace "shop"; nothing was done$')
+          '^1 matching workflow.s. in namespace "shop"; nothing was changed$')
     elsewhere = test.pawl_ok('batch', 'cancel', *shlex.split(sleepers), '--dry-run')
     test.check('a batch counts where it would act', elsewhere.out.startswith('0 '), elsewhere)
     batch = story(f'batch pause {sleepers} --yes', 'pause').out.split()[0]
     story.until('wf show asleep', 'paused')
-    story.until(f'batch show {batch}', 'is done.*\ndone 1, refused 0, left 0')
+    story.until(f'batch show {batch}', 'is done.*\ndone 1, rejected 0, remaining 0')
     for line in (f'resume {sleepers}', f'retry {sleepers}', f'signal wake {sleepers}',
                  f'migrate {sleepers} --to 1.0.0', f'terminate {sleepers}', f'cancel {sleepers}',
                  f'delete {sleepers}'):

@@ -120,7 +120,7 @@ def case_kept(test):
         dev.end(end)
     other = test.pawl('dev', '--data', place, '--nodes', '1')
     test.check('it does not change its number of nodes', other.code == 4 and
-               'has a cluster of 3' in other.err, other)
+               'holds a 3-node cluster' in other.err, other)
 
 
 def case_killed(test):
@@ -161,7 +161,7 @@ def case_a_node_that_is_killed_comes_back(test):
     wait_until('three nodes', lambda: len(dev.nodes()) == 3 and killed not in dev.nodes())
     wait_until('all to be well', lambda: not test.pawl_ok(
         '-o', 'json', 'cluster', 'status').json['problems'])
-    test.check('it is started again', 'is started again' in dev.program.log())
+    test.check('it is started again', 'is being restarted' in dev.program.log())
     dev.end()
 
 
@@ -200,12 +200,12 @@ def case_what_cannot_be(test):
     os.link(test.pawl_path, os.path.join(lone, 'pawl')) if _is_near(test) else \
         subprocess.run(['cp', test.pawl_path, lone], check=True)
     test.pawl_path = os.path.join(lone, 'pawl')
-    _refused(test, 'pawld is missing', 3, 'pawld is not installed here', PATH='/nowhere')
+    _refused(test, 'pawld is missing', 3, 'pawld was not found', PATH='/nowhere')
     _refused(test, 'an even number', 2, '1, 3, 5, 7 or 9', ['--nodes', '2'])
     _refused(test, 'no number', 2, 'error', ['--nodes', '127.0.0.1:4770'])
-    _refused(test, 'a directory of something else', 4, 'something else in it',
+    _refused(test, 'a directory of something else', 4, 'is not empty',
              ['--data', test.directory])
-    _refused(test, 'a place where nothing can be written', 1, 'cannot make',
+    _refused(test, 'a place where nothing can be written', 1, 'cannot create',
              TMPDIR=os.path.join(lone, 'pawl'))
 
 

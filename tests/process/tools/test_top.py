@@ -104,13 +104,13 @@ def case_in_a_terminal(test):
 
     def shown_leader():
         node = cluster.leader()
-        return f': {node.name} leads, 1 more may fail' in '\n'.join(screen.frame()) and node
+        return f': leader {node.name}, 1 more may fail' in '\n'.join(screen.frame()) and node
     leader = wait_until('who leads on the screen', lambda: shown_leader() or screen.fail())
     screen.shows(r'payment.charge +3 ')
     test.check('titles stand out', '\x1b[1m' in screen.said)
     leader.kill()
     screen.shows(rf'problem: {leader.name} does not answer')
-    screen.shows(r': n\d leads, 0 more may fail')
+    screen.shows(r': leader n\d, 0 more may fail')
     test.check('it survives the death of a leader', screen.shows(r'payment.charge +3 '))
     screen.resize(10, 30)
     wait_until('it to be cut', lambda: len(screen.frame()) <= 10 and
@@ -129,7 +129,7 @@ def case_every_way_out(test):
             ('a crash', lambda screen: screen.process.send_signal(signal.SIGSEGV),
              -signal.SIGSEGV)):
         screen = Terminal(test, 'top', NO_COLOR='1')
-        screen.shows('n1 leads')
+        screen.shows('leader n1')
         test.check('no colours are no colours', not re.search(r'\x1b\[(1|31)m', screen.said))
         leave(screen)
         ended = screen.end()
@@ -141,7 +141,7 @@ def case_while_nobody_answers(test):
     """The terminal is given back at once, and not when an answer is there."""
     cluster = _open(test, 1)
     screen = Terminal(test, 'top', '--timeout', '10m', '--every', '1ms')
-    screen.shows('n1 leads')
+    screen.shows('leader n1')
     cluster.nodes[0].pause()
     screen.type('q')
     test.check('q ends it', screen.end() == (0, True), screen.said[-200:])
