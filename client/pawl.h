@@ -9,7 +9,8 @@
  *    same request id, so it takes effect at most once. The error says which of three happened:
  *    pawl_error_outcome().
  * 4. A struct of options begins with its size: set it to sizeof, zero the rest, and newer libraries
- *    stay compatible.
+ *    stay compatible. A new member always starts at or after the previous sizeof, because the
+ *    padding at the end of an older program's struct may hold any value.
  * 5. The library never prints, logs, exits, takes signals or keeps globals. In a forked child every
  *    call is PAWL_E_CLOSED.
  * 6. Payloads are JSON text or one msgpack value; nothing is guessed.
@@ -29,6 +30,14 @@ extern "C" {
 #endif
 
 #include "proto/base/pawl_error.h"
+
+/* The version of this header. */
+#define PAWL_VERSION_MAJOR 0
+#define PAWL_VERSION_MINOR 2
+#define PAWL_VERSION_PATCH 0
+
+/* Returns the version of the library that is loaded, such as "0.2.0". The string is static. */
+const char *pawl_version(void);
 
 struct pawl;
 struct pawl_answer;

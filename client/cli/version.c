@@ -7,8 +7,8 @@
 enum exit_code version_show(const struct arguments *arguments)
 {
     if (wants_json(arguments))
-        printf("{\"version\":\"%s\"}\n", PAWL_VERSION);
+        printf("{\"version\":\"%s\"}\n", pawl_version());
     else
-        printf("pawl %s\n", PAWL_VERSION);
+        printf("pawl %s\n", pawl_version());
     return EXIT_OK;
 }

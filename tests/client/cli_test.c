@@ -502,8 +502,8 @@ static void test_cli_version_and_help(void **state)
 {
     (void)state;
     struct program program;
-    expect_run(NULL, "version", NULL, 0, "pawl 0.1.0\n", "");
-    expect_run(NULL, "--version", NULL, 0, "pawl 0.1.0\n", "");
+    expect_run(NULL, "version", NULL, 0, "pawl 0.2.0\n", "");
+    expect_run(NULL, "--version", NULL, 0, "pawl 0.2.0\n", "");
     assert_int_equal(run(NULL, "help", NULL, &program), 0);
     for (const struct command *at = commands; at->noun != NULL; at++)
         assert_non_null(strstr((const char *)program.output.data, at->help));
