@@ -1,38 +1,39 @@
 """A cluster of an earlier release becomes one of today's, one node at a time, and works all the
-while. One from before nodes had keys becomes it by way of a backup."""
+while."""
 import os
+import re
 
 import pytest
 
-from cluster import ROOT, SUPPORT, Failed, Node, wait_until
-from earlier import KEYLESS, PROGRAMS, Earlier, level_of
+from cluster import SHIPPED, SUPPORT, Failed, wait_until
+from releases import RELEASES
 from shop import SERVICES, Shop
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1500)]  # the first case builds old commits
+pytestmark = pytest.mark.slow
 
 
-class Release:
-    """What nodes, commands and services are started from."""
-
-    def __init__(self, name, programs):
-        self.name, self.pawld = name, programs.pawld
-        self.pawl_path, self.examples = programs.pawl_path, programs.examples
-        self.source = getattr(programs, 'source', ROOT)
-
-    def use(self, test):
-        test.pawld, test.pawl_path, test.examples = self.pawld, self.pawl_path, self.examples
+@pytest.fixture(params=RELEASES, ids=str)
+def old(request):
+    return request.param.programs()
 
 
-def _releases(test):
-    return Release('old', Earlier()), Release('new', test)
+@pytest.fixture
+def new(today):
+    return today
+
+
+def level_of(programs):
+    """Returns the cluster version of a build."""
+    (header,) = programs.source.glob('proto/**/peer_messages.h')
+    return int(re.search(r'RELEASE_LEVEL = (\d+)', header.read_text())[1])
 
 
 def _begin(test, old, new, count=3):
     """A cluster of the earlier release; the commands that follow are today's."""
     old.use(test)
-    cluster = test.cluster(count).form()
+    cluster = test.cluster(count, **SHIPPED).form()
     new.use(test)
     return cluster
 
@@ -55,9 +56,8 @@ def _restart_with(node, release, kill=False):
     node.start()
 
 
-def case_node_by_node(test):
+def case_node_by_node(test, old, new):
     """As upgrading.md has it: whoever `cluster status` names is next. Orders never stop."""
-    old, new = _releases(test)
     cluster, shop = _open_shop(test, old, new)
 
     def ask():
@@ -85,9 +85,8 @@ def case_node_by_node(test):
     test.note('every node is level again')
 
 
-def case_services_of_both(test):
+def case_services_of_both(test, old, new):
     """Services of either release take steps from nodes of either, and are replaced under load."""
-    old, new = _releases(test)
     cluster, shop = _open_shop(test, old, new)
     for i, name in enumerate(test.random.sample(SERVICES, len(SERVICES))):
         shop.services[name].terminate()
@@ -102,16 +101,16 @@ def case_services_of_both(test):
     shop.finish()
 
 
-def _is_risen(node):
+def _is_risen(node, new):
     """Its directory says that no member is of the earlier release any more."""
     with open(node.path('identity.json')) as file:
-        return f'"level": {level_of(ROOT)}' in file.read()
+        return f'"level": {level_of(new)}' in file.read()
 
 
 def _go_back(test, cluster, node, old, new):
     """After all are upgraded, to a release that does not understand what today's write."""
     wait_until('all to know that the last one is upgraded',
-               lambda: all(map(_is_risen, cluster.nodes)))
+               lambda: all(_is_risen(each, new) for each in cluster.nodes))
     node.stop()
     node.pawld = old.pawld
     node.start(wait=False)
@@ -121,18 +120,17 @@ def _go_back(test, cluster, node, old, new):
     node.start()
 
 
-def case_there_and_back(test):
+def case_there_and_back(test, old, new):
     """Until the last node is upgraded each can go back; then the earlier release is refused, if it
     is of a lower level."""
-    old, new = _releases(test)
-    is_lower = level_of(old.source) < level_of(ROOT)
+    is_lower = level_of(old) < level_of(new)
     cluster, shop = _open_shop(test, old, new)
     first, second, third = test.random.sample(cluster.nodes, 3)
     for node, release in ((first, new), (first, old), (first, new), (second, new), (second, old)):
         _restart_with(node, release, kill=test.random.random() < 0.5)
         shop.wait_more(10)
     test.check('nothing keeps a node from going back',
-               not is_lower or not any(map(_is_risen, cluster.nodes)))
+               not is_lower or not any(_is_risen(node, new) for node in cluster.nodes))
     for node in (second, third):
         shop.kill(node, 'two at once')
         node.pawld = new.pawld
@@ -169,60 +167,16 @@ def _use_everything(test, what, nodes):
             raise Failed(verified.log())
 
 
-def case_half_way(test):
+def case_half_way(test, old, new):
     """A cluster of two releases works for as long as it is left so."""
-    old, new = _releases(test)
     cluster = _begin(test, old, new)
     for count in (1, 2):
         _restart_with(cluster.nodes[count - 1], new)
         for leading in (cluster.nodes[:count], cluster.nodes[count:]):
             leader = _let_lead(test, cluster, leading)
-            for commands in (old, new):
+            for name, commands in (('old', old), ('new', new)):
                 commands.use(test)
-                _use_everything(test, f'{count}-{leader.name}-{commands.name}',
+                _use_everything(test, f'{count}-{leader.name}-{name}',
                                 [cluster.nodes[0], cluster.nodes[2]])  # one of each release
         new.use(test)
         test.note(f'{count} of 3 are upgraded, and every command works, whoever leads')
-
-
-def _leave_held(test, node):
-    """A cluster from before there were keys, with a workflow that waits for a worker; a backup."""
-    path = test.path('keyless.pawl')
-    node.start()
-    for words in (('cluster', 'init', '--peers', node.peer), ('def', 'deploy', HOLD),
-                  ('wf', 'start', 'hold', '--id', 'held'), ('backup', 'create', path)):
-        test.pawl_ok(*words, nodes=node.client, namespace='shop')
-    node.stop()
-    return path
-
-
-def _restore(test, path, old):
-    """A node at the addresses of the old one."""
-    node = Node(test, 'new', test.path('new'), *(int(address.split(':')[1])
-                                                 for address in (old.peer, old.client)))
-    test.pawl_ok('backup', 'restore', path, *node.words()[1:])
-    return node.start()
-
-
-def case_from_before_there_were_keys(test):
-    """Its directory is refused with the way out, and that way leads there."""
-    old, new = Release('keyless', Earlier(KEYLESS, PROGRAMS)), Release('new', test)
-    old.use(test)
-    cluster = test.cluster(1)
-    before = cluster.nodes[0]
-    path = _leave_held(test, before)
-    new.use(test)
-    before.pawld = new.pawld
-    before.start(wait=False)
-    test.check('the directory is refused, and what to do is said',
-               before.wait() != 0 and all(part in before.said() for part in (
-                   'had no keys', 'pawl backup create', 'pawl backup restore')), before.said())
-    before.pawld = old.pawld
-    before.start()
-    test.check('nothing was changed: the earlier release goes on there', before.stop() == 0)
-    cluster.enter(_restore(test, path, before))
-    worker = test.spawn('worker', test.words('run', '--type', 'payment.charge', '--', 'echo', '{}',
-                                             namespace='shop'))
-    for words in (('wf', 'result', 'held'), ('wf', 'start', 'hold', '--wait')):
-        test.pawl_ok(*words, namespace='shop')
-    test.check('what waited there ends here, and more is taken on', worker.is_running())

@@ -1,0 +1,129 @@
+"""The released versions of pawl, and a cached build of each from this repository's history.
+
+Run this file to build them all. The tests also build a release when they first need it.
+"""
+
+import fcntl
+import os
+import shutil
+import subprocess
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+EXAMPLES = ('payment', 'inventory', 'shipping', 'review', 'feed', 'audit')
+TARGETS = ('pawld', 'pawl_command', 'pawl_shared', *(f'order-{name}' for name in EXAMPLES))
+
+
+class BuildError(Exception):
+    """A release could not be built."""
+
+
+@dataclass(frozen=True)
+class Programs:
+    """A build of a release, or today's."""
+
+    source: Path
+    build: Path
+
+    @property
+    def pawld(self):
+        return str(self.build / 'node' / 'pawld')
+
+    @property
+    def library(self):
+        return self.build / 'client' / 'libpawl.so.0'
+
+    def use(self, test):
+        """Makes the test start its next nodes, commands and examples from this build."""
+        test.pawld, test.examples = self.pawld, str(self.build / 'examples')
+        test.pawl_path = str(self.build / 'client' / 'cli' / 'pawl')
+        test.environment['PATH'] = f'{self.build / "node"}:{os.environ["PATH"]}'
+
+    def compile(self, source, directory):
+        """Returns a program that is compiled against this header and linked with this library."""
+        program = directory / source.stem
+        _run('cc', f'-I{self.source}', '-o', str(program), str(source), str(self.library), cwd=ROOT)
+        return program
+
+    def loading(self, environment):
+        """Returns the environment in which a program loads this library."""
+        return {**environment, 'LD_LIBRARY_PATH': str(self.library.parent)}
+
+
+@dataclass(frozen=True)
+class Release:
+    commit: str
+
+    def __str__(self):
+        return self.commit[:8]
+
+    def build(self):
+        """Returns the source tree of the release, with its programs under build/."""
+        cache = Path(os.environ.get('XDG_CACHE_HOME') or Path.home() / '.cache')
+        tree = cache / 'pawl' / 'releases' / self.commit
+        tree.parent.mkdir(parents=True, exist_ok=True)
+        with tree.with_suffix('.lock').open('w') as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if not tree.exists():
+                partial = tree.with_suffix('.partial')
+                shutil.rmtree(partial, ignore_errors=True)
+                _extract(self.commit, partial)
+                _compile(partial)
+                partial.rename(tree)
+        return tree
+
+    def programs(self):
+        tree = self.build()
+        return Programs(tree, tree / 'build')
+
+
+# To add a release, add its commit here. The tests of this folder then cover it.
+RELEASES = (
+    Release('337e0ff21ae357f78d8e7eba3844b5b0eb219275'),
+)
+
+# The release with store format 4 and no keys. Its data is imported, not opened in place.
+FORMAT_4 = Release('7008bf8892afddfafe55053939ecd6d644edd82f')
+
+
+def _run(*words, cwd, stdin=None):
+    done = subprocess.run(words, cwd=cwd, input=stdin, capture_output=True, check=False)
+    if done.returncode != 0:
+        output = (done.stdout + done.stderr).decode(errors='replace')[-3000:]
+        raise BuildError(f'{" ".join(words)} exited with {done.returncode}:\n{output}')
+    return done.stdout
+
+
+def _extract(commit, tree):
+    try:
+        archive = _run('git', 'archive', commit, cwd=ROOT)
+    except (BuildError, OSError) as error:
+        raise BuildError(
+            f'cannot read release {commit[:8]} from the git history: {error}\n'
+            'The compatibility tests need a full clone. In a shallow clone, run '
+            'git fetch --unshallow.'
+        ) from None
+    tree.mkdir()
+    _run('tar', '-x', cwd=tree, stdin=archive)
+
+
+def _compile(tree):
+    # -w: a newer compiler must not fail an old release. $ORIGIN lets the tree be renamed.
+    options = ('-DCMAKE_BUILD_TYPE=', '-DCMAKE_C_FLAGS=-O0 -w', '-DCMAKE_BUILD_RPATH_USE_ORIGIN=ON')
+    _run('cmake', '-G', 'Ninja', '-S', '.', '-B', 'build', *options, cwd=tree)
+    jobs = str(len(os.sched_getaffinity(0)))
+    _run('cmake', '--build', 'build', '--parallel', jobs, '--target', *TARGETS, cwd=tree)
+
+
+def main():
+    try:
+        for release in (*RELEASES, FORMAT_4):
+            print(f'{release}: {release.build()}', flush=True)
+    except BuildError as error:
+        sys.exit(str(error))
+
+
+if __name__ == '__main__':
+    main()

@@ -1,0 +1,30 @@
+"""Steps that several compatibility tests take, with whichever build the test is using."""
+
+import shlex
+from pathlib import Path
+
+from cluster import wait_until
+
+
+def ask(test, line, namespace='shop'):
+    """Runs a command that must succeed, and returns its JSON."""
+    return test.pawl_ok('-o', 'json', *shlex.split(line), namespace=namespace).json
+
+
+def serve(test, step_type, script, namespace='shop'):
+    words = test.words('run', '--type', step_type, '--', 'sh', '-c', script, namespace=namespace)
+    return test.spawn(f'{namespace}-{step_type}', words)
+
+
+def write_definitions(test, name):
+    """Splits a file of definitions/ into one file for each document, and returns their paths."""
+    texts = (Path(__file__).parent / 'definitions' / name).read_text().split('---\n')
+    return [test.write(f'definition-{number}.yaml', text) for number, text in enumerate(texts)]
+
+
+def events_of(test, workflow):
+    return [row['event'] for row in ask(test, f'wf history {workflow}')['events']]
+
+
+def wait_for_event(test, workflow, event):
+    wait_until(f'{event} of {workflow}', lambda: event in events_of(test, workflow))

@@ -1,0 +1,284 @@
+"""The same commands give the same exit codes and JSON fields as in every release."""
+
+import json
+import os
+import re
+import shlex
+import shutil
+from pathlib import Path
+
+import command_line
+import pytest
+from answers import fields
+from cluster import ORDER, wait_until
+from releases import FORMAT_4, RELEASES
+from scenario import ask, serve, wait_for_event, write_definitions
+
+# These run until they are stopped, and print no answer.
+SERVERS = {'dev', 'run', 'connect'}
+# These appear only when the machine is slow.
+UNDER_LOAD = re.compile(r'\.unfitToLead|\.problems\[')
+NO_WORKFLOW = "--query 'definition = none'"
+
+
+class Session:
+    """Runs commands, and records what a script could rely on."""
+
+    def __init__(self, test):
+        self.test, self.facts, self.lines = test, set(), []
+
+    def run(self, line, *values, code=0, at=None):
+        """`values` replace the braces of `line`, and may differ between two sessions."""
+        words = shlex.split(line.format(*values) if values else line)
+        outcome = self.test.pawl('-o', 'json', *words, namespace='shop', at=at)
+        assert outcome.code == code, str(outcome)
+        self.lines.append(line)
+        answers = []
+        for text in (outcome.out + outcome.err).splitlines():
+            try:
+                answers.append(json.loads(text))
+            except ValueError:
+                continue  # for people
+            found = {field for field in fields(answers[-1]) if not UNDER_LOAD.search(field)}
+            if code != 0:
+                found.update(re.findall(r'PAWL_[A-Z_]+', text))
+            self.facts.update(f'{len(self.lines)}. {line}: {field}' for field in found)
+        return answers[0] if answers else outcome.out
+
+    def run_all(self, text):
+        for line in text.strip().splitlines():
+            self.run(line.strip())
+
+
+def _definitions(session, test):
+    paths = write_definitions(test, 'shop.yaml')
+    newer = test.write('newer.yaml', Path(paths[0]).read_text().replace('1.0.0', '1.0.1'))
+    session.run('def deploy {}', ' '.join(paths))
+    session.run('def deploy {}', newer)
+    session.run('def lint {}', newer)
+    session.run('def lint {}', test.write('broken.yaml', 'do: []'), code=1)
+    session.run('def graph {}', newer)
+    session.run('def diff {} {}', paths[0], newer)
+    session.run('def test {}', os.path.join(ORDER, 'order.test.yaml'))
+    test.pawl_ok('def', 'schema')  # its fields describe the language, and are no answer
+    session.lines.append('def schema')
+    session.run_all("""
+        def ls
+        def show sleep
+        expr 1+1
+        version""")
+
+
+def _workflows(session, test):
+    serve(test, 'echo', 'cat')
+    session.run('wf start quick --id quick -i [1] --attributes {} --wait', '\'{"shop":7}\'')
+    for name in ('one', 'two', 'three'):
+        session.run('wf start hold --version 1.0.0 --id {}', name)
+        wait_for_event(test, name, 'compensation-captured')
+    session.run_all("""
+        wf why one
+        wf pause one --reason test
+        wf resume one
+        wf set one --input '{"amount":5}' --dry-run
+        wf set one --input '{"amount":5}'
+        wf move one --to charge --input {}
+        wf migrate one --to 1.0.1 --dry-run
+        wf migrate one --to 1.0.1
+        wf show one
+        wf skip one --result true
+        wf result one
+        wf history one
+        wf fork quick --from work --id forked
+        wf result forked
+        wf cancel two
+        wf terminate three
+        wf delete three
+        wf start hear --id ear
+        wf why ear
+        event publish unheard --data 7
+        wf signal ear approved --data {}
+        wf result ear
+        wf history ear
+        wf start sleep --id asleep
+        wf why asleep
+        wf count
+        events --type workflow-completed
+        worker ls
+        worker show pawl""")
+    session.run('wf result two', code=7)
+    session.run('wf ls')
+    session.run('wf show missing', code=3)
+    session.run('wf start sleep --id asleep', code=4)
+    session.run('wf start bad --id bad --wait', code=7)
+    session.run('wf show bad')
+    session.run('wf start ask --id ask --wait', code=8)
+    session.run('wf show ask')
+    cause = session.run('incident ls')['incidents'][0]['cause']
+    session.run('incident show {}', cause)
+    session.run('incident resolve {} give-up', cause)
+    session.run('wf retry bad --dry-run', code=4)
+    session.run('wf start', code=2)
+    session.run('worker drain pawl')
+
+
+def _batches(session, test):
+    sleepers = "--query 'definition = sleep'"
+    session.run(f'batch pause {sleepers} --dry-run')
+    batch = session.run(f'batch pause {sleepers} --yes')['batch']
+    wait_until('the batch', lambda: ask(test, f'batch show {batch}')['batches'][0]['endedAt'])
+    session.run('batch show {}', batch)
+    session.run('batch ls')
+    verbs = ('cancel', 'terminate', 'resume', 'retry', 'delete', 'signal x', 'migrate --to 1.0.1')
+    for verb in verbs:
+        session.run(f'batch {verb} {NO_WORKFLOW} --dry-run')
+    for name in ('late', 'later'):
+        session.run('wf start sleep --id {}', name)
+    slow = session.run(f'batch cancel {sleepers} --rate 1/h --yes')['batch']
+    session.run('batch stop {}', slow)
+
+
+def _rules(session, test):
+    session.run_all("""
+        schedule pause report
+        schedule resume report
+        schedule ls
+        schedule trigger report
+        schedule backfill report 2024-01-01T00:00:00Z 2024-01-02T00:00:00Z
+        limit set charge running=2 key=.customer each.running=1
+        limit pause charge acme
+        limit ls
+        limit show charge
+        limit resume charge acme
+        limit rm charge
+        retention set 30d
+        retention ls
+        retention unset
+        quota set open=1 stored=1GiB""")
+    wait_until('the quota to count', lambda: ask(test, 'quota show')['quotas'][0]['isCounted'])
+    session.run('wf start sleep', code=9)
+    session.run_all("""
+        quota ls
+        quota show
+        quota rm""")
+    session.run('auth create guest --can read --out {}', test.path('guest'))
+    session.run('context add visit {}', test.path('guest'))
+    session.run('wf start sleep -c visit', code=6)
+    session.run_all("""
+        auth ls
+        auth whoami -c visit
+        auth can-i read -c visit
+        context use visit
+        context ls
+        context show visit
+        context rm visit
+        auth delete guest
+        audit --limit 1000""")
+
+
+def _nodes(session, test, cluster):
+    first, second = cluster.nodes
+    session.run('top --once --every 100ms')
+    session.run('node status')
+    session.run('cluster status')
+    session.run('archive {} --older-than 1d', test.path('archive'))
+    session.run('backup create {}', test.path('backup'))
+    session.run('cluster voters 1')
+    session.run('cluster transfer {}', first.name)
+    session.run('node drain {}', first.name, code=4)
+    session.run('node resume {}', first.name)
+    session.run('node compact {}', first.name)
+    wait_until('the compaction', lambda: not first.status()['compacting'])
+    session.run('cluster token create')
+    session.run('cluster token ls')
+    session.run('cluster join {}', first.token(), at=second.start())
+    session.run('cluster remove {}', second.name)
+    for program in test.programs:
+        program.kill()
+    session.run('wf ls --timeout 1ms', code=5)
+
+
+def _files(session, test, node):
+    session.run('backup inspect {}', test.path('backup'))
+    session.run('backup verify {}', test.path('backup'))
+    session.run('backup restore {} --data {}', test.path('backup'), test.path('restored'))
+    session.run('offline check --data {}', node.data)
+    session.run('offline recover --data {}', node.data, code=4)
+    for name in ('backup', 'guest'):
+        os.unlink(test.path(name))
+    shutil.rmtree(test.path('restored'))
+
+
+def _play(test, nodes, client):
+    nodes.use(test)
+    cluster = test.cluster(2)
+    client.use(test)
+    session = Session(test)
+    session.run('cluster init --voters 1', at=cluster.nodes[0].start())
+    cluster.enter(cluster.nodes[0])
+    for part in (_definitions, _workflows, _batches, _rules):
+        part(session, test)
+    _nodes(session, test, cluster)
+    nodes.use(test)  # a release cannot read the files of a later one
+    _files(session, test, cluster.nodes[0])
+    return session
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize('release', RELEASES, ids=str)
+def test_answers_remain(test, today, release):
+    old = release.programs()
+    released = _play(test, old, old)
+    untried = {
+        command
+        for command in command_line.commands(test)
+        if not any(f'{line} '.startswith(f'{command} ') for line in released.lines)
+    }
+    assert untried == SERVERS
+    assert sorted(released.facts - _play(test, today, today).facts) == []
+    assert sorted(released.facts - _play(test, today, old).facts) == []
+
+
+def _first_answers(test, node):
+    session = Session(test)
+    session.run('def deploy {}', ' '.join(write_definitions(test, 'shop.yaml')[:4]))
+    serve(test, 'echo', 'cat')
+    session.run('wf start quick --id quick -i [1] --wait')
+    session.run('wf start hold --id hold')
+    wait_for_event(test, 'hold', 'compensation-captured')
+    session.run('wf start bad --id bad --wait', code=7)
+    session.run('wf show missing', code=3)
+    session.run('wf start hold --id hold', code=4)
+    session.run_all("""
+        def ls
+        def show sleep
+        wf ls
+        wf show hold
+        wf show bad
+        wf history quick
+        cluster status""")
+    node.kill()
+    return session.facts
+
+
+def test_format_4_answers_differ_only_as_documented(test, today):
+    FORMAT_4.programs().use(test)
+    node = test.cluster(1).start().nodes[0]
+    test.environment['PAWL_NODES'] = node.client
+    test.pawl_ok('cluster', 'init', '--peers', node.peer)
+    released = _first_answers(test, node)
+    del test.environment['PAWL_NODES']
+    today.use(test)
+    lost = released - _first_answers(test, test.cluster(1).form().nodes[0])
+    assert sorted(fact.partition('. ')[2] for fact in lost) == ['cluster status: .leader: number']
+
+
+def test_check_detects_a_changed_answer():
+    old = {'status': 'running', 'steps': [{'attempt': 1}], 'due': None}
+    assert fields(old) <= fields({**old, 'added': 1, 'due': 'soon'})
+    for changed in (
+        {**old, 'status': 'active'},
+        {**old, 'steps': [{'attempt': '1'}]},
+        {**old, 'steps': [{'try': 1}]},
+        {'status': 'running', 'steps': old['steps']},
+    ):
+        assert fields(old) - fields(changed)

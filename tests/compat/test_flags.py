@@ -1,0 +1,60 @@
+"""Today's programs accept the commands, flags and configuration files of every release."""
+
+import re
+import subprocess
+
+import command_line
+import pytest
+from releases import FORMAT_4, RELEASES
+
+
+def _rejected_today(test, today, release):
+    test.cluster(1)  # never started: a command that ran by mistake would reach nothing
+    release.programs().use(test)
+    helps = command_line.commands(test)
+    assert ('--on-conflict', 'terminate') in command_line.flags(helps['wf start'])
+    today.use(test)
+    return [
+        rejection
+        for command, text in helps.items()
+        for rejection in command_line.rejected(test, command, command_line.flags(text))
+    ]
+
+
+@pytest.mark.parametrize('release', RELEASES, ids=str)
+def test_commands_and_flags_remain(test, today, release):
+    assert _rejected_today(test, today, release) == []
+
+
+def test_format_4_lost_only_the_documented_flag(test, today):
+    assert _rejected_today(test, today, FORMAT_4) == ['cluster init --peers 127.0.0.1:1']
+
+
+def test_check_detects_a_lost_command_flag_or_choice(test):
+    wanted = [('--limit', '1'), ('--voters', '1'), ('--status', 'asleep')]
+    assert command_line.rejected(test, 'wf vanish', wanted) == ['wf vanish']
+    assert command_line.rejected(test, 'wf ls', wanted) == [
+        'wf ls --voters 1',
+        'wf ls --status asleep',
+    ]
+
+
+def _settings(programs, *words):
+    text = subprocess.check_output([programs.pawld, *words, '--check-config'], text=True)
+    return text, set(re.findall(r'(?m)^([a-z-]+): ("[^"]*"|\S+)', text))
+
+
+@pytest.mark.parametrize('release', RELEASES, ids=str)
+def test_settings_of_pawld_remain(today, release, tmp_path):
+    old = release.programs()
+    _, defaults = _settings(old, '--data', tmp_path)
+    assert defaults <= _settings(today, '--data', tmp_path)[1]
+
+    # A setting without a default is an address.
+    values = {name: value.strip('"') or '127.0.0.1:1' for name, value in defaults}
+    words = [f'--{key}' if text == 'false' else f'--{key}={text}' for key, text in values.items()]
+    text, settings = _settings(old, *words)
+    assert len(settings) == len(values) > 1
+    assert settings <= _settings(today, *words)[1]
+    (tmp_path / 'pawld.yaml').write_text(text)
+    assert settings <= _settings(today, '--config', tmp_path / 'pawld.yaml')[1]

@@ -1,0 +1,65 @@
+"""Every metric of a release still has its name, its type and its labels."""
+
+import re
+
+import pytest
+from cluster import Failed, wait_until
+from releases import RELEASES
+from scenario import ask, serve, write_definitions
+
+
+def _series(text):
+    """Returns the name and the label names of every sample."""
+    samples = re.findall(r'(?m)^(\w+)(?:\{(.*)\})? ', text)
+    return {(name, *sorted(re.findall(r'(\w+)="', labels))) for name, labels in samples}
+
+
+def _types(text):
+    return set(re.findall(r'(?m)^# TYPE (\w+) (\w+)', text))
+
+
+def _busy_node(test, programs):
+    """Returns a leader in a state in which every metric has a sample."""
+    programs.use(test)
+    cluster = test.watched(2).start()
+    leader, learner = cluster.nodes
+    test.pawl_ok('cluster', 'init', '--voters', 1, at=leader)
+    cluster.enter(leader)
+    test.pawl_ok('cluster', 'join', leader.token(), at=learner)
+    test.pawl_ok('def', 'deploy', *write_definitions(test, 'shop.yaml'))
+    for line in ('quota set open=1000', 'limit pause later', 'wf start hold'):
+        ask(test, line)
+    serve(test, 'echo', 'cat')
+    ask(test, 'wf start quick --wait')
+    assert test.pawl('wf', 'start', 'missing').code == 3
+    return leader
+
+
+def _complete_scrape(node):
+    """Some metrics are sampled every few seconds."""
+
+    def look():
+        text = node.metrics()
+        sampled = {name for name, *_ in _series(text)}
+        missing = [name for name, _ in _types(text) if not {name, f'{name}_count'} & sampled]
+        if missing:
+            raise Failed(f'no samples of {missing}')
+        return text
+
+    return wait_until('a sample of every metric', look, every_s=0.2)
+
+
+@pytest.mark.parametrize('release', RELEASES, ids=str)
+def test_metrics_remain(test, today, release):
+    old_node = _busy_node(test, release.programs())
+    new_node = _busy_node(test, today)
+    released = _complete_scrape(old_node)
+    assert _types(released)
+    assert _types(released) - _types(new_node.metrics()) == set()
+
+    def has_every_series():
+        if missing := _series(released) - _series(new_node.metrics()):
+            raise Failed(f'missing: {sorted(missing)}')
+        return True
+
+    wait_until('every series of the release', has_every_series, every_s=0.2)

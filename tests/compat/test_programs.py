@@ -1,0 +1,80 @@
+"""Programs that were compiled against a release work with today's library and today's cluster."""
+
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+from releases import FORMAT_4, RELEASES
+
+SOURCE = Path(__file__).with_name('program.c')
+
+
+def _run(test, program, library_of, *words):
+    return subprocess.run(
+        [program, *words],
+        env=library_of.loading(test.environment),
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+
+
+def _assert_workflow_ran(done):
+    assert done.returncode == 0, done
+    deployed, started, result, listed = map(json.loads, done.stdout.splitlines())
+    assert (deployed['namespace'], deployed['name']) == ('shop', 'echo')
+    assert result == [7]
+    assert [row['run'] for row in listed['instances']] == [started['run']]
+
+
+@pytest.mark.parametrize('release', [*RELEASES, FORMAT_4], ids=str)
+def test_released_program_runs_with_todays_library(test, today, release, tmp_path):
+    program = release.programs().compile(SOURCE, tmp_path)
+    cluster = test.cluster(1).form()
+    _assert_workflow_ran(_run(test, program, today, 'run', cluster.addresses))
+
+
+@pytest.mark.parametrize('release', RELEASES, ids=str)
+def test_released_library_talks_to_todays_cluster(test, release, tmp_path):
+    old = release.programs()
+    test.cluster(1).form()
+    _assert_workflow_ran(_run(test, old.compile(SOURCE, tmp_path), old, 'run'))
+
+
+@pytest.mark.parametrize('has_options', [True, False])
+def test_format_4_init_fails_without_touching_its_arguments(test, today, has_options, tmp_path):
+    program = FORMAT_4.programs().compile(SOURCE, tmp_path)
+    cluster = test.cluster(1).form()
+    done = _run(test, program, today, 'init', *([cluster.addresses] if has_options else []))
+    assert (done.returncode, done.stdout) == (0, 'UNSUPPORTED\n')
+
+
+def test_format_4_client_is_told_why_it_is_rejected(test, today, tmp_path):
+    old = FORMAT_4.programs()
+    node = test.cluster(1).form().nodes[0]
+    done = _run(test, old.compile(SOURCE, tmp_path), old, 'run', node.client)
+    assert done.stdout.startswith('VERSION: ')
+    assert 'credential' in done.stdout
+    old.use(test)
+    for command in (('wf', 'ls'), ('wf', 'start', 'echo'), ('cluster', 'status')):
+        outcome = test.pawl(*command, nodes=node.client)
+        assert (outcome.code, outcome.out) == (1, '')
+        assert 'PAWL_VERSION' in outcome.err
+        assert 'credential' in outcome.err
+    today.use(test)
+    assert test.pawl_ok('-o', 'json', 'def', 'ls').json['definitions'] == []
+
+
+def test_pawl_nodes_is_used_with_the_credential_of_the_context(test):
+    node = test.cluster(1).form().nodes[0]
+    line = Path(test.environment.pop('PAWL_CONNECTION')).read_text().strip()
+    nowhere = test.unused_address()
+    test.pawl_ok('context', 'add', 'moved', line.replace(node.client, nowhere))
+    test.pawl_ok('context', 'use', 'moved')
+    test.environment['PAWL_NODES'] = node.client
+    test.pawl_ok('wf', 'ls')
+
+    test.environment['PAWL_NODES'] = nowhere  # the command line takes precedence
+    test.pawl_ok('wf', 'ls', nodes=node.client)
+    test.pawl_ok('wf', 'ls', at=node)
