@@ -87,6 +87,8 @@ struct connection {
     enum wire_plane plane;
     bool is_local;     /* accepted from a socket that has a path */
     bool is_new;       /* accepted, and has not said yet what it comes for */
+    bool is_plaintext; /* accepted without a handshake: see wire_plaintext */
+    uint32_t plaintext_frames;
     uint64_t met_take; /* the other side was met before this wire_take */
     struct greeting greeting;
 

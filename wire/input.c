@@ -4,6 +4,7 @@
 #include "wire/now.h"
 
 enum { READS_MAX = 8 /* of one connection at a time */ };
+enum { PLAINTEXT_FRAMES_MAX = 64 /* of one connection: bounds what is sent without a handshake */ };
 
 static bool is_computing(const struct connection *connection)
 {
@@ -51,6 +52,10 @@ static const char *begin(struct connection *connection)
         return NULL;
     const int plane = preamble_read(connection->block->memory);
     connection->is_new = false;
+    connection->is_plaintext = plane == -1 && wire->options.plaintext != NULL &&
+                               connection->block->memory[4] == wire->options.plaintext->first_type;
+    if (connection->is_plaintext)
+        return NULL;
     if (plane < 0)
         return plane == -1 ? "it does not speak pawl's sealed protocol" : "its protocol is newer";
     if (plane == PLANE_LOCAL || plane >= WIRE_PLANES)
@@ -79,6 +84,28 @@ static const char *head_fault(const struct connection *connection, const uint8_t
     return NULL;
 }
 
+static const char *plaintext_answer(struct connection *connection, uint8_t type, struct bytes body)
+{
+    struct wire *wire = connection->wire;
+    const bool stays_open = wire->options.plaintext->answer(wire, connection->number, type, body) &&
+                            ++connection->plaintext_frames < PLAINTEXT_FRAMES_MAX;
+    (void)connection_flush(connection);
+    return stays_open ? NULL : "it does not speak pawl's sealed protocol";
+}
+
+static const char *frame_add(struct connection *connection, uint8_t type, struct bytes body)
+{
+    if (connection->is_plaintext)
+        return plaintext_answer(connection, type, body);
+    struct wire_event *event =
+        events_add(&connection->wire->events, WIRE_FRAME, connection->number, connection->tag);
+    if (event == NULL)
+        return "out of memory";
+    event->type = type;
+    event->body = body;
+    return NULL;
+}
+
 /* Add an event for each whole frame. A fault text: the connection must end. */
 static const char *frames_add(struct connection *connection, size_t *cut_bytes_out)
 {
@@ -91,14 +118,8 @@ static const char *frames_add(struct connection *connection, size_t *cut_bytes_o
         const size_t frame_bytes = FRAME_HEAD_BYTES + (size_t)le32_get(head);
         if (fault != NULL || connection->filled_bytes - cut < frame_bytes)
             break;
-        struct wire_event *event =
-            events_add(&connection->wire->events, WIRE_FRAME, connection->number, connection->tag);
-        if (event == NULL) {
-            fault = "out of memory";
-            break;
-        }
-        event->type = head[4];
-        event->body = bytes_of(head + FRAME_HEAD_BYTES, frame_bytes - FRAME_HEAD_BYTES);
+        fault = frame_add(connection, head[4],
+                          bytes_of(head + FRAME_HEAD_BYTES, frame_bytes - FRAME_HEAD_BYTES));
         cut += frame_bytes;
     }
     *cut_bytes_out = cut;

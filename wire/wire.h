@@ -38,12 +38,20 @@ struct wire_keys {
     struct noise_key prologue; /* both sides must mean the same */
 };
 
+/* Answers a peer that sends frames without a handshake. Its frames never become events. */
+struct wire_plaintext {
+    uint8_t first_type; /* a stream that starts with any other frame is closed without an answer */
+    /* Runs on the owner's thread and may call wire_send. Returns false to close the connection. */
+    bool (*answer)(struct wire *wire, uint64_t connection, uint8_t type, struct bytes body);
+};
+
 struct wire_options {
     size_t output_bytes_max;  /* sent and not written, per connection; 0: CONNECTION_OUTPUT_MAX */
     size_t frame_bytes_max;   /* 0: FRAME_BYTES_MAX; a larger one closes the connection */
     uint32_t connections_max; /* 0: CONNECTIONS_MAX; more are closed at once */
     uint64_t first_tag_max;   /* connections of tags 1 to this are read before all others */
-    const struct record_port *records; /* outlives the wire; NULL: records_sodium */
+    const struct record_port *records;      /* outlives the wire; NULL: records_sodium */
+    const struct wire_plaintext *plaintext; /* outlives the wire; NULL: no such peer is answered */
 };
 
 enum wire_event_kind {

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "node/daemon/plaintext_client.h"
 #include "node/daemon/wrong_port.h"
 #include "node/host/records_openssl.h"
 
@@ -36,7 +37,8 @@ enum pawl_error links_open(struct links *links, const struct links_options *opti
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory to seal connections");
     const struct wire_options wire = {.first_tag_max = LINK_PEER_DIAL,
                                       .connections_max = connections_max(options->client_count_max),
-                                      .records = links->records};
+                                      .records = links->records,
+                                      .plaintext = &plaintext_client};
     TRY(wire_new(&wire, &links->wire, diag));
     TRY(wire_listen(links->wire, options->peer_listen, LINK_PEER_PORT, NULL, diag));
     TRY(wire_listen(links->wire, options->client_listen, LINK_CLIENT_PORT, NULL, diag));

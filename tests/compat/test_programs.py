@@ -6,8 +6,10 @@ from pathlib import Path
 
 import pytest
 from releases import FORMAT_4, RELEASES
+from stranger import HELLO, LEADER, STATUS, WELCOME, Gone, Stranger
 
 SOURCE = Path(__file__).with_name('program.c')
+ERROR_VERSION = 62
 
 
 def _run(test, program, library_of, *words):
@@ -64,6 +66,28 @@ def test_format_4_client_is_told_why_it_is_rejected(test, today, tmp_path):
         assert 'credential' in outcome.err
     today.use(test)
     assert test.pawl_ok('-o', 'json', 'def', 'ls').json['definitions'] == []
+
+
+def test_plaintext_connection_learns_nothing_and_is_closed(test):
+    node = test.cluster(1).form().nodes[0]
+    hello = {1: 1, 2: 1, 4: 16 * b's'}
+    with Stranger(node.client) as client:
+        client.send(HELLO, hello)
+        assert client.read() == (WELCOME, {1: 1, 3: 1})  # protocol version and a placeholder node
+        assert client.read() == (LEADER, {2: 1, 3: 1})  # placeholder term and node
+        response = client.ask(STATUS, {})
+        assert (response[2], response.keys()) == (ERROR_VERSION, {1, 2, 3})  # and no answer
+        with pytest.raises(Gone):
+            for _ in range(100):
+                client.ask(STATUS, {})
+
+    # A client that has talked to a cluster before gets no response that it could take as final.
+    with Stranger(node.client) as client:
+        client.send(HELLO, {**hello, 3: 16 * b'c'})
+        kind, welcome = client.read()
+        assert (kind, welcome[8]) == (WELCOME, ERROR_VERSION)
+        with pytest.raises(Gone):
+            client.read()
 
 
 def test_pawl_nodes_is_used_with_the_credential_of_the_context(test):

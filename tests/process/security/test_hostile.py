@@ -168,7 +168,7 @@ def case_strangers_speak(test):
     before = leader.status()
     term, cluster_id = before['term'], bytes.fromhex(before['cluster'].replace('-', ''))
     plain = {
-        'a hello': frame(HELLO, {1: 1, 2: 1, 4: b's' * 16, 5: 'stranger'}),
+        'a hello that is none': frame(HELLO, b'rubbish'),  # for a real one, see tests/compat
         'a request': frame(REQUEST, {1: 1, 3: term, 4: 0, 5: b'r' * 16, 6: STATUS, 7: b''}),
         'the hello of a node': frame(PEER_HELLO, peer_hello(cluster_id, 2, before['node'])),
         'an append': frame(PEER_RAFT, raft_message(2, before['node'], APPEND, term + 1)),
