@@ -222,7 +222,7 @@ static enum pawl_error jitter_read(struct compile *compile, struct bytes node,
     CHECK(compile, compile_duration(compile, from, "the jitter's from", &policy->jitter_from));
     TRY(compile_duration(compile, to, "the jitter's to", &policy->jitter_to));
     const bool is_known = policy->jitter_from.text == NULL && policy->jitter_to.text == NULL;
-    if (is_known && policy->jitter_from.us > policy->jitter_to.us)
+    if (is_known && policy->jitter_from.us > policy->jitter_to.us && compile_is_new(compile))
         return compile_fail(compile, to, PAWL_E_INVALID, "the jitter's to is less than its from");
     return PAWL_OK;
 }
@@ -288,7 +288,8 @@ static enum pawl_error error_words(struct compile *compile, struct bytes spec, c
     struct bytes text;
     TRY(error_field(compile, spec, key, out));
     const struct template *words = *out;
-    if (words == NULL || words->kind != TEMPLATE_VALUE || value_kind_of(words->value) == VALUE_NULL)
+    if (words == NULL || words->kind != TEMPLATE_VALUE ||
+        value_kind_of(words->value) == VALUE_NULL || !compile_is_new(compile))
         return PAWL_OK;
     return node_want_string(compile, words->value, "a text of an error", &text);
 }
