@@ -83,6 +83,7 @@ def case_three_join(test):
                test.pawl('wf', 'show', 'kept', namespace='shop').code == 0)
 
 
+@pytest.mark.slow
 def case_refusals(test):
     early = test.cluster(1).start().nodes[0]
     outcome = test.pawl('cluster', 'token', 'create', at=early)

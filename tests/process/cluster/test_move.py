@@ -3,6 +3,8 @@ one vote."""
 import os
 import shutil
 
+import pytest
+
 from cluster import SUPPORT, Node, copy_directory, free_ports, wait_until
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
@@ -41,6 +43,7 @@ def _check_moved(test, cluster, what):
     test.note(f'{what}: all vote, and know where the others are')
 
 
+@pytest.mark.slow
 def case_moved(test):
     cluster = _begin(test)
     moved = cluster.followers()[0]
@@ -90,6 +93,7 @@ def _ends(test, node, what):
                and 'copy' in node.said(), node.said())
 
 
+@pytest.mark.slow
 def case_copies(test):
     cluster = _begin(test)
     original = cluster.followers()[0]

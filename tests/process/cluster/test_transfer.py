@@ -15,6 +15,7 @@ def _open(test, count=3):
     wait_until('all to have looked through their stores',
                lambda: all(node.status()['scrubs'] > 0 for node in cluster.nodes))
     test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'once.yaml'))
+    cluster.wait_level()  # nor is whoever is behind
     return cluster
 
 

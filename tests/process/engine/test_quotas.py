@@ -2,6 +2,8 @@
 neighbours do not notice."""
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from cluster import wait_until
 
 DENIED, WORKFLOW_FAILED, OVER_QUOTA = 6, 7, 9
@@ -33,6 +35,7 @@ def _quota(test):
     return test.pawl_ok('-o', 'json', 'quota', 'show', namespace='shop').json['quotas'][0]
 
 
+@pytest.mark.slow
 def case_open_workflows_while_the_leader_dies(test):
     cluster = test.watched(3).form()
     _deploy(test)

@@ -1,6 +1,8 @@
 """A store whose file gets shorter while it is used."""
 import os
 
+import pytest
+
 from cluster import wait_until
 from shop import Shop
 
@@ -46,6 +48,7 @@ def _kill_while_copying(test, node):
     test.check('the kill leaves a part of the copy', os.path.exists(node.path('compacting')))
 
 
+@pytest.mark.slow
 def case_under_load(test):
     """By itself when most of the file is unused, and for the asking; a node that is killed in the
     middle of it has lost nothing."""
