@@ -142,6 +142,8 @@ def test_runs_continue_after_import(test, today):
     ask(test, 'wf start plain --id new --wait -i {}')
     faulted = ask(test, 'wf ls --status faulted')['instances']
     assert [row['workflowId'] for row in faulted] == ['bad']
+    ask(test, 'wf fork good --from look --id forked')
+    assert ask(test, 'wf result forked') == {'item': 1}
     ask(test, 'wf delete big-1')
     test.pawl_ok('backup', 'create', test.path('later.pawl'))
     test.pawl_ok('backup', 'verify', test.path('later.pawl'))
