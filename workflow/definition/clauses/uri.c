@@ -77,16 +77,49 @@ static enum pawl_error members_replace(struct compile *compile, struct bytes nod
     return PAWL_OK;
 }
 
+/* Resolves the "." and ".." segments that the definition spells out (RFC 3986, 5.2.4), up to its
+ * first expression. The connector rejects any that remain, because those come from data. */
+static void dot_segments_remove(struct bytes text, struct buffer *out)
+{
+    size_t end, unused,
+        at = (size_t)((const uint8_t *)memmem(text.data, text.size, "://", 3) - text.data) + 3;
+    (void)text_expression_find(text, 0, &end, &unused);
+    for (size_t i = end; i-- > at;)
+        if (text.data[i] == '?' || text.data[i] == '#')
+            end = i;
+    while (at < end && text.data[at] != '/')
+        at++;
+    const size_t root = at;
+    buffer_append(out, text.data, root);
+    for (size_t next; at < end; at = next) {
+        for (next = at + 1; next < end && text.data[next] != '/';)
+            next++;
+        const struct bytes segment = bytes_of(text.data + at, next - at);
+        const bool is_parent = bytes_equal(segment, BYTES_LITERAL("/.."));
+        if ((!is_parent && !bytes_equal(segment, BYTES_LITERAL("/."))) ||
+            (next < text.size && text.data[next] == '$')) {
+            buffer_append(out, segment.data, segment.size);
+            continue;
+        }
+        while (is_parent && out->size > root && out->data[--out->size] != '/')
+            continue;
+        buffer_append(out, "/", next == end);
+    }
+    buffer_append(out, text.data + at, text.size - at);
+}
+
 enum pawl_error compile_uri(struct compile *compile, struct bytes node, enum expression_place place,
                             struct template *out)
 {
     struct bytes text, whole;
-    struct buffer written = {.limit = 0};
+    struct buffer resolved = {.limit = 0}, written = {.limit = 0};
     TRY(node_want_string(compile, node, "a URI", &text));
-    enum pawl_error error = members_replace(compile, node, text, &written);
+    dot_segments_remove(text, &resolved);
+    enum pawl_error error = members_replace(compile, node, buffer_bytes(&resolved), &written);
     whole = arena_copy(compile->arena, buffer_bytes(&written));
-    if (error == PAWL_OK && (written.is_failed || whole.data == NULL))
+    if (error == PAWL_OK && (resolved.is_failed || written.is_failed || whole.data == NULL))
         error = PAWL_E_NO_MEMORY;
+    buffer_done(&resolved);
     buffer_done(&written);
     TRY(error);
     return compile_text(compile, node, whole, place, out);
