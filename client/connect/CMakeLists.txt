@@ -1,9 +1,9 @@
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 
 pawl_room(connect
-  FOLDERS call http .
-  ROOMS exec shell client proto
-  LIBRARIES Threads::Threads PkgConfig::CURL)
+  FOLDERS call http openapi .
+  ROOMS exec shell client expression proto
+  LIBRARIES Threads::Threads PkgConfig::CURL PkgConfig::SODIUM)
 
 add_executable(pawl_connector main.c)
 set_target_properties(pawl_connector PROPERTIES OUTPUT_NAME pawl-connect

@@ -5,7 +5,7 @@
 #include "client/connect/http/exchange.h"
 #include "client/connect/http/http.h"
 #include "client/connect/http/kept.h"
-#include "client/connect/http/openapi.h"
+#include "client/connect/openapi/openapi.h"
 #include "client/connect/process.h"
 #include "client/exec/serving.h"
 
@@ -64,6 +64,7 @@ static void outcome_tell(struct call *call, enum pawl_error error, const struct 
                         diag.text[0] != '\0' ? diag.text : pawl_error_text(error));
         call->problem.is_final = error == PAWL_E_INVALID || error == PAWL_E_LIMIT;
     }
+    call->problem.is_final = call->problem.is_final || call->has_effect;
     (void)pawl_task_fail_as(call->task, &call->problem, NULL);
 }
 
@@ -107,9 +108,8 @@ static enum exit_code types_check(const struct arguments *arguments)
 
 enum exit_code connect_run(const struct arguments *arguments)
 {
-    struct connector connector = {.secrets = arguments->values[OPTION_SECRETS],
-                                  .running = RUNNING_LIST_EMPTY,
-                                  .mutex = PTHREAD_MUTEX_INITIALIZER};
+    struct connector connector = CONNECTOR_EMPTY;
+    connector.secrets = arguments->values[OPTION_SECRETS];
     const uint32_t concurrency = option_number(arguments, OPTION_CONCURRENCY);
     const char *types[CONNECTIONS + 1] = {NULL};
     const struct serving serving = {.types = types,

@@ -2,9 +2,8 @@
 
 #include <stdio.h>
 
-#include "client/connect/http/authenticate.h"
-#include "client/connect/http/exchange.h"
 #include "client/connect/http/kept.h"
+#include "client/connect/http/resource.h"
 #include "proto/base/limits.h"
 
 static bool input_read(struct buffer *input)
@@ -27,17 +26,12 @@ static enum pawl_error fetch(struct call *call, struct bytes input, struct answe
         return call_refuse(call, "authorization", "%s", diag.text);
     TRY(error);
     TRY(request_read(call, call->arguments, &request, &authentication));
-    TRY(authenticate(call, authentication, &request));
-    TRY(exchange_run(call, &request, false, answer_out));
-    return answer_out->status >= 200 && answer_out->status <= 299
-               ? PAWL_OK
-               : exchange_refused(call, &request, answer_out);
+    return resource_fetch(call, &request, authentication, answer_out);
 }
 
 enum exit_code fetch_run(const char *allow)
 {
-    struct connector connector = {.running = RUNNING_LIST_EMPTY,
-                                  .mutex = PTHREAD_MUTEX_INITIALIZER};
+    struct connector connector = CONNECTOR_EMPTY;
     struct call call = {.connector = &connector, .is_sealed = true, .arena = {.limit = 64 << 20}};
     struct answer answer = {.status = 0};
     struct pawl_diag diag = {.line = 0};

@@ -1,17 +1,21 @@
 #include "client/connect/process.h"
 
 #include <stdio.h>
+#include <strings.h>
 #include <unistd.h>
 
+#include "client/connect/call/values.h"
 #include "client/connect/http/resource.h"
+#include "client/connect/script.h"
 #include "client/exec/outcome.h"
 #include "client/exec/step_program.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
+#include "proto/text/shell_command.h"
 
-#define KEY(text) BYTES_LITERAL(text)
+enum { RUNTIME_FAILED = 125 /* the exit code of docker and podman for their own errors */ };
 
 /* A program being put together; all of it lies in the call's arena. */
 struct process {
@@ -21,6 +25,7 @@ struct process {
     size_t word_count, word_capacity;
     char **environment;
     size_t variable_count, variable_capacity;
+    struct bytes file;     /* for descriptor 3: a script, or variables of a container */
     const char *container; /* its name; NULL: it is none */
     bool has_own_name;     /* no other container can have it */
 };
@@ -114,11 +119,29 @@ static enum pawl_error joined_add(struct process *process, char ***texts, size_t
 
 /* ---- its environment ---- */
 
+/* Returns true for a variable that would change docker or podman itself, not only the container. */
+static bool configures_runtime(struct bytes name)
+{
+    static const char *const prefixes[] = {
+        "DOCKER_",    "PODMAN_", "CONTAINER", "REGISTRY_", "STORAGE_", "XDG_",
+        "DBUS_",      "SSH_",    "SSL_",      "LD_",       "GODEBUG",  "GOMAXPROCS",
+        "GOMEMLIMIT", "TMPDIR",  "HOME",      "PATH",      "USER"};
+    static const char proxy[] = "_proxy";
+    for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++)
+        if (bytes_have_prefix(name, bytes_string(prefixes[i])))
+            return true;
+    return name.size >= strlen(proxy) &&
+           strncasecmp((const char *)name.data + name.size - strlen(proxy), proxy, strlen(proxy)) ==
+               0;
+}
+
 static enum pawl_error variable_add(struct process *process, struct bytes name, struct bytes value)
 {
     if (name.size == 0 || memchr(name.data, '=', name.size) != NULL)
-        return call_refuse(process->call, "configuration", "'%.*s' names no variable",
-                           (int)utf8_cut(name, 80).size, (const char *)name.data);
+        return call_refuse(process->call, "configuration", "'%s' names no variable",
+                           call_quote(process->call, name));
+    if (process->container != NULL && configures_runtime(name))
+        return PAWL_OK;
     return joined_add(process, &process->environment, &process->variable_count,
                       &process->variable_capacity, name, "=", value);
 }
@@ -151,50 +174,82 @@ static enum pawl_error environment_make(struct process *process)
 
 /* ---- what is run ---- */
 
-/* $0 is "sh", and the arguments begin with $1. */
+/* Adds the arguments of sh. $0 is "sh", and the arguments begin with $1. */
 static enum pawl_error shell_add(struct process *process, struct bytes command)
 {
-    TRY(words_add(process, (const char *const[]){"sh", "-c", NULL}));
-    TRY(word_add(process, command));
+    struct value_cursor arguments = elements_of(value_map_part(process->given, KEY("arguments")));
+    TRY(word_add(process, KEY("-c")));
+    if (arguments.at != arguments.end && shell_arguments_of(command) == SHELL_ARGUMENTS_APPENDED)
+        TRY(joined_add(process, &process->words, &process->word_count, &process->word_capacity,
+                       shell_command_trim(command), " ", KEY("\"$@\"")));
+    else
+        TRY(word_add(process, command));
     TRY(word_add(process, KEY("sh")));
     return arguments_add(process);
 }
 
 static enum pawl_error shell_make(struct process *process)
 {
+    TRY(word_add(process, KEY("sh")));
     return shell_add(process, value_map_string(process->given, KEY("command")));
 }
 
 /* For the program its arguments stand where they would if it were a file. */
 static enum pawl_error script_make(struct process *process)
 {
+    struct call *call = process->call;
     const struct bytes language = value_map_string(process->given, KEY("language"));
-    struct bytes code = value_map_string(process->given, KEY("code")), source;
-    const char *uri;
-    if (value_map_get(process->given, KEY("source"), &source))
-        TRY(resource_fetch(process->call, source, &code, &uri));
-    if (bytes_equal(language, KEY("python"))) {
-        TRY(words_add(process, (const char *const[]){"python3", "-c", NULL}));
-        TRY(word_add(process, code));
-        return arguments_add(process);
+    const char *const *words = script_words(language);
+    struct bytes code = value_map_string(process->given, KEY("code")), source, authentication;
+    if (words == NULL)
+        return call_refuse(call, "configuration", "scripts are in 'js' or 'python', not in '%s'",
+                           call_quote(call, language));
+    if (value_map_get(process->given, KEY("source"), &source)) {
+        struct request request;
+        struct answer answer;
+        TRY(resource_read(call, source, &request, &authentication));
+        TRY(resource_fetch(call, &request, authentication, &answer));
+        code = answer.body;
     }
-    if (!bytes_equal(language, KEY("js")) && !bytes_equal(language, KEY("javascript")))
-        return call_refuse(process->call, "configuration",
-                           "scripts are in 'js' or 'python', not in '%.*s'",
-                           (int)utf8_cut(language, 80).size, (const char *)language.data);
-    TRY(words_add(process, (const char *const[]){"node", "-e", NULL}));
-    TRY(word_add(process, code));
-    TRY(words_add(process, (const char *const[]){"--", "script", NULL}));
+    process->file = code.size > 0 ? code : KEY("");
+    TRY(words_add(process, words));
     return arguments_add(process);
 }
 
-/* By its name: the value is in the environment, where no list of processes shows it. */
+/* By its name: the value is in the environment, where no list of processes shows it. A variable
+ * that must stay out of that environment goes into a file instead. */
 static enum pawl_error container_variable(struct process *process, struct bytes name,
                                           struct bytes value)
 {
-    (void)value;
-    TRY(word_add(process, KEY("-e")));
-    return word_add(process, name);
+    struct buffer file = {0};
+    if (!configures_runtime(name)) {
+        TRY(word_add(process, KEY("-e")));
+        return word_add(process, name);
+    }
+    if (!is_one_line(name) || !is_one_line(value))
+        return call_refuse(process->call, "configuration",
+                           "the variable '%s' of a container must be a single line",
+                           call_quote(process->call, name));
+    buffer_append(&file, process->file.data, process->file.size);
+    buffer_append(&file, name.data, name.size);
+    buffer_append(&file, "=", 1);
+    buffer_append(&file, value.data, value.size);
+    buffer_append(&file, "\n", 1);
+    process->file = arena_take(&process->call->arena, &file);
+    return process->file.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error container_environment(struct process *process)
+{
+    char **pair = step_environment(process->call->task, (char *[]){NULL}, &process->call->arena);
+    if (pair == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (; *pair != NULL; pair++)
+        TRY(container_variable(process, bytes_of(*pair, strcspn(*pair, "=")), KEY("")));
+    TRY(pairs_each(process, "environment", container_variable));
+    if (process->file.size == 0)
+        return PAWL_OK;
+    return words_add(process, (const char *const[]){"--env-file", "/dev/fd/3", NULL});
 }
 
 static enum pawl_error pair_word(struct process *process, const char *option, struct bytes name,
@@ -247,7 +302,7 @@ static enum pawl_error container_options(struct process *process)
                            "this connector deletes a container at once (cleanup: always) or never");
     if (bytes_equal(cleanup, KEY("always")))
         TRY(word_add(process, KEY("--rm")));
-    TRY(pairs_each(process, "environment", container_variable));
+    TRY(container_environment(process));
     TRY(pairs_each(process, "ports", container_port));
     return pairs_each(process, "volumes", container_volume);
 }
@@ -263,6 +318,8 @@ static enum pawl_error container_make(struct process *process)
                   (const char *const[]){has_docker ? "docker" : "podman", "run", "-i", NULL}));
     TRY(container_name(process));
     TRY(container_options(process));
+    if (command.size > 0) /* an entry point would take the shell for its own argument */
+        TRY(words_add(process, (const char *const[]){"--entrypoint", "sh", NULL}));
     TRY(word_add(process, image));
     return command.size > 0 ? shell_add(process, command) : arguments_add(process);
 }
@@ -278,7 +335,7 @@ static enum pawl_error leave_to_itself(struct process *process)
     process->words = NULL;
     process->word_count = process->word_capacity = 0;
     TRY(words_add(process,
-                  (const char *const[]){"sh", "-c", "exec 3<&0; \"$@\" <&3 3<&- >/dev/null 2>&1 &",
+                  (const char *const[]){"sh", "-c", "exec 4<&0; \"$@\" <&4 4<&- >/dev/null 2>&1 &",
                                         "sh", NULL}));
     for (size_t i = 0; i < count; i++)
         TRY(word_add(process, bytes_string(words[i])));
@@ -339,12 +396,14 @@ static void mask(const struct call *call, struct buffer *text)
     *text = masked;
 }
 
-static enum pawl_error outcome_take(struct call *call, struct program *program,
+static enum pawl_error outcome_take(const struct process *process, struct program *program,
                                     struct buffer *output)
 {
+    struct call *call = process->call;
     const struct bytes wanted = value_map_string(call->arguments, KEY("return"));
-    if (program->exit_code == 0 || bytes_equal(wanted, KEY("code")) ||
-        bytes_equal(wanted, KEY("all"))) {
+    const bool has_run = process->container == NULL || program->exit_code != RUNTIME_FAILED;
+    if (program->exit_code == 0 ||
+        (has_run && (bytes_equal(wanted, KEY("code")) || bytes_equal(wanted, KEY("all"))))) {
         result_pack(program, wanted, output);
         return PAWL_OK;
     }
@@ -362,6 +421,7 @@ static enum pawl_error execute(struct process *process, struct buffer *output)
     struct program program = {.words = process->words,
                               .environment = process->environment,
                               .input = text_of(call, input),
+                              .file = process->file,
                               .output_bytes_max = VALUE_BYTES_MAX,
                               .errors_bytes_kept = VALUE_BYTES_MAX,
                               .keeps_errors = true,
@@ -373,7 +433,7 @@ static enum pawl_error execute(struct process *process, struct buffer *output)
     if (error != PAWL_OK && process->container != NULL)
         container_end(process);
     if (error == PAWL_OK)
-        error = outcome_take(call, &program, output);
+        error = outcome_take(process, &program, output);
     else if (error == PAWL_E_LIMIT)
         error = call_refuse(call, "runtime", "%s", diag.text);
     else if (error != PAWL_E_CANCELLED)

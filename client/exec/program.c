@@ -25,7 +25,7 @@ struct pipe_pair {
 
 /* What a program is started with; -1: closed. */
 struct streams {
-    int input;
+    int input, file;
     struct pipe_pair output, errors;
 };
 
@@ -48,6 +48,7 @@ static void close_end(int *fd)
 static void streams_close(struct streams *streams)
 {
     close_end(&streams->input);
+    close_end(&streams->file);
     close_end(&streams->output.read_end);
     close_end(&streams->output.write_end);
     close_end(&streams->errors.read_end);
@@ -89,6 +90,8 @@ static int spawn(const struct program *program, const struct streams *streams, p
     posix_spawn_file_actions_adddup2(&actions, streams->input, STDIN_FILENO);
     posix_spawn_file_actions_adddup2(&actions, streams->output.write_end, STDOUT_FILENO);
     posix_spawn_file_actions_adddup2(&actions, streams->errors.write_end, STDERR_FILENO);
+    if (streams->file >= 0)
+        posix_spawn_file_actions_adddup2(&actions, streams->file, STDERR_FILENO + 1);
     posix_spawnattr_init(&attributes);
     posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF |
                                               POSIX_SPAWN_SETPGROUP);
@@ -235,9 +238,12 @@ enum pawl_error program_find(const char *name, struct pawl_diag *diag)
 
 enum pawl_error program_execute(struct program *program, struct pawl_diag *diag)
 {
-    struct streams streams = {
-        .input = input_open(program->input), .output = {-1, -1}, .errors = {-1, -1}};
-    bool is_open = streams.input >= 0 && pipe_open(&streams.output) && pipe_open(&streams.errors);
+    struct streams streams = {.input = input_open(program->input),
+                              .file = program->file.data != NULL ? input_open(program->file) : -1,
+                              .output = {-1, -1},
+                              .errors = {-1, -1}};
+    bool is_open = streams.input >= 0 && (streams.file >= 0 || program->file.data == NULL) &&
+                   pipe_open(&streams.output) && pipe_open(&streams.errors);
     enum pawl_error error = is_open ? run_to_end(program, &streams, diag)
                                     : diag_fail(diag, PAWL_E_IO, "no file or pipe for %s: %s",
                                                 program->words[0], strerror(errno));

@@ -18,6 +18,7 @@ struct program {
     char *const *words;       /* NULL-terminated; the first is looked for in PATH */
     char *const *environment; /* NULL-terminated */
     struct bytes input;
+    struct bytes file; /* readable at descriptor 3; data NULL: there is none */
     size_t output_bytes_max;
     size_t errors_bytes_kept; /* 0: ERRORS_BYTES_KEPT */
     bool keeps_errors;        /* to itself; else our own standard error has them, too */

@@ -64,7 +64,8 @@ ARROWS = {
     "client/cli": (["proto", "wire", "client", "client/shell", "client/exec", "workflow/time",
                     "workflow/definition", "workflow/expression", "workflow/tasks",
                     "workflow/trial"], ["sodium", "zstd"]),
-    "client/connect": (["proto", "client", "client/shell", "client/exec"], ["curl"]),
+    "client/connect": (["proto", "client", "client/shell", "client/exec", "workflow/expression"],
+                       ["curl", "sodium"]),
 }
 
 # Files of a room that call each other in a ring by their nature, and why.

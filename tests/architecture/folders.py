@@ -22,7 +22,7 @@ ORDER = {
     "node": "storage daemon offline .",
     "client": "core lib worker .",
     "client/cli": "workflow definition admin .",
-    "client/connect": "call http .",
+    "client/connect": "call http openapi .",
 }
 
 # Headers that lower sub-folders include for their types and constants, as they may any header

@@ -3,22 +3,39 @@
 #include <assert.h>
 
 #include "client/connect/call/secrets.h"
-#include "client/connect/http/operation.h"
+#include "client/connect/openapi/binding.h"
+#include "client/connect/openapi/operation.h"
 #include "proto/text/json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+/* Every other document is the same one. */
+static enum pawl_error document_load(void *user, const char *uri, struct api_document *document_out)
+{
+    *document_out = (struct api_document){uri, *(const struct bytes *)user};
+    return PAWL_OK;
+}
+
 static void operation_try(struct bytes document)
 {
+    struct call call = {.connector = NULL};
     struct buffer operation = {0};
+    struct request request;
     struct pawl_diag diag = {.text = ""};
+    const struct resolver resolver = {&call.arena, document_load, &document, &diag};
     const enum pawl_error error =
-        operation_find(document, BYTES_LITERAL("o"), "https://a.example/b/c", &operation, &diag);
-    if (error == PAWL_OK)
-        assert(value_check(buffer_bytes(&operation), NULL, &diag) == PAWL_OK);
-    else
-        assert(diag.text[0] != '\0');
+        operation_find(&resolver, (struct api_document){"https://a.example/b/c", document},
+                       BYTES_LITERAL("o"), &operation);
+    if (error == PAWL_OK) {
+        const struct bytes given = value_map_part(document, BYTES_LITERAL("x-parameters"));
+        assert(value_check(buffer_bytes(&operation), NULL, &diag) != PAWL_E_INVALID);
+        if (binding_request(&call, buffer_bytes(&operation), given, &request) == PAWL_E_EXPRESSION)
+            assert(call.detail[0] != '\0');
+    } else {
+        assert(error == PAWL_E_NO_MEMORY || diag.text[0] != '\0');
+    }
     buffer_done(&operation);
+    arena_done(&call.arena);
 }
 
 static void arguments_try(struct bytes arguments)

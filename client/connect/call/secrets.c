@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "client/connect/call/values.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
@@ -121,15 +122,24 @@ enum pawl_error masks_add(struct masks *masks, struct arena *arena, struct bytes
     return PAWL_OK;
 }
 
-/* Every text in it. */
+/* Masks every string in a value, and every number that is long enough to be a credential. */
 static enum pawl_error value_mask(const struct filling *filling, struct bytes value)
 {
-    struct value_cursor cursor = value_cursor_of(value);
-    struct value_head head;
-    while (cursor.at != cursor.end && value_next(&cursor, &head) == PAWL_OK)
-        if (head.kind == VALUE_STRING)
-            TRY(masks_add(filling->masks, filling->arena, head.bytes));
-    return PAWL_OK;
+    enum { NUMBER_BYTES_MIN = 4 };
+    struct value_cursor elements = elements_of(value), members = members_of(value);
+    struct buffer buffer = {0};
+    struct bytes name, part;
+    while (element_next(&elements, &part) || member_next(&members, &name, &part))
+        TRY(value_mask(filling, part));
+    if (value_string(value, &part))
+        return masks_add(filling->masks, filling->arena, part);
+    if (value_kind_of(value) != VALUE_INTEGER && value_kind_of(value) != VALUE_UNSIGNED)
+        return PAWL_OK;
+    value_text_append(value, &buffer);
+    part = arena_take(filling->arena, &buffer);
+    if (part.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    return part.size < NUMBER_BYTES_MIN ? PAWL_OK : masks_add(filling->masks, filling->arena, part);
 }
 
 /* way: [NAME, MEMBER...] */
@@ -157,15 +167,6 @@ static enum pawl_error secret_read(const struct filling *filling, struct bytes w
 
 /* ---- arguments ---- */
 
-static void text_add(struct bytes value, struct buffer *out)
-{
-    struct bytes text;
-    if (value_string(value, &text))
-        buffer_append(out, text.data, text.size);
-    else
-        json_write(value, JSON_COMPACT, out);
-}
-
 /* Texts and {"secret": WAY} by turns; a secret that stands alone stays what it is. */
 static enum pawl_error place_fill(const struct filling *filling, struct bytes parts,
                                   struct buffer *out)
@@ -182,7 +183,7 @@ static enum pawl_error place_fill(const struct filling *filling, struct bytes pa
         if (value_map_get(part, BYTES_LITERAL("secret"), &way))
             error = secret_read(filling, way, &part);
         if (error == PAWL_OK && !is_alone)
-            text_add(part, &text);
+            value_text_append(part, &text);
     }
     if (error == PAWL_OK && is_alone)
         pack_value(out, part);
@@ -291,14 +292,76 @@ enum pawl_error secrets_fill(const char *directory, struct bytes arguments, stru
 
 /* ---- what is told ---- */
 
+enum spelling { VERBATIM, PERCENT_ENCODED, BACKSLASH_ESCAPED, SPELLINGS };
+
+static bool hex_read(struct bytes text, size_t at, size_t size, uint32_t *number_out)
+{
+    char digits[5] = "";
+    for (size_t i = 0; i < size; i++) {
+        if (at + i >= text.size || !isxdigit(text.data[at + i]))
+            return false;
+        digits[i] = (char)text.data[at + i];
+    }
+    *number_out = (uint32_t)strtoul(digits, NULL, 16);
+    return true;
+}
+
+/* Matches the escape sequence at the start of `text` against the start of `secret`. Returns the
+ * size of the sequence, or 0, and the number of bytes that it stands for in `matched_out`. */
+static size_t escape_match(struct bytes text, struct bytes secret, size_t *matched_out)
+{
+    static const char letters[] = "bfnrt", controls[] = "\b\f\n\r\t";
+    struct buffer value = {0};
+    struct bytes character;
+    uint32_t code;
+    if (text.data[1] != 'u' || !hex_read(text, 2, 4, &code)) {
+        const char *letter = memchr(letters, text.data[1], sizeof letters - 1);
+        const uint8_t meant = letter != NULL ? (uint8_t)controls[letter - letters] : text.data[1];
+        return meant == secret.data[0] ? 2 : 0;
+    }
+    char json[16];
+    const int size = code >= 0xd800 && code < 0xdc00 && text.size >= 12 ? 12 : 6;
+    snprintf(json, sizeof json, "\"%.*s\"", size, (const char *)text.data);
+    const bool is_match = json_read(bytes_string(json), NULL, &value, NULL) == PAWL_OK &&
+                          value_string(buffer_bytes(&value), &character) &&
+                          bytes_have_prefix(secret, character);
+    *matched_out = is_match ? character.size : 0;
+    buffer_done(&value);
+    return is_match ? (size_t)size : 0;
+}
+
+/* Returns the size of `secret` as it is spelled at the start of `text`, or 0. */
+static size_t secret_match(struct bytes text, struct bytes secret, enum spelling spelling)
+{
+    size_t at = 0;
+    while (secret.size > 0 && at < text.size) {
+        const uint8_t c = text.data[at];
+        size_t size = c == secret.data[0], matched = 1;
+        uint32_t code;
+        if (spelling == PERCENT_ENCODED && c == '%' && hex_read(text, at + 1, 2, &code))
+            size = code == secret.data[0] ? 3 : 0;
+        else if (spelling == PERCENT_ENCODED && c == '+' && secret.data[0] == ' ')
+            size = 1;
+        else if (spelling == BACKSLASH_ESCAPED && c == '\\' && at + 1 < text.size)
+            size = escape_match(bytes_of(text.data + at, text.size - at), secret, &matched);
+        if (size == 0)
+            return 0;
+        at += size;
+        secret = bytes_of(secret.data + matched, secret.size - matched);
+    }
+    return secret.size == 0 ? at : 0;
+}
+
 /* The longest that a text begins with. */
 static size_t mask_size(const struct masks *masks, struct bytes text)
 {
-    size_t size = 0;
+    size_t longest = 0;
     for (size_t i = 0; i < masks->count; i++)
-        if (masks->texts[i].size > size && bytes_have_prefix(text, masks->texts[i]))
-            size = masks->texts[i].size;
-    return size;
+        for (enum spelling spelling = VERBATIM; spelling < SPELLINGS; spelling++) {
+            const size_t size = secret_match(text, masks->texts[i], spelling);
+            longest = size > longest ? size : longest;
+        }
+    return longest;
 }
 
 void masks_write(const struct masks *masks, struct bytes text, struct buffer *out)

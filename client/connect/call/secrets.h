@@ -28,7 +28,8 @@ MUST_USE enum pawl_error secrets_fill(const char *directory, struct bytes argume
                                       struct masks *masks, struct pawl_diag *diag);
 /* One more text that nothing tells. It must last as long as the arena. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error masks_add(struct masks *masks, struct arena *arena, struct bytes text);
-/* Append a text, without them. */
+/* Appends `text` with "***" for each of them, also where it is percent-encoded or escaped as in a
+ * JSON string. */
 void masks_write(const struct masks *masks, struct bytes text, struct buffer *out);
 
 #endif

@@ -3,13 +3,12 @@
 #ifndef PAWL_CONNECT_AUTHENTICATE_H
 #define PAWL_CONNECT_AUTHENTICATE_H
 
-#include "client/connect/http/request.h"
+#include "client/connect/http/exchange.h"
 
-/* policy: {basic: ...} and so on; empty: none. */
-MUST_USE enum pawl_error authenticate(struct call *call, struct bytes policy,
-                                      struct request *request);
-/* The service has refused the token that the request has. True: it was an old one, and the next
- * authenticate fetches another. */
-bool authenticate_anew(struct call *call, const struct request *request);
+/* Sends `request` like exchange_run, with the credentials of `policy`: {basic: ...} and so on, or
+ * empty. If the service rejects a cached access token, sends it once more with a new token. */
+MUST_USE enum pawl_error authenticate_and_send(struct call *call, struct bytes policy,
+                                               const struct request *request, bool keeps_redirects,
+                                               struct answer *answer_out);
 
 #endif

@@ -2,8 +2,14 @@
 
 #include <strings.h>
 
+#include "client/connect/http/charset.h"
+#include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
+
+const struct value_limits response_limits = {.bytes_max = (size_t)3 * RESPONSE_BYTES_MAX,
+                                             .depth_max = VALUE_STACK_MAX,
+                                             .nodes_max = RESPONSE_BYTES_MAX};
 
 /* Without its parameters. */
 static struct bytes bare(struct bytes type)
@@ -29,6 +35,31 @@ static bool ends(struct bytes type, const char *text)
            strncasecmp((const char *)type.data + type.size - size, text, size) == 0;
 }
 
+bool content_is(struct bytes type, const char *name)
+{
+    return bare(type).size == strlen(name) && begins(type, name);
+}
+
+bool content_is_range(struct bytes type)
+{
+    return type.size > 0 && memchr(type.data, '*', bare(type).size) != NULL;
+}
+
+bool content_takes_json(struct bytes type)
+{
+    static const char *const prefixes[] = {"multipart/", "image/", "audio/", "video/"};
+    static const char *const suffixes[] = {"xml",  "/html",    "/csv",    "/pdf",  "zip",
+                                           "cbor", "protobuf", "msgpack", "/toml", "-values"};
+    type = bare(type);
+    for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++)
+        if (begins(type, prefixes[i]))
+            return false;
+    for (size_t i = 0; i < sizeof suffixes / sizeof suffixes[0]; i++)
+        if (ends(type, suffixes[i]))
+            return false;
+    return true;
+}
+
 bool content_is_json(struct bytes type)
 {
     type = bare(type);
@@ -43,78 +74,21 @@ static bool is_text(struct bytes type)
            begins(type, CONTENT_FORM);
 }
 
-/* Everything but what RFC 3986 leaves as it is. */
-static void escaped_add(struct bytes text, struct buffer *out)
+bool content_decode(struct bytes body, struct bytes type, bool prefers_utf8, struct buffer *out)
 {
-    static const char digits[] = "0123456789ABCDEF";
-    for (size_t i = 0; i < text.size; i++) {
-        const uint8_t c = text.data[i];
-        if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-            (c != '\0' && strchr("-._~", c) != NULL))
-            buffer_append(out, &c, 1);
-        else
-            buffer_append(out, (const char[]){'%', digits[c >> 4], digits[c & 15]}, 3);
-    }
-}
-
-void content_escape(struct bytes value, struct buffer *out)
-{
-    struct bytes text;
-    struct buffer json = {.limit = 0};
-    if (!value_string(value, &text)) {
-        json_write(value, JSON_COMPACT, &json);
-        text = buffer_bytes(&json);
-    }
-    escaped_add(text, out);
-    buffer_done(&json);
-}
-
-void content_pair_write(struct bytes name, struct bytes value, struct buffer *out)
-{
-    if (out->size > 0)
-        buffer_append(out, "&", 1);
-    escaped_add(name, out);
-    buffer_append(out, "=", 1);
-    content_escape(value, out);
-}
-
-static bool form_write(struct bytes value, struct buffer *out)
-{
-    struct value_cursor cursor = value_cursor_of(value);
-    struct value_head head;
-    struct bytes key, name, part;
-    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_MAP)
-        return false;
-    while (cursor.at != cursor.end) {
-        if (value_take(&cursor, &key) != PAWL_OK || !value_string(key, &name) ||
-            value_take(&cursor, &part) != PAWL_OK)
-            return false;
-        const enum value_kind kind = value_kind_of(part);
-        if (kind == VALUE_MAP || kind == VALUE_ARRAY)
-            return false;
-        if (kind != VALUE_NULL)
-            content_pair_write(name, part, out);
-    }
-    return true;
-}
-
-bool content_write(struct bytes value, struct bytes type, struct buffer *out,
-                   struct bytes *type_out)
-{
-    struct bytes text;
-    *type_out = type;
-    if (value_string(value, &text)) { /* as it is, JSON that somebody has written too */
-        if (type.size == 0)
-            *type_out = BYTES_LITERAL("text/plain; charset=utf-8");
-        buffer_append(out, text.data, text.size);
+    const struct bytes mark = BYTES_LITERAL("\xef\xbb\xbf");
+    const struct bytes charset = charset_of_body(body, type);
+    const bool is_utf8 = utf8_is_valid(body);
+    const bool may_be_utf16 = body.size > 0 && memchr(body.data, '\0', body.size) != NULL;
+    const bool is_taken_as_utf8 =
+        charset.size == 0 || charset_is_utf8(charset) || (prefers_utf8 && is_utf8 && !may_be_utf16);
+    if (!is_taken_as_utf8 && charset_decode(body, charset, out))
         return true;
-    }
-    if (begins(type, CONTENT_FORM))
-        return form_write(value, out);
-    if (type.size == 0)
-        *type_out = BYTES_LITERAL("application/json");
-    json_write(value, JSON_COMPACT, out);
-    return true;
+    if (bytes_have_prefix(body, mark))
+        body = bytes_of(body.data + mark.size, body.size - mark.size);
+    if (is_utf8) /* also under a wrong label such as us-ascii */
+        buffer_append(out, body.data, body.size);
+    return is_utf8;
 }
 
 void content_raw(struct bytes body, struct buffer *value_out)
@@ -133,13 +107,25 @@ void content_raw(struct bytes body, struct buffer *value_out)
 enum pawl_error content_read(struct bytes body, struct bytes type, struct buffer *value_out,
                              struct pawl_diag *diag)
 {
+    struct buffer text = {0};
+    enum pawl_error error = PAWL_OK;
+    const bool is_json = content_is_json(type);
+    const struct bytes charset = charset_of_type(type);
+    const bool is_decoded =
+        (is_json || is_text(type)) && content_decode(body, type, is_json, &text);
     if (body.size == 0)
         pack_null(value_out);
-    else if (content_is_json(type))
-        return json_read(body, NULL, value_out, diag);
-    else if (is_text(type) && utf8_is_valid(body))
-        pack_string(value_out, body);
+    else if (is_json)
+        error =
+            json_read(is_decoded ? buffer_bytes(&text) : body, &response_limits, value_out, diag);
+    else if (is_decoded)
+        pack_string(value_out, buffer_bytes(&text));
+    else if (is_text(type) && charset.size > 0)
+        error = diag_fail(diag, PAWL_E_INVALID, "cannot decode the response as %.*s",
+                          (int)utf8_cut(charset, 64).size, (const char *)charset.data);
     else
         content_raw(body, value_out);
-    return value_out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+    const bool is_failed = text.is_failed || value_out->is_failed;
+    buffer_done(&text);
+    return error == PAWL_OK && is_failed ? PAWL_E_NO_MEMORY : error;
 }

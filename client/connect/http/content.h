@@ -1,25 +1,32 @@
-/* What travels over HTTP: a value becomes a body, and a body a value, by their media type. */
+/* Media types, and the value of a response body. */
 #ifndef PAWL_CONNECT_CONTENT_H
 #define PAWL_CONNECT_CONTENT_H
 
 #include "proto/base/arena.h"
 #include "proto/value/value.h"
 
-#define CONTENT_FORM "application/x-www-form-urlencoded"
+enum { RESPONSE_BYTES_MAX = 10 << 20 };
+/* Limits that admit the value of any response of that size. */
+extern const struct value_limits response_limits;
 
+#define CONTENT_FORM      "application/x-www-form-urlencoded"
+#define CONTENT_MULTIPART "multipart/form-data"
+
+/* Compares a media type, without its parameters and its case. */
+bool content_is(struct bytes type, const char *name);
 /* "application/problem+json; charset=utf-8" is JSON. */
 bool content_is_json(struct bytes type);
-/* Append the body for a value: a text as it is, a form when the type says so, all others as JSON.
- * type: as given, or empty; *type_out: the one that it has. False: a form of something else than
- * texts and numbers. */
-bool content_write(struct bytes value, struct bytes type, struct buffer *out,
-                   struct bytes *type_out);
-/* Append a value as a text in which a URI has nothing to see but letters. */
-void content_escape(struct bytes value, struct buffer *out);
-/* Append a name and a value to a form, or to the query of a URI. */
-void content_pair_write(struct bytes name, struct bytes value, struct buffer *out);
-/* Append what a body says: JSON as its value, a text as one, anything else in base64, nothing as
- * null. PAWL_E_INVALID, PAWL_E_LIMIT: it says that it is JSON. */
+/* Returns true for a media range, which has an asterisk in place of a type or a subtype. */
+bool content_is_range(struct bytes type);
+/* Returns false for a media type that is known to have a syntax other than JSON's. */
+bool content_takes_json(struct bytes type);
+
+/* Appends a body in UTF-8, without a byte order mark. `prefers_utf8` ignores the charset of a body
+ * that is valid UTF-8, as RFC 8259 asks for JSON. Returns false if the body is not valid text. */
+bool content_decode(struct bytes body, struct bytes type, bool prefers_utf8, struct buffer *out);
+/* Appends the value of a body: JSON parsed, text as a string, anything else in base64, an empty
+ * body as null. Returns PAWL_E_INVALID if the body is not the JSON or the text that it is declared
+ * to be, and PAWL_E_LIMIT if JSON exceeds response_limits. */
 MUST_USE enum pawl_error content_read(struct bytes body, struct bytes type,
                                       struct buffer *value_out, struct pawl_diag *diag);
 /* The same in base64 in any case. */

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "client/connect/http/content.h"
+#include "client/connect/http/url.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
@@ -14,6 +15,7 @@
 enum {
     CONNECT_MS = 10 * 1000,
     UNLIMITED_MS = 5 * 60 * 1000, /* of a task without a time limit */
+    UNINTERRUPTIBLE_MS = 30 * 1000,
     REDIRECTS_MAX = 10,
     HEADERS_BYTES_MAX = 64 << 10,
     LOOK_MS = 60 * 1000,
@@ -33,18 +35,15 @@ struct exchange {
     struct answer answer;
     struct buffer body;
     size_t header_bytes;
-    struct bytes host; /* that it goes to */
-    bool is_unsealed;  /* without TLS, which has to be allowed */
-    char blocked[64];  /* an address that it may not go to */
-    bool has_reached;  /* ... but to another one of the same host */
+    struct url url;
+    bool is_sent;
+    bool is_challenged; /* the last response was a 401, so the request had no effect */
+    bool is_unsealed;   /* without TLS, which has to be allowed */
+    char blocked[64];   /* an address that it may not go to */
+    bool has_reached;   /* ... but to another one of the same host */
     bool is_too_large;
     char trouble[CURL_ERROR_SIZE];
 };
-
-static size_t answer_bytes_max(const struct request *request)
-{
-    return request->answer_bytes_max > 0 ? request->answer_bytes_max : VALUE_BYTES_MAX;
-}
 
 /* ---- clients ---- */
 
@@ -103,14 +102,28 @@ static curl_socket_t socket_open(void *user, curlsocktype purpose, struct curl_s
     char host[sizeof exchange->blocked] = "an address of another kind";
     (void)purpose;
     const struct reach *reach = &exchange->call->connector->reach;
-    if (exchange->is_unsealed ? reach_names(reach, exchange->host, &address->addr)
-                              : reach_has(reach, exchange->host, &address->addr)) {
+    const struct bytes host_name = bytes_string(exchange->url.host);
+    if (exchange->is_unsealed ? reach_names(reach, host_name, &address->addr)
+                              : reach_has(reach, host_name, &address->addr)) {
         exchange->has_reached = true;
         return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
     }
     (void)getnameinfo(&address->addr, address->addrlen, host, sizeof host, NULL, 0, NI_NUMERICHOST);
     memcpy(exchange->blocked, host, sizeof host);
     return CURL_SOCKET_BAD;
+}
+
+/* Called before each transmission. libcurl repeats a request on its own when a connection closes
+ * before the response, and in digest authentication. */
+static int send_permit(void *user, char *address, char *local_address, int port, int local_port)
+{
+    struct exchange *exchange = user;
+    (void)address, (void)local_address, (void)port, (void)local_port;
+    if (exchange->request->is_at_most_once && exchange->is_sent && !exchange->is_challenged)
+        return CURL_PREREQFUNC_ABORT;
+    exchange->is_sent = true;
+    exchange->is_challenged = false;
+    return CURL_PREREQFUNC_OK;
 }
 
 static size_t body_take(char *data, size_t size, size_t count, void *user)
@@ -182,11 +195,15 @@ static size_t header_take(char *data, size_t size, size_t count, void *user)
     exchange->is_too_large = exchange->header_bytes > HEADERS_BYTES_MAX;
     if (exchange->is_too_large)
         return 0;
-    if (bytes_have_prefix(line, BYTES_LITERAL("HTTP/"))) /* 100 Continue, 401 of a digest */
+    if (bytes_have_prefix(line, BYTES_LITERAL("HTTP/"))) { /* 100 Continue, 401 of a digest */
+        const char *space = memchr(data, ' ', count);
         exchange->answer.header_count = 0;
-    else if (colon != NULL && colon > line.data &&
-             !header_note(exchange, bytes_of(line.data, (size_t)(colon - line.data)),
-                          trimmed(bytes_of(colon + 1, count - (size_t)(colon + 1 - line.data)))))
+        exchange->is_challenged = space != NULL && space == memmem(data, count, " 401", 4);
+        return count;
+    }
+    if (colon != NULL && colon > line.data &&
+        !header_note(exchange, bytes_of(line.data, (size_t)(colon - line.data)),
+                     trimmed(bytes_of(colon + 1, count - (size_t)(colon + 1 - line.data)))))
         return 0;
     return count;
 }
@@ -196,8 +213,16 @@ static size_t header_take(char *data, size_t size, size_t count, void *user)
 static struct curl_slist *headers_make(const struct request *request)
 {
     struct curl_slist *list = curl_slist_append(NULL, "Expect:");
+    if (list != NULL && !request->has_body &&
+        request_find_header(request, "content-type") == NULL &&
+        curl_slist_append(list, "Content-Type:") == NULL) { /* libcurl would declare a form */
+        curl_slist_free_all(list);
+        return NULL;
+    }
     for (size_t i = 0; i < request->header_count && list != NULL; i++) {
         const struct header *header = &request->headers[i];
+        if (request->part_count > 0 && strcasecmp(header->name, "content-type") == 0)
+            continue; /* libcurl writes it, with its boundary */
         const size_t size = strlen(header->name) + strlen(header->value) + 3;
         char *line = malloc(size);
         if (line != NULL) /* libcurl's way to write a header without a value */
@@ -212,12 +237,32 @@ static struct curl_slist *headers_make(const struct request *request)
     return list;
 }
 
-static void method_set(CURL *curl, const struct request *request)
+/* Returns NULL if there is no memory. */
+static curl_mime *multipart_make(CURL *curl, const struct request *request)
+{
+    curl_mime *mime = curl_mime_init(curl);
+    for (size_t i = 0; i < request->part_count && mime != NULL; i++) {
+        const struct part *given = &request->parts[i];
+        curl_mimepart *part = curl_mime_addpart(mime);
+        if (curl_mime_name(part, given->name) != CURLE_OK ||
+            curl_mime_data(part, (const char *)given->data.data, given->data.size) != CURLE_OK ||
+            (given->type[0] != '\0' && curl_mime_type(part, given->type) != CURLE_OK) ||
+            (given->is_file && curl_mime_filename(part, given->name) != CURLE_OK)) {
+            curl_mime_free(mime);
+            mime = NULL;
+        }
+    }
+    return mime;
+}
+
+static void method_set(CURL *curl, const struct request *request, curl_mime *multipart)
 {
     const bool has_body = request->has_body || strcmp(request->method, "POST") == 0 ||
                           strcmp(request->method, "PUT") == 0 ||
                           strcmp(request->method, "PATCH") == 0;
-    if (has_body) {
+    if (multipart != NULL) {
+        curl_easy_setopt(curl, CURLOPT_MIMEPOST, multipart);
+    } else if (has_body) {
         curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)request->body.size);
         curl_easy_setopt(curl, CURLOPT_POSTFIELDS,
                          request->body.size > 0 ? (const char *)request->body.data : "");
@@ -232,13 +277,14 @@ static void options_set(CURL *curl, struct exchange *exchange, struct curl_slist
 {
     const struct request *request = exchange->request;
     const char *authorities = getenv("SSL_CERT_FILE");
-    curl_easy_reset(curl);
-    curl_easy_setopt(curl, CURLOPT_URL, request->uri);
+    curl_easy_setopt(curl, CURLOPT_URL, exchange->url.text);
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(curl, CURLOPT_PROXY, ""); /* it would judge addresses, and we could not */
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
-    if (exchange->call->task == NULL || pawl_task_deadline_ms(exchange->call->task) == 0)
+    if (request->is_uninterruptible)
+        curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNINTERRUPTIBLE_MS);
+    else if (exchange->call->task == NULL || pawl_task_deadline_ms(exchange->call->task) == 0)
         curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNLIMITED_MS);
     curl_easy_setopt(curl, CURLOPT_USERAGENT, "pawl");
     curl_easy_setopt(curl, CURLOPT_ACCEPT_ENCODING, "");
@@ -246,6 +292,12 @@ static void options_set(CURL *curl, struct exchange *exchange, struct curl_slist
     curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, exchange->trouble);
     curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, socket_open);
     curl_easy_setopt(curl, CURLOPT_OPENSOCKETDATA, exchange);
+    curl_easy_setopt(curl, CURLOPT_PREREQFUNCTION, send_permit);
+    curl_easy_setopt(curl, CURLOPT_PREREQDATA, exchange);
+    /* An idle connection that the server has just closed would leave the outcome unknown. */
+    curl_easy_setopt(curl, CURLOPT_FRESH_CONNECT, (long)request->is_at_most_once);
+    curl_easy_setopt(curl, CURLOPT_FORBID_REUSE,
+                     (long)(request->is_at_most_once && !request->is_digest));
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, body_take);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, exchange);
     curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, header_take);
@@ -258,19 +310,20 @@ static void options_set(CURL *curl, struct exchange *exchange, struct curl_slist
         curl_easy_setopt(curl, CURLOPT_USERNAME, request->user);
         curl_easy_setopt(curl, CURLOPT_PASSWORD, request->password);
     }
-    method_set(curl, request);
 }
 
 /* Until it ends, or nobody waits for it any more: the step is over, or this worker stops and has
  * waited long enough. */
-static enum pawl_error attend(struct call *call, struct client *client, CURLcode *code_out)
+static enum pawl_error attend(struct exchange *exchange, struct client *client, CURLcode *code_out)
 {
+    struct call *call = exchange->call;
     struct curl_waitfd ending = {.fd = call->running.ending.fd, .events = CURL_WAIT_POLLIN};
     int running = 1, left;
     while (running > 0) {
-        const uint64_t left_ms = ending_left_ms(&call->running.ending);
-        if (left_ms == 0 || (call->task != NULL && pawl_task_is_withdrawn(call->task)))
+        const bool must_finish = exchange->request->is_uninterruptible && exchange->is_sent;
+        if (call_is_cancelled(call) && !must_finish)
             return PAWL_E_CANCELLED;
+        const uint64_t left_ms = must_finish ? LOOK_MS : ending_left_ms(&call->running.ending);
         if (curl_multi_perform(client->many, &running) != CURLM_OK ||
             (running > 0 &&
              curl_multi_poll(client->many, &ending, 1, left_ms < LOOK_MS ? (int)left_ms : LOOK_MS,
@@ -285,31 +338,34 @@ static enum pawl_error attend(struct call *call, struct client *client, CURLcode
 static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode code)
 {
     struct call *call = exchange->call;
-    const struct bytes place = request_place(exchange->request);
-    const int size = (int)utf8_cut(place, 400).size;
-    const char *const text = (const char *)place.data;
+    const char *const method = exchange->request->method;
+    const char *const place = request_place(call, exchange->request);
     const char *const why =
         exchange->trouble[0] != '\0' ? exchange->trouble : curl_easy_strerror(code);
     if (exchange->blocked[0] != '\0' && !exchange->has_reached && exchange->is_unsealed)
         return call_refuse(call, "authorization",
-                           "%.*s is not asked without TLS; --allow and the name of its host have "
+                           "%s is not asked without TLS; --allow and the name of its host have "
                            "it asked all the same",
-                           size, text);
+                           place);
     if (exchange->blocked[0] != '\0' && !exchange->has_reached)
         return call_refuse(call, "authorization",
-                           "%.*s is at %s, where this connector may not reach; its operator can "
+                           "%s is at %s, where this connector may not reach; its operator can "
                            "allow it (--allow)",
-                           size, text, exchange->blocked);
+                           place, exchange->blocked);
     if (exchange->is_too_large)
-        return call_refuse(
-            call, "runtime",
-            "%s %.*s answers with more than %d KiB of headers, or %zu MiB of content",
-            exchange->request->method, size, text, HEADERS_BYTES_MAX >> 10,
-            answer_bytes_max(exchange->request) >> 20);
+        return call_refuse(call, "runtime",
+                           "%s %s answers with more than %d KiB of headers, or %d MiB of content",
+                           method, place, HEADERS_BYTES_MAX >> 10, RESPONSE_BYTES_MAX >> 20);
     if (code == CURLE_URL_MALFORMAT || code == CURLE_UNSUPPORTED_PROTOCOL)
-        return call_refuse(call, "configuration", "%.*s is no URI that can be asked", size, text);
-    return call_fail(call, "communication", "%s %.*s: %s", exchange->request->method, size, text,
-                     why);
+        return call_refuse(call, "configuration", "%s is no URI that can be asked", place);
+    if (exchange->request->is_at_most_once && exchange->is_sent && !exchange->is_challenged)
+        return call_refuse(call, "outcome-unknown",
+                           "%s %s was sent, but no complete response arrived (%s); the step may "
+                           "run at most once, so check with the service whether it took effect",
+                           method, place,
+                           code == CURLE_ABORTED_BY_CALLBACK ? "it would have to be sent again"
+                                                             : why);
+    return call_fail(call, "communication", "%s %s: %s", method, place, why);
 }
 
 /* Seconds, or a date. */
@@ -338,6 +394,7 @@ static enum pawl_error answer_take(struct exchange *exchange, CURL *curl, char *
     curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &answer->status);
     curl_easy_getinfo(curl, CURLINFO_REDIRECT_URL, &location);
     answer->body = arena_copy(arena, buffer_bytes(&exchange->body));
+    answer->uri = exchange->url.text;
     answer->retry_after_ms = retry_after(answer);
     for (size_t i = 0; i < answer->header_count; i++)
         if (strcmp(answer->headers[i].name, "Content-Type") == 0)
@@ -353,96 +410,97 @@ static enum pawl_error answer_take(struct exchange *exchange, CURL *curl, char *
 static enum pawl_error ask(struct exchange *exchange, struct client *client, char **location_out)
 {
     CURLcode code = CURLE_OK;
-    struct curl_slist *headers = headers_make(exchange->request);
-    if (headers == NULL)
-        return PAWL_E_NO_MEMORY;
+    const struct request *request = exchange->request;
+    struct curl_slist *headers = headers_make(request);
+    curl_mime *multipart = request->part_count > 0 ? multipart_make(client->one, request) : NULL;
     options_set(client->one, exchange, headers);
+    method_set(client->one, request, multipart);
     enum pawl_error error = PAWL_E_NO_MEMORY;
-    if (curl_multi_add_handle(client->many, client->one) == CURLM_OK) {
-        error = attend(exchange->call, client, &code);
+    if (headers != NULL && (multipart != NULL || request->part_count == 0) &&
+        curl_multi_add_handle(client->many, client->one) == CURLM_OK) {
+        error = attend(exchange, client, &code);
         if (error == PAWL_OK && code != CURLE_OK)
             error = trouble_tell(exchange, code);
         if (error == PAWL_OK)
             error = answer_take(exchange, client->one, location_out);
         curl_multi_remove_handle(client->many, client->one);
     }
+    curl_easy_reset(client->one);
+    curl_mime_free(multipart);
     curl_slist_free_all(headers);
     return error;
 }
 
 /* ---- from one place to the next ---- */
 
-struct origin {
-    char *scheme, *host, *port;
-};
-
-static bool origin_read(const char *uri, struct origin *out)
+/* Keeps the headers that `is_dropped` does not select, in a new array. */
+static enum pawl_error headers_filter(struct call *call, struct request *request,
+                                      bool (*is_dropped)(const struct header *header))
 {
-    CURLU *parsed = curl_url();
-    *out = (struct origin){.scheme = NULL};
-    const bool is_read =
-        parsed != NULL && curl_url_set(parsed, CURLUPART_URL, uri, 0) == CURLUE_OK &&
-        curl_url_get(parsed, CURLUPART_SCHEME, &out->scheme, 0) == CURLUE_OK &&
-        curl_url_get(parsed, CURLUPART_HOST, &out->host, 0) == CURLUE_OK &&
-        curl_url_get(parsed, CURLUPART_PORT, &out->port, CURLU_DEFAULT_PORT) == CURLUE_OK;
-    curl_url_cleanup(parsed);
-    return is_read;
+    size_t kept = 0;
+    struct header *headers = arena_array(&call->arena, request->header_count + 1, sizeof *headers);
+    if (headers == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < request->header_count; i++)
+        if (!is_dropped(&request->headers[i]))
+            headers[kept++] = request->headers[i];
+    request->headers = headers;
+    request->header_count = request->header_capacity = kept;
+    return PAWL_OK;
 }
 
-static void origin_done(struct origin *origin)
+static bool is_secret(const struct header *header)
 {
-    curl_free(origin->scheme);
-    curl_free(origin->host);
-    curl_free(origin->port);
+    return header->is_secret;
 }
 
-static bool is_same(const struct origin *a, const struct origin *b)
+static bool describes_body(const struct header *header)
 {
-    return strcasecmp(a->scheme, b->scheme) == 0 && strcasecmp(a->host, b->host) == 0 &&
-           strcmp(a->port, b->port) == 0;
+    return strncasecmp(header->name, "content-", strlen("content-")) == 0;
 }
 
 /* What another host gets of a request. */
 static enum pawl_error strip(struct call *call, struct request *request)
 {
-    size_t kept = 0;
     if (request->has_body)
         return call_refuse(call, "communication",
-                           "%s %.*s is sent on to another host, which is not given its body",
-                           request->method, (int)utf8_cut(request_place(request), 400).size,
-                           (const char *)request_place(request).data);
-    struct header *headers = arena_array(&call->arena, request->header_count, sizeof *headers);
-    if (headers == NULL)
-        return PAWL_E_NO_MEMORY;
-    for (size_t i = 0; i < request->header_count; i++)
-        if (!request->headers[i].is_secret)
-            headers[kept++] = request->headers[i];
-    request->headers = headers;
-    request->header_count = request->header_capacity = kept;
+                           "%s %s is sent on to another host, which is not given its body",
+                           request->method, request_place(call, request));
     request->user = request->password = NULL;
-    return PAWL_OK;
+    return headers_filter(call, request, is_secret);
 }
 
-/* As browsers do it: but for 307 and 308, what was sent becomes a question. */
-static void method_change(struct request *request, long status)
+/* RFC 9110, 15.4. Only 303 changes the method. After 301 or 302 it is unknown whether a POST was
+ * processed: a GET could report success for a lost request, and a POST could repeat it. */
+static enum pawl_error method_change(struct call *call, struct request *request, long status,
+                                     const char *location)
 {
-    const bool is_post = strcmp(request->method, "POST") == 0;
-    if (strcmp(request->method, "HEAD") == 0 || !(status == 303 || (status < 303 && is_post)))
-        return;
+    enum { SEE_OTHER = 303 };
+    if (status < SEE_OTHER && strcmp(request->method, "POST") == 0) {
+        (void)call_refuse(call, "communication",
+                          "POST %s answers %ld, a redirect to %s that is not followed for a POST; "
+                          "use that endpoint, or set 'redirect: true' to accept the response",
+                          request_place(call, request), status,
+                          request_place(call, &(struct request){.uri = location}));
+        call->problem.status = (uint32_t)status;
+        return PAWL_E_EXPRESSION;
+    }
+    if (status != SEE_OTHER || strcmp(request->method, "HEAD") == 0)
+        return PAWL_OK;
     request->method = "GET";
     request->has_body = false;
     request->body = bytes_of(NULL, 0);
+    request->part_count = 0;
+    return headers_filter(call, request, describes_body);
 }
 
 static enum pawl_error follow(struct call *call, struct request *request, long status,
                               const char *location)
 {
-    struct origin from, to;
-    const bool is_known = origin_read(request->uri, &from), leads = origin_read(location, &to);
-    const bool stays = is_known && leads && is_same(&from, &to);
-    origin_done(&from);
-    origin_done(&to);
-    method_change(request, status);
+    struct url from, to;
+    const bool stays = url_parse(&call->arena, NULL, request->uri, &from) &&
+                       url_parse(&call->arena, NULL, location, &to) && url_same_origin(&from, &to);
+    TRY(method_change(call, request, status, location));
     if (!stays)
         TRY(strip(call, request));
     request->uri = location;
@@ -454,19 +512,17 @@ static enum pawl_error ask_one(struct call *call, struct client *client,
                                char **location_out)
 {
     struct exchange exchange = {
-        .call = call, .request = request, .body = {.limit = answer_bytes_max(request)}};
-    struct origin origin;
-    enum pawl_error error = PAWL_E_EXPRESSION;
-    if (!origin_read(request->uri, &origin)) {
-        (void)trouble_tell(&exchange, CURLE_URL_MALFORMAT);
-    } else {
-        exchange.host = bytes_string(origin.host);
-        exchange.is_unsealed = call->is_sealed && strcasecmp(origin.scheme, "https") != 0;
-        error = ask(&exchange, client, location_out);
-    }
-    origin_done(&origin);
+        .call = call, .request = request, .body = {.limit = RESPONSE_BYTES_MAX}};
+    if (!url_parse(&call->arena, NULL, request->uri, &exchange.url))
+        return trouble_tell(&exchange, CURLE_URL_MALFORMAT);
+    exchange.is_unsealed = call->is_sealed && strcasecmp(exchange.url.scheme, "https") != 0;
+    const enum pawl_error error = ask(&exchange, client, location_out);
     buffer_done(&exchange.body);
     *answer_out = exchange.answer;
+    /* 307, 308 and the error statuses report that the request was not carried out. */
+    if (request->is_at_most_once && exchange.is_sent && !exchange.is_challenged &&
+        answer_out->status < 307)
+        call->has_effect = true;
     return error;
 }
 
@@ -488,9 +544,8 @@ enum pawl_error exchange_run(struct call *call, const struct request *given, boo
                         is_redirect(answer_out->status);
          count++) {
         if (count == REDIRECTS_MAX)
-            error = call_refuse(call, "communication", "%s %.*s is sent on more than %d times",
-                                given->method, (int)utf8_cut(request_place(given), 400).size,
-                                (const char *)request_place(given).data, REDIRECTS_MAX);
+            error = call_refuse(call, "communication", "%s %s is sent on more than %d times",
+                                given->method, request_place(call, given), REDIRECTS_MAX);
         else
             error = follow(call, &request, answer_out->status, location);
         if (error == PAWL_OK)
@@ -504,15 +559,17 @@ enum pawl_error exchange_refused(struct call *call, const struct request *reques
                                  const struct answer *answer)
 {
     enum { EXCERPT_BYTES = 1000 };
-    const struct bytes place = request_place(request);
-    struct buffer excerpt = {.limit = 0};
-    if (utf8_is_valid(answer->body))
-        utf8_keep_first(answer->body, EXCERPT_BYTES, &excerpt);
+    struct buffer text = {0}, masked = {0}, excerpt = {0};
+    if (content_decode(answer->body, answer->type, true, &text)) {
+        masks_write(&call->masks, buffer_bytes(&text), &masked);
+        utf8_keep_first(buffer_bytes(&masked), EXCERPT_BYTES, &excerpt);
+    }
     const enum pawl_error error =
-        call_fail(call, "communication", "%s %.*s answers %ld%s%.*s", request->method,
-                  (int)utf8_cut(place, 400).size, (const char *)place.data, answer->status,
-                  excerpt.size > 0 ? ": " : "", (int)excerpt.size,
-                  excerpt.size > 0 ? (const char *)excerpt.data : "");
+        call_fail(call, "communication", "%s %s answers %ld%s%.*s", request->method,
+                  request_place(call, request), answer->status, excerpt.size > 0 ? ": " : "",
+                  (int)excerpt.size, excerpt.size > 0 ? (const char *)excerpt.data : "");
+    buffer_done(&text);
+    buffer_done(&masked);
     buffer_done(&excerpt);
     call->problem.status = (uint32_t)answer->status;
     call->problem.retry_after_ms = answer->retry_after_ms;

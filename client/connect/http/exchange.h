@@ -3,8 +3,10 @@
  * 1. Each connection is judged by the address that it would lead to (reach.h).
  * 2. A redirect is followed, ten times at most. To another host it takes along nothing that tells
  *    who asks, and no body.
- * 3. An answer has 1 MiB at most. A request ends when its step is over; one whose task has no time
+ * 3. An answer has 10 MiB at most. A request ends when its step is over; one whose task has no time
  *    limit after five minutes.
+ * 4. An at-most-once request is not sent again, by libcurl either. If it was sent and no complete
+ *    response arrives, the call fails with outcome-unknown.
  */
 #ifndef PAWL_CONNECT_EXCHANGE_H
 #define PAWL_CONNECT_EXCHANGE_H
@@ -13,6 +15,7 @@
 
 struct answer {
     long status;
+    const char *uri;        /* after redirects */
     struct header *headers; /* Named-Like-This, each once */
     size_t header_count, header_capacity;
     struct bytes type; /* of the content */

@@ -1,9 +1,11 @@
 #include "client/connect/http/http.h"
 
 #include "client/connect/http/authenticate.h"
+#include "client/connect/http/body.h"
 #include "client/connect/http/content.h"
 #include "client/connect/http/exchange.h"
-#include "proto/base/utf8.h"
+#include "client/connect/http/result.h"
+#include "client/worker/assignment.h"
 
 /* ---- what comes of an answer ---- */
 
@@ -42,6 +44,9 @@ static enum pawl_error content_pack(struct call *call, const struct answer *answ
 {
     struct pawl_diag diag = {.line = 0};
     const enum pawl_error error = content_read(answer->body, answer->type, out, &diag);
+    if (error == PAWL_E_INVALID && !content_is_json(answer->type))
+        return call_refuse(call, "communication", "%s; set 'output: raw' to get its bytes",
+                           diag.text);
     if (error == PAWL_E_INVALID)
         return call_fail(call, "communication",
                          "the answer is no JSON, as its Content-Type says: %s at line %d, column "
@@ -75,39 +80,28 @@ static enum pawl_error answer_pack(struct call *call, const struct request *requ
 
 /* ---- the step ---- */
 
-static enum pawl_error ask_once(struct call *call, const struct request *given,
-                                struct bytes authentication, struct request *request_out,
-                                struct answer *answer_out)
+enum pawl_error http_send(struct call *call, struct request *request, struct bytes authentication,
+                          struct buffer *output)
 {
     const bool keeps_redirects = value_map_is_true(call->arguments, BYTES_LITERAL("redirect"));
-    *request_out = *given;
-    *answer_out = (struct answer){.status = 0};
-    request_out->header_capacity = given->header_count; /* what is added goes elsewhere */
-    TRY(authenticate(call, authentication, request_out));
-    return exchange_run(call, request_out, keeps_redirects, answer_out);
-}
-
-static enum pawl_error http_ask(struct call *call, struct request *request,
-                                struct bytes authentication, struct buffer *output)
-{
-    enum { UNAUTHORIZED = 401 };
-    struct request asked;
     struct answer answer;
+    request->is_at_most_once = assignment_is_at_most_once(call->task);
+    TRY(request_path_check(call, request));
     TRY(request_sign(call, request));
-    TRY(ask_once(call, request, authentication, &asked, &answer));
-    if (answer.status == UNAUTHORIZED && authenticate_anew(call, &asked))
-        TRY(ask_once(call, request, authentication, &asked, &answer));
-    const bool is_kept = answer.status >= 300 && answer.status <= 399 &&
-                         value_map_is_true(call->arguments, BYTES_LITERAL("redirect"));
-    if (!is_kept && (answer.status < 200 || answer.status > 299))
-        return exchange_refused(call, &asked, &answer);
-    return answer_pack(call, request, &answer, output);
+    TRY(authenticate_and_send(call, authentication, request, keeps_redirects, &answer));
+    if (answer.status < 200 || answer.status > (keeps_redirects ? 399 : 299))
+        return exchange_refused(call, request, &answer);
+    TRY(answer_pack(call, request, &answer, output));
+    return result_fit(call, output);
 }
 
 enum pawl_error http_run(struct call *call, struct buffer *output)
 {
+    const struct bytes body = value_map_part(call->arguments, BYTES_LITERAL("body"));
     struct request request;
     struct bytes authentication;
     TRY(request_read(call, call->arguments, &request, &authentication));
-    return http_ask(call, &request, authentication, output);
+    if (value_kind_of(body) != VALUE_NULL)
+        TRY(body_set(call, &request, body, bytes_of(NULL, 0)));
+    return http_send(call, &request, authentication, output);
 }

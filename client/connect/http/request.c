@@ -1,16 +1,14 @@
 #include "client/connect/http/request.h"
 
 #include <ctype.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <strings.h>
 
-#include "client/connect/http/content.h"
+#include "client/connect/call/values.h"
+#include "client/connect/http/style.h"
+#include "client/connect/http/url.h"
 #include "proto/base/array.h"
-#include "proto/base/limits.h"
-#include "proto/base/utf8.h"
-#include "proto/text/json.h"
-
-#define TEXT(bytes) (int)utf8_cut(bytes, 200).size, (const char *)(bytes).data
 
 /* ---- headers ---- */
 
@@ -24,7 +22,7 @@ static bool is_token(struct bytes text)
     return text.size > 0;
 }
 
-static bool is_one_line(struct bytes text)
+bool is_one_line(struct bytes text)
 {
     for (size_t i = 0; i < text.size; i++)
         if ((text.data[i] < ' ' && text.data[i] != '\t') || text.data[i] == 0x7f)
@@ -47,8 +45,8 @@ enum pawl_error request_header(struct call *call, struct request *request, struc
                                        "upgrade"};
     if (!is_token(name) || !is_one_line(value))
         return call_refuse(call, "configuration",
-                           "the header '%.*s' has a name or a value that HTTP cannot carry",
-                           TEXT(name));
+                           "the header '%s' has a name or a value that HTTP cannot carry",
+                           call_quote(call, name));
     struct header header = {.name = arena_string(&call->arena, name),
                             .value = arena_string(&call->arena, value),
                             .is_secret = is_secret};
@@ -77,160 +75,168 @@ static bool is_harmless(struct bytes name)
     return false;
 }
 
+enum pawl_error request_own_header(struct call *call, struct request *request, struct bytes name,
+                                   struct bytes value)
+{
+    return request_header(call, request, name, value, !is_harmless(name));
+}
+
+/* ---- credentials ---- */
+
+/* A service may repeat the Authorization header in an error response. */
+static enum pawl_error basic_mask(struct call *call, const struct request *request)
+{
+    struct buffer pair = {0};
+    buffer_append(&pair, request->user, strlen(request->user));
+    buffer_append(&pair, ":", 1);
+    buffer_append(&pair, request->password, strlen(request->password));
+    const struct bytes plain = arena_take(&call->arena, &pair);
+    const size_t size = sodium_base64_encoded_len(plain.size, sodium_base64_VARIANT_ORIGINAL);
+    char *encoded = arena_alloc(&call->arena, size);
+    if (plain.data == NULL || encoded == NULL)
+        return PAWL_E_NO_MEMORY;
+    sodium_bin2base64(encoded, size, plain.data, plain.size, sodium_base64_VARIANT_ORIGINAL);
+    return masks_add(&call->masks, &call->arena, bytes_of(encoded, strcspn(encoded, "=")));
+}
+
+enum pawl_error request_password(struct call *call, struct request *request, struct bytes user,
+                                 struct bytes password, bool is_digest)
+{
+    request->user = arena_string(&call->arena, user);
+    request->password = arena_string(&call->arena, password);
+    request->is_digest = is_digest;
+    if (request->user == NULL || request->password == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (!is_one_line(user) || !is_one_line(password)) /* RFC 7617, 2 */
+        return call_refuse(call, "configuration",
+                           "the username or the password has a control character");
+    return is_digest ? PAWL_OK : basic_mask(call, request);
+}
+
+/* ---- the URI ---- */
+
+enum pawl_error request_uri(struct call *call, struct request *request, struct bytes endpoint,
+                            struct bytes query)
+{
+    struct url url;
+    if (!is_one_line(endpoint))
+        return call_refuse(call, "configuration", "the endpoint is no URI");
+    request->uri = url_with_query(&call->arena, endpoint, query);
+    if (request->uri == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (strncasecmp(request->uri, "https://", 8) != 0 &&
+        strncasecmp(request->uri, "http://", 7) != 0)
+        return call_refuse(call, "configuration",
+                           "the endpoint must begin with https:// or http://");
+    const char *authority = strstr(request->uri, "://") + 3;
+    const size_t authority_size = strcspn(authority, "/?");
+    if (memchr(authority, '@', authority_size) != NULL)
+        return call_refuse(call, "configuration",
+                           "a user and a password do not belong into a URI, but under "
+                           "endpoint.authentication");
+    /* With an empty host, libcurl would take the first path segment as the host. */
+    if (authority_size == 0 || !url_parse(&call->arena, NULL, request->uri, &url))
+        return call_refuse(call, "configuration", "%s is no URI that can be asked",
+                           request_place(call, request));
+    return PAWL_OK;
+}
+
+enum pawl_error request_path_check(struct call *call, const struct request *request)
+{
+    if (!url_has_dot_segment(request->uri))
+        return PAWL_OK;
+    return call_refuse(call, "configuration",
+                       "the path of %s has a '.' or '..' segment, which would select another "
+                       "resource; no request was sent",
+                       request_place(call, request));
+}
+
 /* ---- parts of the arguments ---- */
 
-typedef enum pawl_error (*take_pair)(struct call *call, struct bytes name, struct bytes value,
-                                     void *user);
-
-static enum pawl_error pairs_take(struct call *call, struct bytes arguments, const char *key,
-                                  take_pair take, void *user)
+static enum pawl_error map_get(struct call *call, struct bytes arguments, const char *key,
+                               struct value_cursor *members_out)
 {
-    struct bytes map, pair_key, name, value;
-    struct value_head head;
-    if (!value_map_get(arguments, bytes_string(key), &map) || value_kind_of(map) == VALUE_NULL)
+    const struct bytes map = value_map_part(arguments, bytes_string(key));
+    *members_out = members_of(map);
+    if (value_kind_of(map) == VALUE_MAP || value_kind_of(map) == VALUE_NULL)
         return PAWL_OK;
-    struct value_cursor cursor = value_cursor_of(map);
-    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_MAP)
-        return call_refuse(call, "configuration", "'%s' must be a map", key);
-    while (cursor.at != cursor.end) {
-        TRY(value_take(&cursor, &pair_key));
-        TRY(value_take(&cursor, &value));
-        (void)value_string(pair_key, &name);
-        const enum value_kind kind = value_kind_of(value);
-        if (kind == VALUE_NULL)
+    return call_refuse(call, "configuration", "'%s' must be a map", key);
+}
+
+static enum pawl_error headers_read(struct call *call, struct bytes arguments,
+                                    struct request *request)
+{
+    struct value_cursor members;
+    struct bytes name, value;
+    TRY(map_get(call, arguments, "headers", &members));
+    while (member_next(&members, &name, &value)) {
+        struct buffer text = {0};
+        if (value_kind_of(value) == VALUE_NULL)
             continue;
-        if (kind == VALUE_MAP || kind == VALUE_ARRAY)
-            return call_refuse(call, "configuration", "'%.*s' in '%s' must be a text", TEXT(name),
-                               key);
-        TRY(take(call, name, value, user));
+        if (is_structured(value))
+            return call_refuse(call, "configuration", "'%s' in 'headers' must be a text",
+                               call_quote(call, name));
+        value_text_append(value, &text);
+        value = arena_take(&call->arena, &text);
+        TRY(value.data != NULL ? request_own_header(call, request, name, value) : PAWL_E_NO_MEMORY);
     }
     return PAWL_OK;
 }
 
-static enum pawl_error header_take(struct call *call, struct bytes name, struct bytes value,
-                                   void *user)
+/* An array repeats its name for each element. */
+static enum pawl_error query_append(struct call *call, struct bytes arguments, struct buffer *out)
 {
-    struct buffer text = {.limit = 0};
-    struct bytes string;
-    if (value_string(value, &string))
-        buffer_append(&text, string.data, string.size);
-    else
-        json_write(value, JSON_COMPACT, &text);
-    const enum pawl_error error =
-        request_header(call, user, name, buffer_bytes(&text), !is_harmless(name));
-    buffer_done(&text);
-    return error;
-}
-
-static enum pawl_error query_take(struct call *call, struct bytes name, struct bytes value,
-                                  void *user)
-{
-    (void)call;
-    content_pair_write(name, value, user);
-    return PAWL_OK;
-}
-
-/* The endpoint with the pairs of `query` behind what it has. */
-static enum pawl_error uri_make(struct call *call, struct bytes arguments, struct bytes endpoint,
-                                const char **uri_out)
-{
-    struct buffer query = {.limit = 0}, uri = {.limit = 0};
-    const uint8_t *fragment = memchr(endpoint.data, '#', endpoint.size);
-    if (fragment != NULL)
-        endpoint.size = (size_t)(fragment - endpoint.data);
-    const bool has_query = memchr(endpoint.data, '?', endpoint.size) != NULL;
-    const enum pawl_error error = pairs_take(call, arguments, "query", query_take, &query);
-    buffer_append(&uri, endpoint.data, endpoint.size);
-    if (query.size > 0)
-        buffer_append(&uri, has_query ? "&" : "?", 1);
-    buffer_append(&uri, query.data, query.size);
-    *uri_out = arena_string(&call->arena, buffer_bytes(&uri));
-    const bool is_whole = !query.is_failed && !uri.is_failed && *uri_out != NULL;
-    buffer_done(&query);
-    buffer_done(&uri);
-    TRY(error);
-    return is_whole ? PAWL_OK : PAWL_E_NO_MEMORY;
-}
-
-/* With whatever else stands there before the path. */
-static struct bytes uri_host(struct bytes uri)
-{
-    const uint8_t *begin = (const uint8_t *)memmem(uri.data, uri.size, "://", 3) + 3;
-    const uint8_t *const end = uri.data + uri.size, *at = begin;
-    while (at < end && memchr("/?#\\", *at, 4) == NULL)
-        at++;
-    return bytes_of(begin, (size_t)(at - begin));
+    struct value_cursor members;
+    struct bytes name, value;
+    TRY(map_get(call, arguments, "query", &members));
+    while (member_next(&members, &name, &value)) {
+        const enum value_kind kind = value_kind_of(value);
+        if (kind != VALUE_NULL &&
+            (kind == VALUE_MAP || !style_append(IN_QUERY, value_empty_map, name, value, out)))
+            return call_refuse(call, "configuration", "'%s' in 'query' must be a text",
+                               call_quote(call, name));
+    }
+    return out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
 static enum pawl_error endpoint_read(struct call *call, struct bytes arguments,
-                                     struct bytes *uri_out, struct bytes *authentication_out)
+                                     struct request *request, struct bytes *authentication_out)
 {
-    struct bytes endpoint = value_map_part(arguments, BYTES_LITERAL("endpoint")), uri = endpoint;
-    *authentication_out = value_map_part(endpoint, BYTES_LITERAL("authentication"));
+    struct bytes endpoint = value_map_part(arguments, KEY("endpoint")), uri;
+    struct buffer query = {0};
+    *authentication_out = value_map_part(endpoint, KEY("authentication"));
     if (value_kind_of(endpoint) == VALUE_MAP)
-        uri = value_map_part(endpoint, BYTES_LITERAL("uri"));
-    if (!value_string(uri, uri_out) || !is_one_line(*uri_out))
+        endpoint = value_map_part(endpoint, KEY("uri"));
+    if (!value_string(endpoint, &uri))
         return call_refuse(call, "configuration", "the endpoint is no URI");
-    if (!bytes_have_prefix(*uri_out, BYTES_LITERAL("https://")) &&
-        !bytes_have_prefix(*uri_out, BYTES_LITERAL("http://")))
-        return call_refuse(call, "configuration",
-                           "the endpoint must begin with https:// or http://");
-    const struct bytes host = uri_host(*uri_out);
-    if (host.size > 0 && memchr(host.data, '@', host.size) != NULL)
-        return call_refuse(call, "configuration",
-                           "a user and a password do not belong into a URI, but under "
-                           "endpoint.authentication");
-    return PAWL_OK;
+    enum pawl_error error = query_append(call, arguments, &query);
+    if (error == PAWL_OK)
+        error = request_uri(call, request, uri, buffer_bytes(&query));
+    buffer_done(&query);
+    return error;
 }
 
-static enum pawl_error method_read(struct call *call, struct bytes arguments,
-                                   const char **method_out)
+enum pawl_error request_method(struct call *call, struct request *request, struct bytes method)
 {
-    const struct bytes method = value_map_string(arguments, BYTES_LITERAL("method"));
     char *text = arena_string(&call->arena, method);
     if (text == NULL)
         return PAWL_E_NO_MEMORY;
     if (!is_token(method))
-        return call_refuse(call, "configuration", "'%.*s' is no method of HTTP", TEXT(method));
+        return call_refuse(call, "configuration", "'%s' is no method of HTTP",
+                           call_quote(call, method));
     for (char *at = text; *at != '\0'; at++)
         *at = (char)toupper((unsigned char)*at);
-    *method_out = text;
+    request->method = text;
     return PAWL_OK;
-}
-
-static enum pawl_error request_body(struct call *call, struct request *request, struct bytes value)
-{
-    struct buffer body = {.limit = VALUE_BYTES_MAX};
-    const struct header *given = request_find_header(request, "content-type");
-    struct bytes type = bytes_string(given != NULL ? given->value : NULL);
-    const bool is_written = content_write(value, type, &body, &type);
-    request->body = arena_copy(&call->arena, buffer_bytes(&body));
-    request->has_body = true;
-    const bool is_failed = body.is_failed;
-    buffer_done(&body);
-    if (!is_written)
-        return call_refuse(call, "configuration",
-                           "the body of a form must be a map of texts and numbers");
-    if (is_failed)
-        return call_refuse(call, "configuration", "the body has more than 1 MiB");
-    return given != NULL
-               ? PAWL_OK
-               : request_header(call, request, BYTES_LITERAL("Content-Type"), type, false);
 }
 
 enum pawl_error request_read(struct call *call, struct bytes arguments, struct request *request_out,
                              struct bytes *authentication_out)
 {
-    struct request request = {.method = NULL};
-    struct bytes uri, body;
-    TRY(method_read(call, arguments, &request.method));
-    TRY(endpoint_read(call, arguments, &uri, authentication_out));
-    TRY(uri_make(call, arguments, uri, &request.uri));
-    TRY(pairs_take(call, arguments, "headers", header_take, &request));
-    if (value_map_get(arguments, BYTES_LITERAL("body"), &body) && value_kind_of(body) != VALUE_NULL)
-        TRY(request_body(call, &request, body));
-    *request_out = request;
-    return PAWL_OK;
+    *request_out = (struct request){.method = NULL};
+    TRY(request_method(call, request_out, value_map_string(arguments, KEY("method"))));
+    TRY(endpoint_read(call, arguments, request_out, authentication_out));
+    return headers_read(call, arguments, request_out);
 }
 
 enum pawl_error request_sign(struct call *call, struct request *request)
@@ -254,9 +260,10 @@ enum pawl_error request_sign(struct call *call, struct request *request)
     return request_header(call, request, BYTES_LITERAL("traceparent"), bytes_string(text), true);
 }
 
-struct bytes request_place(const struct request *request)
+const char *request_place(struct call *call, const struct request *request)
 {
-    const struct bytes uri = bytes_string(request->uri);
-    const uint8_t *query = memchr(uri.data, '?', uri.size);
-    return query != NULL ? bytes_of(uri.data, (size_t)(query - uri.data)) : uri;
+    struct buffer masked = {0}; /* first, because a secret may contain a question mark */
+    masks_write(&call->masks, bytes_string(request->uri), &masked);
+    const char *uri = (const char *)arena_take(&call->arena, &masked).data;
+    return uri != NULL ? call_quote(call, url_without_query(uri)) : "";
 }

@@ -2,13 +2,14 @@
 #ifndef PAWL_CONNECT_RESOURCE_H
 #define PAWL_CONNECT_RESOURCE_H
 
-#include "client/connect/call/call.h"
+#include "client/connect/http/exchange.h"
 
-enum { RESOURCE_BYTES_MAX = 8 << 20 };
-
-/* resource: {endpoint: ...}, as the language has it. Its content lies in the call's arena, and
- * *uri_out is where it came from. */
-MUST_USE enum pawl_error resource_fetch(struct call *call, struct bytes resource,
-                                        struct bytes *content_out, const char **uri_out);
+/* Builds the request for `resource`, which is {endpoint: ...} as the language has it. */
+MUST_USE enum pawl_error resource_read(struct call *call, struct bytes resource,
+                                       struct request *request_out,
+                                       struct bytes *authentication_out);
+/* Sends a request for a resource. A status outside 200 to 299 fails the call. */
+MUST_USE enum pawl_error resource_fetch(struct call *call, const struct request *request,
+                                        struct bytes authentication, struct answer *answer_out);
 
 #endif

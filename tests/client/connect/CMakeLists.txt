@@ -1,3 +1,3 @@
-foreach(name reach secrets request operation)
+foreach(name reach secrets request openapi shell_command)
   pawl_test(connect_${name}_test SOURCES ${name}_test.c ROOMS connect)
 endforeach()

@@ -12,7 +12,8 @@ import time
 
 import pytest
 
-from cluster import SHIPPED, STALL_S, wait_until
+from cluster import wait_until
+from connector import Shop
 from stub import Stub, basic, is_digest
 
 PETS = {1: {'id': 1, 'name': 'Rex', 'status': 'available'}, 2: {'id': 2, 'name': 'Tom',
@@ -28,54 +29,6 @@ def _find(asked):
 
 
 PET_SHOP = {'/v2/pet/1': _pet(1), '/v2/pet/2': _pet(2), '/v2/pet/findByStatus': _find}
-
-
-class Shop:
-    """A cluster of one node, a web server and a connector for it."""
-
-    def __init__(self, test, answers, *options, environment=None, types=('http',), nodes=1):
-        self.test, self.stub, self.count = test, Stub(answers), 0
-        self.cluster = test.cluster(nodes, **SHIPPED).form()
-        self.environment = {**test.environment, **(environment or {})}
-        self.options, self.types = options or ('--allow', 'private'), types
-        self.connector = self.connect()
-
-    def connect(self):
-        self.count += 1
-        return self.test.spawn(f'connector-{self.count}',
-                               self.test.words('connect', *self.types, *self.options),
-                               self.environment)
-
-    def deploy(self, tasks, use=None):
-        """Of one definition; its name."""
-        self.count += 1
-        name = f'd{self.count}'
-        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0'}
-        definition = {'document': head, 'do': tasks, **({'use': use} if use else {})}
-        self.test.pawl_ok('def', 'deploy', self.test.write(f'{name}.json', json.dumps(definition)))
-        return name
-
-    def run(self, tasks, given=None, use=None):
-        """The outcome of one run."""
-        name = self.deploy(tasks, use)
-        return self.test.pawl('-o', 'json', 'wf', 'start', name, '--id', name, '--wait', '-i',
-                              json.dumps(given or {}))
-
-    def result(self, tasks, given=None, use=None):
-        outcome = self.run(tasks, given, use)
-        self.test.check('it completes', outcome.code == 0, outcome)
-        return outcome.json
-
-    def error(self, tasks, given=None, use=None):
-        outcome = self.run(tasks, given, use)
-        self.test.check('it fails', outcome.code == 7, outcome)
-        return outcome.json
-
-    def error_in_the_middle(self, task, has_begun):
-        """Of a task whose time is up while it is done."""
-        error = self.error([{'late': {**task, 'timeout': {'after': f'PT{STALL_S}S'}}}])
-        self.test.check('it had begun', has_begun())
-        return error
 
 
 def _get(endpoint, **more):
@@ -333,7 +286,7 @@ def case_hostile(test):
                            200, {'Content-Type': 'application/json'}, '{"a": ')})
     at = shop.stub.at
     large = shop.error([{'get': _get(at('/huge'))}])
-    test.check('an answer has an end', '1 MiB of content' in large['detail'], large)
+    test.check('an answer has an end', '10 MiB of content' in large['detail'], large)
     late = shop.error_in_the_middle(_get(at('/endless')), lambda: shop.stub.of('/endless'))
     test.check('and a time', late['type'].endswith('timeout'), late)
     wait_until('its request to end with the step', left.is_set)
@@ -546,7 +499,9 @@ case "$*" in *slow*) exec sleep 600 ;; esac
             '8080': 80}, 'volumes': {'/a': '/b'}, 'environment': {'A': 'b'}, 'pullPolicy': 'never',
         'lifetime': {'cleanup': 'always'}}}}}])
     test.check('a container is run', told == 'A is b\n' and asked() == [
-        'run -i --name one --pull=never --rm -e A -p 8080:80 -v /a:/b alpine sh -c echo sh x'],
+        'run -i --name one --pull=never --rm -e PAWL_TYPE -e PAWL_NAMESPACE -e PAWL_WORKFLOW_ID '
+        '-e PAWL_RUN -e PAWL_ATTEMPT -e PAWL_FENCE -e PAWL_IDEMPOTENCY_KEY -e A -p 8080:80 '
+        '-v /a:/b --entrypoint sh alpine -c echo "$@" sh x'],
                asked())
     late = shop.error_in_the_middle({'run': {'container': {'image': 'slow'}}},
                                     lambda: any('slow' in line for line in asked()))

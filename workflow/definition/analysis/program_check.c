@@ -1,5 +1,7 @@
 #include "workflow/definition/analysis/program_check.h"
 
+#include "proto/text/shell_command.h"
+
 static bool contains(struct bytes text, const char *part)
 {
     return text.size > 0 && memmem(text.data, text.size, part, strlen(part)) != NULL;
@@ -44,15 +46,10 @@ static enum pawl_error interpolation_check(struct compile *compile, struct bytes
     return PAWL_OK;
 }
 
-static bool reads_arguments(struct bytes command)
+/* A command with an expression is known only when it runs. */
+static bool may_get_arguments(struct bytes command)
 {
-    for (size_t i = 0; i + 1 < command.size; i++) {
-        const size_t name = i + 1 + (command.data[i + 1] == '{');
-        if (command.data[i] == '$' && name < command.size &&
-            memchr("123456789@*#", command.data[name], 12) != NULL)
-            return true;
-    }
-    return text_is_expression(command);
+    return contains(command, "${") || shell_arguments_of(command) != SHELL_ARGUMENTS_UNUSED;
 }
 
 static enum pawl_error command_check(struct compile *compile, struct bytes program)
@@ -61,7 +58,7 @@ static enum pawl_error command_check(struct compile *compile, struct bytes progr
     if (!node_get(program, "command", &node) || !value_string(node, &command))
         return PAWL_OK;
     TRY(interpolation_check(compile, node, true));
-    if (!node_get(program, "arguments", &arguments) || reads_arguments(command) ||
+    if (!node_get(program, "arguments", &arguments) || may_get_arguments(command) ||
         (node_elements_of(arguments).left == 0 && node_pairs_of(arguments).left == 0))
         return PAWL_OK;
     return compile_warn(compile, node_key(program, "arguments"),

@@ -44,6 +44,8 @@ static const char *expression_hint(struct bytes node, struct bytes text)
 {
     if (memmem(text.data, text.size, "$secret.", 8) != NULL)
         return "; did you mean $secrets?";
+    if (memmem(text.data, text.size, "$authorization", 14) != NULL)
+        return "; pawl does not provide $authorization, because credentials stay in the connector";
     const bool is_braced = text.size > 0 && text.data >= node.data + 2 &&
                            text.data < node.data + node.size && text.data[-1] == '{' &&
                            text.data[-2] == '$';

@@ -1,0 +1,19 @@
+/* Character encodings of HTTP content (RFC 9110, 8.3.2), converted by iconv. */
+#ifndef PAWL_CONNECT_CHARSET_H
+#define PAWL_CONNECT_CHARSET_H
+
+#include "proto/base/bytes.h"
+
+/* Returns the charset parameter of a media type; empty if it has none. */
+struct bytes charset_of_type(struct bytes media_type);
+/* Returns the encoding of `body`: that of its byte order mark, else the charset parameter, else
+ * that of its XML declaration (RFC 7303, 3.2). Empty if nothing declares one. */
+struct bytes charset_of_body(struct bytes body, struct bytes media_type);
+bool charset_is_utf8(struct bytes charset);
+
+/* Convert to and from UTF-8 and append the result. Return false, with `out` unchanged, if the
+ * charset is unknown or the text is not valid in it. */
+bool charset_decode(struct bytes text, struct bytes charset, struct buffer *out);
+bool charset_encode(struct bytes text, struct bytes charset, struct buffer *out);
+
+#endif

@@ -1,0 +1,11 @@
+/* What the programs of this tree can read from a task, in addition to the functions of pawl.h. */
+#ifndef PAWL_CLIENT_ASSIGNMENT_H
+#define PAWL_CLIENT_ASSIGNMENT_H
+
+#include "client/pawl.h"
+
+/* Returns true if the step is marked atMostOnce. Its handler must not repeat a request that may
+ * have had an effect, and reports an unanswered one as a final "outcome-unknown". */
+bool assignment_is_at_most_once(const struct pawl_task *task);
+
+#endif

@@ -1,0 +1,66 @@
+"""A cluster with a connector and a web server, for the cases of `pawl connect`."""
+import json
+
+from cluster import SHIPPED, STALL_S
+from stub import Stub
+
+
+class Shop:
+    """A cluster of one node, a web server and a connector for it."""
+
+    def __init__(self, test, answers, *options, environment=None, types=('http',), nodes=1):
+        self.test, self.stub, self.count = test, Stub(answers), 0
+        self.cluster = test.cluster(nodes, **SHIPPED).form()
+        self.environment = {**test.environment, **(environment or {})}
+        self.options, self.types = options or ('--allow', 'private'), types
+        self.connector = self.connect()
+
+    def connect(self):
+        self.count += 1
+        return self.test.spawn(f'connector-{self.count}',
+                               self.test.words('connect', *self.types, *self.options),
+                               self.environment)
+
+    def deploy(self, tasks, use=None):
+        """Of one definition; its name."""
+        self.count += 1
+        name = f'd{self.count}'
+        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0'}
+        definition = {'document': head, 'do': tasks, **({'use': use} if use else {})}
+        self.test.pawl_ok('def', 'deploy', self.test.write(f'{name}.json', json.dumps(definition)))
+        return name
+
+    def run(self, tasks, given=None, use=None):
+        """The outcome of one run."""
+        name = self.deploy(tasks, use)
+        return self.test.pawl('-o', 'json', 'wf', 'start', name, '--id', name, '--wait', '-i',
+                              json.dumps(given or {}))
+
+    def result(self, tasks, given=None, use=None):
+        outcome = self.run(tasks, given, use)
+        self.test.check('it completes', outcome.code == 0, outcome)
+        return outcome.json
+
+    def error(self, tasks, given=None, use=None):
+        outcome = self.run(tasks, given, use)
+        self.test.check('it fails', outcome.code == 7, outcome)
+        return outcome.json
+
+    def error_in_the_middle(self, task, has_begun):
+        """Of a task whose time is up while it is done."""
+        error = self.error([{'late': {**task, 'timeout': {'after': f'PT{STALL_S}S'}}}])
+        self.test.check('it had begun', has_begun())
+        return error
+
+
+def http(method, endpoint, **more):
+    return {'call': 'http', 'with': {'method': method, 'endpoint': endpoint, **more}}
+
+
+def only(task):
+    return [{'only': task}]
+
+
+def echo(asked):
+    return 200, {}, {'method': asked.method, 'target': asked.whole, 'headers': asked.headers,
+                     'body': asked.body}
