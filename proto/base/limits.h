@@ -11,15 +11,16 @@
 #define VALUE_BYTES_MAX        ((size_t)1 << 20) /* one payload: input, output, context */
 #define VALUE_DEPTH_MAX        64
 #define VALUE_STACK_MAX        256 /* the deepest value any reader takes, whatever its own limit */
-#define VALUE_NODES_MAX        65536             /* scalars, arrays and maps in one payload */
-#define FAULT_TEXT_BYTES_MAX   8192              /* one text of an error */
-#define TEXT_BYTES_MAX         ((size_t)1 << 20) /* one JSON or YAML document */
-#define TEXT_ANCHORS_MAX       1024              /* of YAML, in one document */
-#define TEXT_ANCHORED_MAX      ((size_t)8 << 20) /* bytes of memory for what has one */
-#define CONTROL_TEXT_BYTES_MAX 1024              /* a reason, the pointer of a task, a key */
-#define QUERY_BYTES_MAX        4096              /* which runs are wanted */
-#define NAME_BYTES_MAX         128               /* workflow ids, step types, node names */
-#define FRAME_BYTES_MAX        ((size_t)8 << 20) /* one frame, its header included */
+#define VALUE_NODES_MAX        131072 /* scalars, keys, arrays and maps in one payload */
+#define VALUE_NODES_MAX_V6     65536  /* the same below cluster version 7 */
+#define FAULT_TEXT_BYTES_MAX   8192   /* one text of an error */
+#define TEXT_BYTES_MAX         ((size_t)16 << 20) /* one JSON or YAML document */
+#define TEXT_ANCHORS_MAX       1024               /* of YAML, in one document */
+#define TEXT_ANCHORED_MAX      ((size_t)8 << 20)  /* bytes of memory for what has one */
+#define CONTROL_TEXT_BYTES_MAX 1024               /* a reason, the pointer of a task, a key */
+#define QUERY_BYTES_MAX        4096               /* which runs are wanted */
+#define NAME_BYTES_MAX         128                /* workflow ids, step types, node names */
+#define FRAME_BYTES_MAX        ((size_t)8 << 20)  /* one frame, its header included */
 #define MESSAGE_DEPTH_MAX      16
 #define APPEND_ENTRIES_MAX     4096 /* log entries in one message between nodes */
 
@@ -28,7 +29,10 @@
 #define DEFINITION_COMPILED_MAX      ((size_t)24 << 20) /* bytes of memory that one takes */
 #define DEFINITION_LIGHT_BYTES       ((size_t)4 << 10)  /* more is compiled beside the loop */
 #define DEFINITION_TASKS_MAX         1024
-#define BRANCHES_MAX                 64  /* that run side by side */
+#define DEFINITION_NODES_MAX         65536
+#define DEFINITION_DEPTH_MAX         224 /* levels of the document; each level of tasks takes up to five */
+#define BRANCHES_MAX                 256 /* that run side by side */
+#define BRANCHES_MAX_V6              64  /* the same below cluster version 7 */
 #define FUNCTION_ARGUMENTS_MAX       256 /* of a function under use.functions, for each call */
 #define TASK_DEPTH_MAX               32
 #define CHILD_DEPTH_MAX              32                  /* runs that wait for each other */

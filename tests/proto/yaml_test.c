@@ -356,8 +356,15 @@ static void test_yaml_read_of_a_bomb_is_refused(void **state)
         const char *part;
         size_t count;
     } rows[] = {
-        {"[", 1000000},      {"{a: ", 250000}, {"- ", 500000},   {"? ", 500000}, {"[{", 500000},
-        {"a: [*a,", 100000}, {"- x\n", 70000}, {"a:\n", 300000}, {"{", 1000000},
+        {"[", 1000000},
+        {"{a: ", 250000},
+        {"- ", 500000},
+        {"? ", 500000},
+        {"[{", 500000},
+        {"a: [*a,", 100000},
+        {"- x\n", VALUE_NODES_MAX},
+        {"a:\n", 300000},
+        {"{", 1000000},
     };
     for (size_t i = 0; i < COUNT_OF(rows); i++) {
         struct buffer text = {0}, value = {0};
@@ -384,7 +391,7 @@ static void test_yaml_read_of_aliases_past_a_limit_says_where(void **state)
          "- &b [*a,*a,*a,*a,*a,*a,*a,*a,*a]\n- &c [*b,*b,*b,*b,*b,*b,*b,*b,*b]\n"
          "- &d [*c,*c,*c,*c,*c,*c,*c,*c,*c]\n- &e [*d,*d,*d,*d,*d,*d,*d,*d,*d]\n"
          "- &f [*e,*e,*e,*e,*e,*e,*e,*e,*e]\n- &g [*f,*f,*f,*f,*f,*f,*f,*f,*f]\n",
-         "", 0, 5},
+         "", 0, 6},
         {"- &a {b: [1,2,3,4,5,6,7,8,9,0,1,2,3,4,5,6,7,8,9,0]}\n", "- {b: 0, <<: *a}\n", 50000, 0},
         {"- &a b\n", "- &a b\n", 1100, 1025},
     };

@@ -69,8 +69,8 @@ static enum pawl_error definition_make(struct bytes value, const struct reading 
 
 static const struct value_limits limits = {
     .bytes_max = DEFINITION_BYTES_MAX,
-    .depth_max = VALUE_DEPTH_MAX,
-    .nodes_max = VALUE_NODES_MAX,
+    .depth_max = DEFINITION_DEPTH_MAX,
+    .nodes_max = DEFINITION_NODES_MAX,
 };
 
 /* A text, with the places in it. */

@@ -4,6 +4,7 @@
 #include "workflow/definition/analysis/trap.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/function.h"
+#include "workflow/definition/clauses/depth.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/clauses/priority.h"
 #include "workflow/definition/read/attribute.h"
@@ -329,6 +330,8 @@ enum pawl_error compile_document(struct compile *compile)
     TRY(compile_kind_keys(compile));
     TRY(root_read(compile));
     CHECK(compile, compile_limits(compile));
+    if (compile_is_new(compile))
+        CHECK(compile, compile_depth_check(compile));
     if (compile->findings != NULL && compile->findings->error_count == 0)
         TRY(traps_find(compile));
     struct definition *definition = compile->definition;

@@ -1,5 +1,6 @@
 #include "workflow/expression/expression.h"
 
+#include "workflow/expression/data/extent.h"
 #include "workflow/expression/data/text.h"
 #include "workflow/expression/machine.h"
 
@@ -48,6 +49,21 @@ static size_t arena_limit(const struct arena *arena, size_t bytes_max)
     return own < whole ? own : whole;
 }
 
+static inline enum pawl_error run(struct machine *machine, const struct expression *expression,
+                                  struct datum input, struct bytes *error_out,
+                                  struct pawl_diag *diag)
+{
+    const struct expression_context *context = machine->context;
+    const size_t limit = context->arena->limit;
+    context->arena->limit = arena_limit(context->arena, context->arena_bytes_max);
+    enum pawl_error error = PAWL_OK;
+    if (!machine_run(machine, expression->root, input))
+        error = report(machine->work, error_out, diag);
+    context->arena->limit = limit;
+    *context->fuel = machine->work->fuel;
+    return error;
+}
+
 enum pawl_error expression_evaluate_each(const struct expression *expression,
                                          const struct expression_context *context,
                                          expression_each each, void *user, struct bytes *error_out,
@@ -55,14 +71,7 @@ enum pawl_error expression_evaluate_each(const struct expression *expression,
 {
     struct work work = {.arena = context->arena, .fuel = *context->fuel, .now_us = context->now_us};
     struct machine machine = {.work = &work, .context = context, .each = each, .user = user};
-    const size_t limit = context->arena->limit;
-    context->arena->limit = arena_limit(context->arena, context->arena_bytes_max);
-    enum pawl_error error = PAWL_OK;
-    if (!machine_run(&machine, expression->root, datum_of_value(context->input)))
-        error = report(&work, error_out, diag);
-    context->arena->limit = limit;
-    *context->fuel = work.fuel;
-    return error;
+    return run(&machine, expression, datum_of_value(context->input), error_out, diag);
 }
 
 static bool take_first(void *user, struct bytes value)
@@ -81,4 +90,85 @@ enum pawl_error expression_evaluate(const struct expression *expression,
     TRY(expression_evaluate_each(expression, context, take_first, &first, error_out, diag));
     *value_out = first;
     return PAWL_OK;
+}
+
+/* ---- series ---- */
+
+struct expression_series {
+    struct work work; /* keeps the opened views, and numbers all edits apart */
+    struct extents extents;
+    struct datum deferred;
+};
+
+struct expression_series *expression_series_new(struct arena *arena)
+{
+    struct expression_series *series = ARENA_NEW(arena, struct expression_series);
+    if (series != NULL)
+        series->work = (struct work){.arena = arena, .extents = &series->extents};
+    return series;
+}
+
+static struct work *series_begin(struct expression_series *series, uint64_t fuel)
+{
+    struct work *work = &series->work;
+    work->fuel = fuel;
+    work->failure = PAWL_OK;
+    work->limit = NULL;
+    work->deferred = &series->deferred;
+    return work;
+}
+
+static enum pawl_error series_result(struct expression_series *series, struct bytes value,
+                                     struct series_value *value_out)
+{
+    *value_out = (struct series_value){.bytes = value};
+    if (value.data != NULL)
+        return PAWL_OK;
+    struct datum *deferred = ARENA_NEW(series->work.arena, struct datum);
+    if (deferred == NULL)
+        return PAWL_E_NO_MEMORY;
+    *deferred = series->deferred;
+    value_out->deferred = deferred;
+    return PAWL_OK;
+}
+
+enum pawl_error expression_series_evaluate(struct expression_series *series,
+                                           const struct expression *expression,
+                                           const struct expression_context *context,
+                                           struct series_value input,
+                                           struct series_value *value_out, struct pawl_diag *diag)
+{
+    struct bytes first = value_null;
+    struct work *work = series_begin(series, *context->fuel);
+    struct machine machine = {.work = work, .context = context, .each = take_first, .user = &first};
+    work->now_us = context->now_us;
+    TRY(run(&machine, expression,
+            input.deferred != NULL ? *input.deferred : datum_of_value(input.bytes), NULL, diag));
+    return series_result(series, first, value_out);
+}
+
+enum pawl_error expression_series_object(struct expression_series *series, size_t count,
+                                         const struct bytes *keys, const struct bytes *values,
+                                         uint64_t *fuel, struct series_value *value_out)
+{
+    struct work *work = series_begin(series, *fuel);
+    struct datum object;
+    struct bytes value;
+    bool is_done = datum_object_new(work, (uint32_t)count, &object);
+    for (size_t i = 0; i < count && is_done; i++)
+        is_done = datum_object_put(work, &object, datum_text(keys[i]), datum_of_value(values[i]));
+    is_done = is_done && datum_encode(work, object, &value);
+    *fuel = work->fuel;
+    return is_done ? series_result(series, value, value_out) : PAWL_E_LIMIT;
+}
+
+enum pawl_error expression_series_encode(struct expression_series *series,
+                                         const struct datum *deferred, uint64_t *fuel_spent,
+                                         struct bytes *value_out)
+{
+    struct work *work = series_begin(series, HEAVY_FUEL);
+    work->deferred = NULL;
+    const bool is_done = datum_encode(work, *deferred, value_out);
+    *fuel_spent += HEAVY_FUEL - work->fuel;
+    return is_done ? PAWL_OK : PAWL_E_NO_MEMORY; /* it was measured before */
 }

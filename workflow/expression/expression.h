@@ -64,6 +64,34 @@ MUST_USE enum pawl_error expression_evaluate_each(const struct expression *expre
                                                   expression_each each, void *user,
                                                   struct bytes *error_out, struct pawl_diag *diag);
 
+/* A series is consecutive evaluations in one arena, over inputs that stay in place until its end.
+ * Each reuses what the earlier ones found out about large values, and can take the result of one
+ * without that being encoded. A loop that passes a large value on therefore does not copy it. */
+struct expression_series;
+struct datum;
+
+struct series_value {
+    struct bytes bytes;           /* data NULL: it is deferred, and the size is an upper bound */
+    const struct datum *deferred; /* NULL: it is only encoded */
+};
+
+/* Returns NULL if there is no memory. */
+struct expression_series *expression_series_new(struct arena *arena);
+/* Like expression_evaluate, with `input` in place of context->input. */
+MUST_USE enum pawl_error
+expression_series_evaluate(struct expression_series *series, const struct expression *expression,
+                           const struct expression_context *context, struct series_value input,
+                           struct series_value *value_out, struct pawl_diag *diag);
+/* Builds an object from distinct keys and encoded values. PAWL_E_LIMIT, as for an evaluation. */
+MUST_USE enum pawl_error expression_series_object(struct expression_series *series, size_t count,
+                                                  const struct bytes *keys,
+                                                  const struct bytes *values, uint64_t *fuel,
+                                                  struct series_value *value_out);
+/* Encodes a deferred value and adds the work to `fuel_spent`. PAWL_E_NO_MEMORY. */
+MUST_USE enum pawl_error expression_series_encode(struct expression_series *series,
+                                                  const struct datum *deferred,
+                                                  uint64_t *fuel_spent, struct bytes *value_out);
+
 /* The builtins as "name/arity", sorted, NULL at the end; for tests. */
 const char *const *expression_builtins(void);
 

@@ -77,7 +77,7 @@ static enum pawl_error round_begin(struct decide *decide, struct run *run, struc
     TRY(wf_value_get(decide, run, frame->items, &items));
     bool goes_on = frame->at < items.size && task->first != 0;
     if (goes_on && spec->condition != NULL) {
-        TRY(wf_value_get(decide, run, value, &place.dot));
+        TRY(wf_place_dot(decide, run, value, &place));
         TRY(wf_evaluate_truth(decide, run, &place, spec->condition, &goes_on));
     }
     if (goes_on)

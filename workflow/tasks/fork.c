@@ -67,13 +67,14 @@ static enum pawl_error fork_read(struct compile *compile, struct bytes node, str
     TRY(node_want(compile, node, "'fork'", "branches", &part));
     TRY(compile_branches(compile, part, task->index, "/fork/branches", &task->first));
     spec->count = node_elements_of(part).left;
-    if (width_of(compile, task->index + 1, compile->task_count - 1, true) > BRANCHES_MAX)
+    const uint32_t width = width_of(compile, task->index + 1, compile->task_count - 1, true);
+    if (width > BRANCHES_MAX)
         return compile_fail(compile, node, PAWL_E_LIMIT,
                             "a workflow can be at %d places at once at most, and this 'fork' has "
                             "more branches, with those inside of them",
                             BRANCHES_MAX);
     TRY(merge_read(compile, &spec->merged));
-    compile_need_level(compile, LEVEL_FORK);
+    compile_need_level(compile, width > BRANCHES_MAX_V6 ? LEVEL_WIDER_INPUT : LEVEL_FORK);
     task->spec = spec;
     return PAWL_OK;
 }

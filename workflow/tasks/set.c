@@ -22,12 +22,10 @@ static enum pawl_error set_read(struct compile *compile, struct bytes node, stru
 static enum pawl_error set_run(struct decide *decide, struct run *run, struct token *token,
                                const struct task *task)
 {
-    struct place place;
-    struct bytes value;
+    struct place place = {.token = token, .frame = wf_token_top(token)};
     uint32_t number;
-    TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
-    TRY(wf_render(decide, run, &place, task->spec, &value));
-    TRY(wf_value_add(decide, run, value, &number));
+    TRY(wf_place_dot(decide, run, place.frame->input, &place));
+    TRY(wf_render_value(decide, run, &place, task->spec, &number));
     TRY(wf_journal_task(decide, run, EV_TASK_COMPLETED, task, bytes_of(NULL, 0)));
     wf_token_leave(token, number, task->flow);
     return PAWL_OK;

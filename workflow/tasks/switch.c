@@ -68,8 +68,8 @@ static enum pawl_error switch_run(struct decide *decide, struct run *run, struct
 {
     const struct switch_case *chosen = NULL, *fallback = NULL;
     const struct switch_spec *spec = task->spec;
-    struct place place;
-    TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
+    struct place place = {.token = token, .frame = wf_token_top(token)};
+    TRY(wf_place_dot(decide, run, place.frame->input, &place));
     for (size_t i = 0; i < spec->count && chosen == NULL; i++) {
         const struct switch_case *candidate = &spec->cases[i];
         bool is_match = false;

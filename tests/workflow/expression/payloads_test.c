@@ -11,8 +11,10 @@
 #include "proto/base/limits.h"
 #include "workflow/expression/expression.h"
 
-/* Each has nearly as many parts as a value may have, or as many bytes. */
+/* Each has half as many parts as a value may have, or nearly as many bytes. The first is 5,000
+ * records of ten fields. */
 static const char *const payloads[] = {
+    "[range(5000) | {id: ., sku: \"s\\(.)\", a: 1, b: 2.5, c: 3, d: 4, e: 5, f: 6, g: 7, h: 8}]",
     "[range(65535) | . * 7919 % 65537]",
     "[range(65535) | . * 7919 % 65537 / 7]",
     "[range(65535) | \"customer-\\(. * 7919 % 65537)\"]",

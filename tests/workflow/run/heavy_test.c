@@ -159,8 +159,8 @@ static void test_many_looks_into_large_values_keep_each_once(void **state)
     (void)start(HEAD
                 "do: [ { make: { set: '${ {rows: [range(9000) | {n: ., text: (\"y\" * 90)}]} }',"
                 " export: { as: '. + {a: 1}' } } },\n"
-                " { one: { call: a.one, with: { all: [ &a '${ .rows[7].n }',"
-                " &b '${ $context.rows[8].n }', " TEN(TEN("*a, *b, ")) "] } } } ]");
+                " { one: { call: a.one, with: { all: [ &a '${ .rows | map(.n) | .[7] }',"
+                " &b '${ $context.rows | map(.n) | .[8] }', " TEN(TEN("*a, *b, ")) "] } } } ]");
     assert_true(fire() > 150);
     assert_true(kept_bytes < 3 * VALUE_BYTES_MAX);
     const struct bytes all = argument(0, "all");

@@ -1,5 +1,6 @@
 #include "workflow/expression/data/datum.h"
 
+#include "workflow/expression/data/extent.h"
 #include "workflow/expression/data/work.h"
 
 enum { INDEX_FROM = 16, CAPACITY_MIN = 4, VIEW_BYTES_SMALL = 512 };
@@ -232,6 +233,18 @@ static bool open_array(struct work *work, struct datum array, struct datum *open
     return work_charge_elements(work, node_count);
 }
 
+/* Like datum_take, by the remembered extent. */
+static bool datum_take_known(struct work *work, struct value_cursor *cursor,
+                             struct datum *datum_out)
+{
+    struct extent extent;
+    if (!extent_get(work, *cursor, &extent))
+        return false;
+    *datum_out = datum_of_value(bytes_of(cursor->at, extent.size));
+    cursor->at += extent.size;
+    return true;
+}
+
 static bool open_object(struct work *work, struct datum object, struct datum *opened_out)
 {
     struct value_head head;
@@ -242,7 +255,10 @@ static bool open_object(struct work *work, struct datum object, struct datum *op
         return false;
     for (uint32_t i = 0; i < head.count; i++) {
         opened.entries->at[i].key = datum_take(&cursor, &node_count);
-        opened.entries->at[i].value = datum_take(&cursor, &node_count);
+        if (work->extents == NULL)
+            opened.entries->at[i].value = datum_take(&cursor, &node_count);
+        else if (!datum_take_known(work, &cursor, &opened.entries->at[i].value))
+            return false;
     }
     opened.size = opened.entries->fill = head.count;
     opened.depth = head.count > 0 ? 2 : 1;

@@ -1,4 +1,5 @@
 /* Datums as msgpack: measured first, then written once into the arena. */
+#include "workflow/expression/data/extent.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/work.h"
 
@@ -6,7 +7,8 @@ struct measure {
     struct work *work;
     size_t byte_count;
     uint64_t node_count;
-    uint32_t depth; /* of the container being measured */
+    uint64_t known_count; /* of those, inside of views with a remembered extent */
+    uint32_t depth;       /* of the container being measured */
 };
 
 enum { SCALAR_BYTES_MAX = 9, HEAD_BYTES_MAX = 5 };
@@ -33,12 +35,29 @@ static bool too_deep(struct work *work)
     return work_limit(work, "its output nests too deeply");
 }
 
+static bool measure_known(struct measure *measure, struct value_cursor cursor,
+                          struct bytes *value_out)
+{
+    struct extent extent;
+    if (!extent_get(measure->work, cursor, &extent))
+        return false;
+    if (measure->depth + extent.depth > VALUE_DEPTH_MAX)
+        return too_deep(measure->work);
+    *value_out = bytes_of(extent.encoded, extent.size);
+    measure->node_count += extent.node_count - 1;
+    measure->known_count += extent.node_count - 1;
+    return measure_add(measure, extent.size) &&
+           (extent.size <= EXPRESSION_OUTPUT_MAX || too_large(measure->work));
+}
+
 /* The bytes and the depth of a view, without opening it. */
 static bool measure_encoded(struct measure *measure, struct datum datum, struct bytes *value_out)
 {
+    struct value_cursor cursor = {datum.encoded, datum.encoded + datum.size};
+    if (measure->work->extents != NULL)
+        return measure_known(measure, cursor, value_out);
     uint32_t left[VALUE_DEPTH_MAX + 1] = {1};
     uint32_t level = 0;
-    struct value_cursor cursor = {datum.encoded, datum.encoded + datum.size};
     while (level > 0 || left[0] > 0) {
         struct value_head head;
         if (left[level] == 0) {
@@ -90,31 +109,43 @@ static bool measure_datum(struct measure *measure, struct datum datum)
     return measure_add(measure, SCALAR_BYTES_MAX);
 }
 
-static void write_datum(struct buffer *buffer, struct datum datum);
+static void write_datum(struct work *work, struct buffer *buffer, struct datum datum);
 
-static void write_container(struct buffer *buffer, struct datum datum)
+/* The copy of a view has its extent. */
+static void write_view(struct work *work, struct buffer *buffer, struct datum view)
+{
+    struct value_cursor cursor = {view.encoded, view.encoded + view.size};
+    struct bytes value;
+    struct extent extent;
+    if (work->extents != NULL && extent_find(work->extents, view.encoded, &extent)) {
+        extent.encoded = buffer->data + buffer->size;
+        extent_put(work->extents, extent);
+        pack_value(buffer, bytes_of(view.encoded, extent.size));
+    } else if (value_take(&cursor, &value) == PAWL_OK) {
+        pack_value(buffer, value);
+    }
+}
+
+static void write_container(struct work *work, struct buffer *buffer, struct datum datum)
 {
     if (datum.is_encoded) {
-        struct value_cursor cursor = {datum.encoded, datum.encoded + datum.size};
-        struct bytes value;
-        if (value_take(&cursor, &value) == PAWL_OK)
-            pack_value(buffer, value);
+        write_view(work, buffer, datum);
         return;
     }
     if (datum.kind == DATUM_ARRAY) {
         pack_array(buffer, datum.size);
         for (uint32_t i = 0; i < datum.size; i++)
-            write_datum(buffer, datum.items->at[i]);
+            write_datum(work, buffer, datum.items->at[i]);
         return;
     }
     pack_map(buffer, datum.size);
     for (uint32_t i = 0; i < datum.size; i++) {
         pack_string(buffer, datum_bytes(datum.entries->at[i].key));
-        write_datum(buffer, datum.entries->at[i].value);
+        write_datum(work, buffer, datum.entries->at[i].value);
     }
 }
 
-static void write_datum(struct buffer *buffer, struct datum datum)
+static void write_datum(struct work *work, struct buffer *buffer, struct datum datum)
 {
     switch ((enum datum_kind)datum.kind) {
     case DATUM_NULL:
@@ -144,9 +175,29 @@ static void write_datum(struct buffer *buffer, struct datum datum)
         return;
     case DATUM_ARRAY:
     case DATUM_OBJECT:
-        write_container(buffer, datum);
+        write_container(work, buffer, datum);
         return;
     }
+}
+
+/* Encoding turns NaN into null, so a datum that has one differs from its encoded form. */
+static bool has_nan(struct datum datum)
+{
+    if (datum.kind < DATUM_ARRAY)
+        return datum.kind == DATUM_FLOAT && number_is_nan(datum);
+    for (uint32_t i = 0; i < datum.size && !datum.is_encoded; i++)
+        if (has_nan(datum.kind == DATUM_OBJECT ? datum.entries->at[i].value : datum.items->at[i]))
+            return true;
+    return false;
+}
+
+/* The opened part of a deferred value is measured again by each evaluation, so it must be small. */
+static bool is_worth_deferring(const struct measure *measure, struct datum datum)
+{
+    enum { DEFERRED_BYTES_MIN = 4096, OPENED_NODES_MAX = 256 };
+    return datum.kind >= DATUM_ARRAY && measure->byte_count >= DEFERRED_BYTES_MIN &&
+           measure->byte_count <= EXPRESSION_OUTPUT_MAX &&
+           measure->node_count - measure->known_count <= OPENED_NODES_MAX && !has_nan(datum);
 }
 
 bool datum_encode(struct work *work, struct datum datum, struct bytes *value_out)
@@ -156,13 +207,18 @@ bool datum_encode(struct work *work, struct datum datum, struct bytes *value_out
         return measure_encoded(&measure, datum, value_out);
     if (!measure_datum(&measure, datum))
         return false;
+    if (work->deferred != NULL && is_worth_deferring(&measure, datum)) {
+        *work->deferred = datum;
+        *value_out = bytes_of(NULL, measure.byte_count);
+        return true;
+    }
     /* A buffer over arena memory of the measured size: it never has to grow. */
     uint8_t *memory = work_alloc_charged(work, measure.byte_count);
     if (memory == NULL)
         return false;
     struct buffer buffer = {
         .data = memory, .capacity = measure.byte_count, .limit = measure.byte_count};
-    write_datum(&buffer, datum);
+    write_datum(work, &buffer, datum);
     if (buffer.size > EXPRESSION_OUTPUT_MAX)
         return too_large(work);
     *value_out = buffer_bytes(&buffer);

@@ -21,6 +21,7 @@ enum {
     WORK_VIEWS_MAX = 8
 };
 
+struct extents;
 struct regexes;
 
 struct work {
@@ -39,6 +40,8 @@ struct work {
     } view[WORK_VIEWS_MAX];
     uint32_t view_cost[WORK_VIEWS_MAX / 2]; /* fuel, of the first of them */
     uint32_t view_count;
+    struct extents *extents; /* of large views; NULL: none are remembered (extent.h) */
+    struct datum *deferred;  /* receives a result that need not be encoded; NULL: all are */
     struct regexes *regexes; /* patterns in use; NULL: none yet (builtin_regex.c) */
 };
 

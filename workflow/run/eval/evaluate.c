@@ -11,6 +11,9 @@
 #include "workflow/time/duration.h"
 #include "workflow/time/time.h"
 
+/* Expressions over an input or a variable of this size are evaluated in the run's series. */
+enum { SERIES_BYTES_MIN = 4096 };
+
 /* What $task tells of: in what an extension says, the extended task. */
 static const struct task_frame *frame_described(const struct run *run, const struct place *place)
 {
@@ -219,26 +222,92 @@ static enum pawl_error heavy_get(struct decide *decide, const struct run *run,
     return wf_heavy_get(decide, &asked, value_out, diag);
 }
 
-static enum pawl_error evaluate(struct decide *decide, struct run *run, const struct place *place,
-                                const struct expression *expression, struct bytes *value_out)
+static inline enum pawl_error variables_get(struct decide *decide, struct run *run,
+                                            const struct place *place,
+                                            const struct expression *expression,
+                                            struct bytes variables[EXPRESSION_SLOTS_MAX],
+                                            bool *is_large_out)
 {
-    struct bytes variables[EXPRESSION_SLOTS_MAX]; /* only those that it names */
     uint64_t used = expression_slots_used(expression);
     TRY(memory_check(decide));
     for (uint32_t slot = 0; used != 0; slot++, used >>= 1)
-        if ((used & 1) != 0)
+        if ((used & 1) != 0) {
             TRY(variable_get(decide, run, place, slot, &variables[slot]));
-    const struct evaluation asked = {
+            *is_large_out |= variables[slot].size >= SERIES_BYTES_MIN;
+        }
+    return PAWL_OK;
+}
+
+static bool has_large_dot(const struct place *place)
+{
+    return place->dot.size >= SERIES_BYTES_MIN || place->dot.data == NULL;
+}
+
+static enum pawl_error series_open(struct decide *decide, struct run *run)
+{
+    if (run->series == NULL)
+        run->series = expression_series_new(decide->arena);
+    return run->series != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+/* Like wf_light_get, as part of the run's series. */
+static enum pawl_error series_get(struct decide *decide, struct run *run, const struct place *place,
+                                  const struct evaluation *asked, struct series_value *value_out,
+                                  struct pawl_diag *diag)
+{
+    struct series_value input = {.bytes = place->dot};
+    TRY(series_open(decide, run));
+    if (place->dot.data == NULL)
+        TRY(wf_value_peek(decide, run, place->dot_number, &input));
+    const uint64_t given = fuel_left(decide);
+    uint64_t fuel = given;
+    const struct expression_context context = {.variables = asked->variables,
+                                               .now_us = decide->begun_us,
+                                               .fuel = &fuel,
+                                               .arena = decide->arena};
+    if (wf_heavy_is_next(decide))
+        return PAWL_E_LIMIT;
+    const enum pawl_error error = expression_series_evaluate(run->series, asked->expression,
+                                                             &context, input, value_out, diag);
+    decide->fuel_spent += given - fuel;
+    return error;
+}
+
+static enum pawl_error evaluate_deferring(struct decide *decide, struct run *run,
+                                          const struct place *place,
+                                          const struct expression *expression,
+                                          struct series_value *value_out)
+{
+    struct bytes variables[EXPRESSION_SLOTS_MAX]; /* only those that it names */
+    bool is_large = has_large_dot(place);
+    TRY(variables_get(decide, run, place, expression, variables, &is_large));
+    struct evaluation asked = {
         .expression = expression, .input = place->dot, .variables = variables};
     struct pawl_diag diag;
-    struct bytes value;
-    enum pawl_error error = wf_light_get(decide, &asked, fuel_left(decide), &value, &diag);
-    if (error == PAWL_E_LIMIT)
-        error = heavy_get(decide, run, asked, &value, &diag);
+    value_out->deferred = NULL;
+    enum pawl_error error =
+        is_large ? series_get(decide, run, place, &asked, value_out, &diag)
+                 : wf_light_get(decide, &asked, fuel_left(decide), &value_out->bytes, &diag);
+    if (error == PAWL_E_LIMIT) {
+        if (asked.input.data == NULL)
+            TRY(wf_value_get(decide, run, place->dot_number, &asked.input));
+        error = heavy_get(decide, run, asked, &value_out->bytes, &diag);
+    }
     if (error == PAWL_E_EXPRESSION)
         return wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text);
-    TRY(error);
-    *value_out = value;
+    return error;
+}
+
+static inline enum pawl_error evaluate(struct decide *decide, struct run *run,
+                                       const struct place *place,
+                                       const struct expression *expression, struct bytes *value_out)
+{
+    struct series_value value;
+    TRY(evaluate_deferring(decide, run, place, expression, &value));
+    if (value.deferred != NULL)
+        return expression_series_encode(run->series, value.deferred, &decide->fuel_spent,
+                                        value_out);
+    *value_out = value.bytes;
     return PAWL_OK;
 }
 
@@ -400,6 +469,47 @@ enum pawl_error wf_render(struct decide *decide, struct run *run, const struct p
         TRY(sum_check(decide, value));
     *value_out = value;
     return PAWL_OK;
+}
+
+/* Builds a map around its large parts without copying them. */
+static enum pawl_error map_render(struct decide *decide, struct run *run, const struct place *place,
+                                  const struct template *template, struct series_value *value_out)
+{
+    struct bytes *values = arena_array(decide->arena, template->count, sizeof *values);
+    struct template *parts = arena_array(decide->arena, template->count, sizeof *parts);
+    struct template rendered = *template;
+    size_t size = 0;
+    if (values == NULL || parts == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (rendered.count = 0; rendered.count < template->count && size <= VALUE_BYTES_MAX;
+         rendered.count++) {
+        const size_t i = rendered.count;
+        TRY(wf_render(decide, run, place, &template->parts[i], &values[i]));
+        parts[i] = (struct template){.kind = TEMPLATE_VALUE, .value = values[i]};
+        size += values[i].size;
+    }
+    TRY(series_open(decide, run));
+    uint64_t fuel = EXPRESSION_FUEL;
+    const enum pawl_error error = expression_series_object(
+        run->series, rendered.count, template->keys, values, &fuel, value_out);
+    decide->fuel_spent += EXPRESSION_FUEL - fuel;
+    if (error != PAWL_E_LIMIT)
+        return error;
+    rendered.parts = parts; /* the ordinary way reports the limit, if there is one */
+    return wf_render(decide, run, place, &rendered, &value_out->bytes);
+}
+
+enum pawl_error wf_render_value(struct decide *decide, struct run *run, const struct place *place,
+                                const struct template *template, uint32_t *number_out)
+{
+    struct series_value value = {.deferred = NULL};
+    if (template->kind == TEMPLATE_EXPRESSION)
+        TRY(evaluate_deferring(decide, run, place, template->expression, &value));
+    else if (template->kind == TEMPLATE_MAP && has_large_dot(place))
+        TRY(map_render(decide, run, place, template, &value));
+    else
+        TRY(wf_render(decide, run, place, template, &value.bytes));
+    return wf_value_add_deferred(decide, run, value, number_out);
 }
 
 static enum pawl_error schema_ask(struct decide *decide, const struct run *run, struct bytes schema,

@@ -4,21 +4,36 @@
 #define PAWL_WORKFLOW_RUN_EVALUATE_H
 
 #include "workflow/run/eval/run.h"
+#include "workflow/run/state/value.h"
 
 /* Where something is evaluated. */
 struct place {
     const struct token *token;
     const struct task_frame *frame; /* of the token */
-    struct bytes dot;
-    struct bytes output; /* $output; empty: not there */
-    struct bytes error;  /* being looked at; empty: none is */
-    uint32_t error_slot; /* variable that holds it; 0: none does */
+    struct bytes dot;               /* data NULL: deferred, see wf_place_dot */
+    uint32_t dot_number;            /* of the run's value that `dot` is; 0: unknown */
+    struct bytes output;            /* $output; empty: not there */
+    struct bytes error;             /* being looked at; empty: none is */
+    uint32_t error_slot;            /* variable that holds it; 0: none does */
 };
 
 /* `.` is the frame's input. */
 MUST_USE enum pawl_error wf_place_of_input(struct decide *decide, struct run *run,
                                            const struct token *token,
                                            const struct task_frame *frame, struct place *place_out);
+/* Sets `.` to a value of the run. A large one may stay deferred, so only the functions of this file
+ * may use the place. */
+MUST_USE static inline enum pawl_error wf_place_dot(struct decide *decide, struct run *run,
+                                                    uint32_t number, struct place *place)
+{
+    place->dot = bytes_of(NULL, 0);
+    place->dot_number = number;
+    return run->series == NULL ? wf_value_get(decide, run, number, &place->dot) : PAWL_OK;
+}
+/* Renders a template as a new value of the run, which may be deferred. */
+MUST_USE enum pawl_error wf_render_value(struct decide *decide, struct run *run,
+                                         const struct place *place, const struct template *template,
+                                         uint32_t *number_out);
 /* Neither null nor false. */
 MUST_USE enum pawl_error wf_evaluate_truth(struct decide *decide, struct run *run,
                                            const struct place *place,

@@ -42,7 +42,8 @@ struct run {
     size_t event_count, event_capacity, event_bytes;
     struct bytes workflow_variable;            /* $workflow, once something has named it */
     const struct task_variable *task_variable; /* $task, as it was named last; NULL: it was not */
-    struct bytes stopped_by;                   /* what the newest incident of this decision says */
+    struct expression_series *series; /* of evaluations over large values; NULL: none so far */
+    struct bytes stopped_by;          /* what the newest incident of this decision says */
     struct setting variables_set, input_set;
     struct bytes mapping;      /* its tasks under another version, as a value; empty: nobody asks */
     struct reliving *reliving; /* NULL: what happens to it happens now */

@@ -96,7 +96,10 @@ static enum pawl_error input_make(struct decide *decide, struct run *run, const 
                                   const struct place *raw, struct task_frame *frame)
 {
     struct bytes input;
-    TRY(wf_schema_hold(decide, run, task->input_schema, raw->dot, "input"));
+    if (task->input_schema.size > 0) {
+        TRY(wf_value_get(decide, run, frame->raw_input, &input));
+        TRY(wf_schema_hold(decide, run, task->input_schema, input, "input"));
+    }
     if (task->input_from == NULL)
         return PAWL_OK;
     TRY(wf_render(decide, run, raw, task->input_from, &input));
@@ -116,7 +119,7 @@ static enum pawl_error task_begin(struct decide *decide, struct run *run, struct
     const uint32_t raw = frame->raw_input;
     struct place place = {.token = token, .frame = frame};
     bool is_met;
-    TRY(wf_value_get(decide, run, raw, &place.dot));
+    TRY(wf_place_dot(decide, run, raw, &place));
     TRY(condition_check(decide, run, task, &place, &is_met));
     if (!is_met) {
         TRY(wf_frame_pop(decide, run, token));
@@ -154,6 +157,8 @@ static enum pawl_error output_make(struct decide *decide, struct run *run, struc
     TRY(wf_value_get(decide, run, raw, &place.dot));
     place.output = place.dot;
     TRY(wf_render(decide, run, &place, task->output_as, &value));
+    if (run->series != NULL && (*number_out = wf_value_shared(run, value)) != 0)
+        return PAWL_OK; /* a large value that is passed on, such as $input, is stored once */
     return wf_value_add(decide, run, value, number_out);
 }
 
@@ -196,13 +201,15 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
     struct move move = token->move;
     const struct task *task = wf_run_task(run, wf_token_top(token));
     uint32_t number;
-    struct bytes output;
+    struct bytes output = {NULL, 0};
     TRY(wf_others_end(decide, run, token, token->frame_count - 1));
     const enum pawl_error error = output_make(decide, run, token, task, move.value, &number);
     if (error == PAWL_E_EXPRESSION)
         return output_fail(decide, run, token);
     TRY(error);
-    TRY(wf_value_get(decide, run, number, &output));
+    if (run->series == NULL || task->compensation != NULL || task->output_schema.size > 0 ||
+        task->export_as != NULL)
+        TRY(wf_value_get(decide, run, number, &output));
     TRY(undo_note(decide, run, token, output));
     TRY(wf_schema_hold(decide, run, task->output_schema, output, "output"));
     TRY(context_export(decide, run, token, task, output));

@@ -225,7 +225,7 @@ static enum pawl_error report_admit(struct decide *decide, struct run *run, stru
     if (report->outcome == REPORT_COMPLETED && !step->is_child) {
         const enum pawl_error error =
             wf_quota_payload(decide, run->row.namespace_name, "the result", report->output);
-        if (error == PAWL_E_QUOTA_PAYLOAD)
+        if (error == PAWL_E_QUOTA_PAYLOAD || error == PAWL_E_VERSION)
             return report_too_large(decide, run, token, step);
         TRY(error);
     }

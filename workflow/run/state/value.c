@@ -23,6 +23,15 @@ enum pawl_error wf_values_open(struct decide *decide, struct run *run)
     return PAWL_OK;
 }
 
+static enum pawl_error slot_fill(struct decide *decide, struct run *run, struct slot *slot)
+{
+    if (slot->deferred != NULL)
+        return expression_series_encode(run->series, slot->deferred, &decide->fuel_spent,
+                                        &slot->value);
+    return changes_get(&decide->changes, TABLE_VALUE,
+                       key_run_number(decide->arena, run->id, slot->number), &slot->value);
+}
+
 enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t number,
                              struct bytes *value_out)
 {
@@ -34,12 +43,23 @@ enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t nu
         if (slot->number != number)
             continue;
         if (slot->value.data == NULL)
-            TRY(changes_get(&decide->changes, TABLE_VALUE,
-                            key_run_number(decide->arena, run->id, number), &slot->value));
+            TRY(slot_fill(decide, run, slot));
         *value_out = slot->value;
         return PAWL_OK;
     }
     return PAWL_E_CORRUPT;
+}
+
+enum pawl_error wf_value_peek(struct decide *decide, struct run *run, uint32_t number,
+                              struct series_value *value_out)
+{
+    for (size_t i = 0; i < run->slot_count; i++)
+        if (run->slots[i].number == number && run->slots[i].deferred != NULL) {
+            *value_out = (struct series_value){run->slots[i].value, run->slots[i].deferred};
+            return PAWL_OK;
+        }
+    value_out->deferred = NULL;
+    return wf_value_get(decide, run, number, &value_out->bytes);
 }
 
 enum pawl_error wf_value_element(struct decide *decide, struct run *run, uint32_t number,
@@ -85,6 +105,14 @@ void wf_value_retain(struct run *run, uint32_t number)
     for (size_t i = 0; i < run->slot_count; i++)
         if (run->slots[i].number == number)
             run->slots[i].is_lasting = true;
+}
+
+uint32_t wf_value_shared(const struct run *run, struct bytes value)
+{
+    for (size_t i = 0; i < run->slot_count; i++)
+        if (run->slots[i].value.data == value.data && run->slots[i].value.size == value.size)
+            return run->slots[i].number;
+    return 0;
 }
 
 uint32_t wf_value_lasting(const struct run *run, struct bytes value)
@@ -176,8 +204,19 @@ static bool is_for_header(const struct run *run, const struct slot *slot)
                                 slot->value.size <= VALUE_INLINED_BYTES_MAX);
 }
 
+static enum pawl_error deferred_encode(struct decide *decide, struct run *run)
+{
+    for (struct slot *slot = run->slots; slot < run->slots + run->slot_count; slot++)
+        if (slot->deferred != NULL && slot->value.data == NULL &&
+            (slot->is_lasting || is_named(run, slot->number)))
+            TRY(slot_fill(decide, run, slot));
+    return PAWL_OK;
+}
+
 enum pawl_error wf_values_finish(struct decide *decide, struct run *run)
 {
+    if (run->series != NULL)
+        TRY(deferred_encode(decide, run));
     struct live_value *live = arena_room(decide->arena, run->slot_count * sizeof *live);
     if (live == NULL)
         return PAWL_E_NO_MEMORY;

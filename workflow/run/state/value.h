@@ -2,33 +2,49 @@
 #ifndef PAWL_WORKFLOW_RUN_VALUE_H
 #define PAWL_WORKFLOW_RUN_VALUE_H
 
+#include "workflow/expression/expression.h"
 #include "workflow/run/eval/run.h"
 
 struct slot {
     uint32_t number;
-    uint32_t element_at; /* where the one begins that was asked for last */
-    struct bytes value;
-    uint32_t element_bytes; /* of that one; 0: none was */
-    bool is_stored;         /* has a row already */
-    bool is_inlined;        /* is in the header, and has none */
-    bool is_lasting;        /* its row stays, whether anything but the journal names it or not */
+    uint32_t element_at;          /* where the one begins that was asked for last */
+    struct bytes value;           /* data NULL: not loaded yet, or deferred */
+    const struct datum *deferred; /* a result of run->series that is encoded on demand */
+    uint32_t element_bytes;       /* of that one; 0: none was */
+    bool is_stored;               /* has a row already */
+    bool is_inlined;              /* is in the header, and has none */
+    bool is_lasting; /* its row stays, whether anything but the journal names it or not */
 };
 
 /* Bytes of a value; number 0 is null. */
 MUST_USE enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t number,
                                       struct bytes *value_out);
+/* The same without encoding a deferred value. */
+MUST_USE enum pawl_error wf_value_peek(struct decide *decide, struct run *run, uint32_t number,
+                                       struct series_value *value_out);
 /* The element of an array that begins at that byte. Its end is looked for once, however many
  * expressions name it. */
 MUST_USE enum pawl_error wf_value_element(struct decide *decide, struct run *run, uint32_t number,
                                           uint32_t at, struct bytes *element_out);
 MUST_USE enum pawl_error wf_value_add(struct decide *decide, struct run *run, struct bytes value,
                                       uint32_t *number_out);
+/* The same for a result of run->series. */
+MUST_USE static inline enum pawl_error wf_value_add_deferred(struct decide *decide, struct run *run,
+                                                             struct series_value value,
+                                                             uint32_t *number_out)
+{
+    TRY(wf_value_add(decide, run, value.bytes, number_out));
+    run->slots[run->slot_count - 1].deferred = value.deferred;
+    return PAWL_OK;
+}
 /* The same for the input and what steps return. One that is large is written once: it lasts, and
  * the journal and the arguments of steps name it. */
 MUST_USE enum pawl_error wf_value_receive(struct decide *decide, struct run *run,
                                           struct bytes value, uint32_t *number_out);
 /* Keeps a value for as long as the run, because a history event refers to it by number. */
 void wf_value_retain(struct run *run, uint32_t number);
+/* Returns the number of the value whose memory this is, or 0. */
+uint32_t wf_value_shared(const struct run *run, struct bytes value);
 /* The lasting value that has these bytes; 0: none is known. */
 uint32_t wf_value_lasting(const struct run *run, struct bytes value);
 
