@@ -142,7 +142,7 @@ MUST_USE enum pawl_error options_refuse(const struct arguments *arguments,
 unsigned option_choice(const struct arguments *arguments, enum option option);
 
 /* The values of options, one by one for tests: "10s", "500ms", "2m", "1h", or seconds. */
-/* A number without a unit is seconds. */
+/* A number without a unit is seconds. Declared here for tests. */
 MUST_USE enum pawl_error cli_duration(const char *text, uint64_t *ms_out, struct pawl_diag *diag);
 MUST_USE enum pawl_error cli_number(const char *text, uint32_t most, uint32_t *number_out,
                                     struct pawl_diag *diag);

@@ -30,7 +30,7 @@
 #define DEFINITION_LIGHT_BYTES       ((size_t)4 << 10)  /* more is compiled beside the loop */
 #define DEFINITION_TASKS_MAX         1024
 #define DEFINITION_NODES_MAX         65536
-#define DEFINITION_DEPTH_MAX         224 /* levels of the document; each level of tasks takes up to five */
+#define DEFINITION_DEPTH_MAX         224 /* a level of tasks takes up to five */
 #define BRANCHES_MAX                 256 /* that run side by side */
 #define BRANCHES_MAX_V6              64  /* the same below cluster version 7 */
 #define FUNCTION_ARGUMENTS_MAX       256 /* of a function under use.functions, for each call */
