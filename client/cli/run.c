@@ -25,7 +25,7 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
     struct program program = {.words = runner->words,
                               .environment = step_environment(task, environ, &arena),
                               .input = bytes_string(input),
-                              .output_bytes_max = TEXT_BYTES_MAX};
+                              .output_bytes_max = VALUE_BYTES_MAX};
     enum pawl_error error = PAWL_E_NO_MEMORY;
     if (input != NULL && program.environment != NULL)
         error = step_program_execute(&runner->running, task, &program, &diag);

@@ -199,7 +199,7 @@ def case_definitions_and_workflows(test):
                                 'large').json['got']['text']) == 900000)
     too_large = test.write('too-large.json', json.dumps({'text': 'x' * 2000000}))
     _expect(test, 'one that is too large', 2, ['wf', 'start', 'give', '-i', f'@{too_large}'], '',
-            r'larger than 1048576 bytes')
+            r'more than 1048576 bytes')
     _expect(test, 'another namespace is another world', 3, ['-n', 'other', 'wf', 'show', 'one'])
 
 
@@ -487,7 +487,7 @@ def case_how_a_program_ends(test):
     for name, ending, attempts in (('again', 'exit 75', 4), ('once', 'exit 65', 1),
                                    ('page', 'echo "<html>"', 4),
                                    ('long', 'yes | head -c 2000000', 1),
-                                   ('many', 'echo "[$(seq -s, 70000)]"', 1)):
+                                   ('many', 'echo "[$(seq -s, 140000)]"', 1)):
         test.pawl_ok('wf', 'start', 'retried', '--id', name, '-i',
                      json.dumps({'script': f'echo {name} >>{ledger}; {ending}'}), '--wait')
         with open(ledger) as file:
