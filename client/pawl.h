@@ -267,7 +267,7 @@ struct pawl_control {
  * variables and input, {before, after}, where they would change; one of migrate tasks, each with
  * before, after and how: "goes on", "begins" or "can be undone". Asked again when it is so already,
  * it is harmless. PAWL_E_CONFLICT: it cannot be done now, and the detail says why, and what would
- * help.
+ * help. A pause does not reach children: awaitedChildren lists their namespace and workflowId.
  *
  * fork leaves the workflow as it is. Its answer is of the new one: run, workflowId, status,
  * version; from, the run whose past it has, up to task; and undoneBy, which of the two undoes
@@ -359,6 +359,8 @@ enum pawl_schedule_act {
     PAWL_SCHEDULE_RESUME,
     PAWL_SCHEDULE_TRIGGER,  /* a workflow begins now, beside the schedule */
     PAWL_SCHEDULE_BACKFILL, /* those that would have begun between two moments do now */
+    /* Like TRIGGER, but returns PAWL_E_CONFLICT while `overlap: skip` forbids another workflow. */
+    PAWL_SCHEDULE_TRIGGER_RESPECT_OVERLAP,
 };
 struct pawl_schedule {
     size_t size;
@@ -369,6 +371,8 @@ struct pawl_schedule {
 };
 
 /* Ask something of the schedule of a definition. Answer: the schedule, as pawl_schedules has it.
+ * A trigger adds workflowId and run of the new workflow, and overlaps: the open runs that it was
+ * started alongside despite `overlap: skip`.
  * PAWL_E_NOT_FOUND: its newest release has none. */
 enum pawl_error pawl_schedule(struct pawl *pawl, const struct pawl_schedule *schedule,
                               struct pawl_answer **answer_out, struct pawl_diag *diag);

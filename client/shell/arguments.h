@@ -72,6 +72,7 @@ enum option {
     OPTION_RATE,
     OPTION_YES,
     OPTION_PRIORITY,
+    OPTION_RESPECT_OVERLAP,
     OPTION_COUNT,
 };
 

@@ -34,6 +34,25 @@ static void told_fork(struct bytes answer)
                (int)undoer.size, (const char *)undoer.data);
 }
 
+/* A pause does not reach the children that the workflow waits for. */
+static void children_print(struct bytes answer)
+{
+    struct bytes children, child;
+    struct value_head head;
+    if (!value_map_get(answer, BYTES_LITERAL("awaitedChildren"), &children))
+        return;
+    struct value_cursor cursor = value_cursor_of(children);
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    while (value_take(&cursor, &child) == PAWL_OK) {
+        const struct bytes id = value_map_string(child, BYTES_LITERAL("workflowId"));
+        printf("its child workflow is not paused; to pause it: pawl wf pause %.*s -n ",
+               (int)id.size, (const char *)id.data);
+        text_print(stdout, value_map_string(child, BYTES_LITERAL("namespace")));
+        putchar('\n');
+    }
+}
+
 /* What has become of it, in a sentence. */
 static void told(struct bytes answer)
 {
@@ -58,6 +77,7 @@ static void told(struct bytes answer)
     else if (version.size > 0 && bytes_equal(status, BYTES_LITERAL("faulted")))
         fputs("; pawl wf retry continues it", stdout);
     putchar('\n');
+    children_print(answer);
 }
 
 static void told_change(struct bytes answer, const char *key)

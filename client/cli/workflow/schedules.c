@@ -22,8 +22,28 @@ static void schedules_print(struct bytes answer)
         puts("(more results: select a namespace with -n)");
 }
 
+static void trigger_print(struct bytes answer)
+{
+    const struct bytes id = value_map_string(answer, BYTES_LITERAL("workflowId"));
+    const struct bytes run = value_map_string(answer, BYTES_LITERAL("run"));
+    struct value_cursor cursor = value_cursor_of(value_map_part(answer, BYTES_LITERAL("overlaps")));
+    struct value_head head;
+    struct bytes element, other;
+    if (id.size == 0)
+        return;
+    fputs("started ", stdout);
+    text_print(stdout, id);
+    printf(" as run %.*s\n", (int)run.size, (const char *)run.data);
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    while (value_take(&cursor, &element) == PAWL_OK && value_string(element, &other))
+        printf("it overlaps run %.*s despite 'overlap: skip'; --respect-overlap prevents that\n",
+               (int)other.size, (const char *)other.data);
+}
+
 static void told(struct bytes answer)
 {
+    trigger_print(answer);
     const struct bytes next = value_map_string(answer, BYTES_LITERAL("nextAt"));
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("definition")));
     if (value_map_is_true(answer, BYTES_LITERAL("isPaused")))
@@ -77,7 +97,10 @@ enum exit_code schedule_resume(const struct arguments *arguments)
 
 enum exit_code schedule_trigger(const struct arguments *arguments)
 {
-    return ask(arguments, (struct pawl_schedule){.act = PAWL_SCHEDULE_TRIGGER});
+    const enum pawl_schedule_act act = arguments->values[OPTION_RESPECT_OVERLAP] != NULL
+                                           ? PAWL_SCHEDULE_TRIGGER_RESPECT_OVERLAP
+                                           : PAWL_SCHEDULE_TRIGGER;
+    return ask(arguments, (struct pawl_schedule){.act = act});
 }
 
 static enum pawl_error bound_read(const char *text, uint64_t *us_out, struct pawl_diag *diag)
