@@ -100,3 +100,12 @@ pawl_mutants(workflow workflow_random_test
   fence-unchecked request-forgotten step-handed-out-twice undo-forward timer-early
   attempt-forgotten undo-doubled loop-uncounted round-unnamed
   paused-run-goes-on cancel-forgets-to-undo failure-uncounted event-repeated)
+
+math(EXPR repair_seeds "${random_seeds} * 10")
+pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.c support/shapes.c
+  ROOMS workflow LIBRARIES support_workflow ARGS --seeds ${repair_seeds})
+set_tests_properties(workflow_repair_test PROPERTIES LABELS random TIMEOUT 600)
+pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried)
+foreach(seed 8696 10892 13635) # these found defects
+  add_test(NAME workflow_repair_seed_${seed} COMMAND workflow_repair_test --seed ${seed})
+endforeach()
