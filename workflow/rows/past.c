@@ -11,6 +11,7 @@ static const struct field past_fields[] = {
     FIELD(struct past, last_ordinal, 7, FIELD_U32),
     FIELD(struct past, signals, 8, FIELD_MESSAGE, .schema = &schema_journal_record),
     FIELD(struct past, keeper, 9, FIELD_ID),
+    FIELD(struct past, origin, 10, FIELD_BINARY),
 };
 const struct schema schema_past = SCHEMA("past", struct past, past_fields);
 

@@ -24,6 +24,9 @@ struct past {
     /* The run is a fork that did not take over compensations, and the step is in the history that
      * it copied: the run that kept them. None otherwise. */
     struct id128 keeper;
+    /* The step is in copied history: the value of the first fork event after it, which names the
+     * run in which the step happened. Empty otherwise. */
+    struct bytes origin;
     uint64_t last_index; /* the run's newest record, when this was read */
     uint32_t last_ordinal;
 };

@@ -35,6 +35,7 @@ static const struct bytes test = BYTES_INITIAL("test");
 
 static uint64_t draw(struct scenario *scenario, uint64_t below)
 {
+    assert(below > 0);
     return world_random(&scenario->world) % below;
 }
 

@@ -94,16 +94,23 @@ static enum pawl_error later_keep(struct search *search, const struct journal_ev
     return is_copied ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
+static enum pawl_error fork_look(struct search *search, struct bytes fork)
+{
+    struct past *past = &search->past;
+    if (!value_map_is_true(fork, BYTES_LITERAL("undoes")))
+        (void)id128_parse(value_map_string(fork, BYTES_LITERAL("from")), &past->keeper);
+    past->origin = arena_copy(search->query->arena, fork);
+    return past->origin.size == fork.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 static enum pawl_error later_look(struct search *search, const struct journal_event *event)
 {
     struct query *query = search->query;
     const bool is_undo = event->kind == EV_STEP_SCHEDULED && event->detail.size > 0;
     if (event->kind == EV_EVENT_RECEIVED || event->kind == EV_EVENT_TAKEN)
         return later_keep(search, event);
-    if (event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("fork")) &&
-        !value_map_is_true(event->value, BYTES_LITERAL("undoes")))
-        (void)id128_parse(value_map_string(event->value, BYTES_LITERAL("from")),
-                          &search->past.keeper);
+    if (event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("fork")))
+        return fork_look(search, event->value);
     if (!is_undo || undone_find(search, event->task) < search->undone_count)
         return PAWL_OK;
     if (!ARENA_RESERVE(query->arena, &search->undone, &search->undone_capacity,

@@ -98,6 +98,8 @@ static enum pawl_error token_renew(struct decide *decide, struct run *run, struc
     }
     if (token->row.awaited.state == STEP_OUT) /* who had it works for the other run */
         token->row.awaited.state = STEP_HELD;
+    if (!token->row.awaited.is_child) /* no worker has had it under the key of this run */
+        token->row.awaited.fence = (struct msg_fence){.index = 0};
     return PAWL_OK;
 }
 

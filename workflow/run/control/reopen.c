@@ -218,6 +218,7 @@ enum pawl_error wf_run_reopen(struct decide *decide, struct run *run)
 enum pawl_error wf_run_recall(struct decide *decide, struct run *run, bool *is_refused_out)
 {
     struct journal_event event = {.kind = EV_WORKFLOW_RESUMED};
+    TRY(wf_run_rename(decide, run, &event.value)); /* while the heir's share is still marked */
     const enum pawl_error error = heir_settle(decide, run, CONTROL_CANCEL);
     *is_refused_out = error == PAWL_E_CONFLICT;
     if (error != PAWL_OK)
@@ -230,7 +231,6 @@ enum pawl_error wf_run_recall(struct decide *decide, struct run *run, bool *is_r
     run->tokens = ARENA_NEW(decide->arena, struct token);
     if (run->tokens == NULL)
         return PAWL_E_NO_MEMORY;
-    TRY(wf_run_rename(decide, run, &event.value));
     TRY(name_take(decide, run));
     TRY(wf_journal(decide, run, &event));
     TRY(wf_frame_push(decide, run, run->tokens, 0, run->row.input));

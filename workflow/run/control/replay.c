@@ -390,6 +390,8 @@ static void self_find(struct replay *replay, size_t at, const struct past *past,
     if (replay->branch < replay->count) {
         wf_branch_read(replay->lived[replay->branch].event->value, &branch);
         task = replay->lived[replay->branch].event->task;
+    } else if (past->origin.size > 0) {
+        wf_branch_read(past->origin, &branch);
     }
     const bool is_last = is_led_last(replay, at);
     const struct journal_record *records = past->records.elements;
