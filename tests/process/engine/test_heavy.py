@@ -61,7 +61,8 @@ def case_large_data_passes_while_the_leader_dies(test):
     test.check('all come to the right sum', totals == [TOTAL] * RUNS, totals)
     test.check('the others have computed the rest',
                any(_metric(node, 'computations_total') > 0 for node in cluster.running()))
-    test.check_soon('and nothing waits', lambda: _metric(cluster.leader(), 'commands_computing') == 0)
+    test.check_soon('and nothing waits',
+                    lambda: _metric(cluster.leader(), 'commands_computing') == 0)
     test.note(f'the longest turn of the first leader: {longest_s * 1000:.0f} ms')
 
 

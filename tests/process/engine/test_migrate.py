@@ -97,7 +97,8 @@ def case_a_failure(test):
     test.pawl_ok('def', 'deploy', test.write('right.yaml', RIGHT))
     changed = _goes_on(test)
     test.check('what to do next is told', changed.code == 0 and
-               changed.out == 'o-1 is faulted, on version 1.1.0; pawl wf retry continues it\n', changed)
+               changed.out == 'o-1 is faulted, on version 1.1.0; pawl wf retry continues it\n',
+               changed)
     test.check('it has failed still', _shown(test, 'o-1')['status'] == 'faulted')
     test.pawl_ok('wf', 'retry', 'o-1', namespace='shop')
     result = test.pawl_ok('wf', 'result', 'o-1', namespace='shop').json

@@ -64,7 +64,8 @@ def case_delete(test):
 def _rules(test, namespace):
     """The table, without the line that follows it until the leader has had its next look."""
     listed = test.pawl_ok('retention', 'ls', namespace=namespace).out
-    return listed.removesuffix('(the rules are still being applied to workflows that finished earlier)\n')
+    return listed.removesuffix(
+        '(the rules are still being applied to workflows that finished earlier)\n')
 
 
 def case_rules(test):

@@ -103,6 +103,7 @@ def _check_withheld_and_filled(test, cluster, record, node, what, damage):
 
 
 @pytest.mark.random
+@pytest.mark.slow
 def case_truncated_log(test):
     cluster = test.cluster(3).form()
     record = Record(test)
@@ -175,6 +176,7 @@ def _refuses(test, node, what, words):
     test.check(f'{what} is refused', code == 1 and re.search(words, said), f'{code}: {said}')
 
 
+@pytest.mark.slow
 def case_several_segments(test):
     """A log of several files: catching up over them, also when the older ones are damaged."""
     cluster = test.cluster(3).form()

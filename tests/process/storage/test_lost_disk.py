@@ -194,6 +194,7 @@ def _replace(node, copy):
     copy_directory(copy, node.data)
 
 
+@pytest.mark.slow
 def case_older_copies(test):
     """Two of three get yesterday's data back and go on from there: the third has what they lack,
     stops, says so and keeps it."""

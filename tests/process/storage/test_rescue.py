@@ -190,7 +190,8 @@ def case_votes_lost(test):
 
     def told():
         status = test.pawl_ok('-o', 'json', 'cluster', 'status').json
-        return [problem for problem in status['problems'] if '2 of 3 voters are permanently lost' in problem]
+        return [problem for problem in status['problems']
+                if '2 of 3 voters are permanently lost' in problem]
     problems = wait_until('the status to say that no leader can be elected', told)
     test.check('it says what helps', 'pawl offline recover' in problems[0], problems)
     for node in cluster.nodes:

@@ -4,6 +4,7 @@ import json
 import os
 import re
 import signal
+import sys
 from uuid import uuid4
 
 import pytest
@@ -398,7 +399,7 @@ def case_any_program_as_a_worker(test):
     script = test.write('worker.py', WORKER)
     worker = test.spawn('worker',
                         test.words('run', '--type', 'shell.work', '--concurrency', 2, '--',
-                                   'python3', script))
+                                   sys.executable, script))
     answers = [test.pawl_ok('-o', 'json', 'wf', 'start', 'work', '--id', f'w{n}', '-i',
                             json.dumps({'n': n}), '--wait').json for n in range(3)]
     test.check('it is given its input', [answer['input']['n'] for answer in answers] == [0, 1, 2],
@@ -464,8 +465,8 @@ def case_how_a_program_ends(test):
     test.pawl_ok('def', 'deploy',
                  _flow(test, 'ends', "{ call: shell.ends, with: { script: '${ .script }' } }"),
                  test.write('retried.yaml', RETRIED))
-    worker = test.spawn('ends',
-                        test.words('run', '--type', 'shell.ends', '--', 'python3', '-c', SHELL))
+    worker = test.spawn('ends', test.words('run', '--type', 'shell.ends', '--', sys.executable,
+                                           '-c', SHELL))
     for script, wanted in OUTCOMES:
         outcome = test.pawl('wf', 'start', 'ends', '-i', json.dumps({'script': script}), '--wait')
         test.check(script, outcome.code == 7 and wanted.items() <= outcome.json.items(), outcome)

@@ -4,6 +4,8 @@ import os
 import re
 import shlex
 
+import pytest
+
 from cluster import ORDER, SUPPORT, wait_until
 from stub import Stub
 
@@ -237,6 +239,7 @@ def _alone(story, test):
     dev.wait()
 
 
+@pytest.mark.slow
 def case_every_command_works(test):
     story = Story(test)
     cluster = test.cluster(4)
