@@ -4,33 +4,8 @@
 
 #include "client/shell/text_file.h"
 #include "proto/base/limits.h"
-#include "proto/base/text_place.h"
 #include "proto/text/json.h"
-
-/* True if the error is at a closing bracket that follows a comma. */
-static bool is_trailing_comma(struct bytes json, const struct pawl_diag *diag)
-{
-    struct text_place place = TEXT_PLACE_BEGIN;
-    uint8_t previous = 0;
-    for (size_t i = 0; i < json.size; i++) {
-        const uint8_t byte = json.data[i];
-        if (previous == ',' && (byte == '}' || byte == ']')) {
-            text_place_advance(&place, json, i);
-            if ((int)place.line == diag->line && (int)place.column == diag->column)
-                return true;
-        }
-        previous = byte > ' ' ? byte : previous;
-    }
-    return false;
-}
-
-static void syntax_explain(struct bytes json, struct pawl_diag *diag)
-{
-    const struct pawl_diag cause = *diag;
-    (void)diag_fail(diag, PAWL_E_INVALID, "%s; %s", cause.text,
-                    is_trailing_comma(json, diag) ? "remove the trailing comma for valid JSON"
-                                                  : "the value must be JSON");
-}
+#include "proto/text/json_hint.h"
 
 enum pawl_error json_given_read(const char *option, const char *given, struct buffer *value,
                                 struct pawl_diag *diag)
@@ -50,7 +25,7 @@ enum pawl_error json_given_read(const char *option, const char *given, struct bu
     if (error == PAWL_OK)
         error = json_read(json, NULL, value, diag);
     if (error == PAWL_E_INVALID && diag->line > 0)
-        syntax_explain(json, diag);
+        json_explain(json, diag);
     diag_locate(name, diag);
     buffer_done(&text);
     return error;

@@ -16,6 +16,7 @@
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json_build.h"
+#include "proto/text/json_hint.h"
 #include "proto/text/yaml_anchor.h"
 #include "proto/text/yaml_hint.h"
 #include "proto/text/yaml_merge.h"
@@ -438,8 +439,17 @@ enum pawl_error yaml_read(struct bytes text, const struct value_limits *limits, 
 {
     text = text_unmarked(text);
     const struct request request = {text, limits, arena, places_out};
-    if (looks_like_json(text) && read_with(NULL, &request, value_out, NULL) == PAWL_OK)
+    struct pawl_diag as_json = {.line = 0};
+    if (looks_like_json(text) && read_with(NULL, &request, value_out, &as_json) == PAWL_OK)
         return PAWL_OK;
+    /* With keys in quotes, the text was written as JSON, and YAML would misread it. */
+    if (as_json.line > 0 && memmem(text.data, text.size, "\":", 2) != NULL &&
+        json_error_is_yaml_string(text, &as_json)) {
+        json_explain(text, &as_json);
+        if (diag != NULL)
+            *diag = as_json;
+        return PAWL_E_INVALID;
+    }
     struct tabs tabs = {.copy = NULL};
     enum pawl_error error = read_with(&tabs, &request, value_out, diag);
     for (size_t reparsed = text.size; tabs.rejected != 0 && reparsed <= REPARSED_BYTES_MAX;

@@ -19,6 +19,7 @@ static const struct {
      "a: 1\r\n",
      "{\"a\":1}"},
     {"\xef\xbb\xbf{\"a\":1}", "{\"a\":1}"},
+    {"{\"a\": 1, # why\n\"b\": 'x', \"c\": [NaN]}", "{\"a\":1,\"b\":\"x\",\"c\":[\"NaN\"]}"},
     /* Tags */
     {"[!!str 01234, !!str true, !!int '7', !!float 1.5, !!bool 'true', !!null '', ! 'x']",
      "[\"01234\",\"true\",7,1.5,true,null,\"x\"]"},
@@ -240,6 +241,9 @@ static const struct {
     {"a: !!bool yes", 1, 4, "the type that its tag names"},
     {"- !!map []", 1, 3, "the type that its tag names"},
     {"- !!seq x", 1, 3, "the type that its tag names"},
+    {"{\"a\": NaN}", 1, 7, "JSON has no NaN or Infinity"},
+    {"{\"é\": -Infinity}", 1, 8, "JSON has no NaN or Infinity"},
+    {"{\n  // why\n  \"a\": 1\n}", 2, 3, "JSON has no comments"},
     {"[ ?page ]", 1, 4, "starts with '?'"},
     {"{ ?page: 1 }", 1, 4, "starts with '?'"},
     {"v: &my:anchor text", 1, 4, "the name of an anchor"},

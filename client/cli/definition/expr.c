@@ -9,6 +9,7 @@
 #include "client/shell/text_file.h"
 #include "proto/base/limits.h"
 #include "proto/text/json.h"
+#include "proto/text/json_hint.h"
 #include "workflow/expression/expression.h"
 
 /* An expression with all that it may name. */
@@ -118,6 +119,8 @@ static enum pawl_error slurp(struct bytes text, struct buffer *array, struct paw
     uint32_t count = 0;
     for (size_t at = 0; at < text.size && error == PAWL_OK; count++)
         error = json_read_next(text, &at, &values, diag);
+    if (error == PAWL_E_INVALID)
+        json_explain(text, diag);
     pack_array(array, count);
     pack_value(array, buffer_bytes(&values));
     buffer_done(&values);
@@ -132,6 +135,8 @@ static enum pawl_error evaluate_each(struct calculation *calculation, struct byt
     for (size_t at = 0; at < text.size && error == PAWL_OK;) {
         buffer_reset(&value);
         error = json_read_next(text, &at, &value, diag);
+        if (error == PAWL_E_INVALID)
+            json_explain(text, diag);
         diag_locate(path_name("-"), diag);
         if (error == PAWL_OK)
             error = evaluate(calculation, buffer_bytes(&value), diag);
