@@ -136,7 +136,7 @@ static enum pawl_error kept_make(struct dev_place *place, const char *path, stru
     char whole[ACCESS_PATH_BYTES];
     place->is_kept = true;
     if (mkdir(path, 0700) != 0 && errno != EEXIST)
-        return fail(diag, "make", path);
+        return fail(diag, "create", path);
     if (realpath(path, whole) == NULL)
         return fail(diag, "find", path);
     if (strlen(whole) >= sizeof place->directory)

@@ -4,7 +4,8 @@
 #include <strings.h>
 
 static const char base64url[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-static const char mask[] = "***";
+
+enum { MASK_BYTES = 3 };
 
 static const struct {
     const char *prefix;
@@ -22,7 +23,7 @@ void secrets_redact(char *text)
             const size_t size = strspn(secret, base64url);
             if (size < markers[i].size_min)
                 continue;
-            memcpy(secret, mask, strlen(mask));
-            memmove(secret + strlen(mask), secret + size, strlen(secret + size) + 1);
+            memset(secret, '*', MASK_BYTES);
+            memmove(secret + MASK_BYTES, secret + size, strlen(secret + size) + 1);
         }
 }

@@ -60,7 +60,7 @@ static enum pawl_error folders_make(const char *path, struct pawl_diag *diag)
     for (char *slash = strchr(part + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
         *slash = '\0';
         if (mkdir(part, 0700) != 0 && errno != EEXIST)
-            return fail(diag, "make", part);
+            return fail(diag, "create", part);
         *slash = '/';
     }
     return PAWL_OK;
@@ -172,7 +172,7 @@ static enum pawl_error keep(const char *name, const char *path, const struct acc
                                name, name);
     if (access->socket[0] == '\0')
         return connection_file_make(&access->line, path, diag);
-    return symlink(access->socket, path) == 0 ? PAWL_OK : fail(diag, "make", path);
+    return symlink(access->socket, path) == 0 ? PAWL_OK : fail(diag, "create", path);
 }
 
 enum pawl_error context_keep(const char *name, const struct access *access, struct pawl_diag *diag)
@@ -195,7 +195,7 @@ enum pawl_error context_link(const char *name, const char *file, struct pawl_dia
     if (symlink(file, path) == 0 ||
         (errno == EEXIST && context_linked(name, there) && strcmp(there, file) == 0))
         return PAWL_OK;
-    return errno == EEXIST ? PAWL_E_EXISTS : fail(diag, "make", path);
+    return errno == EEXIST ? PAWL_E_EXISTS : fail(diag, "create", path);
 }
 
 bool context_linked(const char *name, char file_out[ACCESS_PATH_BYTES])
@@ -310,7 +310,7 @@ static enum pawl_error use(const char *name, struct pawl_diag *diag)
         return PAWL_E_NOT_FOUND;
     (void)unlink(new_path);
     if (symlink(target, new_path) != 0 || rename(new_path, link_path) != 0)
-        return fail(diag, "make", link_path);
+        return fail(diag, "create", link_path);
     return PAWL_OK;
 }
 

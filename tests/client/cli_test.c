@@ -405,7 +405,8 @@ static void test_cli_failures_have_their_exit_codes(void **state)
                  {PAWL_E_EXISTS, 4, "error[PAWL_EXISTS]"},
                  {PAWL_E_DISK_FULL, 5, "error[PAWL_DISK_FULL]"},
                  {PAWL_E_WORKFLOW_FAILED, 7, "error[PAWL_WORKFLOW_FAILED]"},
-                 {PAWL_E_INTERNAL, 1, "error[PAWL_INTERNAL]"}};
+                 {PAWL_E_INTERNAL, 1, "error[PAWL_INTERNAL]"},
+                 {PAWL_E_INTERNAL, 1, "repeat the command with --request "}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct bed bed;
         bed_open(&bed, &(struct fake_options){.start_error = cases[i].error});

@@ -84,7 +84,7 @@ static enum pawl_error copy_once(struct copy *copy)
 {
     time_t served_s = now_s();
     if (ftruncate(copy->fd, 0) != 0 || lseek(copy->fd, 0, SEEK_SET) != 0)
-        return fail(copy, "empty");
+        return fail(copy, "truncate");
     buffer_reset(&copy->place);
     copy->bytes = 0;
     copy->is_over = false;
@@ -134,7 +134,7 @@ static enum pawl_error copy_all(struct copy *copy, const char *path)
     snprintf(copy->path, sizeof copy->path, "%s.part-%ld", path, (long)getpid());
     copy->fd = open(copy->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (copy->fd < 0)
-        return fail(copy, "make");
+        return fail(copy, "create");
     enum pawl_error error = PAWL_E_NOT_FOUND;
     for (int try = 0; try < TRIES_MAX && error == PAWL_E_NOT_FOUND; try++)
         error = copy_once(copy);

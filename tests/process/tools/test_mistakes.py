@@ -27,6 +27,10 @@ FILES = {
     'changed.yaml': ORDER.replace('shipping.book', 'shipping.send'),
     'timout.yaml': ORDER.replace('book, with', 'book, timout: { after: PT1S }, with'),
     'worklow.yaml': ORDER.replace('$workflow', '$worklow'),
+    'catch.yaml': ORDER + '''  - guard:
+      try: [ { pay: { call: payment.charge } } ]
+      catch: { errors: { with: { type: comunication } } }
+''',
     'input.json': GOOD,
     'input.yaml': 'customer: acme\n',
     'comma.json': '{"customer": "acme",\n}',
@@ -48,6 +52,7 @@ LOCAL = [
     (['wf', 'start', 'order', '-i', '@comma.json'], 1, ':2:1: .*remove the trailing comma'),
     (['def', 'lint', 'timout.yaml'], 1, "timout.yaml:7:.*did you mean 'timeout'"),
     (['def', 'lint', 'worklow.yaml'], 1, r'worklow.yaml:7:.*\$worklow'),
+    (['def', 'lint', '--strict', 'catch.yaml'], 1, 'catch.yaml:10:.*communication'),
     (['def', 'test', 'order.yaml'], 1, 'is a definition; pass a file of scenarios'),
     (['run', '--type', 'a.*', '--', 'cat'], 2, 'list the step types by their exact names'),
     (['run', '--type', 'a,', '--', 'cat'], 2, 'remove the extra comma'),
@@ -80,6 +85,7 @@ REMOTE = [
     (['event', 'publish', 'missing.json'], 0, 'write @FILE to read a file'),
     (['event', 'publish', '{"type":"a"}'], 1, 'pass TYPE --data JSON'),
     (['wf', 'ls', 'status = runing'], 1, "did you mean 'running'"),
+    (['-n', 'shop', 'wf', 'ls', 'custmer = acme'], 0, "did you mean 'customer'"),
     (['wf', 'ls', '--status', 'failed', '--status', 'paused'], 0, 'only its last value is used'),
     (['-n', 'shop', 'wf', 'migrate', 'b1', '--to', '2'], 3, 'lists the deployed versions'),
     (['auth', 'create', 'w', '-n', 'shop', '--can', 'serve:*', '--ttl', '30d'], 0,
@@ -101,7 +107,8 @@ def _shop(test, monkeypatch):
     _write_files(test, monkeypatch)
     node = test.watched(1).form().nodes[0]
     test.pawl_ok('def', 'deploy', 'order.yaml', namespace='shop')
-    test.pawl_ok('wf', 'start', 'order', '--id', 'b1', '-i', GOOD, namespace='shop')
+    test.pawl_ok('wf', 'start', 'order', '--id', 'b1', '-i', GOOD, '--attributes', GOOD,
+                 namespace='shop')
     return node
 
 
