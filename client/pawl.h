@@ -121,6 +121,9 @@ struct pawl_start {
 };
 
 /* Start a workflow. Answer: run, workflowId, existing (true: it is one that was there).
+ * If the run failed immediately, for example on its input schema, the call succeeds and the answer
+ * also has status ("faulted") and fault (the problem, or null if it exceeds 8 KiB).
+ * PAWL_E_INVALID: the workflow id starts or ends with white space.
  * PAWL_E_NOT_FOUND: no such definition. PAWL_E_EXISTS, PAWL_E_CONFLICT: the policies say no. */
 enum pawl_error pawl_start(struct pawl *pawl, const struct pawl_start *start,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
@@ -154,11 +157,15 @@ struct pawl_target {
  *   input
  *   output         of a completed run; all others have
  *   fault          instead: the problem that ended it, or null
+ *   variables      its $context; absent until one is set, and after the run has finished unless it
+ *                  failed (variablesOmitted: true when the answer has no room for it)
+ *   pendingEvents  type and id of the first 200 events that no task has consumed; absent if none
  *   steps          those that workers are given, the newest 200, in their order: step (its number),
  *                  type, task, state (ready: no worker has it; out: one has; held: its run is
  *                  paused; completed, failed, abandoned), attempt, undo (true: it compensates an
  *                  earlier one); and of the newest hand-out session, fence {partition, term, index,
- *                  ordinal}; or workflow, the id of the one that does it, in place of session
+ *                  ordinal}; or workflow, the id of the one that does it, in place of session.
+ *                  An open step also has input, its arguments (or inputOmitted: true)
  *   compensations  what would be undone, the first 200: task, type, input (inputOmitted: true when
  *                  the answer has no room for it), capturedAt
  *   incidents      what a person must resolve, the first 200: kind, task, detail, raisedAt; and

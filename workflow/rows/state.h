@@ -358,7 +358,7 @@ struct handout_row {
 struct request_row {
     uint8_t kind;             /* enum command_kind */
     uint32_t content;         /* a sum of what was asked for; 0: none is kept */
-    struct bytes answer;      /* DEPLOY */
+    struct bytes answer;      /* DEPLOY; START: if the run failed in that decision */
     struct id128 run;         /* START */
     struct bytes workflow_id; /* START; empty: the request had to serve as one */
     bool is_existing;         /* START: the run was there before */
