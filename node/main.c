@@ -19,24 +19,25 @@
 enum { EXIT_USAGE = 2 };
 
 static const char help_begin[] =
-    "pawld: one node of a pawl cluster\n"
+    "pawld: run one node of a pawl cluster\n"
     "\n"
     "  pawld --data DIR [--name NAME] [--peer HOST:PORT] [--client HOST:PORT]\n"
     "  pawld --config FILE\n"
     "\n"
-    "  --config FILE       a YAML file with any of these options, without the dashes, as its "
-    "keys;\n"
-    "                      what the command line says goes before it\n";
+    "  --config FILE       Read settings from a YAML file whose keys are these options without\n"
+    "                      the leading dashes; command-line options take precedence\n";
 
 static const char help_end[] =
-    "  --check-config      say what pawld would run with, or what is wrong with it, and end\n"
+    "  --check-config      Validate the configuration, print the effective settings and exit\n"
     "  --version, --help\n"
     "\n"
-    "A new node waits for `pawl cluster init`, or `pawl cluster join`. What it is comes from its\n"
-    "data directory alone; start it again with the same command after any crash. One whose data\n"
-    "is lost never takes part again.\n"
+    "A new node waits for `pawl cluster init` or `pawl cluster join`. Its identity and state are\n"
+    "in its data directory; after a crash, restart it with the same command. If its data is lost,\n"
+    "rejoin it with `pawl cluster join`, or restore its identity.json; it cannot vote until it "
+    "has\n"
+    "caught up. See docs/operating/recovery.md.\n"
     "\n"
-    "`pawl backup` and `pawl offline` call this program for what they do without a node.\n";
+    "`pawl backup` and `pawl offline` run this program for operations that need no running node.\n";
 
 static int refuse(enum pawl_error error, const char *what)
 {
@@ -185,7 +186,7 @@ static int take_option(struct command_line *line, int option, bool *is_done_out)
     default:
         line->command = offline_of(option);
         line->offline.file = optarg;
-        return line->command != NULL ? EXIT_SUCCESS : usage("an option is not known");
+        return line->command != NULL ? EXIT_SUCCESS : usage("unknown option");
     }
 }
 
@@ -220,7 +221,8 @@ static const char *problem_of(const struct command_line *line)
     const bool is_of_file = line->offline.file != NULL && line->command != offline_restore &&
                             line->command != offline_import;
     if (daemon->data_path[0] == '\0' && !is_of_file)
-        return "name the data directory: --data DIR, or data: DIR in the configuration file";
+        return "missing data directory; pass --data DIR, or set data: DIR in the configuration "
+               "file";
     return NULL;
 }
 
@@ -241,7 +243,7 @@ static int run(struct command_line *line, int argc, char **argv)
     if (code != EXIT_SUCCESS || is_done)
         return code;
     if (optind < argc)
-        return usage("pawld takes options only");
+        return usage("unexpected argument; pawld takes options only");
     if (line->config != NULL) {
         const enum pawl_error error = settings_read(&line->settings, line->config, &diag);
         if (error != PAWL_OK)

@@ -97,8 +97,8 @@ static const char *problem_of(const struct setting *setting, const char *value)
     if (!is_address(text))
         return "an address like 127.0.0.1:4770";
     if (setting->kind == SETTING_REACHED && is_any_address(value))
-        return "an address that others can dial; it can be the one to listen at: listen-peer, "
-               "listen-client";
+        return "an address that other machines can connect to; use listen-peer or listen-client "
+               "for a wildcard address";
     return NULL;
 }
 
@@ -184,15 +184,15 @@ static enum pawl_error find(const struct reading *reading, struct bytes key_node
         suggestion_offer(&suggestion, key, name);
     }
     key = utf8_cut(key, 120);
-    return refuse(reading, key_node, "there is no key '%.*s'%s", (int)key.size,
-                  (const char *)key.data, suggestion.text);
+    return refuse(reading, key_node, "unknown key '%.*s'%s", (int)key.size, (const char *)key.data,
+                  suggestion.text);
 }
 
 static enum pawl_error take_flag(const struct reading *reading, size_t number, struct bytes value)
 {
     bool is_on;
     if (!value_boolean(value, &is_on))
-        return refuse(reading, value, "%s is true or false", setting_table[number].name);
+        return refuse(reading, value, "%s must be true or false", setting_table[number].name);
     put(reading->settings, number, is_on ? "" : NULL, (int)place_of(reading, value)->line);
     return PAWL_OK;
 }
@@ -204,9 +204,9 @@ static enum pawl_error take_text(const struct reading *reading, size_t number, s
     if (setting->kind == SETTING_DURATION && !value_string(value, &text))
         return refuse(reading, value, "%s is not " DURATION_FORM, setting->name);
     if (!value_string(value, &text))
-        return refuse(reading, value, "%s is a text; put quotes around it", setting->name);
+        return refuse(reading, value, "%s must be a string; put it in quotes", setting->name);
     if (text.size > 0 && memchr(text.data, '\0', text.size) != NULL)
-        return refuse(reading, value, "%s has a zero byte", setting->name);
+        return refuse(reading, value, "%s contains a zero byte", setting->name);
     const char *copy = arena_string(&reading->settings->arena, text);
     if (copy == NULL)
         return PAWL_E_NO_MEMORY;

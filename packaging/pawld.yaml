@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=/usr/share/pawl/pawld.schema.json
 #
 # The settings of this node. /usr/share/doc/pawl/docs/reference/configuration.md lists them all.
-#   pawld --config /etc/pawl/pawld.yaml --check-config      says what is wrong here
-#   systemctl restart pawld                                 takes it on
+#   pawld --config /etc/pawl/pawld.yaml --check-config      validates this file
+#   systemctl restart pawld                                 applies it
 
 data: /var/lib/pawl
 
-# For people. Two nodes of a cluster should not have the same.
+# Display name. It should be unique within the cluster.
 # name: n1
 
-# Where others reach this node; and where it listens, if that is another address.
+# Addresses advertised to other nodes and to clients, and the listen addresses if they differ.
 # peer: n1.example:4771
 # client: n1.example:4770
 # listen-peer: 0.0.0.0:4771
@@ -21,5 +21,5 @@ data: /var/lib/pawl
 # worker-lease: 10s
 # flush-interval: 200ms
 
-# Health and metrics, for whoever can reach this address; nothing can be changed there.
+# Health checks and metrics. The endpoints are read-only and have no authentication.
 http: 127.0.0.1:4779

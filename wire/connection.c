@@ -220,7 +220,7 @@ bool connection_stage(struct connection *connection, uint8_t type, const struct 
         frame = buffer_extend(&connection->staged, frame_bytes);
     if (frame == NULL) {
         pthread_mutex_lock(&connection->mutex);
-        connection_down(connection, "the other side does not read what it is sent");
+        connection_down(connection, "the remote side is not reading its data");
         pthread_mutex_unlock(&connection->mutex);
         return false;
     }

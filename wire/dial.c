@@ -34,9 +34,9 @@ const char *url_of(struct bytes address, char *url_out, size_t url_size)
     const bool is_path = address_is_path(address);
     if (address.size == 0 || memchr(address.data, '\0', address.size) != NULL ||
         (!is_path && memchr(address.data, ':', address.size) == NULL))
-        return "it is no address like host:port";
+        return "invalid address; expected host:port";
     if (is_path && address.size > SOCKET_PATH_BYTES_MAX)
-        return "the path of a socket has at most 107 bytes";
+        return "the socket path is longer than 107 bytes";
     const int written = snprintf(url_out, url_size, "%s://%.*s", is_path ? "ipc" : "tcp",
                                  (int)address.size, (const char *)address.data);
     return written > 0 && (size_t)written < url_size ? NULL : "the address is too long";
@@ -60,7 +60,7 @@ static void dial_bury(struct reap_item *item)
 /* An address that looks like one and is none to nng has a name that nobody knows. */
 static const char *reason_of(int result)
 {
-    return result == NNG_EADDRINVAL ? "the name of the host is not known" : nng_strerror(result);
+    return result == NNG_EADDRINVAL ? "unknown host name" : nng_strerror(result);
 }
 
 static void dial_done(void *self);
@@ -134,7 +134,7 @@ static const char *lookup_start(struct connection *connection, const char *host,
     dial->lookup.aio = dial->aio;
     if (!resolver_start(connection->wire->resolver, &dial->lookup, timeout_ms)) {
         dial_bury(&dial->reap_item); /* its aio was never used */
-        return "no thread to resolve the name of the host";
+        return "cannot start a thread to resolve the host name";
     }
     reaper_expect(&connection->wire->reaper);
     connection->dial = dial->aio;

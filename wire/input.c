@@ -57,12 +57,13 @@ static const char *begin(struct connection *connection)
     if (connection->is_plaintext)
         return NULL;
     if (plane < 0)
-        return plane == -1 ? "it does not speak pawl's sealed protocol" : "its protocol is newer";
+        return plane == -1 ? "the remote side does not use pawl's encrypted protocol"
+                           : "the remote side uses a newer protocol";
     if (plane == PLANE_LOCAL || plane >= WIRE_PLANES)
-        return "what it comes for is not known";
+        return "unknown connection type";
     connection->plane = (enum wire_plane)plane;
     if (wire->planes[plane] == NULL)
-        return "nobody is met here yet";
+        return "this connection type is not accepted yet";
     connection->seal = seal_accept(wire->planes[plane], connection->block->memory);
     if (connection->seal == NULL)
         return "out of memory";
@@ -78,9 +79,9 @@ static const char *begin(struct connection *connection)
 static const char *head_fault(const struct connection *connection, const uint8_t *head)
 {
     if ((head[5] | head[6] | head[7]) != 0)
-        return "a frame with a head that is not one";
+        return "invalid frame header";
     if (le32_get(head) > connection->wire->options.frame_bytes_max - FRAME_HEAD_BYTES)
-        return "a frame over the size limit";
+        return "a frame exceeds the size limit";
     return NULL;
 }
 
@@ -90,7 +91,7 @@ static const char *plaintext_answer(struct connection *connection, uint8_t type,
     const bool stays_open = wire->options.plaintext->answer(wire, connection->number, type, body) &&
                             ++connection->plaintext_frames < PLAINTEXT_FRAMES_MAX;
     (void)connection_flush(connection);
-    return stays_open ? NULL : "it does not speak pawl's sealed protocol";
+    return stays_open ? NULL : "the remote side does not use pawl's encrypted protocol";
 }
 
 static const char *frame_add(struct connection *connection, uint8_t type, struct bytes body)

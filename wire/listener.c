@@ -170,7 +170,7 @@ enum pawl_error listener_open(struct wire *wire, const char *address, uint64_t t
         return diag_fail(diag, PAWL_E_INVALID, "cannot listen on %s: %s", address, fault);
     struct listener *listener = calloc(1, sizeof *listener);
     if (listener == NULL)
-        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory to listen on %s", address);
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot listen on %s: out of memory", address);
     listener->wire = wire;
     listener->tag = tag;
     listener->is_local = address_is_path(bytes_string(address));

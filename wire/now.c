@@ -2,7 +2,7 @@
 
 const char *result_text(int result)
 {
-    return result == NNG_ECONNSHUT ? "closed by the other side" : nng_strerror(result);
+    return result == NNG_ECONNSHUT ? "closed by the remote side" : nng_strerror(result);
 }
 
 static int end(nng_aio *now, size_t *bytes_out)

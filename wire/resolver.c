@@ -62,8 +62,8 @@ static void host_resolve(const char *host, struct host_addresses *result)
     struct addrinfo *found;
     const int error = getaddrinfo(host, NULL, &hints, &found);
     result->count = 0;
-    result->failure = error == EAI_AGAIN ? "the name server does not answer"
-                                         : "the name of the host is not known";
+    result->failure =
+        error == EAI_AGAIN ? "the name server is not responding" : "unknown host name";
     if (error != 0)
         return;
     for (const struct addrinfo *at = found; at != NULL && result->count < HOST_ADDRESSES_MAX;
@@ -143,7 +143,7 @@ bool resolver_start(struct resolver *resolver, struct resolver_request *request,
                     uint32_t timeout_ms)
 {
     pthread_mutex_lock(&resolver->mutex);
-    request->result = (struct host_addresses){.failure = "the name server does not answer"};
+    request->result = (struct host_addresses){.failure = "the name server is not responding"};
     const bool is_started =
         can_share_lookup(resolver, request->host) || lookup_start(resolver, request->host);
     if (is_started) {

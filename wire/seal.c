@@ -78,7 +78,7 @@ static const char *hear(struct seal *seal, struct records *records)
     if (records->sealed_bytes < RECORD_HEAD_BYTES)
         return NULL;
     if (size > GREETING_BYTES_MAX || size == RECORD_HEAD_BYTES)
-        return "it does not speak pawl's protocol";
+        return "the remote side does not use pawl's protocol";
     if (records->sealed_bytes < size)
         return NULL;
     buffer_append(&seal->heard, at + RECORD_HEAD_BYTES, size - RECORD_HEAD_BYTES);
@@ -96,12 +96,12 @@ const char *seal_open(struct seal *seal, const struct record_port *port, struct 
     case SEAL_COMPUTES:
         return NULL;
     case SEAL_MET:
-        return is_full ? "it goes on before its turn" : NULL;
+        return is_full ? "unexpected data during the handshake" : NULL;
     case SEAL_READY:
         break;
     }
     return records_open(port, &seal->receive, records) ? NULL
-                                                       : "what it sent was changed on its way";
+                                                       : "received data failed authentication";
 }
 
 /* These messages carry nothing. */
@@ -127,7 +127,7 @@ void seal_greet(struct seal *seal)
 const char *seal_greeted(struct seal *seal)
 {
     if (seal->handshake.has_failed)
-        return "the other side did not prove who it is";
+        return "the remote side failed to authenticate";
     if (noise_is_over(&seal->handshake)) {
         noise_split(&seal->handshake, &seal->send, &seal->receive);
         seal->state = SEAL_READY;

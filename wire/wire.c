@@ -87,7 +87,7 @@ static enum pawl_error parts_init(struct wire *wire, struct pawl_diag *diag)
 {
     wire->resolver = resolver_new();
     if (wire->resolver == NULL || !buckets_init(wire) || nng_aio_alloc(&wire->now, NULL, NULL) != 0)
-        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the network");
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot initialize networking: out of memory");
     nng_aio_set_timeout(wire->now, NNG_DURATION_INFINITE);
     wire->full_fd = eventfd(1, EFD_CLOEXEC | EFD_NONBLOCK);
     if (wire->full_fd < 0)
@@ -117,7 +117,7 @@ enum pawl_error wire_new(const struct wire_options *options, struct wire **wire_
 {
     struct wire *wire = calloc(1, sizeof *wire);
     if (wire == NULL)
-        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the network");
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot initialize networking: out of memory");
     wire->notices.fd = wire->full_fd = -1;
     options_fill(&wire->options, options);
     atomic_init(&wire->number_next, 1);
@@ -125,7 +125,7 @@ enum pawl_error wire_new(const struct wire_options *options, struct wire **wire_
     pthread_mutex_init(&wire->mutex, NULL);
     enum pawl_error error = parts_init(wire, diag);
     if (error == PAWL_OK && !reaper_init(&wire->reaper))
-        error = diag_fail(diag, PAWL_E_NO_MEMORY, "no thread for the network");
+        error = diag_fail(diag, PAWL_E_NO_MEMORY, "cannot start a network thread");
     if (error != PAWL_OK) {
         wire_discard(wire);
         return error;
@@ -139,7 +139,7 @@ static void connections_down(struct wire *wire)
     pthread_mutex_lock(&wire->mutex); /* no connection is freed meanwhile */
     for (struct connection *at = wire->all.first; at != NULL; at = at->link.next) {
         pthread_mutex_lock(&at->mutex);
-        connection_down(at, "closed here");
+        connection_down(at, "closed locally");
         pthread_mutex_unlock(&at->mutex);
     }
     pthread_mutex_unlock(&wire->mutex);
@@ -264,7 +264,7 @@ void wire_close(struct wire *wire, uint64_t connection)
     if (!connection_is_met(closing))
         (void)connection_flush(closing);
     pthread_mutex_lock(&closing->mutex);
-    connection_down(closing, "closed here");
+    connection_down(closing, "closed locally");
     pthread_mutex_unlock(&closing->mutex);
 }
 

@@ -75,7 +75,7 @@ static enum pawl_error read_content(struct block_reader *reader, const uint8_t h
     const size_t stored_size = le32_get(head + 8), content_size = le32_get(head + 12);
     size_t found;
     if (content_size > CONTENT_BYTES_MAX || stored_size > ZSTD_compressBound(CONTENT_BYTES_MAX))
-        return damaged(reader, "a block of an impossible size", diag);
+        return damaged(reader, "invalid block size", diag);
     buffer_reset(&reader->stored);
     buffer_reset(&reader->content);
     uint8_t *stored = buffer_extend(&reader->stored, stored_size);
@@ -84,12 +84,12 @@ static enum pawl_error read_content(struct block_reader *reader, const uint8_t h
         return PAWL_E_NO_MEMORY;
     TRY(read_bytes(reader, stored, stored_size, &found, diag));
     if (found < stored_size)
-        return damaged(reader, "the file has lost its end: a block is cut off", diag);
+        return damaged(reader, "the file is truncated: incomplete block", diag);
     const uint64_t check = check_of(head, bytes_of(stored, stored_size), reader->check);
     if (check != le64_get(head + CHECKED_BYTES))
-        return damaged(reader, "a damaged or misplaced block", diag);
+        return damaged(reader, "corrupt or misplaced block", diag);
     if (ZSTD_decompress(content, content_size, stored, stored_size) != content_size)
-        return damaged(reader, "a block that cannot be unpacked", diag);
+        return damaged(reader, "cannot decompress the block", diag);
     reader->check = check;
     reader->offset += HEAD_BYTES + stored_size;
     reader->block_count++;
@@ -106,10 +106,10 @@ enum pawl_error block_read(struct block_reader *reader, enum block_kind *kind_ou
         return PAWL_E_NOT_FOUND;
     if (found == sizeof head && le32_get(head) != MAGIC)
         return reader->offset == 0
-                   ? diag_fail(diag, PAWL_E_CORRUPT, "this file is no backup of pawl")
-                   : damaged(reader, "no block, where one should begin,", diag);
+                   ? diag_fail(diag, PAWL_E_CORRUPT, "the file is not a pawl backup")
+                   : damaged(reader, "missing block header", diag);
     if (found < sizeof head)
-        return damaged(reader, "the file has lost its end: a block is cut off", diag);
+        return damaged(reader, "the file is truncated: incomplete block", diag);
     TRY(read_content(reader, head, diag));
     *kind_out = (enum block_kind)le32_get(head + 4);
     *content_out = bytes_of(reader->content.data, reader->content.size - 1);
@@ -121,12 +121,11 @@ enum pawl_error block_reader_end(const struct block_reader *reader, struct pawl_
     uint8_t more;
     size_t found;
     TRY(read_bytes(reader, &more, sizeof more, &found, diag));
-    return found == 0
-               ? PAWL_OK
-               : diag_fail(diag, PAWL_E_CORRUPT,
-                           "the backup is whole and ends at byte %llu, but the file goes on: "
-                           "something was added to it. Cut it off there",
-                           (unsigned long long)reader->offset);
+    return found == 0 ? PAWL_OK
+                      : diag_fail(diag, PAWL_E_CORRUPT,
+                                  "the backup is complete and ends at byte %llu, but the file has "
+                                  "trailing data; truncate the file to that size",
+                                  (unsigned long long)reader->offset);
 }
 
 void block_reader_done(struct block_reader *reader)

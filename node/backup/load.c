@@ -18,7 +18,7 @@ struct load {
 
 static enum pawl_error misplaced(struct pawl_diag *diag)
 {
-    return diag_fail(diag, PAWL_E_CORRUPT, "the file's blocks do not fit together");
+    return diag_fail(diag, PAWL_E_CORRUPT, "the blocks of the backup file are inconsistent");
 }
 
 /* Which blocks may follow the last one; 0: none was read. */
@@ -64,8 +64,8 @@ static enum pawl_error take_head(struct load *load, struct bytes content, struct
     TRY(take_message(load, &schema_backup_head, content, head, diag));
     if (head->format > BACKUP_FORMAT)
         return diag_fail(diag, PAWL_E_UNSUPPORTED,
-                         "the file's format is %u and this release reads %d; use the release that "
-                         "wrote it, or a newer one",
+                         "the backup has format %u and this release reads format %d; use the "
+                         "release that wrote it, or a newer one",
                          (unsigned)head->format, BACKUP_FORMAT);
     return head->first_index > 0 ? PAWL_OK : misplaced(diag);
 }
@@ -184,7 +184,7 @@ static enum pawl_error read_all(struct load *load, struct block_reader *reader,
         const enum pawl_error error = block_read(reader, &kind, &content, diag);
         if (error == PAWL_E_NOT_FOUND)
             return diag_fail(diag, PAWL_E_CORRUPT,
-                             "the file has no end: it was not written to its last block");
+                             "the backup is incomplete: its last block is missing");
         TRY(error);
         TRY(take(load, reader, kind, content, diag));
     }
@@ -207,8 +207,8 @@ static enum pawl_error compare(const struct load *load, struct pawl_diag *diag)
     for (unsigned table = 0; table < TABLE_COUNT; table++)
         if (!rows_sum_equal(&sums[table], &load->content.sums[table]))
             return diag_fail(diag, PAWL_E_CORRUPT,
-                             "table %u has %llu rows from this file that differ from the %llu that "
-                             "its cluster had",
+                             "checksum mismatch in table %u: the %llu rows in the backup differ "
+                             "from the %llu rows that the cluster had",
                              table, (unsigned long long)sums[table].count,
                              (unsigned long long)load->content.sums[table].count);
     return PAWL_OK;

@@ -19,7 +19,7 @@ enum pawl_error backup_place_read(struct bytes bytes, struct arena *arena,
     if (bytes.size > 0) {
         TRY(codec_decode(&schema_backup_place, bytes, arena, &place, diag));
         if (!is_place(&place))
-            return diag_fail(diag, PAWL_E_INVALID, "no backup goes on like this");
+            return diag_fail(diag, PAWL_E_INVALID, "invalid backup cursor");
     }
     *place_out = place;
     return PAWL_OK;

@@ -54,8 +54,8 @@ static enum pawl_error open_and_lock(const char *path, int lock_flags, struct da
     if ((dir.lock_fd >= 0 && lock_take(dir.lock_fd) != 0) || lock_take(dir.fd) == EWOULDBLOCK) {
         data_dir_close(&dir);
         return diag_fail(diag, PAWL_E_LOCKED,
-                         "another process holds the data directory %s; stop it, or choose another "
-                         "directory with --data",
+                         "the data directory %s is locked by another process; stop that process, "
+                         "or choose another directory with --data",
                          path);
     }
     *dir_out = dir;
@@ -65,7 +65,7 @@ static enum pawl_error open_and_lock(const char *path, int lock_flags, struct da
 enum pawl_error data_dir_open(const char *path, struct data_dir *dir_out, struct pawl_diag *diag)
 {
     if (mkdir(path, 0700) != 0 && errno != EEXIST)
-        return diag_fail(diag, PAWL_E_IO, "cannot make the data directory %s: %s", path,
+        return diag_fail(diag, PAWL_E_IO, "cannot create the data directory %s: %s", path,
                          strerror(errno));
     return open_and_lock(path, O_RDWR | O_CREAT, dir_out, diag);
 }
@@ -74,7 +74,7 @@ enum pawl_error data_dir_open_there(const char *path, struct data_dir *dir_out,
                                     struct pawl_diag *diag)
 {
     if (access(path, F_OK) != 0 && errno == ENOENT)
-        return diag_fail(diag, PAWL_E_NOT_FOUND, "there is no directory %s", path);
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "the directory %s does not exist", path);
     return open_and_lock(path, O_RDONLY, dir_out, diag);
 }
 
@@ -101,7 +101,7 @@ enum pawl_error data_dir_begin(const struct data_dir *dir, struct pawl_diag *dia
         return PAWL_OK;
     const int fd = openat(dir->fd, mark_name, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
     if (fd < 0 || close(fd) != 0 || fsync(dir->fd) != 0)
-        return diag_fail(diag, data_dir_error(errno), "cannot make %s in the data directory: %s",
+        return diag_fail(diag, data_dir_error(errno), "cannot create %s in the data directory: %s",
                          mark_name, strerror(errno));
     return PAWL_OK;
 }

@@ -241,12 +241,12 @@ static enum pawl_error check_format(struct bytes value, struct pawl_diag *diag)
         return PAWL_E_CORRUPT;
     return name.data[stem.size] > '5'
                ? diag_fail(diag, PAWL_E_VERSION,
-                           "this directory is of a newer release. Nothing was changed; start that "
-                           "one here")
+                           "this directory was written by a newer release. Nothing was changed; "
+                           "start the newer release on it")
                : diag_fail(diag, PAWL_E_VERSION,
-                           "this directory is of a release whose nodes had no keys. Nothing was "
-                           "changed: start the cluster with that release, make a backup (pawl "
-                           "backup create), and restore it with this one (pawl backup restore)");
+                           "this directory was written by a release without node keys. Nothing was "
+                           "changed; start the cluster with that release, run pawl backup create, "
+                           "then run pawl backup restore with this release");
 }
 
 static enum pawl_error check_level(uint32_t level, struct pawl_diag *diag)
@@ -254,9 +254,8 @@ static enum pawl_error check_level(uint32_t level, struct pawl_diag *diag)
     return level <= RELEASE_LEVEL
                ? PAWL_OK
                : diag_fail(diag, PAWL_E_VERSION,
-                           "all other nodes run a newer release, and use what this one does not "
-                           "understand (level %u, and this is %u). Nothing was changed; start the "
-                           "newer release here",
+                           "the cluster requires a newer release (cluster version %u; this release "
+                           "supports %u). Nothing was changed; upgrade pawld on this node",
                            (unsigned)level, (unsigned)RELEASE_LEVEL);
 }
 
@@ -285,7 +284,7 @@ enum pawl_error identity_read(const struct data_dir *dir, struct arena *arena,
         return error;
     if (error != PAWL_OK || parse(kept, arena, identity_out) != PAWL_OK)
         return diag_fail(diag, PAWL_E_CORRUPT,
-                         "%s in the data directory is damaged; restore it from a copy", file_name);
+                         "%s in the data directory is corrupt; restore it from a copy", file_name);
     return check_level(identity_out->level, diag);
 }
 

@@ -36,7 +36,7 @@ enum pawl_error joining_begin(struct joining *joining, struct bytes addresses, b
         addresses = bytes_of(addresses.data + taken, addresses.size - taken);
     }
     if (begun.address_count == 0)
-        return diag_fail(diag, PAWL_E_INVALID, "name a member of the cluster, as host:port");
+        return diag_fail(diag, PAWL_E_INVALID, "specify a member of the cluster as host:port");
     *joining = begun;
     return PAWL_OK;
 }
@@ -116,7 +116,7 @@ enum joining_verdict joining_answered(struct joining *joining, const struct msg_
         return JOINING_IS_IN;
     joining->is_answered = error != PAWL_E_NOT_BOOTSTRAPPED; /* somebody must begin one first */
     if (error == PAWL_E_NOT_LEADER && answer->contacts.count > 0) {
-        note(joining, PAWL_E_NO_LEADER, BYTES_LITERAL("it does not lead"));
+        note(joining, PAWL_E_NO_LEADER, BYTES_LITERAL("not the leader"));
         address_set(&joining->leader, contacts[0]);
         /* Two that take each other for the leader are not asked in a circle without a pause. */
         return try_again(joining, joining->is_sent_on ? AGAIN_MS : 0, now_us);

@@ -211,9 +211,10 @@ static void found_when_ready(struct newcomer *newcomer, uint64_t now_us)
         return;
     enum pawl_error error = PAWL_E_WRONG_CLUSTER;
     if (now_us < newcomer->claimed_until_us)
-        (void)diag_fail(&diag, error,
-                        "a running cluster has a member at this address, whose data is not here. "
-                        "Let this node join it: pawl cluster join, with a token of that cluster");
+        (void)diag_fail(
+            &diag, error,
+            "a running cluster has a member at this address, but this node does not have its data. "
+            "To rejoin, run pawl cluster join with a token of that cluster");
     else
         error = found_cluster(newcomer, voters, &diag);
     answer_all(newcomer, REQUEST_INIT, error, diag.text);
@@ -272,7 +273,7 @@ static void take_joined(struct newcomer *newcomer, struct bytes body, uint64_t n
     if (codec_decode(&schema_joined, body, &newcomer->arena, &joined, NULL) != PAWL_OK ||
         (joined.error == 0 && !take_cluster_key(newcomer, &joined, &identity.cluster_key)))
         joined = (struct msg_joined){.error = PAWL_E_INVALID,
-                                     .detail = BYTES_LITERAL("its answer cannot be read")};
+                                     .detail = BYTES_LITERAL("invalid response")};
     const enum joining_verdict verdict = joining_answered(&newcomer->joining, &joined, now_us);
     if (verdict != JOINING_IS_IN) {
         judge(newcomer, verdict, now_us);
@@ -287,7 +288,8 @@ static void take_joined(struct newcomer *newcomer, struct bytes body, uint64_t n
            joined.contacts.count * sizeof identity.contacts[0]);
     const enum pawl_error error = become(newcomer, &identity, &diag);
     answer_all(newcomer, REQUEST_JOIN, error, diag.text);
-    answer_all(newcomer, REQUEST_INIT, PAWL_E_WRONG_CLUSTER, "this node has joined a cluster");
+    answer_all(newcomer, REQUEST_INIT, PAWL_E_WRONG_CLUSTER,
+               "this node has already joined a cluster");
 }
 
 static void ask(struct newcomer *newcomer)
@@ -308,8 +310,7 @@ void newcomer_tick(struct newcomer *newcomer, uint64_t now_us)
     if (!newcomer->is_joining || now_us < joining_deadline_us(&newcomer->joining))
         return;
     if (newcomer->connection != 0)
-        judge(newcomer,
-              joining_unanswered(&newcomer->joining, BYTES_LITERAL("no answer in time"), now_us),
+        judge(newcomer, joining_unanswered(&newcomer->joining, BYTES_LITERAL("timed out"), now_us),
               now_us);
     const struct bytes address =
         newcomer->is_joining ? joining_next(&newcomer->joining, now_us) : (struct bytes){NULL, 0};
@@ -319,7 +320,7 @@ void newcomer_tick(struct newcomer *newcomer, uint64_t now_us)
                                      DIAL_TIMEOUT_MS, &newcomer->keys);
     if (newcomer->connection == 0)
         judge(newcomer,
-              joining_unanswered(&newcomer->joining, BYTES_LITERAL("no such address"), now_us),
+              joining_unanswered(&newcomer->joining, BYTES_LITERAL("invalid address"), now_us),
               now_us);
 }
 
@@ -342,8 +343,8 @@ static void met(struct newcomer *newcomer, const struct noise_key *key, uint64_t
         ask(newcomer);
     else
         judge(newcomer,
-              joining_unanswered(&newcomer->joining, BYTES_LITERAL("another cluster is there"),
-                                 now_us),
+              joining_unanswered(&newcomer->joining,
+                                 BYTES_LITERAL("the address belongs to another cluster"), now_us),
               now_us);
 }
 
@@ -376,14 +377,16 @@ void newcomer_peer_event(struct newcomer *newcomer, const struct wire_event *eve
 static const char *waits_for(const struct newcomer *newcomer, uint64_t now_us)
 {
     if (!id128_is_none(newcomer->options.identity->cluster))
-        return "room on its disk, which is full. Nothing is lost; it begins by itself";
+        return "free disk space: its disk is full. No data is lost, and the node starts "
+               "automatically when space is available";
     if (newcomer->is_joining)
-        return "a member of the cluster to let it in; its log says what stands in the way";
+        return "a member of the cluster to accept its join request; see the node's log for the "
+               "cause";
     if (now_us < newcomer->claimed_until_us)
-        return "its data: a running cluster knows this node as a member, but its directory is "
-               "empty. Let it join again: pawl cluster join, with a token of that cluster";
-    return "a cluster: run pawl cluster join with a token of one, or, where there is no cluster "
-           "yet, pawl cluster init at one node";
+        return "its data: this node is a member of a running cluster, but its data directory is "
+               "empty. To rejoin, run pawl cluster join with a token of that cluster";
+    return "a cluster: run pawl cluster join with a join token, or run pawl cluster init on one "
+           "node to create a cluster";
 }
 
 static void answer_status(struct newcomer *newcomer, const struct asker *asker, uint64_t now_us)
@@ -431,7 +434,7 @@ static enum pawl_error take_init(struct newcomer *newcomer, struct bytes body, s
     asker->voters = init.voters != 0 ? init.voters : VOTERS_USUAL;
     return asker->voters % 2 == 1 && asker->voters <= MEMBERS_MAX
                ? PAWL_OK
-               : diag_fail(diag, PAWL_E_INVALID, "a cluster has 1, 3, 5, 7 or 9 voters");
+               : diag_fail(diag, PAWL_E_INVALID, "a cluster must have 1, 3, 5, 7 or 9 voters");
 }
 
 /* A person knows better than the command line with which this node was started. */
@@ -474,8 +477,8 @@ static enum pawl_error check_voters(struct newcomer *newcomer, const struct msg_
         init.voters == 0 || init.voters == wanted)
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_CONFLICT,
-                     "this node has begun its cluster already, with %u voters, and nothing was "
-                     "changed. pawl cluster voters %u changes their number",
+                     "this node has already created a cluster with %u voters. Nothing was changed; "
+                     "to change the number, run pawl cluster voters %u",
                      (unsigned)wanted, (unsigned)init.voters);
 }
 
@@ -484,8 +487,8 @@ static enum pawl_error refuse_second(const struct newcomer *newcomer, struct paw
     char cluster[37];
     id128_format(newcomer->options.identity->cluster, cluster);
     return diag_fail(diag, PAWL_E_WRONG_CLUSTER,
-                     "this node belongs to cluster %s already. To use it for another one, stop it "
-                     "and start it with an empty data directory",
+                     "this node already belongs to cluster %s. To use it in another cluster, "
+                     "restart it with an empty data directory",
                      cluster);
 }
 

@@ -272,7 +272,7 @@ static void call_contacts(struct peers *peers, const struct msg_peer_hello *hell
 static void leave(struct peers *peers, struct peer *peer, uint64_t now_us)
 {
     if (!peer->is_unwelcome) /* once, however often it is dialled */
-        say(SAY_WARNING, "a peer is not who it should be, or refuses this node", "address=%.*s",
+        say(SAY_WARNING, "a peer has an unexpected identity, or rejected this node", "address=%.*s",
             (int)peer_address(peer).size, (const char *)peer_address(peer).data);
     wire_close(peers->wire, peer->connection);
     peer_unwelcome(peer, now_us);

@@ -176,7 +176,9 @@ static void find_members(struct daemon *daemon)
 {
     if (!peers_is_elsewhere(daemon->run.peers))
         return;
-    say(SAY_WARNING, "this node was started at another address; it votes when the others know",
+    say(SAY_WARNING,
+        "the address of this node has changed; it is non-voting until the other nodes know the new "
+        "address",
         "address=%s", daemon->options.peer_address);
     peers_call_all(daemon->run.peers, bytes_string(daemon->options.join));
 }
@@ -276,10 +278,10 @@ static void peer_event(struct daemon *daemon, const struct wire_event *event, ui
         add_input(daemon, (struct replica_input){.kind = REPLICA_REMOVED});
         return;
     case PEERS_DOUBLED:
-        daemon->failure =
-            diag_fail(&daemon->failure_diag, PAWL_E_LOCKED,
-                      "another process speaks for this node: this directory is a copy of another "
-                      "one's, which runs. Stop one of the two, and give the other an empty one");
+        daemon->failure = diag_fail(
+            &daemon->failure_diag, PAWL_E_LOCKED,
+            "another running process has the identity of this node: one data directory is a copy "
+            "of the other. Stop one of the two processes and give it an empty directory");
         return;
     }
 }
@@ -365,7 +367,7 @@ static void say_changes(struct daemon *daemon)
     const struct replica_status status = replica_status(daemon->run.replica);
     if (status.is_failed) {
         say(SAY_ERROR,
-            "a committed entry cannot be read; this node stops rather than differ from the others",
+            "cannot read a committed entry; exiting to avoid diverging from the other nodes",
             "index=%llu", (unsigned long long)status.commit_index);
         say_end();
         _exit(EXIT_FAILED);
@@ -514,12 +516,12 @@ static enum pawl_error open_all(struct daemon *daemon, struct pawl_diag *diag)
     say(SAY_INFO, "listening", "name=%s peers=%s clients=%s clients_max=%zu", daemon->options.name,
         daemon->options.peer_listen, daemon->options.client_listen, daemon->client_count_max);
     if (daemon->stopped.size > 0)
-        say(SAY_ERROR, "this node had stopped, and keeps its data", "why=\"%.*s\"",
+        say(SAY_ERROR, "this node is still stopped; its data is preserved", "why=\"%.*s\"",
             (int)daemon->stopped.size, (const char *)daemon->stopped.data);
     if (!id128_is_none(daemon->identity.cluster))
         return begin_to_run(daemon, diag);
-    notify_status(&daemon->notify, "waits for pawl cluster init, or pawl cluster join");
-    say(SAY_INFO, "this node has no cluster yet; pawl node status says what to do", "data=%s",
+    notify_status(&daemon->notify, "waiting for pawl cluster init or pawl cluster join");
+    say(SAY_INFO, "this node has no cluster yet; run pawl node status for the next step", "data=%s",
         daemon->options.data_path);
     return PAWL_OK;
 }

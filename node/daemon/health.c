@@ -14,7 +14,8 @@ static void check_running(struct report *report, const struct replica_status *st
     report_add(report, "leader", problem_if(status->leader == 0, "no leader is known"));
     report_add(report, "data_corruption", status->quarantined);
     report_add(report, "drain",
-               problem_if(status->is_drained, "this node is drained; pawl node resume ends that"));
+               problem_if(status->is_drained,
+                          "this node is drained; run pawl node resume to return it to service"));
 }
 
 struct report *health_report(const struct health_source *source)
@@ -32,8 +33,9 @@ struct report *health_report(const struct health_source *source)
         const struct replica_status status = replica_status(source->replica);
         check_running(report, &status);
     } else {
-        report_add(report, "member",
-                   BYTES_LITERAL("this node has no cluster yet; pawl node status says what to do"));
+        report_add(
+            report, "member",
+            BYTES_LITERAL("this node has no cluster yet; run pawl node status for the next step"));
     }
     metrics_write(&figures, source->replica, &report->metrics);
     return report;

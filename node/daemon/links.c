@@ -34,7 +34,8 @@ enum pawl_error links_open(struct links *links, const struct links_options *opti
     links->options = *options;
     links->records = records_openssl_new();
     if (links->records == NULL)
-        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory to seal connections");
+        return diag_fail(diag, PAWL_E_NO_MEMORY,
+                         "cannot allocate the encryption buffer: out of memory");
     const struct wire_options wire = {.first_tag_max = LINK_PEER_DIAL,
                                       .connections_max = connections_max(options->client_count_max),
                                       .records = links->records,
@@ -61,7 +62,7 @@ enum pawl_error links_meet(struct links *links, const struct identity *identity,
     for (enum wire_plane plane = PLANE_PEER; plane < WIRE_PLANES; plane++) {
         const struct wire_keys keys = identity_keys(identity, plane);
         if (!wire_meet(links->wire, &keys))
-            return diag_fail(diag, PAWL_E_NO_MEMORY, "no thread to meet others with");
+            return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot start the handshake thread");
     }
     return PAWL_OK;
 }

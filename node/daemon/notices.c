@@ -8,10 +8,10 @@ static void say_clock(struct notices *notices, const struct replica_status *stat
         return;
     notices->is_clock_off = status->is_clock_off;
     if (status->is_clock_off)
-        say(SAY_WARNING, "the clock of this node is far from those of the others; set it right",
+        say(SAY_WARNING, "the clock of this node differs from the other nodes; synchronize it",
             "ahead_ms=%lld", (long long)(status->clock_off_us / 1000));
     else
-        say(SAY_INFO, "the clock of this node agrees with the others again", "ahead_ms=%lld",
+        say(SAY_INFO, "the clock of this node is synchronized again", "ahead_ms=%lld",
             (long long)(status->clock_off_us / 1000));
 }
 
@@ -21,10 +21,10 @@ static void say_dispute(struct notices *notices, struct bytes why)
         return;
     notices->is_disputed = why.size > 0;
     if (why.size > 0)
-        say(SAY_ERROR, "this node has other rows than another one", "why=\"%.*s\"", (int)why.size,
-            (const char *)why.data);
+        say(SAY_ERROR, "the rows of this node differ from those of another node", "why=\"%.*s\"",
+            (int)why.size, (const char *)why.data);
     else
-        say(SAY_INFO, "this node has the same rows as the others again", "role=%s",
+        say(SAY_INFO, "the rows of this node match the other nodes again", "role=%s",
             replica_role_name(notices->role));
 }
 
@@ -34,20 +34,22 @@ static void say_fitness(struct notices *notices, const struct replica_status *st
         return;
     notices->trouble = status->trouble;
     if (status->trouble != NULL)
-        say(SAY_WARNING, "this node leads only if nobody else can", "why=\"%s\"", status->trouble);
+        say(SAY_WARNING, "this node avoids leadership unless no other node is eligible",
+            "why=\"%s\"", status->trouble);
     else
-        say(SAY_INFO, "this node may lead again", "role=%s", replica_role_name(status->role));
+        say(SAY_INFO, "this node is eligible for leadership again", "role=%s",
+            replica_role_name(status->role));
 }
 
 static void tell_role(const struct notify *notify, const struct replica_status *status)
 {
     const unsigned long long term = status->term, leader = status->leader;
     if (status->role == RAFT_LEADER)
-        notify_status(notify, "leads, in term %llu", term);
+        notify_status(notify, "leader in term %llu", term);
     else if (leader != 0)
-        notify_status(notify, "follows node %llu, in term %llu", leader, term);
+        notify_status(notify, "following node %llu in term %llu", leader, term);
     else
-        notify_status(notify, "knows no leader; pawl cluster status says more");
+        notify_status(notify, "no leader; run pawl cluster status for details");
 }
 
 void notices_say(struct notices *notices, const struct notify *notify,

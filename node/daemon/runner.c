@@ -110,7 +110,8 @@ static void die_if_failed(const char *what, const struct job *job)
 static void say_log_damage(const struct job *job)
 {
     if (job->kind == JOB_LOG_READ && job->error == PAWL_E_CORRUPT)
-        say(SAY_WARNING, "old entries of the log are damaged; nodes that lack them are filled",
+        say(SAY_WARNING,
+            "old log entries are corrupt; followers that need them will receive a snapshot",
             "first=%llu last=%llu", (unsigned long long)job->read.first,
             (unsigned long long)job->read.last);
 }
@@ -119,7 +120,8 @@ static void say_log_damage(const struct job *job)
 static void wait_for_space(bool *is_full)
 {
     if (!*is_full)
-        say(SAY_WARNING, "the disk is full; the log waits for space", "retry_ms=%d", FULL_WAIT_MS);
+        say(SAY_WARNING, "the disk is full; log writes are waiting for space", "retry_ms=%d",
+            FULL_WAIT_MS);
     *is_full = true;
     usleep(FULL_WAIT_MS * 1000);
 }
@@ -129,7 +131,7 @@ static void prepare_log(struct runner *runner)
     struct pawl_diag diag = {0};
     if (wal_prepare(runner->options.wal, &diag) != PAWL_E_IO)
         return;
-    say(SAY_ERROR, "the log cannot be prepared; this node stops", "detail=\"%s\"", diag.text);
+    say(SAY_ERROR, "cannot prepare a log segment; exiting", "detail=\"%s\"", diag.text);
     say_end();
     _exit(EXIT_DISK_FAILED);
 }
@@ -154,9 +156,9 @@ static void *log_main(void *user)
         struct job_list done = {0};
         enum pawl_error error = log_queue_run(&queue, runner->options.wal, &done);
         if (error != PAWL_OK && error != PAWL_E_DISK_FULL)
-            die("the log cannot be written; this node stops", queue.appends.first);
+            die("cannot write the log; exiting", queue.appends.first);
         for (const struct job *job = done.first; job != NULL; job = job->next) {
-            die_if_failed("the log cannot be read or cut; this node stops", job);
+            die_if_failed("cannot read or compact the log; exiting", job);
             say_log_damage(job);
         }
         finish(runner, &done);
@@ -183,10 +185,11 @@ static void tell_room(struct runner *runner, const struct job *job)
 {
     const bool is_full = job->error == PAWL_E_DISK_FULL;
     if (is_full && !runner->is_store_full)
-        say(SAY_WARNING, "the store has no room; starts are refused until it has", "detail=\"%s\"",
-            job->diag.text);
+        say(SAY_WARNING,
+            "the store is out of space; new workflows are rejected until space is available",
+            "detail=\"%s\"", job->diag.text);
     else if (!is_full && runner->is_store_full)
-        say(SAY_INFO, "the store has room again", "index=%llu",
+        say(SAY_INFO, "the store has space again", "index=%llu",
             (unsigned long long)job->flush.mark.index);
     runner->is_store_full = is_full;
 }
@@ -196,7 +199,7 @@ static void run_flush(struct runner *runner, struct job *job)
     const struct disk_port *disk = &runner->options.disk;
     enum pawl_error error = job_run_flush(&runner->options.rows, job);
     if (error != PAWL_OK && error != PAWL_E_DISK_FULL && error != PAWL_E_CORRUPT)
-        die("the store cannot be written; this node stops", job);
+        die("cannot write the store; exiting", job);
     tell_room(runner, job);
     if (disk->free_bytes(disk->self, &job->flush.free_bytes) != 0)
         job->flush.free_bytes = UINT64_MAX;
@@ -209,14 +212,14 @@ static void run_compaction(const struct compacting_port *compacting, struct job 
     struct rows_size size;
     job->error = compacting->go_on(compacting->self, job->scrub.is_first, job->scrub.bytes_max,
                                    &job->scrub.is_over, &job->diag);
-    die_if_failed("the store cannot be written anew; this node stops", job);
+    die_if_failed("cannot rewrite the store; exiting", job);
     if (job->error != PAWL_OK && job->error != PAWL_E_CORRUPT)
-        say(SAY_WARNING, "the store cannot be compacted now, and stays as it is",
+        say(SAY_WARNING, "cannot defragment the store now; the store is unchanged",
             "error=%s detail=\"%s\"", pawl_error_name(job->error), job->diag.text);
     if (job->error != PAWL_OK || !job->scrub.is_over)
         return;
     compacting->measure(compacting->self, &size);
-    say(SAY_INFO, "the store is compacted", "bytes=%llu", (unsigned long long)size.file_bytes);
+    say(SAY_INFO, "the store was defragmented", "bytes=%llu", (unsigned long long)size.file_bytes);
 }
 
 static void run_scrub(struct runner *runner, struct job *job)
@@ -226,13 +229,13 @@ static void run_scrub(struct runner *runner, struct job *job)
         return;
     }
     (void)job_run_scrub(&runner->options.rows, job);
-    die_if_failed("the store cannot be read; this node stops", job);
+    die_if_failed("cannot read the store; exiting", job);
 }
 
 static void run_stage(struct runner *runner, struct job *job)
 {
     page_job_stage(&runner->options.staging, job);
-    die_if_failed("what this node is filled with cannot be written; this node stops", job);
+    die_if_failed("cannot write the received snapshot; exiting", job);
 }
 
 static void *store_main(void *user)
@@ -259,7 +262,7 @@ static void *reader_main(void *user)
     for (struct job_list jobs; (jobs = lane_take(lane, true)).first != NULL;)
         for (struct job *job; (job = job_list_take(&jobs)) != NULL;) {
             job_run_read(&lane->runner->options.rows, lane->runner->engine, job);
-            die_if_failed("the store cannot be read; this node stops", job);
+            die_if_failed("cannot read the store; exiting", job);
             finish_one(lane->runner, job);
         }
     return NULL;

@@ -23,8 +23,8 @@ bool running_waits(struct running *run, enum pawl_error error, const struct pawl
     enum { PAUSE_US = 1000 * 1000 };
     const bool is_full = error == PAWL_E_DISK_FULL && run->replica == NULL;
     if (is_full && run->begin_us == UINT64_MAX)
-        say(SAY_WARNING, "the disk is full; this node begins when it has room", "detail=\"%s\"",
-            diag->text);
+        say(SAY_WARNING, "the disk is full; this node will start when space is available",
+            "detail=\"%s\"", diag->text);
     run->begin_us = is_full ? system_now_us() + PAUSE_US : UINT64_MAX;
     if (is_full)
         running_close(run);
@@ -43,7 +43,7 @@ void running_close(struct running *run)
 
 void running_leave(struct running *run)
 {
-    say(SAY_INFO, "this node has all rows that it lacked, and goes on with them", "last_index=%llu",
+    say(SAY_INFO, "snapshot received; resuming with the new store", "last_index=%llu",
         (unsigned long long)replica_status(run->replica).last_index);
     replica_close_clients(run->replica);
     runner_stop(run->runner);

@@ -19,9 +19,8 @@ bool wrong_port_client(struct wire *wire, const struct wire_event *event,
     struct pawl_diag diag;
     if (event->kind != WIRE_FRAME || event->type != FRAME_HELLO)
         return false;
-    const enum pawl_error error =
-        diag_fail(&diag, PAWL_E_INVALID, "this is its port for other nodes; clients connect to %s",
-                  client_address);
+    const enum pawl_error error = diag_fail(
+        &diag, PAWL_E_INVALID, "this is the peer port; clients must connect to %s", client_address);
     const struct msg_welcome welcome = {.error = (uint32_t)error,
                                         .detail = bytes_string(diag.text)};
     answer(wire, event, FRAME_WELCOME, &schema_welcome, &welcome);

@@ -48,14 +48,14 @@ static void begin_again(void)
 static void end(int number)
 {
     if (number != SIGBUS && !is_store_blamed) { /* a defect of the program: as without this */
-        put(STDERR_FILENO, "level=error msg=\"this node has met a defect of its program, and "
-                           "ends\"\n");
+        put(STDERR_FILENO,
+            "level=error msg=\"this node crashed because of a bug in pawld; exiting\"\n");
         signal(number, SIG_DFL);
         raise(number);
         return;
     }
-    put(STDERR_FILENO, "level=error msg=\"the file of the store cannot be read, or is damaged; "
-                       "this node begins again without it\"\n");
+    put(STDERR_FILENO,
+        "level=error msg=\"the store file is unreadable or corrupt; restarting without it\"\n");
     if (forgo_store())
         begin_again();
     _exit(EXIT_DISK_FAILED);

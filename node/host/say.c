@@ -129,8 +129,8 @@ static bool dropped_put(void)
     if (sink.dropped == 0)
         return true;
     snprintf(details, sizeof details, "lines=%u", sink.dropped);
-    const size_t size =
-        line_write(line, SAY_WARNING, "standard error took nothing for a while", details);
+    const size_t size = line_write(
+        line, SAY_WARNING, "log lines were dropped because standard error was blocked", details);
     if (!line_put(line, size))
         return false;
     sink.dropped = 0;

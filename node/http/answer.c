@@ -42,7 +42,8 @@ static size_t checks_of(bool is_readiness, const struct report *report, struct r
     size_t count = 1;
     out[0] = (struct report_check){.name = "loop"};
     if (report == NULL)
-        snprintf(out[0].problem, sizeof out[0].problem, "it has not turned for a second");
+        snprintf(out[0].problem, sizeof out[0].problem,
+                 "the event loop has been stalled for a second");
     for (size_t i = 0; is_readiness && report != NULL && i < report->check_count; i++)
         out[count++] = report->checks[i];
     return count;
@@ -81,7 +82,7 @@ static struct http_answer probe(const struct http_request *request, const char *
             answer.status = UNAVAILABLE;
     }
     if (told == 0)
-        return say(NOT_FOUND, "there is no such check now; ?verbose shows those that there are");
+        return say(NOT_FOUND, "unknown check; use ?verbose to list the current checks");
     if (answer.status == OK && !request->is_verbose) {
         buffer_done(&answer.text);
         return say(OK, "ok");
@@ -94,7 +95,7 @@ static struct http_answer metrics(const struct report *report)
 {
     struct http_answer answer = {.status = OK, .type = "text/plain; version=0.0.4; charset=utf-8"};
     if (report == NULL)
-        return say(UNAVAILABLE, "the node's loop has not turned for a second");
+        return say(UNAVAILABLE, "the event loop has been stalled for a second");
     buffer_append(&answer.text, report->metrics.data, report->metrics.size);
     return answer;
 }
@@ -115,7 +116,7 @@ struct http_answer http_answer(const struct http_request *request, const struct 
 {
     static const char *const probes[] = {"livez", "readyz"};
     if (!request->is_read)
-        return say(NOT_ALLOWED, "nothing can be changed here; GET and HEAD are all there is");
+        return say(NOT_ALLOWED, "method not allowed; use GET or HEAD");
     if (strcmp(request->path, "/metrics") == 0)
         return metrics(report);
     for (size_t i = 0; i < sizeof probes / sizeof probes[0]; i++) {
@@ -123,5 +124,5 @@ struct http_answer http_answer(const struct http_request *request, const struct 
         if (only != NULL)
             return probe(request, probes[i], only, report);
     }
-    return say(NOT_FOUND, "there are /livez, /readyz and /metrics");
+    return say(NOT_FOUND, "not found; the endpoints are /livez, /readyz and /metrics");
 }

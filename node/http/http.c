@@ -213,7 +213,7 @@ static enum pawl_error start(struct http *http, const char *address, struct pawl
 {
     struct addrinfo *found = address_find(bytes_string(address), AI_PASSIVE);
     if (found == NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "%s is no address like host:port", address);
+        return diag_fail(diag, PAWL_E_INVALID, "invalid address %s; expected host:port", address);
     const int fd = listen_at(found);
     freeaddrinfo(found);
     if (fd < 0)

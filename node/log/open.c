@@ -40,7 +40,7 @@ static enum pawl_error log_begin(struct wal *wal, struct wal_recovery *recovery,
     if (wal->options.has_begun) {
         wal->incarnation = WAL_MUTANT(LOSS_FORGOTTEN) ? 0 : 1;
         recovery->health = WAL_DAMAGED;
-        (void)diag_fail(&recovery->diag, PAWL_OK, "there was no log at all");
+        (void)diag_fail(&recovery->diag, PAWL_OK, "no log was found");
     }
     return wal_roll(wal, 0, diag);
 }

@@ -293,7 +293,7 @@ static enum pawl_error tail_rewrite(struct wal *wal, const struct image *image,
         error = disk->write(disk->self, file, stop->group_offset, image->bytes + stop->group_offset,
                             (size_t)(end - stop->group_offset));
     if (error != 0)
-        return wal_disk_error(diag, error, "clean the end of", "the log");
+        return wal_disk_error(diag, error, "clear the tail of", "the log");
     error = disk->sync(disk->self, file);
     if (error == 0 && !WAL_MUTANT(NAME_UNSYNCED))
         error = disk->sync_directory(disk->self);
@@ -393,14 +393,14 @@ static enum pawl_error damage_report(const struct wal *wal, const struct stop *s
                                      enum wal_health health, struct wal_recovery *recovery)
 {
     recovery->health = health;
-    return diag_fail(&recovery->diag, PAWL_OK,
-                     "record %" PRIu64 " of the log, at offset %" PRIu64 " of segment %" PRIu64
-                     ", is unreadable; %s",
-                     wal->next_sequence, stop->offset,
-                     wal->segments.segment[stop->segment].header.sequence,
-                     health == WAL_DAMAGED ? "it was durable"
-                                           : "it may have been durable, since no power cut leaves "
-                                             "what is there");
+    return diag_fail(
+        &recovery->diag, PAWL_OK,
+        "record %" PRIu64 " of the log, at offset %" PRIu64 " of segment %" PRIu64
+        ", is unreadable; %s",
+        wal->next_sequence, stop->offset, wal->segments.segment[stop->segment].header.sequence,
+        health == WAL_DAMAGED
+            ? "it was durable"
+            : "it may have been durable, because a power failure cannot cause this corruption");
 }
 
 /* Read the last segment; *stop is where the log goes on or, if it is not healthy, ends. */

@@ -64,7 +64,7 @@ static enum pawl_error disk_final(struct pawl_diag *diag, int error, const char 
 static enum pawl_error directory_sync(struct wal_segments *segments, struct pawl_diag *diag)
 {
     int error = segments->disk.sync_directory(segments->disk.self);
-    return disk_final(diag, error, "sync", "the directory of the log");
+    return disk_final(diag, error, "sync", "the log directory");
 }
 
 void wal_segments_done(struct wal_segments *segments)
@@ -188,7 +188,7 @@ static enum pawl_error directory_read(struct wal_segments *segments, struct pawl
     struct listing listing = {.segments = segments};
     int error = segments->disk.list(segments->disk.self, listing_add, &listing);
     if (error != 0)
-        return disk_final(diag, error, "list", "the directory of the log");
+        return disk_final(diag, error, "list", "the log directory");
     TRY(listing.error);
     if (segments->count > 0)
         qsort(segments->segment, segments->count, sizeof *segments->segment, segment_order);
@@ -214,11 +214,11 @@ static enum pawl_error header_load(struct wal_segments *segments, struct wal_seg
     for (int i = 0; i < 2; i++)
         outcomes[i] = wal_segment_header_decode(copies + i * WAL_SECTOR_BYTES, &headers[i]);
     if (outcomes[0] == PAWL_E_VERSION || outcomes[1] == PAWL_E_VERSION)
-        return diag_fail(diag, PAWL_E_VERSION, "%s is of a newer format than version %d", name,
+        return diag_fail(diag, PAWL_E_VERSION, "%s has a format newer than version %d", name,
                          WAL_VERSION);
     int good = outcomes[0] == PAWL_OK ? 0 : 1;
     if (outcomes[good] != PAWL_OK || headers[good].sequence != segment->header.sequence)
-        return diag_fail(diag, PAWL_E_CORRUPT, "the header of %s is damaged in both copies", name);
+        return diag_fail(diag, PAWL_E_CORRUPT, "both copies of the header of %s are corrupt", name);
     segment->header = headers[good];
     if (outcomes[1 - good] == PAWL_OK)
         return PAWL_OK;
@@ -384,7 +384,7 @@ static enum pawl_error making_give_up(struct wal_segments *segments, struct pawl
         error = segments->disk.close(segments->disk.self, making.file);
     if (error == 0 && !making.is_reused)
         error = segments->disk.remove(segments->disk.self, FRESH_NAME);
-    return error == 0 ? PAWL_E_DISK_FULL : disk_final(diag, error, "give up", "a spare segment");
+    return error == 0 ? PAWL_E_DISK_FULL : disk_final(diag, error, "release", "a spare segment");
 }
 
 /* Some more zeros; durable when they are all there. */

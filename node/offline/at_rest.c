@@ -18,11 +18,11 @@ static enum pawl_error read_identity(struct at_rest *node, struct pawl_diag *dia
                           : identity_read(node->dir, &node->arena, &node->identity, diag);
     if (error == PAWL_E_NOT_FOUND) {
         TRY(storage_check_unused(node->dir, node->path, diag));
-        return diag_fail(diag, PAWL_E_NOT_FOUND, "%s is no node's data directory", node->path);
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "%s is not a pawl data directory", node->path);
     }
     TRY(error);
     if (id128_is_none(node->identity.cluster))
-        return diag_fail(diag, PAWL_E_NOT_FOUND, "the node in %s belongs to no cluster yet",
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "the node in %s does not belong to a cluster yet",
                          node->path);
     return data_dir_stopped(node->dir, &node->arena, &node->stopped, diag);
 }
@@ -100,7 +100,7 @@ static enum pawl_error add_entries(struct at_rest *node, struct rows_mark *mark,
             continue;
         TRY(net_change_add_payloads(&node->change, &entry->payload, 1, diag));
         if (entry->kind == RAFT_ENTRY_COMMAND && entry_clock(entry->payload, &mark->clock_us) != 0)
-            return diag_fail(diag, PAWL_E_CORRUPT, "the log's entry %llu cannot be read",
+            return diag_fail(diag, PAWL_E_CORRUPT, "cannot read log entry %llu",
                              (unsigned long long)entry->index);
         mark->index = entry->index;
         mark->term = entry->term;
@@ -176,13 +176,13 @@ enum pawl_error at_rest_check_sums(const struct at_rest *node, struct pawl_diag 
         error = rows_sums_count(rows, snapshot, 0, &node->rows.sum_key, counted);
     rows->snapshot_close(rows->self, snapshot);
     if (error == PAWL_E_CORRUPT)
-        return diag_fail(diag, error, "a row of the store is damaged");
+        return diag_fail(diag, error, "a row of the store is corrupt");
     TRY(error);
     for (unsigned table = 0; table < TABLE_COUNT; table++)
         if (!rows_sum_equal(&kept[table], &counted[table]))
             return diag_fail(diag, PAWL_E_CORRUPT,
-                             "table %u of the store has %llu rows that are not the %llu that were "
-                             "written",
+                             "checksum mismatch in table %u of the store: its %llu rows differ "
+                             "from the %llu rows that were written",
                              table, (unsigned long long)counted[table].count,
                              (unsigned long long)kept[table].count);
     return PAWL_OK;

@@ -63,13 +63,14 @@ static enum pawl_error check_room(const struct data_dir *dir, uint64_t rows_byte
     const uint64_t beside = (uint64_t)64 << 20; /* log, spares */
     struct statvfs space;
     if (fstatvfs(dir->fd, &space) != 0)
-        return diag_fail(diag, PAWL_E_IO, "cannot ask for free space: %s", strerror(errno));
+        return diag_fail(diag, PAWL_E_IO, "cannot determine the free disk space: %s",
+                         strerror(errno));
     const uint64_t free_bytes = (uint64_t)space.f_bavail * space.f_frsize;
     return free_bytes >= rows_bytes + beside
                ? PAWL_OK
                : diag_fail(diag, PAWL_E_DISK_FULL,
-                           "nothing was changed: it takes %llu MiB, and %llu MiB are free. Make "
-                           "room, or do it on a larger disk",
+                           "not enough disk space: %llu MiB are required and %llu MiB are free. "
+                           "Nothing was changed; free some space, or use a larger disk",
                            (unsigned long long)((rows_bytes + beside) >> 20),
                            (unsigned long long)(free_bytes >> 20));
 }

@@ -144,7 +144,7 @@ enum pawl_error offline_verify(const struct offline_options *options, struct buf
     TRY(open_file(options->file, &trial.fd, diag));
     if (mkdtemp(folder) == NULL) {
         close(trial.fd);
-        return diag_fail(diag, PAWL_E_IO, "cannot make %s: %s", folder, strerror(errno));
+        return diag_fail(diag, PAWL_E_IO, "cannot create %s: %s", folder, strerror(errno));
     }
     const enum pawl_error error = look_apart(try_file, &trial, answer_out, diag);
     close(trial.fd);
@@ -194,8 +194,7 @@ static enum pawl_error check_empty(const struct data_dir *dir, const char *path,
         !takeover_has_begun(dir))
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_EXISTS,
-                     "%s has a node's data; restore into an empty directory, or into one that is "
-                     "not there yet",
+                     "%s already contains a node's data; restore into an empty or new directory",
                      path);
 }
 

@@ -51,12 +51,12 @@ static void put_problems(struct buffer *out, const struct at_rest *node)
     if (recovery->health != WAL_HEALTHY)
         count++, pack_text(&texts, recovery->diag.text);
     if (node->restored.has_lost_entries)
-        count++, pack_text(&texts, "the log has lost entries that the store has");
+        count++, pack_text(&texts, "the log is missing entries that the store contains");
     if (node->restored.is_vote_withheld)
-        count++, pack_text(&texts, "it had lost something: it does not vote before others have "
-                                   "filled it");
+        count++, pack_text(&texts, "the node lost data and is non-voting until it has caught up");
     if (!rows_mark_is_settled(&node->rows.mark))
-        count++, pack_text(&texts, "it was being filled by others, and its rows are not whole");
+        count++,
+            pack_text(&texts, "the node was receiving a snapshot, and its store is incomplete");
     if (node->damage.size > 0)
         count++, pack_string(&texts, node->damage);
     if (node->stopped.size > 0)
@@ -132,7 +132,7 @@ static enum pawl_error check_all(const struct examined *examined, struct at_rest
         TRY(runs_check(&rows, looking));
     if (has_lost_log(node) && !examined->may_lack_log)
         return diag_fail(&looking->diag, PAWL_E_CORRUPT,
-                         "the log has lost something; all rows that are left are sound");
+                         "the log has lost data; all remaining rows are consistent");
     return PAWL_OK;
 }
 
@@ -180,26 +180,26 @@ static enum pawl_error tell_plan(const struct at_rest *node, struct buffer *out,
     char cluster[37];
     id128_format(node->identity.cluster, cluster);
     pack_map(out, 6);
-    put_line(out, "wouldBe", "a new cluster of this node alone, as of entry %llu of term %llu",
-             last, (unsigned long long)node->rows.mark.term);
+    put_line(out, "wouldBe", "a new single-node cluster, as of entry %llu of term %llu", last,
+             (unsigned long long)node->rows.mark.term);
     offline_put_time(out, "asOf", node->rows.mark.clock_us);
     put_line(out, "wouldBeMissing",
-             "whatever cluster %s acknowledged behind entry %llu. It is not known here, and "
-             "happens again",
+             "everything that cluster %s acknowledged after entry %llu. This node has no record of "
+             "that work, so it will run again",
              cluster, last);
     if (last > sure)
         put_line(out, "wouldCount", "entries %llu to %llu, which may never have been acknowledged",
                  sure + 1, last);
     else
-        put_line(out, "wouldCount", "only what was acknowledged");
+        put_line(out, "wouldCount", "only acknowledged entries");
     put_line(out, "othersWould",
-             "be refused by the new cluster: stop all of them first, and let them join it with "
+             "be rejected by the new cluster: stop all of them first, then join them to it with "
              "empty directories");
     put_line(out, "toDoIt", "pawl offline recover --data %s --abandon %s", node->path, cluster);
-    return diag_fail(diag, PAWL_E_INVALID,
-                     "nothing was changed: the old cluster has to be given up by name, with "
-                     "--abandon %s",
-                     cluster);
+    return diag_fail(
+        diag, PAWL_E_INVALID,
+        "confirmation required. Nothing was changed; to abandon the old cluster, pass --abandon %s",
+        cluster);
 }
 
 static bool was_made_of(const struct at_rest *node, struct id128 cluster)
@@ -216,13 +216,14 @@ static enum pawl_error check_others(const struct at_rest *node, struct pawl_diag
     for (size_t i = 0; i < node->configuration.member_count; i++) {
         const struct msg_member *member = &node->configuration.members[i];
         if (member->node != node->identity.node && reach(member->peer_address, PATIENCE_MS))
-            return diag_fail(
-                diag, PAWL_E_CONFLICT,
-                "nothing was changed: somebody listens at %.*s, where %.*s was. If a majority of "
-                "the old cluster can be started, start it, and nothing is lost. Else stop what is "
-                "left of it: two clusters with the same workflows do everything twice",
-                (int)member->peer_address.size, (const char *)member->peer_address.data,
-                (int)member->name.size, (const char *)member->name.data);
+            return diag_fail(diag, PAWL_E_CONFLICT,
+                             "a process is listening at %.*s, the address of %.*s. Nothing was "
+                             "changed. If a majority of the old cluster can be started, start it, "
+                             "and nothing is lost. Otherwise stop its remaining nodes: two "
+                             "clusters with the same workflows run every step twice",
+                             (int)member->peer_address.size,
+                             (const char *)member->peer_address.data, (int)member->name.size,
+                             (const char *)member->name.data);
     }
     return PAWL_OK;
 }
@@ -231,11 +232,12 @@ static enum pawl_error check_need(const struct at_rest *node, struct pawl_diag *
 {
     if (!rows_mark_is_settled(&node->rows.mark))
         return diag_fail(diag, PAWL_E_CORRUPT,
-                         "this node was being filled by others, and its rows are not whole: take "
-                         "the directory of another one, or a backup");
+                         "this node was receiving a snapshot, and its store is incomplete; use the "
+                         "directory of another node, or a backup");
     if (others_of(node) == 0 && !node->restored.is_vote_withheld && node->stopped.size == 0)
-        return diag_fail(diag, PAWL_E_CONFLICT,
-                         "this node is all of its cluster and has lost nothing: start it");
+        return diag_fail(
+            diag, PAWL_E_CONFLICT,
+            "this node is the only member of its cluster and has lost no data; start it normally");
     return PAWL_OK;
 }
 
@@ -295,8 +297,8 @@ static enum pawl_error make_beside(struct at_rest *node, struct pawl_diag *diag)
     snprintf(path, sizeof path, "%s/%s", node->path, takeover_folder);
     if (self == NULL)
         return diag_fail(diag, PAWL_E_NOT_FOUND,
-                         "this node had joined its cluster and had heard nothing of it yet: take "
-                         "the directory of another one");
+                         "this node joined its cluster but has not received any data; use the "
+                         "directory of another node");
     TRY(takeover_clean(node->path, diag));
     const enum pawl_error error = make_in(path, node, self, diag);
     if (error != PAWL_OK)
@@ -314,10 +316,11 @@ static enum pawl_error tell_done(const struct data_dir *dir, struct buffer *out,
         pack_map(out, 4);
         pack_pair_id(out, "cluster", identity.cluster);
         pack_pair_string(out, "name", identity.members[0].name);
-        pack_pair_string(out, "next",
-                         bytes_string("start pawld as before. When others have joined: pawl "
-                                      "cluster voters 3. What the old node had is kept in the "
-                                      "data directory, in the newest folder former-..."));
+        pack_pair_string(
+            out, "next",
+            bytes_string(
+                "start pawld as before. After the other nodes have joined, run pawl cluster voters "
+                "3. The old data is kept in the newest former-... folder of the data directory"));
         offline_put_credential_warning(out);
     }
     arena_done(&arena);
@@ -331,7 +334,7 @@ static enum pawl_error make(struct at_rest *node, const char *abandoned, bool *i
     struct id128 cluster;
     *is_made_out = false;
     if (abandoned != NULL && !id128_parse(bytes_string(abandoned), &cluster))
-        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is no id of a cluster", abandoned);
+        return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is not a valid cluster ID", abandoned);
     TRY(at_rest_open(node, diag));
     if (abandoned != NULL && was_made_of(node, cluster))
         return PAWL_OK;
@@ -340,7 +343,7 @@ static enum pawl_error make(struct at_rest *node, const char *abandoned, bool *i
         return tell_plan(node, answer_out, diag);
     if (!id128_equal(cluster, node->identity.cluster))
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "nothing was changed: this node is of another cluster than %s", abandoned);
+                         "this node does not belong to cluster %s. Nothing was changed", abandoned);
     TRY(check_others(node, diag));
     *is_made_out = true;
     return make_beside(node, diag);

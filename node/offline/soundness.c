@@ -74,9 +74,9 @@ static enum pawl_error ended_by_itself(const struct looking *looking, struct paw
 {
     char run[37];
     if (id128_is_none(looking->run))
-        return diag_fail(diag, PAWL_E_CORRUPT, "the rows cannot be read: their file is damaged");
+        return diag_fail(diag, PAWL_E_CORRUPT, "cannot read the rows: the store file is corrupt");
     id128_format(looking->run, run);
-    return diag_fail(diag, PAWL_E_CORRUPT, "the rows of run %s contradict each other", run);
+    return diag_fail(diag, PAWL_E_CORRUPT, "the rows of run %s are inconsistent", run);
 }
 
 enum pawl_error look_apart(enum pawl_error (*look)(void *user, struct looking *looking), void *user,

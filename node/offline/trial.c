@@ -102,11 +102,12 @@ static enum pawl_error run_on(struct lone_node *node, struct pawl_diag *diag)
         turn(run);
         status = replica_status(run->replica);
         if (status.is_failed)
-            return diag_fail(diag, PAWL_E_CORRUPT, "it has an entry that cannot be read");
+            return diag_fail(diag, PAWL_E_CORRUPT, "the restored node has an unreadable log entry");
         wait_for_work(run);
     } while (!is_quiet(node, &status) && system_now_us() - begin_us < PATIENCE_US);
     if (!status.is_active)
-        return diag_fail(diag, PAWL_E_TIMEOUT, "it did not begin to lead in time");
+        return diag_fail(diag, PAWL_E_TIMEOUT,
+                         "the restored node did not become the leader in time");
     replica_check(run->replica);
     return PAWL_OK;
 }
@@ -161,7 +162,7 @@ enum pawl_error trial_run(const struct offline_options *options, struct buffer *
     char folder[PATH_BYTES];
     snprintf(folder, sizeof folder, "%s.trial-XXXXXX", options->file);
     if (mkdtemp(folder) == NULL)
-        return diag_fail(diag, PAWL_E_IO, "cannot make %s: %s", folder, strerror(errno));
+        return diag_fail(diag, PAWL_E_IO, "cannot create %s: %s", folder, strerror(errno));
     const enum pawl_error error = run_in(folder, options, answer_out, diag);
     TRY(remove_tree(folder, diag));
     return error;

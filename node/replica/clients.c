@@ -291,11 +291,11 @@ static void answer_unformed(struct replica *replica, struct origin origin)
 {
     const struct configuration *now = &replica->partition.members.latest.is;
     struct pawl_diag diag;
-    const enum pawl_error error = diag_fail(
-        &diag, PAWL_E_NOT_BOOTSTRAPPED,
-        "the cluster has %zu of %u voters, and takes no work before it has all: let other "
-        "nodes join it, or want fewer: pawl cluster voters 1",
-        configuration_voter_count(now), (unsigned)now->voters_wanted);
+    const enum pawl_error error =
+        diag_fail(&diag, PAWL_E_NOT_BOOTSTRAPPED,
+                  "the cluster has %zu of %u voters and rejects work until all have joined; join "
+                  "more nodes, or lower the number with pawl cluster voters 1",
+                  configuration_voter_count(now), (unsigned)now->voters_wanted);
     connection_respond(replica, origin, error, bytes_string(diag.text), (struct bytes){NULL, 0}, 0);
 }
 
@@ -340,7 +340,7 @@ static void take_command(struct replica *replica, const struct msg_request *requ
         answer_error(replica, origin, error);
     else if (replica->partition.members.latest.is.level < level_of(&command))
         connection_respond(replica, origin, PAWL_E_VERSION,
-                           BYTES_LITERAL("not all nodes run this release yet: upgrade them first"),
+                           BYTES_LITERAL("not all nodes run this release yet; upgrade them first"),
                            (struct bytes){NULL, 0}, 0);
     else if (command.kind == CMD_CONTROL && command.control.act == CONTROL_FORK)
         reads_take(&replica->partition, request, origin); /* forks.c decides it then */

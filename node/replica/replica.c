@@ -107,7 +107,7 @@ static void weigh_damage(struct partition *partition, struct job *job)
         return;
     }
     const struct bytes text = bytes_string(job->diag.text);
-    quarantine_begin(partition, text.size > 0 ? text : BYTES_LITERAL("the store: a damaged row"));
+    quarantine_begin(partition, text.size > 0 ? text : BYTES_LITERAL("the store: a corrupt row"));
     follow_role(partition);
 }
 

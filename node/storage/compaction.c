@@ -18,7 +18,8 @@ static const uint64_t spare_bytes = (uint64_t)256 << 20; /* that the disk must h
 
 static enum pawl_error fail(const char *what, struct pawl_diag *diag)
 {
-    return diag_fail(diag, PAWL_E_IO, "cannot %s the compacted store: %s", what, strerror(errno));
+    return diag_fail(diag, PAWL_E_IO, "cannot %s the defragmented store: %s", what,
+                     strerror(errno));
 }
 
 /* ---- beginning and giving up ---- */
@@ -56,12 +57,12 @@ static enum pawl_error check_room(const struct compaction *compaction, uint64_t 
 {
     struct statvfs space;
     if (fstatvfs(compaction->place.dir->fd, &space) != 0)
-        return fail("find room for", diag);
+        return fail("check the free space for", diag);
     const uint64_t there = (uint64_t)space.f_bavail * space.f_frsize;
     if (there >= bytes + spare_bytes)
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_DISK_FULL,
-                     "the disk has %llu MiB, and compacting the store needs %llu MiB more",
+                     "the disk has %llu MiB free, and defragmenting the store needs %llu MiB more",
                      (unsigned long long)(there >> 20),
                      (unsigned long long)((bytes + spare_bytes - there) >> 20));
 }
@@ -127,8 +128,8 @@ static enum pawl_error compare(const struct compaction *compaction, struct pawl_
     TRY(read_state(compaction->copy, &copied_mark, copied));
     for (unsigned table = 0; table < TABLE_COUNT; table++)
         if (!rows_sum_equal(&kept[table], &copied[table]))
-            return diag_fail(diag, PAWL_E_CORRUPT,
-                             "the store: table %u has other rows than were written", table);
+            return diag_fail(diag, PAWL_E_CORRUPT, "the store: checksum mismatch in table %u",
+                             table);
     return copied_mark.index == mark.index && copied_mark.term == mark.term ? PAWL_OK
                                                                             : PAWL_E_NOT_READY;
 }
@@ -139,7 +140,7 @@ static enum pawl_error move_files(const struct compaction *compaction, struct pa
     const int dir = compaction->place.dir->fd;
     const int store = openat(dir, "store", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (store < 0)
-        return fail("find the place of", diag);
+        return fail("open the directory of", diag);
     const bool is_moved = renameat(dir, "compacting/data.mdb", dir, "store/data.mdb") == 0 &&
                           renameat(dir, "compacting/lock.mdb", dir, "store/lock.mdb") == 0 &&
                           fsync(store) == 0;
@@ -168,12 +169,12 @@ static enum pawl_error copy_rows(struct compaction *compaction, size_t bytes_max
     TRY(check_room(compaction, 0, diag));
     const enum pawl_error error = walk_read(&rows, 0, &compaction->walk, bytes_max, arena, &page);
     if (error == PAWL_E_CORRUPT)
-        return diag_fail(diag, error, "the store: a row of table %u is damaged",
+        return diag_fail(diag, error, "the store: a row of table %u is corrupt",
                          (unsigned)compaction->walk.table);
     TRY(error);
     if (compaction->has_failed ||
         walk_fill(&copy, 0, &compaction->walk.newest, page.rows, diag) != PAWL_OK)
-        return diag_fail(diag, PAWL_E_DISK_FULL, "the compacted store cannot be written");
+        return diag_fail(diag, PAWL_E_DISK_FULL, "cannot write the defragmented store");
     compaction->unsynced_bytes += page.rows.size;
     if (compaction->unsynced_bytes < SYNC_BYTES)
         return PAWL_OK;

@@ -25,7 +25,7 @@ static enum pawl_error open_folder(const struct storage *storage, const char *na
     snprintf(folder_out, PATH_BYTES, "%s/%s", storage->path, name);
     if ((mkdir(folder_out, 0700) == 0 || errno == EEXIST) && fsync(storage->dir->fd) == 0)
         return PAWL_OK;
-    return diag_fail(diag, data_dir_error(errno), "cannot make %s: %s", folder_out,
+    return diag_fail(diag, data_dir_error(errno), "cannot create %s: %s", folder_out,
                      strerror(errno));
 }
 
@@ -59,16 +59,15 @@ static void say_damage(const struct storage *storage, const struct wal_recovery 
 {
     if (!restored->is_vote_withheld)
         return;
-    struct bytes found = BYTES_LITERAL("damage that an earlier start has seen");
+    struct bytes found = BYTES_LITERAL("corruption detected by an earlier start");
     if (restored->is_store_lost)
         found = storage->damage;
     else if (recovery->health != WAL_HEALTHY)
         found = bytes_string(recovery->diag.text);
     else if (restored->has_lost_entries)
-        found = BYTES_LITERAL("the store has entries that the log has lost");
+        found = BYTES_LITERAL("the log is missing entries that the store contains");
     say(SAY_WARNING,
-        "log or store have lost something; this node is filled by its peers before it "
-        "votes",
+        "the log or the store has lost data; this node is non-voting until it has caught up",
         "found=\"%.*s\"", (int)found.size, (const char *)found.data);
 }
 
@@ -80,8 +79,7 @@ static enum pawl_error open_store_folder(struct storage *storage, struct arena *
     storage->store_folder.fd =
         openat(storage->dir->fd, "store", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (storage->store_folder.fd < 0)
-        return diag_fail(diag, PAWL_E_IO, "cannot open the folder of the store: %s",
-                         strerror(errno));
+        return diag_fail(diag, PAWL_E_IO, "cannot open the store directory: %s", strerror(errno));
     crash_data_dir(storage->dir->fd);
     const enum pawl_error error = data_dir_read(&storage->store_folder, damage_name, &text, diag);
     storage->damage = arena_copy(arena, buffer_bytes(&text));
@@ -102,7 +100,7 @@ static void say_origin(const struct replica_restored *restored)
     if (id128_is_none(restored->former_clusters[0]))
         return;
     id128_format(restored->former_clusters[0], former);
-    say(SAY_WARNING, "this is a new cluster, made of what another one had",
+    say(SAY_WARNING, "this is a new cluster, created from the data of another cluster",
         "former=%s entry=%llu term=%llu", former, (unsigned long long)restored->mark.index,
         (unsigned long long)restored->mark.term);
 }
@@ -114,8 +112,9 @@ static enum pawl_error open_store(struct storage *storage, struct arena *arena,
     TRY(open_folder(storage, "store", folder, diag));
     TRY(open_store_folder(storage, arena, diag));
     if (faccessat(storage->dir->fd, crash_mark, F_OK, 0) == 0)
-        return diag_fail(diag, PAWL_E_CORRUPT,
-                         "the store: this node has ended because its file could not be read");
+        return diag_fail(
+            diag, PAWL_E_CORRUPT,
+            "the store: this node exited earlier because the store file was unreadable");
     const struct rows_lmdb_options options = {.path = folder,
                                               .partition_count = 1,
                                               .sum_key =
@@ -182,9 +181,9 @@ static size_t voter_count(const struct storage *storage, const struct replica_re
 static enum pawl_error refuse_lost_store(const struct storage *storage, struct pawl_diag *diag)
 {
     return diag_fail(diag, PAWL_E_CORRUPT,
-                     "%.*s. This cluster has no other node that could give back what it held: "
-                     "restore a backup. Without one, move the folder store out of %s: if the log "
-                     "goes back to the first entry, the next start makes a new store from it",
+                     "%.*s. This cluster has no other node to rebuild the store from; restore a "
+                     "backup. Without one, move the store folder out of %s: if the log reaches "
+                     "back to the first entry, the next start rebuilds the store from it",
                      (int)storage->damage.size, (const char *)storage->damage.data, storage->path);
 }
 
@@ -195,13 +194,12 @@ static enum pawl_error check_loss(const struct storage *storage,
         return PAWL_OK;
     if (restored->is_store_lost)
         return refuse_lost_store(storage, diag);
-    return diag_fail(
-        diag, PAWL_E_CORRUPT,
-        "the log in %s is damaged or gone, and this cluster has no other node that "
-        "could give back what it held. If it has others by now, start this one with an "
-        "empty directory and let it join them; else restore the whole directory from a "
-        "copy, or go on from what is left: pawl offline recover --data %s",
-        storage->path, storage->path);
+    return diag_fail(diag, PAWL_E_CORRUPT,
+                     "the log in %s is corrupt or missing, and this cluster has no other node to "
+                     "rebuild it from. If other nodes have joined since, rejoin this node with an "
+                     "empty directory. Otherwise restore the whole directory from a copy, or "
+                     "continue with the remaining data: pawl offline recover --data %s",
+                     storage->path, storage->path);
 }
 
 /* The store stays as it is until this node has another one. */
@@ -245,17 +243,17 @@ enum pawl_error storage_check_unused(const struct data_dir *dir, const char *pat
 {
     if (takeover_has_begun(dir))
         return diag_fail(diag, PAWL_E_CORRUPT,
-                         "making a new cluster out of %s was cut short; run the same command "
-                         "again: pawl offline recover --data %s",
+                         "the recovery of %s was interrupted; run the same command again: pawl "
+                         "offline recover --data %s",
                          path, path);
     if (filled_is_there(dir) && !data_dir_has_begun(dir))
         return diag_fail(diag, PAWL_E_CORRUPT,
-                         "restoring a backup into %s was cut short; run the same command again",
+                         "restoring a backup into %s was interrupted; run the same command again",
                          path);
     if (data_dir_is_used(dir))
         return diag_fail(diag, PAWL_E_CORRUPT,
-                         "this node has taken part in a cluster, but its identity is gone from %s; "
-                         "restore identity.json from a copy",
+                         "this node has been a member of a cluster, but its identity is missing "
+                         "from %s; restore identity.json from a copy",
                          path);
     return PAWL_OK;
 }

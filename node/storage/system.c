@@ -35,7 +35,7 @@ enum pawl_error system_begin(struct pawl_diag *diag)
 {
     return sodium_init() >= 0
                ? PAWL_OK
-               : diag_fail(diag, PAWL_E_INTERNAL, "the system gives no random numbers");
+               : diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
 }
 
 uint64_t system_now_us(void)

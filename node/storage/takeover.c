@@ -112,7 +112,7 @@ enum pawl_error takeover_clean(const char *path, struct pawl_diag *diag)
 enum pawl_error takeover_run(const struct data_dir *dir, struct pawl_diag *diag)
 {
     if (mkdirat(dir->fd, "recovery/former", 0700) != 0 && errno != EEXIST)
-        return diag_fail(diag, PAWL_E_IO, "cannot make recovery/former: %s", strerror(errno));
+        return diag_fail(diag, PAWL_E_IO, "cannot create recovery/former: %s", strerror(errno));
     if (!takeover_has_begun(dir))
         TRY(put_away(dir, identity_name, diag));
     if (is_there(dir, NEW, identity_name))

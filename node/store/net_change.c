@@ -234,7 +234,7 @@ enum pawl_error net_change_add_payloads(struct net_change *change, const struct 
     }
     arena_done(&scratch);
     if (error != PAWL_OK && error != PAWL_E_NO_MEMORY)
-        return diag_fail(diag, PAWL_E_CORRUPT, "a committed entry cannot be read");
+        return diag_fail(diag, PAWL_E_CORRUPT, "cannot read a committed entry");
     return error;
 }
 

@@ -2,7 +2,7 @@
 
 static enum pawl_error fail(struct pawl_diag *diag)
 {
-    return diag_fail(diag, PAWL_E_CORRUPT, "the store is lost");
+    return diag_fail(diag, PAWL_E_CORRUPT, "the store is missing or unreadable");
 }
 
 static enum pawl_error flush(void *self, uint32_t partition, const struct rows_mark *mark,

@@ -8,11 +8,11 @@ static enum pawl_error compare(const struct scrub *scrub, const struct rows_sum 
         const struct rows_sum *read = &scrub->read.sums[table];
         if (read->count != kept[table].count)
             return diag_fail(
-                diag, PAWL_E_CORRUPT, "the store: table %u has %llu rows, and should have %llu",
-                table, (unsigned long long)read->count, (unsigned long long)kept[table].count);
+                diag, PAWL_E_CORRUPT, "the store: table %u has %llu rows, expected %llu", table,
+                (unsigned long long)read->count, (unsigned long long)kept[table].count);
         if (!rows_sum_equal(read, &kept[table]))
-            return diag_fail(diag, PAWL_E_CORRUPT,
-                             "the store: table %u has other rows than were written", table);
+            return diag_fail(diag, PAWL_E_CORRUPT, "the store: checksum mismatch in table %u",
+                             table);
     }
     return PAWL_OK;
 }
@@ -25,7 +25,7 @@ static enum pawl_error read_piece(struct scrub *scrub, const struct rows_port *r
     const enum pawl_error error =
         rows_count_on(rows, snapshot, piece->partition, piece->key, piece->bytes_max, &scrub->read);
     if (error == PAWL_E_CORRUPT)
-        return diag_fail(diag, error, "the store: a row of table %u is damaged",
+        return diag_fail(diag, error, "the store: a row of table %u is corrupt",
                          (unsigned)scrub->read.table);
     TRY(error);
     if (!rows_count_is_over(&scrub->read))

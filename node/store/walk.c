@@ -96,7 +96,7 @@ enum pawl_error walk_fill(const struct rows_port *rows, uint32_t partition,
     struct entry entry;
     enum pawl_error error = entry_decode(page, &arena, &entry);
     if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)
-        error = diag_fail(diag, PAWL_E_CORRUPT, "a page of rows cannot be read");
+        error = diag_fail(diag, PAWL_E_CORRUPT, "cannot read a snapshot chunk");
     if (error == PAWL_OK)
         error = rows->flush(rows->self, partition, first, entry.writes, entry.write_count, diag);
     arena_done(&arena);

@@ -103,12 +103,12 @@ enum pawl_error codec_explain(const struct schema *schema, const void *message,
     size_t size = 0;
     const struct field *field = field_too_large(schema, message, &size);
     if (field == NULL)
-        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the request");
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot encode the request: out of memory");
     snprintf(name, sizeof name, "%s", field->name);
     for (char *at = name; (at = strchr(at, '_')) != NULL;)
         *at = ' ';
-    return diag_fail(diag, PAWL_E_LIMIT, "%s is too long: %zu %s, and at most %zu are taken", name,
-                     size, field->is_list ? "elements" : "bytes", field_count_max(field));
+    return diag_fail(diag, PAWL_E_LIMIT, "%s is too long: %zu %s; the limit is %zu", name, size,
+                     field->is_list ? "elements" : "bytes", field_count_max(field));
 }
 
 static bool element_own(const struct field *field, struct arena *arena, void *element)

@@ -38,8 +38,8 @@ void join_token_write(const struct join_token *token, struct buffer *out)
 static enum pawl_error refuse(struct pawl_diag *diag)
 {
     return diag_fail(diag, PAWL_E_INVALID,
-                     "this is no join token, or not all of it: copy the whole line that pawl "
-                     "cluster token create has printed");
+                     "the join token is invalid or incomplete; copy the whole line that pawl "
+                     "cluster token create printed");
 }
 
 enum pawl_error join_token_read(struct bytes text, struct arena *arena,

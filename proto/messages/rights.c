@@ -70,14 +70,16 @@ enum pawl_error rights_refuse(struct bytes name, enum verb verb, struct bytes na
     char where[2 * NAME_BYTES_MAX] = "";
     const struct verb_rule *rule = verb_rule((uint8_t)verb);
     if (verb == VERB_LOCAL)
-        return diag_fail(diag, PAWL_E_FORBIDDEN,
-                         "this is only possible on the node itself, over its socket");
+        return diag_fail(
+            diag, PAWL_E_FORBIDDEN,
+            "this operation is only allowed on the node itself, over its local socket");
     if (namespace_name.size > 0)
         snprintf(where, sizeof where, " in namespace \"%.*s\"", (int)namespace_name.size,
                  (const char *)namespace_name.data);
-    return diag_fail(diag, PAWL_E_FORBIDDEN, "the credential \"%.*s\" has no right to %s%s%.*s%s",
-                     (int)name.size, (const char *)name.data, rule->text, type.size > 0 ? ":" : "",
-                     (int)type.size, (const char *)type.data, where);
+    return diag_fail(diag, PAWL_E_FORBIDDEN,
+                     "the credential \"%.*s\" has no permission to %s%s%.*s%s", (int)name.size,
+                     (const char *)name.data, rule->text, type.size > 0 ? ":" : "", (int)type.size,
+                     (const char *)type.data, where);
 }
 
 /* ---- as people write them ---- */
@@ -91,24 +93,27 @@ static bool is_pattern(struct bytes text)
 
 static enum pawl_error refuse_pattern(struct bytes text, struct pawl_diag *diag)
 {
-    return diag_fail(
-        diag, PAWL_E_INVALID, "\"%.*s\" is no name: it has 1 to %d bytes, and a * only at its end",
-        (int)(text.size < 64 ? text.size : 64), (const char *)text.data, NAME_BYTES_MAX);
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "\"%.*s\" is not a valid name: it must have 1 to %d bytes, and a * is allowed "
+                     "only at the end",
+                     (int)(text.size < 64 ? text.size : 64), (const char *)text.data,
+                     NAME_BYTES_MAX);
 }
 
 static enum pawl_error right_check(const struct right *right, struct pawl_diag *diag)
 {
     const struct verb_rule *rule = verb_rule(right->verb);
     if (rule->text == NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "a right has an unknown verb");
+        return diag_fail(diag, PAWL_E_INVALID, "a permission has an unknown verb");
     if ((rule->scope == IN_CLUSTER) != (right->namespace_name.size == 0))
-        return diag_fail(diag, PAWL_E_INVALID, "%s holds in %s", rule->text,
-                         rule->scope == IN_CLUSTER ? "the whole cluster, not in a namespace"
-                                                   : "a namespace, and none is named");
+        return diag_fail(diag, PAWL_E_INVALID, "%s applies to %s", rule->text,
+                         rule->scope == IN_CLUSTER ? "the whole cluster, not to a namespace"
+                                                   : "a namespace, but none was specified");
     if (rule->scope != IN_CLUSTER && !is_pattern(right->namespace_name))
         return refuse_pattern(right->namespace_name, diag);
     if (rule->scope != IN_TYPE && right->type.size > 0)
-        return diag_fail(diag, PAWL_E_INVALID, "%s is of no step type; only serve is", rule->text);
+        return diag_fail(diag, PAWL_E_INVALID, "%s does not take a step type; only serve does",
+                         rule->text);
     if (rule->scope == IN_TYPE && right->type.size == 0)
         return diag_fail(diag, PAWL_E_INVALID,
                          "%s needs step types: %s:payment.charge, %s:payment.* or %s:*", rule->text,
@@ -121,7 +126,8 @@ enum pawl_error rights_check(const struct list *rights, struct pawl_diag *diag)
 {
     const struct right *right = rights->elements;
     if (rights->count == 0 || rights->count > RIGHTS_MAX)
-        return diag_fail(diag, PAWL_E_INVALID, "a credential has 1 to %d rights", RIGHTS_MAX);
+        return diag_fail(diag, PAWL_E_INVALID, "a credential must have 1 to %d permissions",
+                         RIGHTS_MAX);
     for (size_t i = 0; i < rights->count; i++)
         TRY(right_check(&right[i], diag));
     return PAWL_OK;
@@ -142,7 +148,7 @@ static enum pawl_error refuse_verb(struct bytes text, struct pawl_diag *diag)
         snprintf(known + strlen(known), sizeof known - strlen(known), "%s%s%s",
                  verb > 1 ? ", " : "", verb_rule(verb)->text,
                  verb_rule(verb)->scope == IN_TYPE ? ":TYPE" : "");
-    return diag_fail(diag, PAWL_E_INVALID, "\"%.*s\" is no right; there are: %s",
+    return diag_fail(diag, PAWL_E_INVALID, "\"%.*s\" is not a permission; the permissions are: %s",
                      (int)(text.size < 64 ? text.size : 64), (const char *)text.data, known);
 }
 
@@ -186,7 +192,8 @@ enum pawl_error rights_parse(const char *text, struct bytes namespace_name, stru
     for (bool is_more = true; is_more; count++) {
         const size_t comma = place_of(rest, ',');
         if (count == RIGHTS_MAX)
-            return diag_fail(diag, PAWL_E_LIMIT, "a credential has at most %d rights", RIGHTS_MAX);
+            return diag_fail(diag, PAWL_E_LIMIT, "a credential can have at most %d permissions",
+                             RIGHTS_MAX);
         TRY(right_parse(bytes_of(rest.data, comma), where, &rights[count], diag));
         is_more = comma < rest.size;
         if (is_more)

@@ -15,10 +15,11 @@
 #define VERBS(X)                                                                                   \
     X(START, 1, "start", NAMESPACE, "start workflows")                                             \
     X(SIGNAL, 2, "signal", NAMESPACE, "send signals to workflows")                                 \
-    X(CONTROL, 3, "control", NAMESPACE, "cancel, end, pause, resume, retry, skip and delete")      \
-    X(READ, 4, "read", NAMESPACE, "see workflows, their results and histories, and definitions")   \
+    X(CONTROL, 3, "control", NAMESPACE,                                                            \
+      "cancel, terminate, pause, resume, retry, skip and delete workflows")                        \
+    X(READ, 4, "read", NAMESPACE, "read workflows, their results and histories, and definitions")  \
     X(DEPLOY, 5, "deploy", NAMESPACE, "deploy definitions")                                        \
-    X(SERVE, 6, "serve", TYPE, "be handed steps of a type, and report them")                       \
+    X(SERVE, 6, "serve", TYPE, "receive steps of a type and report their results")                 \
     X(JOIN, 7, "join", CLUSTER, "add a node to the cluster")                                       \
     X(ADMIN, 8, "admin", CLUSTER, "everything, in every namespace")
 

@@ -345,7 +345,7 @@ static void test_compaction_of_a_damaged_store_says_so_and_changes_nothing(void 
     assert_true(node_open(&node));
     change_a_row(&node);
     assert_int_equal(compact(&node, 0, &diag), PAWL_E_CORRUPT);
-    assert_non_null(strstr(diag.text, "is damaged"));
+    assert_non_null(strstr(diag.text, "is corrupt"));
     assert_false(is_copy_there());
     node_close(&node);
 }

@@ -62,14 +62,16 @@ static void test_pages_configuration_page_is_current(void **state)
 {
     struct buffer page = {0};
     (void)state;
-    print(&page, "# What pawld can be told\n\n"
-                 "Each line is a key of the configuration file, and an option of the command line "
-                 "with two\ndashes before it. An option wins over the file:\n\n"
+    print(&page, "# pawld settings\n\n"
+                 "Each setting is a key of the configuration file and, with two leading dashes, a "
+                 "command-line\n"
+                 "option. Command-line options take precedence over the file. To validate a "
+                 "configuration, run:\n\n"
                  "```\npawld --config /etc/pawl/pawld.yaml --check-config\n```\n\n"
-                 "says what `pawld` would run with and where each value comes from, or what is "
-                 "wrong with the\nfile, with line and column, and changes nothing. This page is "
-                 "made from `node/settings.def`.\n\n"
-                 "| key | value | without it | |\n|---|---|---|---|\n");
+                 "The command prints the effective settings and the source of each, or the line "
+                 "and column of an\n"
+                 "error. It changes nothing. This page is generated from `node/settings.def`.\n\n"
+                 "| Key | Value | Default | Description |\n|---|---|---|---|\n");
     for (size_t i = 0; i < SETTING_COUNT; i++) {
         const struct setting *setting = &setting_table[i];
         const bool is_flag = setting->kind == SETTING_FLAG;
@@ -115,7 +117,7 @@ static void test_pages_schema_of_configuration_is_current(void **state)
     (void)state;
     pack_map(&schema, 5);
     pack_pair_string(&schema, "$schema", BYTES_LITERAL("http://json-schema.org/draft-07/schema#"));
-    pack_pair_string(&schema, "title", BYTES_LITERAL("Configuration of pawld"));
+    pack_pair_string(&schema, "title", BYTES_LITERAL("pawld settings"));
     pack_pair_string(&schema, "type", BYTES_LITERAL("object"));
     pack_text(&schema, "additionalProperties");
     pack_bool(&schema, false);
@@ -136,15 +138,18 @@ static void test_pages_metrics_page_is_current(void **state)
     const struct metric_about *about;
     struct buffer page = {0};
     (void)state;
-    print(&page, "# What a node can be watched by\n\n"
-                 "`/metrics` has these in Prometheus' format, where the node's `http` is set. "
-                 "Workflows and steps are\ncounted by the node that decided: add up all nodes. "
-                 "Only the leader knows sessions and workers. What\nwaits, is out or is set "
-                 "stands in every node's store. This page is made from\n"
+    print(&page, "# Metrics\n\n"
+                 "A node with the `http` setting serves these metrics at `/metrics` in the "
+                 "Prometheus format.\n"
+                 "Workflow and step counters increase on the node that was the leader at the time, "
+                 "so sum them over\n"
+                 "all nodes. Only the leader reports sessions and workers. Every node reports "
+                 "waiting steps,\n"
+                 "assigned steps and timers from its own store. This page is generated from\n"
                  "`node/replica/admin/metrics.def`.\n");
     for (size_t i = 0; (about = metric_about(i)) != NULL; i++) {
         if (about->group != NULL)
-            print(&page, "\n## %s\n\n| metric | type | labels | |\n|---|---|---|---|\n",
+            print(&page, "\n## %s\n\n| Metric | Type | Labels | Description |\n|---|---|---|---|\n",
                   about->group);
         else
             print(&page, "| `%s` | %s | %s | %s |\n", about->name, about->type, about->labels,

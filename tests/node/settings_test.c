@@ -71,18 +71,20 @@ static void test_settings_mistake_in_file_is_refused_with_its_place(void **state
     static const struct {
         const char *text, *problem;
     } cases[] = {
-        {"data: /x\nnme: n1\n", ":2:1: there is no key 'nme'; did you mean 'name'?"},
-        {"data: /x\nfrobnicate: 1\n", ":2:1: there is no key 'frobnicate'"},
-        {"name: 7\n", ":1:7: name is a text; put quotes around it"},
-        {"name:\n", ":1:6: name is a text; put quotes around it"},
-        {"data: /x\n\ndebug: yes\n", ":3:8: debug is true or false"},
+        {"data: /x\nnme: n1\n", ":2:1: unknown key 'nme'; did you mean 'name'?"},
+        {"data: /x\nfrobnicate: 1\n", ":2:1: unknown key 'frobnicate'"},
+        {"name: 7\n", ":1:7: name must be a string; put it in quotes"},
+        {"name:\n", ":1:6: name must be a string; put it in quotes"},
+        {"data: /x\n\ndebug: yes\n", ":3:8: debug must be true or false"},
         {"peer: \"4771\"\n", ":1:7: peer is not an address like"},
         {"peer: \":4771\"\n", ":1:7: peer is not an address like"},
         {"peer: 'n1:65536'\n", ":1:7: peer is not an address like"},
-        {"peer: '0.0.0.0:4771'\n", ":1:7: peer is not an address that others can dial"},
-        {"client: '[::]:4770'\n", ":1:9: client is not an address that others can dial"},
+        {"peer: '0.0.0.0:4771'\n",
+         ":1:7: peer is not an address that other machines can connect to"},
+        {"client: '[::]:4770'\n",
+         ":1:9: client is not an address that other machines can connect to"},
         {"listen-peer: '4771'\n", ":1:14: listen-peer is not an address like"},
-        {"name: \"a\\0b\"\n", ":1:7: name has a zero byte"},
+        {"name: \"a\\0b\"\n", ":1:7: name contains a zero byte"},
         {"election-timeout: 300\n", ":1:19: election-timeout is not a duration"},
         {"election-timeout: '300'\n", ":1:19: election-timeout is not a duration"},
         {"flush-interval: 0.5ms\n", ":1:17: flush-interval is not a duration"},
@@ -90,8 +92,7 @@ static void test_settings_mistake_in_file_is_refused_with_its_place(void **state
         {"worker-lease: 50d\n", ":1:15: worker-lease is not a duration"},
         {"name: a\nname: b\n", ":2:1: "},
         {"- name\n", ":1:1: expected lines like"},
-        {"{\"name\": \"n1\", \"pear\": \"\"}",
-         ":1:16: there is no key 'pear'; did you mean 'peer'?"},
+        {"{\"name\": \"n1\", \"pear\": \"\"}", ":1:16: unknown key 'pear'; did you mean 'peer'?"},
         {"\tname: a\n", ":1:1: "},
     };
     (void)state;

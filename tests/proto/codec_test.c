@@ -513,12 +513,9 @@ static void test_codec_explain_names_what_is_too_long(void **state)
         struct tree tree;
         const char *says;
     } cases[] = {
-        {{.text = ROW("12345678901234567")},
-         "text is too long: 17 bytes, and at most 16 are taken"},
-        {{.leaf = {.name = ROW("123456789")}},
-         "name is too long: 9 bytes, and at most 8 are taken"},
-        {{.texts = {(void *)(uintptr_t)texts, 3}},
-         "texts is too long: 3 elements, and at most 2 are taken"},
+        {{.text = ROW("12345678901234567")}, "text is too long: 17 bytes; the limit is 16"},
+        {{.leaf = {.name = ROW("123456789")}}, "name is too long: 9 bytes; the limit is 8"},
+        {{.texts = {(void *)(uintptr_t)texts, 3}}, "texts is too long: 3 elements; the limit is 2"},
     };
     for (size_t i = 0; i < COUNT_OF(cases); i++) {
         struct pawl_diag diag;

@@ -108,16 +108,16 @@ static void test_wrong_rights_are_refused_in_words(void **state)
     static const struct {
         const char *given, *said;
     } cases[] = {
-        {"", "is no right"},
-        {"strat", "\"strat\" is no right; there are: start, "},
-        {"start,", "is no right"},
-        {"start:a", "is of no step type"},
+        {"", "is not a permission"},
+        {"strat", "\"strat\" is not a permission; the permissions are: start, "},
+        {"start,", "is not a permission"},
+        {"start:a", "does not take a step type"},
         {"serve", "serve needs step types"},
         {"serve:", "serve needs step types"},
-        {"serve:a*b", "a * only at its end"},
-        {"sh*op/read", "a * only at its end"},
-        {"shop/admin", "admin holds in the whole cluster"},
-        {"/read", "none is named"},
+        {"serve:a*b", "a * is allowed only at the end"},
+        {"sh*op/read", "a * is allowed only at the end"},
+        {"shop/admin", "admin applies to the whole cluster"},
+        {"/read", "none was specified"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

@@ -130,7 +130,7 @@ static void test_refused_and_silent_addresses_are_skipped(void **state)
 static void test_failures_name_their_cause(void **state)
 {
     struct bed *bed = *state;
-    assert_fails(bed, dial(bed, "unknown.test", LONG_MS), "the name of the host is not known");
+    assert_fails(bed, dial(bed, "unknown.test", LONG_MS), "unknown host name");
     wire_free(bed->server);
     bed->server = NULL;
     assert_fails(bed, dial(bed, "three.test", LONG_MS), "Connection refused");
@@ -142,7 +142,7 @@ static void test_hung_lookup_delays_nothing_else(void **state)
     struct bed *bed = *state;
     int lookup_count;
     for (int i = 0; i < DIALS; i++)
-        assert_fails(bed, dial(bed, "hung.test", 1), "the name server does not answer");
+        assert_fails(bed, dial(bed, "hung.test", 1), "the name server is not responding");
     assert_int_equal(outcome_of(bed, dial(bed, "three.test", LONG_MS)).kind, WIRE_DIALLED);
     assert_int_equal(outcome_of(bed, dial(bed, "127.0.0.1", LONG_MS)).kind, WIRE_DIALLED);
     sem_wait(&lookup_entered);
@@ -151,7 +151,7 @@ static void test_hung_lookup_delays_nothing_else(void **state)
 
     const uint64_t closed = dial(bed, "hung.test", LONG_MS);
     wire_close(bed->client, closed);
-    assert_fails(bed, closed, "closed here");
+    assert_fails(bed, closed, "closed locally");
 
     struct bed freed = {.port = bed->port}; /* its lookup outlives it */
     assert_int_equal(wire_new(NULL, &freed.client, NULL), PAWL_OK);

@@ -245,11 +245,11 @@ static void test_bad_heads_close_the_connection(void **state)
         uint8_t head[8];
         const char *reason;
     } cases[] = {
-        {{0xff, 0xff, 0xff, 0xff, 1, 0, 0, 0}, "a frame over the size limit"},
-        {{0xf9, 0x03, 0, 0, 1, 0, 0, 0}, "a frame over the size limit"},
-        {{1, 0, 0, 0, 1, 1, 0, 0}, "a frame with a head that is not one"},
-        {{1, 0, 0, 0, 1, 0, 0, 9}, "a frame with a head that is not one"},
-        {"GET / HT", "a frame with a head that is not one"},
+        {{0xff, 0xff, 0xff, 0xff, 1, 0, 0, 0}, "a frame exceeds the size limit"},
+        {{0xf9, 0x03, 0, 0, 1, 0, 0, 0}, "a frame exceeds the size limit"},
+        {{1, 0, 0, 0, 1, 1, 0, 0}, "invalid frame header"},
+        {{1, 0, 0, 0, 1, 0, 0, 9}, "invalid frame header"},
+        {"GET / HT", "invalid frame header"},
     };
     struct bed bed;
     bed_open(&bed, &(struct wire_options){.frame_bytes_max = 1024}, NULL);

@@ -158,12 +158,13 @@ static enum pawl_error token_check(struct partition *partition, const struct msg
     const struct credential_row *by = caller_credential(partition, connection);
     TRY(caller_permit(by, VERB_JOIN, none, none, diag));
     if (by->nodes.count > 0 && !is_named(&by->nodes, join->name))
-        return diag_fail(diag, PAWL_E_FORBIDDEN, "this token is not for a node called \"%.*s\"",
-                         (int)join->name.size, (const char *)join->name.data);
+        return diag_fail(diag, PAWL_E_FORBIDDEN,
+                         "this token is not valid for a node named \"%.*s\"", (int)join->name.size,
+                         (const char *)join->name.data);
     if (is_for_one(by) && !id128_is_none(by->joined) && !id128_equal(by->joined, join->data))
         return diag_fail(diag, PAWL_E_FORBIDDEN,
-                         "this token has let another node in already; make one for each: pawl "
-                         "cluster token create");
+                         "this token was already used by another node; create one token per node "
+                         "with pawl cluster token create");
     return PAWL_OK;
 }
 
@@ -194,13 +195,13 @@ static enum pawl_error let_in(struct partition *partition, const struct msg_join
     if (!is_settled(partition) || partition->changes.asked_count == CHANGES_ASKED_MAX)
         return PAWL_E_BUSY;
     if (join->level < next.level)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "the nodes of this cluster run a newer release than this one; start that "
-                         "release here");
+        return diag_fail(
+            diag, PAWL_E_VERSION,
+            "cannot join: the cluster runs a newer release; upgrade pawld on this node");
     if (join->level == 0 && raft_first_index(partition->raft) > 1)
         return diag_fail(diag, PAWL_E_VERSION,
-                         "this node's release cannot be filled with what is gone from the "
-                         "cluster's log; start the newer release here");
+                         "cannot join: the log is compacted and this pawld version cannot receive "
+                         "snapshots; upgrade pawld on this node");
     look(partition, seen);
     TRY(configuration_join(&next, join, seen, node_out, diag));
     if (!redeem(partition, join, origin))

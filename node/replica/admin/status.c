@@ -105,10 +105,10 @@ static size_t count_answering(const struct partition *partition)
 static const char *withheld_because(const struct partition *partition)
 {
     if (partition->consensus.is_elsewhere)
-        return "; this node's is withheld until all other voters hear it at its new address";
+        return "; this node is non-voting until all other voters reach it at its new address";
     return partition->consensus.is_vote_withheld
-               ? "; this node's is withheld until a leader has filled it, and pawl cluster status "
-                 "says whether there can be one"
+               ? "; this node is non-voting until it has caught up with a leader; pawl cluster "
+                 "status shows whether one can be elected"
                : "";
 }
 

@@ -23,15 +23,14 @@ static const char *obstacle(const struct partition *partition, const struct memb
     const struct replica *replica = partition->replica;
     struct raft_progress progress;
     if (!configuration_votes(&partition->members.latest.is, member->who.node))
-        return "does not vote";
+        return "is not a voter";
     if (!raft_progress_of(partition->raft, member->who.node, &progress) ||
         replica_now_ms(replica) - progress.last_heard_ms > replica->options.election_timeout_ms_min)
-        return "does not answer";
+        return "is not responding";
     if (!progress.is_caught_up)
-        return "is behind";
-    return member->is_unfit && !NODE_MUTANT(SUCCESSOR_UNFIT)
-               ? "is drained, or its disk does not serve"
-               : NULL;
+        return "has not caught up";
+    return member->is_unfit && !NODE_MUTANT(SUCCESSOR_UNFIT) ? "is drained or has a disk problem"
+                                                             : NULL;
 }
 
 static uint64_t match_of(const struct partition *partition, const struct member *member)
@@ -72,7 +71,8 @@ static enum pawl_error refuse(const struct partition *partition, struct pawl_dia
                                      size > 0 ? ", " : ": ", (int)member->who.name.size,
                                      (const char *)member->who.name.data, why);
     }
-    return diag_fail(diag, PAWL_E_CONFLICT, "%.*s leads on, since no other node can take over%s",
+    return diag_fail(diag, PAWL_E_CONFLICT,
+                     "%.*s remains the leader because no other node can take over%s",
                      (int)partition->replica->options.name.size,
                      (const char *)partition->replica->options.name.data, others);
 }
@@ -151,8 +151,8 @@ static enum pawl_error give_to(struct partition *partition, struct bytes name, s
     const size_t place = configuration_find(&members->latest.is, name);
     if (place == members->count)
         return diag_fail(diag, PAWL_E_NOT_FOUND,
-                         "there is no member %.*s; pawl cluster status names them", (int)name.size,
-                         (const char *)name.data);
+                         "there is no member %.*s; pawl cluster status lists the members",
+                         (int)name.size, (const char *)name.data);
     const struct member *member = &members->at[place];
     if (member->who.node == partition->replica->options.node) {
         if (raft_transferee(partition->raft) != 0)
@@ -162,7 +162,7 @@ static enum pawl_error give_to(struct partition *partition, struct bytes name, s
     }
     const char *why = obstacle(partition, member);
     if (why != NULL)
-        return diag_fail(diag, PAWL_E_CONFLICT, "%.*s %s; %.*s leads on", (int)name.size,
+        return diag_fail(diag, PAWL_E_CONFLICT, "%.*s %s; %.*s remains the leader", (int)name.size,
                          (const char *)name.data, why, (int)partition->replica->options.name.size,
                          (const char *)partition->replica->options.name.data);
     if (partition->transfer.asked_count == TRANSFERS_ASKED_MAX)
@@ -208,7 +208,8 @@ static enum pawl_error drain(struct partition *partition, const struct msg_reque
     struct msg_drain wanted;
     TRY(codec_decode(&schema_drain, request->body, &partition->replica->turn_arena, &wanted, diag));
     if (wanted.node != partition->replica->options.node)
-        return diag_fail(diag, PAWL_E_NOT_FOUND, "another node answers there, and nothing changed");
+        return diag_fail(diag, PAWL_E_NOT_FOUND,
+                         "a different node responded at that address; nothing was changed");
     if (partition->transfer.asked_count == TRANSFERS_ASKED_MAX)
         return PAWL_E_BUSY;
     if (!act_note(partition, origin, wanted.is_over ? "node-resumed" : "node-drained",
@@ -251,7 +252,7 @@ static void answer_given_up(struct partition *partition)
         successor(partition, &partition->members.latest.is) == NULL
             ? refuse(partition, &diag)
             : diag_fail(&diag, PAWL_E_CONFLICT,
-                        "no other node has taken over in time, and %.*s leads on; try again",
+                        "the leadership transfer timed out and %.*s remains the leader; try again",
                         (int)partition->replica->options.name.size,
                         (const char *)partition->replica->options.name.data);
     for (size_t i = 0; i < transfer->asked_count; i++)

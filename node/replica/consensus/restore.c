@@ -90,9 +90,9 @@ static enum pawl_error read_store(const struct rows_port *rows, struct arena *ar
     const enum pawl_error error = read_mark(rows, arena, restored);
     if (error != PAWL_E_CORRUPT && error != PAWL_E_INVALID)
         return error;
-    return diag_fail(diag, PAWL_E_CORRUPT,
-                     "the store is damaged: it does not say any more who belongs to the cluster, "
-                     "or who may do what");
+    return diag_fail(
+        diag, PAWL_E_CORRUPT,
+        "the store is corrupt: the cluster membership or the credentials are unreadable");
 }
 
 /* Raft learns from them who votes. */
@@ -142,13 +142,12 @@ static enum pawl_error check_entries(const struct replica_restored *restored,
         const struct raft_entry *entry = &restored->entries[i];
         if (entry->term < term || entry->term > log->term || entry->kind < RAFT_ENTRY_NOOP ||
             entry->kind > RAFT_ENTRY_CONFIGURATION)
-            return diag_fail(diag, PAWL_E_CORRUPT,
-                             "the log's entry %llu cannot be: its term is %llu after %llu, the "
-                             "node's is %llu; start this node with its identity.json alone, and "
-                             "its peers fill it",
-                             (unsigned long long)(log->base_index + 1 + i),
-                             (unsigned long long)entry->term, (unsigned long long)term,
-                             (unsigned long long)log->term);
+            return diag_fail(
+                diag, PAWL_E_CORRUPT,
+                "log entry %llu is invalid: its term is %llu after %llu, and the node's term is "
+                "%llu; start this node with only its identity.json to rebuild it from its peers",
+                (unsigned long long)(log->base_index + 1 + i), (unsigned long long)entry->term,
+                (unsigned long long)term, (unsigned long long)log->term);
         term = entry->term;
     }
     return PAWL_OK;
@@ -308,10 +307,9 @@ static enum pawl_error read_fitting_store(const struct rows_port *rows, struct a
     TRY(read_store(rows, arena, restored, diag));
     if (restored->mark.index >= restored->log.base_index)
         return PAWL_OK;
-    return diag_fail(diag, PAWL_E_CORRUPT,
-                     "the store has nothing behind entry %llu, but the log begins after entry %llu",
-                     (unsigned long long)restored->mark.index,
-                     (unsigned long long)restored->log.base_index);
+    return diag_fail(
+        diag, PAWL_E_CORRUPT, "the store ends at entry %llu, but the log starts after entry %llu",
+        (unsigned long long)restored->mark.index, (unsigned long long)restored->log.base_index);
 }
 
 /* The entries that are left say who belongs only if they are all that there were. */

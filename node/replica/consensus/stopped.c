@@ -52,13 +52,12 @@ static bool has_all(const struct partition *partition, const struct msg_raft *me
 static void stop(struct partition *partition, const struct msg_raft *message)
 {
     char why[STOPPED_WHY_BYTES];
-    const int size = snprintf(
-        why, sizeof why,
-        "node %llu leads in term %llu without entries that are committed here (up to %llu): a "
-        "majority has lost its data. This node keeps its own and takes no part; what to do is in "
-        "docs/operating/recovery.md",
-        (unsigned long long)message->from, (unsigned long long)message->term,
-        (unsigned long long)raft_commit_index(partition->raft));
+    const int size = snprintf(why, sizeof why,
+                              "node %llu is the leader in term %llu but is missing entries "
+                              "committed here (up to %llu): a majority has lost its data. This "
+                              "node has stopped and kept its data; see docs/operating/recovery.md",
+                              (unsigned long long)message->from, (unsigned long long)message->term,
+                              (unsigned long long)raft_commit_index(partition->raft));
     stopped_begin(partition, bytes_of(why, (size_t)size));
     role_disown_leader(partition);
 }
@@ -93,7 +92,7 @@ void stopped_removed(struct partition *partition)
     if (stopped_is(partition))
         return;
     stopped_begin(partition,
-                  BYTES_LITERAL("it has left the cluster. Its data is kept and of no use; "
-                                "to let it join again, start it with an empty directory"));
+                  BYTES_LITERAL("this node was removed from the cluster. Its data is kept but no "
+                                "longer used; to rejoin, start it with an empty directory"));
     role_disown_leader(partition);
 }

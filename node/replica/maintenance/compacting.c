@@ -53,14 +53,16 @@ static enum pawl_error check(const struct partition *partition, const struct msg
     TRY(codec_decode(&schema_compact, request->body, &partition->replica->turn_arena, &wanted,
                      diag));
     if (wanted.node != partition->replica->options.node)
-        return diag_fail(diag, PAWL_E_NOT_FOUND, "another node answers there, and nothing changed");
+        return diag_fail(diag, PAWL_E_NOT_FOUND,
+                         "a different node responded at that address; nothing was changed");
     if (partition->quarantine.is_in_force)
-        return diag_fail(diag, PAWL_E_CONFLICT,
-                         "its store is damaged, and replaced by one that has no holes");
+        return diag_fail(
+            diag, PAWL_E_CONFLICT,
+            "the node's store is corrupt; the store that replaces it will not need defragmenting");
     if (free_bytes < needed)
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "its disk has %llu MiB left, and a second store beside the first one "
-                         "needs %llu MiB; nothing changed",
+                         "the node's disk has %llu MiB free, and a second copy of the store needs "
+                         "%llu MiB; nothing was changed",
                          (unsigned long long)(free_bytes >> 20),
                          (unsigned long long)(needed >> 20));
     return PAWL_OK;

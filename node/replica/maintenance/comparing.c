@@ -97,10 +97,10 @@ static void judge(struct partition *partition, const struct compared *compared)
         return;
     }
     char why[160];
-    const int size = snprintf(why, sizeof why,
-                              "the store: table %u is not what a majority of the nodes has, as of "
-                              "entry %llu",
-                              difference(own, right), (unsigned long long)compared->index);
+    const int size =
+        snprintf(why, sizeof why,
+                 "the store: table %u differs from the majority of the nodes, as of entry %llu",
+                 difference(own, right), (unsigned long long)compared->index);
     quarantine_begin(partition, bytes_of(why, (size_t)size));
 }
 
@@ -116,8 +116,8 @@ static void judge_dispute(struct partition *partition, const struct compared *co
         const unsigned table = difference(own, &compared->told[i]);
         if (table < TABLE_COUNT)
             snprintf(comparing->dispute, sizeof comparing->dispute,
-                     "its table %u is not that of node %llu, as of entry %llu, and no majority "
-                     "says which is right",
+                     "its table %u differs from that of node %llu, as of entry %llu, and no "
+                     "majority agrees with either",
                      table, (unsigned long long)compared->told[i].node,
                      (unsigned long long)compared->index);
     }

@@ -22,6 +22,6 @@ void quarantine_begin(struct partition *partition, struct bytes found)
     char why[sizeof partition->quarantine.why];
     const bool is_alone = partition->members.count == 1;
     snprintf(why, sizeof why, "%.*s%s", (int)found.size, (const char *)found.data,
-             is_alone ? ". No other node has what it held: restore a backup" : "");
+             is_alone ? ". No other node has a copy of the data; restore a backup" : "");
     quarantine_go_on(partition, bytes_string(why));
 }

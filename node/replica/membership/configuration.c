@@ -306,13 +306,13 @@ bool configuration_move(struct configuration *configuration, uint64_t node,
 static enum pawl_error refuse_name(const struct msg_member *member, uint64_t silent_ms,
                                    struct pawl_diag *diag)
 {
-    return diag_fail(diag, PAWL_E_EXISTS,
-                     "there is a member %.*s at %.*s, heard %llu s ago. A new node needs another "
-                     "name, unless that one is gone for good: then it can take its place %d s "
-                     "after it was heard last",
-                     (int)member->name.size, (const char *)member->name.data,
-                     (int)member->peer_address.size, (const char *)member->peer_address.data,
-                     (unsigned long long)silent_ms / 1000, MEMBER_GONE_MS / 1000);
+    return diag_fail(
+        diag, PAWL_E_EXISTS,
+        "member %.*s already exists at %.*s and was last seen %llu s ago. Choose another name or, "
+        "if that member is permanently gone, replace it %d s after it was last seen",
+        (int)member->name.size, (const char *)member->name.data, (int)member->peer_address.size,
+        (const char *)member->peer_address.data, (unsigned long long)silent_ms / 1000,
+        MEMBER_GONE_MS / 1000);
 }
 
 enum pawl_error configuration_join(struct configuration *configuration, const struct msg_join *join,
@@ -351,7 +351,7 @@ enum pawl_error configuration_join(struct configuration *configuration, const st
     }
     if (configuration->member_count == MEMBERS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT,
-                         "the cluster has %d members already; remove one with pawl cluster remove",
+                         "the cluster already has %d members; remove one with pawl cluster remove",
                          MEMBERS_MAX);
     *node_out = configuration->last_node = newcomer.node;
     configuration->members[configuration->member_count++] = newcomer;
@@ -385,8 +385,7 @@ static enum pawl_error find_named(const struct configuration *configuration,
                 named |= bit_of(k);
         if (named == before && !has_left(configuration, name[i]))
             return diag_fail(diag, PAWL_E_NOT_FOUND,
-                             "no other member is called %.*s: it has left, or never was one; pawl "
-                             "cluster status names those that there are",
+                             "no other member is named %.*s; pawl cluster status lists the members",
                              (int)name[i].size, (const char *)name[i].data);
     }
     *named_out = named;
@@ -409,15 +408,15 @@ static enum pawl_error refuse_plan(const struct configuration *configuration, me
             size += (size_t)snprintf(names + size, sizeof names - size, "%s%.*s",
                                      size > 0 ? ", " : "", (int)configuration->members[i].name.size,
                                      (const char *)configuration->members[i].name.data);
-    return diag_fail(
-        diag, PAWL_E_CONFLICT,
-        "removing %s: %zu -> %zu voters, then %s. Let another node join first, or %swant fewer "
-        "voters: --voters %zu",
-        size > 0 ? names : "voters", before, after,
-        survivable(after) == 0   ? "no failure is survived"
-        : survivable(after) == 1 ? "only one failure is survived"
-                                 : "fewer failures are survived",
-        after % 2 == 0 ? "name one more that leaves and " : "", after % 2 == 0 ? after - 1 : after);
+    return diag_fail(diag, PAWL_E_CONFLICT,
+                     "removing %s: %zu -> %zu voters, which tolerates %s. Join another node first, "
+                     "or %slower the number of voters with --voters %zu",
+                     size > 0 ? names : "voters", before, after,
+                     survivable(after) == 0   ? "no failures"
+                     : survivable(after) == 1 ? "only one failure"
+                                              : "fewer failures",
+                     after % 2 == 0 ? "remove one more node and " : "",
+                     after % 2 == 0 ? after - 1 : after);
 }
 
 static enum pawl_error check_plan(const struct configuration *configuration, member_set voters,
@@ -430,8 +429,8 @@ static enum pawl_error check_plan(const struct configuration *configuration, mem
         up += (voters & bit_of(i)) != 0 && seen[i].silent_ms < HEARD_MS;
     if (up < after / 2 + 1)
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "%zu voters would be left, and only %zu of them answer: nothing could be "
-                         "decided any more. Start the others first",
+                         "%zu voters would remain and only %zu of them are responding, which is "
+                         "not a quorum. Start the others first",
                          after, up);
     const size_t wanted =
         before < configuration->voters_wanted ? before : configuration->voters_wanted;
@@ -449,14 +448,14 @@ enum pawl_error configuration_change(struct configuration *configuration,
     TRY(find_named(&next, &change->remove, &leaving, diag));
     if (change->voters > MEMBERS_MAX || (change->voters > 0 && change->voters % 2 == 0))
         return diag_fail(diag, PAWL_E_INVALID,
-                         "a cluster has 1, 3, 5, 7 or 9 voters: an even number survives no more "
-                         "failures than one less");
+                         "a cluster must have 1, 3, 5, 7 or 9 voters: an even number tolerates no "
+                         "more failures than the odd number below it");
     if (change->voters > 0)
         next.voters_wanted = change->voters;
     voters = voters_of(&next) & ~leaving;
     if (count_of(voters) > next.voters_wanted)
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "%zu nodes vote. Say which of them are to leave: pawl cluster remove "
+                         "the cluster has %zu voters. Specify which to remove: pawl cluster remove "
                          "NODE... --voters %u",
                          count_of(voters), (unsigned)next.voters_wanted);
     voters = fill_up(voters, ready_of(&next, seen) & ~leaving, next.voters_wanted);

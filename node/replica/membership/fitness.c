@@ -64,11 +64,11 @@ const char *fitness_trouble(const struct partition *partition)
     if (fitness->is_drained)
         return "it is drained";
     if (partition->quarantine.is_in_force)
-        return "its store is damaged";
+        return "its store is corrupt";
     if (flush_lacks_space(&partition->flush, partition->replica->options.free_bytes_low))
         return "its disk is full";
     if (fitness->log.is_still || fitness->store.is_still || fitness->loads.is_still ||
         fitness->queries.is_still)
-        return "its disk stands still";
+        return "its disk is stalled";
     return NULL;
 }

@@ -100,7 +100,7 @@ static enum pawl_error begin_following(struct partition *partition, struct follo
     struct events_wanted wanted;
     if (partition->members.latest.is.level < LEVEL_EVENTS)
         return diag_fail(diag, PAWL_E_VERSION,
-                         "not all nodes run this release yet: upgrade them first");
+                         "not all nodes run this release yet; upgrade them first");
     arena_reset(scratch);
     TRY(wf_events_wanted(body, scratch, &wanted, diag));
     const uint32_t wait_ms =

@@ -82,7 +82,8 @@ enum pawl_error caller_permit_read(const struct credential_row *by, uint8_t requ
     if (namespace_name.size == 0 && !rights_allow(&by->rights, verb, none, none) &&
         rights_have(&by->rights, verb))
         return diag_fail(diag, PAWL_E_FORBIDDEN,
-                         "the credential \"%.*s\" has no right to %s in all namespaces; name one",
+                         "the credential \"%.*s\" has no permission to %s in all namespaces; "
+                         "specify a namespace",
                          (int)by->name.size, (const char *)by->name.data,
                          verb_rule((uint8_t)verb)->text);
     return caller_permit(by, verb, namespace_name, none, diag);

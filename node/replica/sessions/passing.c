@@ -17,18 +17,19 @@ enum pawl_error passing_begin(struct replica *replica, struct client_connection 
     const struct msg_member *member = members_find(&replica->partition, hello->node);
     const struct caller nobody = {.is_local = false};
     if (hello->is_passed_on || client->is_greeted)
-        return diag_fail(diag, PAWL_E_INVALID, "who is passed on already is not passed on again");
+        return diag_fail(diag, PAWL_E_INVALID, "a forwarded connection cannot be forwarded again");
     if (member == NULL)
-        return diag_fail(diag, PAWL_E_NOT_FOUND, "this node knows no node %llu to pass it on to",
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "cannot forward the connection: unknown node %llu",
                          (unsigned long long)hello->node);
     const uint64_t number =
         links->client_dial != NULL ? links->client_dial(links->self, member->client_address) : 0;
     if (number == 0)
-        return diag_fail(diag, PAWL_E_BUSY, "this node has as many clients as it can take");
+        return diag_fail(diag, PAWL_E_BUSY,
+                         "this node has reached its limit of client connections");
     struct client_connection *way = client_connection_new(replica, number, &nobody);
     if (way == NULL) {
         links->client_close(links->self, number);
-        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory to pass a client on");
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot forward the connection: out of memory");
     }
     way->passed_to = client->number;
     client->passed_to = number;
@@ -60,7 +61,7 @@ uint64_t passing_end(struct replica *replica, struct client_connection *ended)
         return 0;
     left->passed_to = 0;
     if (left->awaits_welcome)
-        answer(replica, left, PAWL_E_NO_LEADER, "this node does not reach it either");
+        answer(replica, left, PAWL_E_NO_LEADER, "this node cannot reach the requested node either");
     return left->number;
 }
 

@@ -299,7 +299,7 @@ enum pawl_error registry_drain(struct partition *partition, struct bytes body, s
     struct list meant;
     TRY(codec_decode(&schema_workers, body, arena, &wanted, diag));
     if (wanted.worker.size == 0)
-        return diag_fail(diag, PAWL_E_INVALID, "no worker is named");
+        return diag_fail(diag, PAWL_E_INVALID, "missing worker name");
     TRY(find_meant(partition, &wanted, arena, &meant, diag));
     struct worker_seen *workers = meant.elements;
     for (size_t i = 0; i < meant.count; i++)

@@ -60,11 +60,11 @@ static enum pawl_error file_check(int file, struct pawl_diag *diag)
         return PAWL_OK;
     if (!meta_read(file, 0, &first) || !meta_read(file, first.trees[0].page_bytes, &second) ||
         first.trees[0].page_bytes != second.trees[0].page_bytes)
-        return lmdb_damaged("the beginning of its file", diag);
+        return lmdb_damaged("the file header", diag);
     const struct meta_page *newer = second.transaction > first.transaction ? &second : &first;
     if (fstat(file, &stat) == 0 && /* again: somebody may be writing */
         newer->last_page >= (uint64_t)stat.st_size / newer->trees[0].page_bytes)
-        return diag_fail(diag, PAWL_E_CORRUPT, "the store: the file has lost its end");
+        return diag_fail(diag, PAWL_E_CORRUPT, "the store: the file is truncated");
     return PAWL_OK;
 }
 

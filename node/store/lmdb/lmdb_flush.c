@@ -135,7 +135,7 @@ static enum pawl_error flush_writes(struct flush *flush, const struct rows_mark 
     }
     flush->state.mark = rows_mark_next(&flush->state.mark, mark);
     int code = lmdb_state_write(flush->store, flush->txn, flush->partition, &flush->state);
-    return code == 0 ? PAWL_OK : lmdb_fail(flush->store, code, "writing a mark", diag);
+    return code == 0 ? PAWL_OK : lmdb_fail(flush->store, code, "writing a checkpoint", diag);
 }
 
 static enum pawl_error flush_once(struct rows_lmdb *store, uint32_t partition,
@@ -146,7 +146,7 @@ static enum pawl_error flush_once(struct rows_lmdb *store, uint32_t partition,
         .store = store, .partition = partition, .scrub = store->scrubs[partition]};
     int code = mdb_txn_begin(store->env, NULL, 0, &flush.txn);
     if (code != 0)
-        return lmdb_fail(store, code, "beginning a flush", diag);
+        return lmdb_fail(store, code, "starting a flush", diag);
     enum pawl_error error = flush_writes(&flush, mark, writes, write_count, diag);
     flush_leave_table(&flush);
     if (error != PAWL_OK) {

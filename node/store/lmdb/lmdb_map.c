@@ -58,18 +58,19 @@ enum pawl_error lmdb_map_grow(struct rows_lmdb *store, struct pawl_diag *diag)
                    more = room_within(before < 16 * MIB ? 16 * MIB : before);
     if (more == 0)
         return diag_fail(diag, PAWL_E_DISK_FULL,
-                         "the store fills its %llu MiB of address space, and this process may not "
-                         "use more; raise its limit (ulimit -v)",
+                         "the store has used all %llu MiB of its address space, and this process "
+                         "cannot map more; raise its limit (ulimit -v)",
                          (unsigned long long)(before / MIB));
     pthread_rwlock_wrlock(&store->map_lock);
     int code = mdb_env_set_mapsize(store->env, (size_t)(before + more));
     pthread_rwlock_unlock(&store->map_lock);
     if (code != 0) { /* the old map is gone */
-        (void)lmdb_fail(store, code, "mapping more of it", diag);
+        (void)lmdb_fail(store, code, "growing the memory map", diag);
         return PAWL_E_IO;
     }
     if (map_bytes(store) <= before)
-        return diag_fail(diag, PAWL_E_DISK_FULL, "the store: its map stays at %llu MiB",
+        return diag_fail(diag, PAWL_E_DISK_FULL,
+                         "the store: cannot grow the memory map beyond %llu MiB",
                          (unsigned long long)(before / MIB));
     return PAWL_OK;
 }

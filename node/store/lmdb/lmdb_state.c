@@ -81,7 +81,7 @@ int lmdb_state_put(MDB_cursor *cursor, const struct row_place *place, struct byt
 
 enum pawl_error lmdb_damaged(const char *what, struct pawl_diag *diag)
 {
-    return diag_fail(diag, PAWL_E_CORRUPT, "the store: %s is damaged", what);
+    return diag_fail(diag, PAWL_E_CORRUPT, "the store: %s is corrupt", what);
 }
 
 /* The bytes that it takes. */
@@ -127,11 +127,11 @@ enum pawl_error lmdb_state_read(const struct rows_lmdb *store, MDB_txn *txn, uin
         return PAWL_OK;
     }
     if (code != 0)
-        return lmdb_fail(store, code, "reading a mark", diag);
+        return lmdb_fail(store, code, "reading a checkpoint", diag);
     struct bytes value;
     if (!lmdb_value_open(&lmdb_state_key, &place, stored, &value) ||
         !state_decode(value, state_out))
-        return lmdb_damaged("a mark", diag);
+        return lmdb_damaged("a checkpoint", diag);
     return PAWL_OK;
 }
 

@@ -58,8 +58,8 @@ static enum pawl_error format_compare(struct bytes found, const uint8_t own[FORM
         return lmdb_damaged("its format", diag);
     if (le32_get(found.data) != le32_get(own))
         return diag_fail(diag, PAWL_E_UNSUPPORTED,
-                         "the store: its format is %u and this release reads %u; nothing was "
-                         "changed, and the release that wrote it reads it still",
+                         "the store has format %u and this release reads format %u. Nothing was "
+                         "changed; use the release that wrote it",
                          (unsigned)le32_get(found.data), (unsigned)le32_get(own));
     if (memcmp(found.data, own, FORMAT_BYTES) != 0)
         return diag_fail(diag, PAWL_E_WRONG_CLUSTER, "the store belongs to another cluster");
@@ -182,8 +182,8 @@ static enum pawl_error env_open(struct rows_lmdb *store, const char *path, struc
         code = mdb_env_open(store->env, path, flags, 0600);
     if (code == ENOMEM)
         return diag_fail(diag, PAWL_E_NO_MEMORY,
-                         "the store: %s: this process may not use the %llu MiB of address space "
-                         "that its file needs; raise its limit (ulimit -v)",
+                         "the store: %s: this process cannot map the %llu MiB of address space "
+                         "that the file needs; raise its limit (ulimit -v)",
                          path, (unsigned long long)(map_bytes >> 20));
     if (code != 0) {
         const enum pawl_error error = lmdb_fail(store, code, path, diag);

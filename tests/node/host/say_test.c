@@ -51,7 +51,7 @@ static void test_nobody_waits_for_who_reads_the_log(void **state)
     for (int i = 0; i < LINES; i++)
         say(SAY_INFO, "one of many", "number=%d", i); /* returns, or this test does not end */
     say_end();                                        /* not for ever either */
-    while (strstr(text, "standard error took nothing for a while") == NULL) {
+    while (strstr(text, "log lines were dropped because standard error was blocked") == NULL) {
         say(SAY_INFO, "one more", "number=%d", LINES);
         read_some(ends[0]);
     }

@@ -111,7 +111,7 @@ static void test_configuration_name_of_a_member_that_lives_is_refused(void **sta
     uint64_t node;
     (void)state;
     assert_int_equal(configuration_join(&cluster, &asked, seen, &node, &diag), PAWL_E_EXISTS);
-    assert_non_null(strstr(diag.text, "n2 at h:1, heard 29 s ago"));
+    assert_non_null(strstr(diag.text, "n2 already exists at h:1 and was last seen 29 s ago"));
     assert_members(&cluster, "1v 2v 3v");
 }
 
@@ -167,13 +167,13 @@ static const struct change_row {
      "1v 2v 3v",
      NULL,
      PAWL_E_CONFLICT,
-     "removing n2: 3 -> 2 voters, then no failure is survived. Let another node join first, or "
-     "name one more that leaves and want fewer voters: --voters 1"},
+     "removing n2: 3 -> 2 voters, which tolerates no failures. Join another node first, or "
+     "remove one more node and lower the number of voters with --voters 1"},
     {3, 1, 3, 0, {"n2"}, 0, "1b 2o 3b 4n", "1v 3v 4v", PAWL_OK, NULL},
     {3, 1, 3, 2, {"n2"}, 0, "1b 2o 3b 4n", "1v 3v 4v", PAWL_OK, NULL},
     {3, 1, 3, 0, {"n4"}, 0, "1v 2v 3v", NULL, PAWL_OK, NULL},
     {3, 1, 3, 0, {"1"}, 0, "1o 2b 3b 4n", "2v 3v 4v", PAWL_OK, NULL},
-    {3, 0, 3, 0, {"n7"}, 0, "1v 2v 3v", NULL, PAWL_E_NOT_FOUND, "no other member is called n7"},
+    {3, 0, 3, 0, {"n7"}, 0, "1v 2v 3v", NULL, PAWL_E_NOT_FOUND, "no other member is named n7"},
     {3,
      0,
      3,
@@ -183,7 +183,7 @@ static const struct change_row {
      "1v 2v 3v",
      NULL,
      PAWL_E_CONFLICT,
-     "3 nodes vote. Say which of them are to leave: pawl cluster remove NODE... --voters 1"},
+     "the cluster has 3 voters. Specify which to remove: pawl cluster remove NODE... --voters 1"},
     {3, 0, 3, 0, {"n2", "n3"}, 1, "1b 2o 3o", "1v", PAWL_OK, NULL},
     {3, 0, 3, 0, {NULL}, 4, "1v 2v 3v", NULL, PAWL_E_INVALID, "1, 3, 5, 7 or 9 voters"},
     {3, 2, 3, 0, {NULL}, 5, "1b 2b 3b 4n 5n", "1v 2v 3v 4v 5v", PAWL_OK, NULL},
@@ -198,7 +198,7 @@ static const struct change_row {
      "1v 2v 3v 4v 5v",
      NULL,
      PAWL_E_CONFLICT,
-     "removing n4, n5: 5 -> 3 voters, then only one failure is survived"},
+     "removing n4, n5: 5 -> 3 voters, which tolerates only one failure"},
     {5,
      0,
      5,
@@ -208,7 +208,7 @@ static const struct change_row {
      "1v 2v 3v 4v 5v",
      NULL,
      PAWL_E_CONFLICT,
-     "3 voters would be left, and only 1 of them answer"},
+     "3 voters would remain and only 1 of them are responding"},
 };
 
 static void check_change(const struct change_row *row)

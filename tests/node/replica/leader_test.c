@@ -91,7 +91,7 @@ static void test_leader_whose_store_is_damaged_steps_down(void **state)
     assert_int_equal(single->answers[1].error, PAWL_OK);
     single_sleep(single, hour_us);
     struct replica_status status = replica_status(single->replica);
-    assert_non_null(strstr((const char *)status.quarantined.data, "should have"));
+    assert_non_null(strstr((const char *)status.quarantined.data, "rows, expected"));
     assert_int_equal(status.role, RAFT_FOLLOWER);
     start(single, 2, 12);
     assert_int_equal(single->answers[2].error, PAWL_E_NOT_LEADER);

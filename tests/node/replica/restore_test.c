@@ -59,12 +59,12 @@ static void test_restore_of_a_log_that_cannot_be_says_which_entry(void **state)
         const char *says; /* NULL: the log is sound */
     } cases[] = {
         {2, {1, 1, 2}, RAFT_ENTRY_NOOP, NULL},
-        {2, {1, 2, 1}, RAFT_ENTRY_NOOP, "entry 3 cannot be: its term is 1 after 2"},
+        {2, {1, 2, 1}, RAFT_ENTRY_NOOP, "entry 3 is invalid: its term is 1 after 2"},
         {2,
          {1, 3, 3},
          RAFT_ENTRY_NOOP,
-         "entry 2 cannot be: its term is 3 after 1, the node's is 2"},
-        {2, {1, 2, 2}, 9, "entry 3 cannot be"},
+         "entry 2 is invalid: its term is 3 after 1, and the node's term is 2"},
+        {2, {1, 2, 2}, 9, "entry 3 is invalid"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

@@ -85,9 +85,9 @@ static void test_rows_map_scrub_finds_every_row_that_is_lost_or_changed(void **s
     for (uint64_t which = 0; which < 10; which++) {
         struct pawl_diag diag = {0};
         assert_int_equal(scrub_damaged(which, true, &diag), PAWL_E_CORRUPT);
-        assert_non_null(strstr(diag.text, "should have"));
+        assert_non_null(strstr(diag.text, "rows, expected"));
         assert_int_equal(scrub_damaged(which, false, &diag), PAWL_E_CORRUPT);
-        assert_non_null(strstr(diag.text, "other rows"));
+        assert_non_null(strstr(diag.text, "checksum mismatch"));
     }
 }
 

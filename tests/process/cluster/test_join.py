@@ -104,7 +104,7 @@ def case_refusals(test):
                    outcome.code == 5 and address in outcome.err, outcome)
     typo = test.pawl('cluster', 'join', token[:-1], at=third)
     test.check('what is no token is told at once', typo.code == 1
-               and 'no join token' in typo.err, typo)
+               and 'join token is invalid' in typo.err, typo)
     test.check('and then it joins the right one', _join(test, third, first).code == 0)
     member = test.pawl('cluster', 'init', at=third)
     test.check('a member makes no cluster', member.code == 4, member)
@@ -147,22 +147,22 @@ def case_grow_and_shrink(test):
     names = [node.name for node in leaving]
     refused = test.pawl('cluster', 'remove', *names)
     test.check('what costs safety is refused with a plan', refused.code == 4
-               and '5 -> 3 voters, then only one failure is survived' in refused.err, refused)
+               and '5 -> 3 voters, which tolerates only one failure' in refused.err, refused)
     test.pawl_ok('cluster', 'remove', *names, '--voters', '3')
     wait_until('three voters', lambda: len(_voters(test, leader)) == 3)
     for node in leaving:
         wait_until(f'{node.name} to know it',
-                   lambda: 'has left the cluster' in node.status().get('stoppedBecause', ''))
+                   lambda: 'removed from the cluster' in node.status().get('stoppedBecause', ''))
     left = leaving[0].status()['node']
     moment = time.monotonic() + 2
     wait_until('them to have called the others again', lambda: time.monotonic() > moment)
     for node in leaving:
-        said = node.said().count('refuses this node')
+        said = node.said().count('rejected this node')
         test.check(f'{node.name} says it once of each peer', said <= 4, said)
         node.kill()
     by_name = test.pawl('cluster', 'remove', names[0], at=leader)
     test.check('who has left is not known by name any more',
-               by_name.code != 0 and 'has left, or never was one' in by_name.err, by_name)
+               by_name.code != 0 and 'no other member is named' in by_name.err, by_name)
     test.pawl_ok('cluster', 'remove', left, at=leader)
     for name in ('with-three', 'with-five'):
         test.check(f'{name} is still there',
@@ -182,12 +182,12 @@ def case_replaced(test):
     shutil.rmtree(lost.data)
     lost.start()
     wait_until('it to see that it is missed',
-               lambda: 'knows this node as a member' in lost.status()['waitingFor'])
+               lambda: 'is a member of a running cluster' in lost.status()['waitingFor'])
     alone = test.pawl('cluster', 'init', at=lost)
     test.check('an empty disk makes no cluster in its place', alone.code == 4, alone)
     early = _join(test, lost, member)
     test.check('its name is kept for a while', early.code == 4 and 'has a member' not in early.out
-               and 'there is a member' in early.err, early)
+               and 'already exists at' in early.err, early)
     lost.stop()
     lost.join = member.token()
     lost.start()

@@ -72,9 +72,9 @@ def case_asked_for(test):
     wait_until('the first one to lead again', lambda: _transfer(test, leader.name).code == 0)
     other.kill()
     down = wait_until('it to be missed', lambda: [o for o in [_transfer(test, other.name)]
-                                                  if 'does not answer' in o.err])[0]
-    test.check('nor one that is down', down.code == 4 and f'{leader.name} leads on' in down.err,
-               down)
+                                                  if 'is not responding' in o.err])[0]
+    test.check('nor one that is down', down.code == 4
+               and f'{leader.name} remains the leader' in down.err, down)
 
 
 def case_rolling_restart(test):
@@ -128,7 +128,7 @@ def case_drain_all(test):
         test.pawl_ok('node', 'drain', node.name)
     stuck = test.pawl('node', 'drain', last.name)
     test.check('the last one is told that it leads on', stuck.code == 4
-               and f'{last.name} leads on' in stuck.err, stuck)
+               and f'{last.name} remains the leader' in stuck.err, stuck)
     last.kill()
     test.check('a drained node leads when nobody else can', cluster.leader() is not last)
     missing = test.pawl_expiring('node', 'drain', last.name)
@@ -148,4 +148,4 @@ def case_remove_the_leader(test):
                removed)
     test.check('and another one leads', cluster.leader() not in (leader, other))
     wait_until('it to know that it has left',
-               lambda: 'has left the cluster' in leader.status().get('stoppedBecause', ''))
+               lambda: 'was removed from the cluster' in leader.status().get('stoppedBecause', ''))

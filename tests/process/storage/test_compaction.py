@@ -7,7 +7,7 @@ from cluster import wait_until
 from shop import Shop
 
 MIB = 1 << 20
-COMPACTED = 'the store is compacted'
+COMPACTED = 'the store was defragmented'
 
 # What a task has made is kept as long as the run needs it.
 HOARD = '''
@@ -73,5 +73,5 @@ def case_under_load(test):
     wait_until('the leader to have done it', lambda: leader.said().count(COMPACTED) > before)
     shop.finish()
     cluster.wait_level()
-    damaged = [node.name for node in cluster.nodes if 'is damaged' in node.said()]
+    damaged = [node.name for node in cluster.nodes if 'is corrupt' in node.said()]
     test.check('all stores are whole', not damaged, damaged)

@@ -9,7 +9,7 @@ import pytest
 
 from cluster import SUPPORT, Failed, wait_until
 
-WITHHELD = 'log or store have lost something; this node is filled by its peers before it votes'
+WITHHELD = 'the log or the store has lost data; this node is non-voting until it has caught up'
 
 
 class Record:
@@ -210,8 +210,8 @@ def case_several_segments(test):
     test.check('old entries that are damaged cost nobody his vote',
                not any(WITHHELD in node.said() for node in others))
     test.check('who lacks them is filled',
-               any('old entries of the log are damaged' in node.said() for node in others) and
-               'this node has all rows' in late.said() and not record.missing())
+               any('old log entries are corrupt' in node.said() for node in others) and
+               'snapshot received' in late.said() and not record.missing())
     node = test.random.choice(cluster.nodes)
     node.stop()
     shutil.rmtree(node.path('store'))
@@ -305,7 +305,7 @@ def case_changed_identity(test):
             file.write(whole[:length])
         _refuses(test, node, f'an identity cut to {length} bytes', 'PAWL_CORRUPT')
     os.remove(path)
-    _refuses(test, node, 'a log without an identity', 'PAWL_CORRUPT.*identity is gone')
+    _refuses(test, node, 'a log without an identity', 'PAWL_CORRUPT.*identity is missing')
     with open(path, 'wb') as file:
         file.write(whole)
     node.start()
@@ -369,8 +369,8 @@ def case_damaged_node_is_filled(test):
     _change_key(node, 'kept-3')
     node.start()
     wait_until('the node to have another store',
-               lambda: 'this node has all rows that it lacked' in node.said())
-    test.check('it has said what was wrong', 'the store of this node is damaged' in node.said())
+               lambda: 'snapshot received' in node.said())
+    test.check('it has said what was wrong', 'the store of this node is corrupt' in node.said())
     cluster.wait_level()
     test.check('it is in quarantine no more', 'quarantinedBecause' not in node.status())
     wait_until('its leader to know that, and to hand over',
@@ -417,10 +417,10 @@ def case_shrunk_store(test):
     cluster.wait_level()
     node = cluster.followers()[0]
     os.truncate(node.path('store', 'data.mdb'), 2 * 4096)
-    while 'the file of the store cannot be read' not in node.said():
+    while 'the store file is unreadable or corrupt' not in node.said():
         record.add(1)  # until it has touched a page that is gone
     wait_until('the node to have another store',
-               lambda: 'this node has all rows that it lacked' in node.said())
+               lambda: 'snapshot received' in node.said())
     cluster.wait_level()
     test.check('it goes on with another store', node.is_running()
                and 'quarantinedBecause' not in node.status())

@@ -141,7 +141,7 @@ def _run_start(test, directory):
     node.start()
     status = wait_until('it to answer', node.status)
     test.check('a node that starts on a full disk waits, and says for what',
-               'room on its disk' in status.get('waitingFor', ''), status)
+               'free disk space' in status.get('waitingFor', ''), status)
     os.remove(os.path.join(directory, 'ballast'))
     wait_until('the node to lead', lambda: node.status()['role'] == 'leader')
     test.check('it goes on when there is room',
@@ -179,7 +179,7 @@ def _run_recovery(test, directory):
     before = sorted(os.listdir(left.data))
     refused = test.pawl(*words)
     test.check('without room nothing is changed', refused.code != 0
-               and 'nothing was changed' in refused.err and sorted(os.listdir(left.data)) == before,
+               and 'Nothing was changed' in refused.err and sorted(os.listdir(left.data)) == before,
                refused)
     os.remove(os.path.join(directory, 'ballast'))
     test.check('with room it is done', test.pawl(*words).code == 0)

@@ -10,7 +10,7 @@ from cluster import SUPPORT, free_ports, wait_until
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
 INPUT_BYTES = 900_000
-FILLED = 'has all rows that it lacked'
+FILLED = 'snapshot received'
 
 
 class Record:

@@ -40,7 +40,7 @@ def _is_refused(test, node, *words):
 
 def _knows_loss(node):
     status = node.status()
-    return status['role'] == 'waiting' and 'knows this node as a member' in status['waitingFor']
+    return status['role'] == 'waiting' and 'member of a running cluster' in status['waitingFor']
 
 
 def case_wiped_node(test):
@@ -57,7 +57,7 @@ def case_wiped_node(test):
     member = next(node for node in cluster.nodes if node not in (late, wiped))
     at_once = _is_refused(test, wiped, 'init')
     test.check('a wiped node makes no cluster of its own, however soon',
-               'whose data is not here' in at_once.err, at_once)
+               'does not have its data' in at_once.err, at_once)
     wait_until('the wiped node to say that its data is lost', lambda: _knows_loss(wiped))
     late.start()
     for node in (member, late):
@@ -75,7 +75,7 @@ def case_wiped_node(test):
     wiped.start()
     test.check('with its identity alone it knows that its log is lost',
                wait_until('its status', wiped.status)['voteWithheld']
-               or 'there was no log at all' in wiped.said())
+               or 'no log was found' in wiped.said())
     cluster.wait_level()
     late.kill()
     record.add(1, f'{wiped.client},{member.client}')
@@ -233,8 +233,8 @@ def case_older_copies(test):
     status = wait_until('the node that has more to stop',
                         lambda: keeper.status()['role'] == 'stopped' and keeper.status())
     test.check('its status names the leader that lacks something',
-               f'node {leader.status()["node"]} leads' in status['stoppedBecause'], status)
-    test.check('its log says so', 'this node has stopped and keeps its data' in keeper.said(),
+               f'node {leader.status()["node"]} is the leader' in status['stoppedBecause'], status)
+    test.check('its log says so', 'this node has stopped; its data is preserved' in keeper.said(),
                keeper.said())
     keeper.kill()
     keeper.start()

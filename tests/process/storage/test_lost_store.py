@@ -12,7 +12,7 @@ from shop import Shop
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
 INPUT_BYTES = 900_000
-LOST = 'has lost something'
+LOST = 'has lost data'
 
 
 class Record:

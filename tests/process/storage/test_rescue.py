@@ -70,7 +70,7 @@ def case_check(test):
                and all(member['role'] == 'voter' for member in report['members']), report)
     test.check('and how far it goes', report['lastEntry'] >= expected['commitIndex']
                and report['lastTerm'] > 0 and not report['problems'], report)
-    test.check('nothing was changed', _content(node.data) == before)
+    test.check('Nothing was changed', _content(node.data) == before)
     told = test.pawl('offline', 'check', '--data', node.data)
     test.check('people can read it', told.code == 0 and 'lastEntry: ' in told.out, told)
 
@@ -127,7 +127,7 @@ def _recovered(test, node, cluster_id):
     """A node that was alone, after it was told so."""
     told = _recover(test, node.data)
     test.check('what would be true is told first', told.code == 1
-               and 'nothing was changed' in told.err and cluster_id in told.json['toDoIt'], told)
+               and 'Nothing was changed' in told.err and cluster_id in told.json['toDoIt'], told)
     done = _recover(test, node.data, cluster_id)
     test.check('it becomes a new cluster', done.code == 0
                and done.json['cluster'] != cluster_id, done)
@@ -153,7 +153,7 @@ def case_majority_lost(test):
     status = left.status()
     test.check('terms rise, and with them fences', status['term'] > old['term'] + 2**19, status)
     test.check('what was acknowledged is there', _runs(test, left) >= set(ids))
-    test.check('its log says so', 'made of what another one had' in left.said(), left.said())
+    test.check('its log says so', 'from the data of another cluster' in left.said(), left.said())
     test.pawl_ok('wf', 'start', 'hold', '--id', 'new', at=left, namespace='shop')
     left.stop()
     refused = _recover(test, left.data, new['cluster'])
@@ -171,7 +171,7 @@ def case_living_rest(test):
     before = _content(stopped.data)
     refused = _recover(test, stopped.data, old['cluster'])
     test.check('beside the others it is refused', refused.code == 4
-               and 'nothing was changed' in refused.err, refused)
+               and 'Nothing was changed' in refused.err, refused)
     test.check('and nothing has changed', _content(stopped.data) == before)
     stopped.start()
     cluster.wait_level()

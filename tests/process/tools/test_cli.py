@@ -316,9 +316,9 @@ def case_wrong_ports(test):
     """Nodes have two ports; who takes the one for the other is told which is right."""
     node = test.cluster(1).form().nodes[0]
     _expect_late(test, 'who asks for a node at the port for nodes', ['cluster', 'status'], '',
-                 f'port for other nodes; clients connect to {node.client}', nodes=node.peer)
+                 f'peer port; clients must connect to {node.client}', nodes=node.peer)
     _expect_late(test, 'and who asks for workflows', ['wf', 'ls'], '',
-                 f'port for other nodes; clients connect to {node.client}', nodes=node.peer)
+                 f'peer port; clients must connect to {node.client}', nodes=node.peer)
     for address in ('http://127.0.0.1:4770', '127.0.0.1', '127.0.0.1:99999', 'localhost:http',
                     ':4770'):
         _expect(test, f'{address} is no address', 2, ['wf', 'ls'], '',

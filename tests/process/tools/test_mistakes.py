@@ -134,7 +134,7 @@ def case_mistakes_with_a_cluster(test, monkeypatch):
 
 def case_wrong_ports(test, monkeypatch):
     node = _shop(test, monkeypatch)
-    for address, pattern in ((node.peer, f'clients connect to {node.client}'),
+    for address, pattern in ((node.peer, f'clients must connect to {node.client}'),
                              (node.http, 'client ports')):
         outcome = test.pawl_expiring('wf', 'ls', nodes=address)
         assert fits(outcome, 5, '', pattern), outcome

@@ -104,12 +104,12 @@ def case_systemd(test):
     node.start()
     test.check_soon('it says that it is ready', lambda: 'READY=1' in manager.heard)
     test.check_soon('and for what it waits', lambda: any(
-        line.startswith('STATUS=waits for pawl cluster init') for line in manager.heard))
+        line.startswith('STATUS=waiting for pawl cluster init') for line in manager.heard))
     test.check_soon('it gives signs of life while nothing happens',
                     lambda: manager.heard.count('WATCHDOG=1') > 3)
     test.pawl_ok('cluster', 'init', '--voters', 1, at=node)
     test.check_soon('its status follows its role', lambda: any(
-        line.startswith('STATUS=leads') for line in manager.heard))
+        line.startswith('STATUS=leader in term') for line in manager.heard))
     node.terminate()
     test.check('it ends when it is told to', node.wait() == 0)
     test.check_soon('and says so before', lambda: 'STOPPING=1' in manager.heard)
