@@ -22,6 +22,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/child.h"
+#include "workflow/run/execute/look.h"
 #include "workflow/run/execute/start.h"
 #include "workflow/run/state/fault.h"
 
@@ -210,7 +211,7 @@ static enum pawl_error signals_receive(struct decide *decide, struct run *run,
     for (size_t i = past->signals.events.count; i-- > 0 && run_status_is_open(run->row.status);) {
         bool is_known;
         TRY(wf_run_tell(decide, run));
-        TRY(wf_signal(decide, run, signals[i].value, &signals[i], &is_known));
+        TRY(wf_event_receive(decide, run, signals[i].value, &signals[i], &is_known));
     }
     return PAWL_OK;
 }
