@@ -6,6 +6,7 @@
 #include "workflow/definition/clauses/priority.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/eval/output_filter.h"
 #include "workflow/run/eval/priority.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/value.h"
@@ -127,6 +128,8 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
     struct step_row step = {.type = task->call_type, .is_at_most_once = task->is_at_most_once};
     struct bytes arguments;
     TRY(arguments_make(decide, run, token, task, &arguments));
+    if (task->output_as != NULL)
+        TRY(wf_output_filter_offer(decide, task, &arguments));
     if (task->priority != NULL)
         TRY(wf_priority_of_step(decide, run, token, &step.priority));
     step.fails_fast = task->fails_fast && decide->context->level >= LEVEL_SHEDDING;

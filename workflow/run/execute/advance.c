@@ -12,6 +12,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/eval/output_filter.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
@@ -150,13 +151,17 @@ static enum pawl_error output_make(struct decide *decide, struct run *run, struc
                                    const struct task *task, uint32_t raw, uint32_t *number_out)
 {
     *number_out = raw;
-    if (task->output_as == NULL)
+    if (task->output_as == NULL && !task_calls_http(task))
         return PAWL_OK;
     struct place place = {.token = token, .frame = wf_token_top(token)};
     struct bytes value;
     TRY(wf_value_get(decide, run, raw, &place.dot));
     place.output = place.dot;
-    TRY(wf_render(decide, run, &place, task->output_as, &value));
+    TRY(wf_output_filter_result(decide, task, place.dot, &value));
+    if (task->output_as == NULL)
+        return PAWL_OK;
+    if (value.size == 0)
+        TRY(wf_render(decide, run, &place, task->output_as, &value));
     if (run->series != NULL && (*number_out = wf_value_shared(run, value)) != 0)
         return PAWL_OK; /* a large value that is passed on, such as $input, is stored once */
     return wf_value_add(decide, run, value, number_out);

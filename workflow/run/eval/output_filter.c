@@ -1,0 +1,116 @@
+#include "workflow/run/eval/output_filter.h"
+
+#include <assert.h>
+
+#include "proto/messages/peer_messages.h"
+#include "proto/text/json.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/state/fault.h"
+
+#define FILTER_KEY BYTES_LITERAL("outputFilter")
+
+static void code_append(const char *code, struct buffer *out)
+{
+    buffer_append(out, code, strlen(code));
+}
+
+static void string_append(struct bytes text, struct buffer *out)
+{
+    struct buffer value = {0};
+    pack_string(&value, text);
+    json_write(buffer_bytes(&value), JSON_COMPACT, out);
+    out->is_failed |= value.is_failed;
+    buffer_done(&value);
+}
+
+/* Appends a jq term with the value that wf_render gives the template. */
+static void term_append(const struct template *template, struct buffer *out)
+{
+    const bool is_map = template->kind == TEMPLATE_MAP, is_text = template->kind == TEMPLATE_TEXT;
+    assert(template->kind != TEMPLATE_WITHIN); /* only in the arguments of a function */
+    if (template->kind == TEMPLATE_VALUE) {
+        json_write(template->value, JSON_COMPACT, out);
+        return;
+    }
+    if (template->kind == TEMPLATE_EXPRESSION) {
+        const struct bytes text = expression_text(template->expression);
+        code_append("[first(", out);
+        buffer_append(out, text.data, text.size);
+        code_append("\n)][0]", out); /* the text may end in a comment */
+        return;
+    }
+    code_append(is_map ? "({" : "([", out);
+    for (size_t i = 0; i < template->count; i++) {
+        const struct template *part = &template->parts[i];
+        code_append(i > 0 ? "," : "", out);
+        if (is_map) {
+            string_append(template->keys[i], out);
+            code_append(":", out);
+        }
+        if (is_text && part->kind == TEMPLATE_VALUE)
+            string_append(part->value, out);
+        else
+            term_append(part, out);
+    }
+    code_append(is_map ? "})" : is_text ? "]|map(tostring)|add)" : "])", out);
+}
+
+/* The program is empty if the task has none. */
+static enum pawl_error program_of(struct decide *decide, const struct task *task,
+                                  struct bytes *program_out)
+{
+    const size_t begin = decide->scratch->size;
+    *program_out = bytes_of(NULL, 0);
+    if (task->output_as == NULL || task->output_as->slots != 0 || !task_calls_http(task))
+        return PAWL_OK;
+    if (task->output_as->kind == TEMPLATE_EXPRESSION) {
+        *program_out = expression_text(task->output_as->expression);
+        return PAWL_OK;
+    }
+    term_append(task->output_as, decide->scratch);
+    return wf_scratch_take(decide, begin, program_out);
+}
+
+enum pawl_error wf_output_filter_offer(struct decide *decide, const struct task *task,
+                                       struct bytes *arguments)
+{
+    struct value_cursor members = value_cursor_of(*arguments);
+    struct value_head head;
+    struct bytes program;
+    if (decide->context->level < LEVEL_WIDER_INPUT)
+        return PAWL_OK;
+    TRY(program_of(decide, task, &program));
+    if (program.size == 0 || program.size > EXPRESSION_BYTES_MAX ||
+        value_next(&members, &head) != PAWL_OK || head.kind != VALUE_MAP ||
+        value_map_part(*arguments, FILTER_KEY).size > 0)
+        return PAWL_OK;
+    const size_t begin = decide->scratch->size;
+    struct bytes extended;
+    pack_map(decide->scratch, head.count + 1);
+    buffer_append(decide->scratch, members.at, (size_t)(members.end - members.at));
+    pack_string(decide->scratch, FILTER_KEY);
+    pack_string(decide->scratch, program);
+    TRY(wf_scratch_take(decide, begin, &extended));
+    if (value_check(extended, NULL, NULL) == PAWL_OK) /* arguments may be at a limit already */
+        *arguments = extended;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_output_filter_result(struct decide *decide, const struct task *task,
+                                        struct bytes result, struct bytes *output_out)
+{
+    struct bytes program;
+    *output_out = bytes_of(NULL, 0);
+    if (!task_calls_http(task))
+        return PAWL_OK;
+    const struct bytes applied = value_map_binary(result, FILTER_KEY);
+    if (applied.size == 0)
+        return PAWL_OK;
+    TRY(program_of(decide, task, &program));
+    if (!bytes_equal(applied, program))
+        return wf_fault(decide, PROBLEM_RUNTIME,
+                        "the response was too large to store and was reduced by an earlier "
+                        "'output.as' of this task; run the task again");
+    *output_out = value_map_part(result, BYTES_LITERAL("output"));
+    return PAWL_OK;
+}
