@@ -58,6 +58,10 @@ enum pawl_error addresses_init(struct addresses *addresses, struct bytes text,
         const uint8_t *comma = at == end ? NULL : memchr(at, ',', (size_t)(end - at));
         const uint8_t *stop = comma != NULL ? comma : end;
         struct bytes one = trimmed(bytes_of(at, (size_t)(stop - at)));
+        if (one.size > 0 && memchr(one.data, '=', one.size) != NULL) /* may hold a private key */
+            return diag_fail(
+                diag, PAWL_E_INVALID,
+                "nodes takes host:port addresses; pass a connection string as the connection");
         if (!address_is_sound(one))
             return diag_fail(diag, PAWL_E_INVALID,
                              "\"%.*s\" is not an address of the form host:port",

@@ -8,15 +8,26 @@
 static void test_new_bad_node_lists_are_refused(void **state)
 {
     (void)state;
-    static const char *const lists[] = {"",         ",",          "n1:1,", "n1",          ":1",
-                                        "n1:",      "n1:1,,n2:1", " ",     "http://n1:1", "n1:0",
-                                        "n1:65536", "n1:x"};
+    static const char *const lists[] = {"",
+                                        ",",
+                                        "n1:1,",
+                                        "n1",
+                                        ":1",
+                                        "n1:",
+                                        "n1:1,,n2:1",
+                                        " ",
+                                        "http://n1:1",
+                                        "n1:0",
+                                        "n1:65536",
+                                        "n1:x",
+                                        "pawl://n1:1?secret=PRIVATE"};
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         struct client_core *core = NULL;
         struct pawl_diag diag = {0};
         const struct client_options options = {.nodes = bytes_string(lists[i])};
         assert_int_equal(client_new(&options, 0, &core, &diag), PAWL_E_INVALID);
         assert_true(diag.text[0] != '\0');
+        assert_null(strstr(diag.text, "PRIVATE"));
         assert_null(core);
     }
 }
