@@ -210,11 +210,6 @@ enum pawl_error pawl_open(const struct pawl_options *given, struct pawl **pawl_o
     return error;
 }
 
-const char *pawl_namespace(const struct pawl *pawl)
-{
-    return pawl->namespace_name[0] != '\0' ? pawl->namespace_name : "default";
-}
-
 void handle_close(struct pawl *pawl, struct buffer *members_out)
 {
     if (pawl == NULL || handle_enter(pawl) != PAWL_OK)

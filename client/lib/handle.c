@@ -6,6 +6,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "client/pawl.h"
+
 enum {
     DIAL_MS = 2000,
     STALLED_MS = 20, /* between tries of a report that found no room */
@@ -369,4 +371,9 @@ void *handle_run(void *self)
         sleep_until_due(pawl);
     end_everything(pawl);
     return NULL;
+}
+
+const char *pawl_namespace(const struct pawl *pawl)
+{
+    return pawl->namespace_name[0] != '\0' ? pawl->namespace_name : "default";
 }

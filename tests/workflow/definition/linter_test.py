@@ -199,12 +199,12 @@ def changes(documents):
 
 def documents_of(source):
     """The examples, the definitions of the tests, and each example of the language's page."""
-    for pattern in ("tests/workflow/*.yaml", "tests/process/*/*.yaml", "examples/*/*.yaml"):
+    for pattern in ("tests/workflow/*/*.yaml", "tests/process/*/*.yaml", "examples/*/*.yaml"):
         for path in sorted(source.glob(pattern)):
             if not path.name.endswith(".test.yaml"):  # scenarios
                 yield path.name, load(path.read_text())
     head = {"dsl": "1.0.3", "namespace": "test", "name": "example", "version": "1.0.0"}
-    page = (source / "docs/reference/language/tasks.md").read_text()
+    page = "".join(map(pathlib.Path.read_text, sorted(source.glob("docs/reference/language/*.md"))))
     for text in re.findall(r"^```yaml\n(.*?)^```", page, re.M | re.S):
         example = load(text)
         yield text, example if isinstance(example, dict) else {"document": head, "do": example}
