@@ -56,9 +56,9 @@ static enum pawl_error definition_make(struct bytes value, const struct reading 
     definition->arena.limit = DEFINITION_COMPILED_MAX;
     enum pawl_error error = definition_compile(value, reading, definition);
     if (error != PAWL_OK && definition->arena.is_past_limit)
-        error = diag_fail(reading->diag, PAWL_E_LIMIT,
-                          "the definition takes too much memory; fewer or smaller expressions "
-                          "take less");
+        error = diag_fail(
+            reading->diag, PAWL_E_LIMIT,
+            "the compiled definition needs too much memory; use fewer or smaller expressions");
     if (error != PAWL_OK) {
         definition_free(definition);
         return error;
@@ -91,7 +91,7 @@ static enum pawl_error text_read(struct bytes source, struct reading *reading,
         error = bundle(reading->functions, &value, &places, &reading->begin, &reading->end);
     if (error == PAWL_OK && value.size > DEFINITION_BYTES_MAX)
         error = diag_fail(reading->diag, PAWL_E_LIMIT,
-                          "with the functions that it calls the definition has more than %zu bytes",
+                          "the definition exceeds %zu bytes with the functions that it calls",
                           DEFINITION_BYTES_MAX);
     if (error == PAWL_OK)
         error = definition_make(buffer_bytes(&value), reading, definition_out);

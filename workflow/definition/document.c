@@ -34,8 +34,8 @@ enum pawl_error compile_document_name(struct compile *compile, struct bytes node
     TRY(node_want_string(compile, node, key, out));
     if (!is_document_name(*out))
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "the %s '%.*s' must have 1 to 63 letters, digits and '-', none of them "
-                            "'-' at its ends",
+                            "the %s '%.*s' must have 1 to 63 letters, digits and '-', and cannot "
+                            "start or end with '-'",
                             key, TEXT_OF(*out));
     return PAWL_OK;
 }
@@ -80,7 +80,7 @@ static enum pawl_error version_read(struct compile *compile, struct bytes docume
     TRY(node_want_string(compile, node, "the version (put it in quotes)", version));
     if (!version_is_valid(*version))
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "the version '%.*s' is no semantic version such as '1.0.0'",
+                            "the version '%.*s' is not a semantic version such as '1.0.0'",
                             TEXT_OF(*version));
     return PAWL_OK;
 }
@@ -92,7 +92,7 @@ static enum pawl_error dsl_read(struct compile *compile, struct bytes document)
     TRY(node_want_string(compile, node, "the dsl version (put it in quotes)", &dsl));
     if (!version_is_valid(dsl))
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "dsl '%.*s' is no version such as '1.0.3'", TEXT_OF(dsl));
+                            "dsl '%.*s' is not a version such as '1.0.3'", TEXT_OF(dsl));
     if (!bytes_have_prefix(dsl, BYTES_LITERAL("1.0.")))
         return compile_fail(compile, node, PAWL_E_UNSUPPORTED,
                             "pawl runs version 1.0 of the language (such as '1.0.3'), not '%.*s'",
@@ -109,9 +109,8 @@ static enum pawl_error attributes_read(struct compile *compile, struct bytes nod
     while (node_pair_next(&pairs, &pair))
         if (!attribute_name_is_valid(pair.key))
             CHECK(compile, compile_fail(compile, pair.key_node, PAWL_E_INVALID,
-                                        "no attribute can be called '%.*s': a name has up to %d "
-                                        "letters, digits and '_', '-' or '.', and is no word of "
-                                        "queries",
+                                        "'%.*s' is not a valid attribute name: use up to %d "
+                                        "letters, digits, '_', '-' and '.', and no query keyword",
                                         TEXT_OF(pair.key), ATTRIBUTE_NAME_BYTES_MAX));
     compile_need_level(compile, LEVEL_SEARCH);
     return compile_template(compile, node, PLACE_WORKFLOW_INPUT, &compile->definition->attributes);
@@ -136,7 +135,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         {"onFault", NULL},
         {"schedule", NULL},
         {"runBy", NULL},
-        {"onCancel", "whoever ends a run chooses: wf cancel compensates, wf terminate does not"},
+        {"onCancel", "the command decides: wf cancel compensates, and wf terminate does not"},
         {NULL, NULL}};
     struct bytes pawl, part;
     TRY(node_want_map(compile, node, "document.metadata"));
@@ -290,7 +289,7 @@ static enum pawl_error evaluate_read(struct compile *compile)
         CHECK(compile, node_want_string(compile, part, "evaluate.mode", &text));
         if (!bytes_equal(text, BYTES_LITERAL("strict")))
             return compile_fail(compile, part, PAWL_E_UNSUPPORTED,
-                                "pawl evaluates only in strict mode: expressions stand in ${ }");
+                                "pawl supports only strict mode: write expressions in ${ }");
     }
     return PAWL_OK;
 }
@@ -312,7 +311,8 @@ static enum pawl_error root_read(struct compile *compile)
     TRY(node_want(compile, compile->document, "a definition", "do", &list));
     TRY(compile_list(compile, list, 0, "/do", &root->first));
     if (root->first == 0)
-        return compile_fail(compile, list, PAWL_E_INVALID, "a definition without tasks");
+        return compile_fail(compile, list, PAWL_E_INVALID,
+                            "a definition must have at least one task");
     root->last = compile->task_count - 1;
     return PAWL_OK;
 }

@@ -173,12 +173,12 @@ static enum pawl_error wrong_piece(struct reader *reader, const char *wanted)
     if (is_sign(reader, ",") && rest.size > 1 && rest.data[1] >= '0' && rest.data[1] <= '9')
         return wrong(reader, piece, "a number has no comma: write 1000 or 1.5");
     if (piece->kind == PIECE_BROKEN && piece->text.data == NULL)
-        return wrong(reader, piece, "this character means nothing here; texts go into quotes");
+        return wrong(reader, piece, "unexpected character; put strings in quotes");
     if (piece->kind == PIECE_BROKEN)
-        return wrong(reader, piece, "this text has no end: its second quote is missing");
+        return wrong(reader, piece, "this string has no closing quote");
     snprintf(why, sizeof why, "%s is missing", wanted);
     if (piece->kind != PIECE_END)
-        snprintf(why, sizeof why, "%s is wanted in the place of '%.*s'", wanted, (int)shown.size,
+        snprintf(why, sizeof why, "expected %s instead of '%.*s'", wanted, (int)shown.size,
                  (const char *)shown.data);
     return wrong(reader, piece, why);
 }
@@ -219,7 +219,7 @@ static enum pawl_error any_read(struct reader *reader, struct filter *filter)
     const enum literal_kind kind = literal_classify(piece->text, &number);
     const bool is_ordering = filter->order != IS_EQUAL && filter->order != IS_UNEQUAL;
     if (kind == LITERAL_TOO_LARGE)
-        return wrong(reader, piece, "no number is that large");
+        return wrong(reader, piece, "the number is too large");
     if (kind == LITERAL_QUANTITY && is_ordering)
         return wrong(reader, piece,
                      "this is not a number: write digits only, such as 10000 or 1.5; put it in "
@@ -238,7 +238,7 @@ static enum pawl_error status_read(struct reader *reader, struct filter *filter)
     const struct piece *piece = &reader->piece;
     struct bytes status;
     if (piece->is_beginning || (filter->order != IS_EQUAL && filter->order != IS_UNEQUAL))
-        return wrong(reader, piece, "a status is one (=) or is not (!=)");
+        return wrong(reader, piece, "a status can be compared only with = or !=");
     uint8_t *lower = arena_room(reader->arena, piece->text.size + 1);
     if (lower == NULL)
         return PAWL_E_NO_MEMORY;
@@ -281,7 +281,7 @@ static enum pawl_error age_read(struct reader *reader, const struct piece *piece
     if (problem != NULL || us < 0)
         return wrong(reader, piece, problem != NULL ? problem : "the duration is negative");
     if (reader->now_us == 0)
-        return wrong(reader, piece, "who asks has not said what time it is; name a date");
+        return wrong(reader, piece, "the request does not include the current time; give a date");
     reader->is_extended |= !literal_is_plain_age(text);
     filter->value.unsigned_integer = (uint64_t)us < reader->now_us ? reader->now_us - us : 0;
     return PAWL_OK;
@@ -325,8 +325,9 @@ static enum pawl_error typed_read(struct reader *reader, enum type type, struct 
         return moment_read(reader, filter);
     case TYPE_TRUTH:
         TRY(any_read(reader, filter));
-        return filter->value.kind == VALUE_BOOL ? PAWL_OK
-                                                : wrong(reader, piece, "it is true or false");
+        return filter->value.kind == VALUE_BOOL
+                   ? PAWL_OK
+                   : wrong(reader, piece, "the value must be true or false");
     case TYPE_TEXT:
         filter->value = (struct value_head){.kind = VALUE_STRING, .bytes = piece->text};
         return PAWL_OK;
@@ -344,7 +345,7 @@ static enum pawl_error value_read(struct reader *reader, enum type type, struct 
     TRY(typed_read(reader, type, filter));
     filter->is_beginning = piece.is_beginning;
     if (piece.is_beginning && filter->order != IS_EQUAL && filter->order != IS_UNEQUAL)
-        return wrong(reader, &piece, "a text that ends with * is compared with = or !=");
+        return wrong(reader, &piece, "a string that ends with * can be compared only with = or !=");
     go_on(reader);
     return PAWL_OK;
 }
@@ -467,7 +468,7 @@ static enum pawl_error one_read(struct reader *reader, const struct filter **fil
 {
     const struct filter *inner = NULL;
     if (reader->depth == DEPTH_MAX)
-        return wrong(reader, &reader->piece, "too much stands inside of each other");
+        return wrong(reader, &reader->piece, "the query is nested too deeply");
     if (is_word(reader, "not")) {
         go_on(reader);
         reader->depth++;

@@ -38,7 +38,7 @@ enum pawl_error query_status_read(struct bytes word, struct bytes *status_out,
         suggestion_offer(&suggestion, word, bytes_string(run_status_name(i)));
         size += snprintf(known + size, sizeof known - (size_t)size, ", %s", run_status_name(i));
     }
-    return diag_fail(diag, PAWL_E_INVALID, "no workflow has the status \"%.*s\"%s; there are %s",
-                     (int)(word.size < 80 ? word.size : 80), (const char *)word.data,
-                     suggestion.text, known);
+    return diag_fail(
+        diag, PAWL_E_INVALID, "\"%.*s\" is not a workflow status%s; the statuses are %s",
+        (int)(word.size < 80 ? word.size : 80), (const char *)word.data, suggestion.text, known);
 }

@@ -146,7 +146,8 @@ static enum pawl_error after_read(struct query *query, struct bytes after, size_
         key[i] = (uint8_t)(high << 4 | low);
     }
     if (!is_sound)
-        return diag_fail(query->diag, PAWL_E_INVALID, "'after' is no `next` of a page before");
+        return diag_fail(query->diag, PAWL_E_INVALID,
+                         "'after' must be the `next` of an earlier page");
     *key_out = bytes_of(key, size);
     return PAWL_OK;
 }

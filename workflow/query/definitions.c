@@ -124,7 +124,8 @@ enum pawl_error query_definition_list(struct query *query, const struct msg_list
     struct bytes elements, begin_key = key_text(query->arena, list->after, '/', 0);
     struct bytes part;
     if (list->after.size > 0 && !definition_key_parse(begin_key, &part, &part, &part))
-        return diag_fail(query->diag, PAWL_E_INVALID, "'after' is no `next` of a page before");
+        return diag_fail(query->diag, PAWL_E_INVALID,
+                         "'after' must be the `next` of an earlier page");
     size_t begin = query->scratch->size;
     while (!page.is_done && page.count < page.limit)
         TRY(definitions_scan(query, &page, &begin_key));

@@ -68,8 +68,8 @@ static enum pawl_error kinds_read(struct bytes names, uint64_t *kinds_out, struc
         for (; kind < EV_COUNT && !bytes_equal(name, bytes_string(event_name(kind))); kind++)
             suggestion_offer(&suggestion, name, bytes_string(event_name(kind)));
         if (kind == EV_COUNT)
-            return diag_fail(diag, PAWL_E_INVALID, "there are no events '%.*s'%s", (int)name.size,
-                             (const char *)name.data, suggestion.text);
+            return diag_fail(diag, PAWL_E_INVALID, "there is no history event type '%.*s'%s",
+                             (int)name.size, (const char *)name.data, suggestion.text);
         kinds |= UINT64_C(1) << kind;
         names = bytes_of(names.data + size, names.size - size);
         if (names.size > 0)
@@ -124,7 +124,7 @@ static enum pawl_error cluster_left(struct feed *feed, struct id128 cluster, uin
         return PAWL_OK;
     }
     return diag_fail(feed->query->diag, PAWL_E_WRONG_CLUSTER,
-                     "'after' is a place in the log of another cluster");
+                     "'after' is a cursor of another cluster");
 }
 
 /* "now", an index, or what place_pack makes. */
@@ -141,12 +141,12 @@ static enum pawl_error place_read(struct feed *feed, const struct events_source 
     if (!query_number_take(&text, UINT64_MAX, &feed->told) ||
         (text.size > 0 && !id128_parse(text, &cluster)))
         return diag_fail(feed->query->diag, PAWL_E_INVALID,
-                         "'after' is neither `next` of a page nor an index of the log");
+                         "'after' must be the `next` of an earlier page, or a log index");
     if (!id128_equal(cluster, source->cluster))
         TRY(cluster_left(feed, cluster, &feed->told));
     if (feed->told > source->index)
         return diag_fail(feed->query->diag, PAWL_E_INVALID,
-                         "the log has not come to entry %llu: its last one is %llu",
+                         "the log has not reached entry %llu: its last entry is %llu",
                          (unsigned long long)feed->told, (unsigned long long)source->index);
     return PAWL_OK;
 }

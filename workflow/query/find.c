@@ -155,7 +155,8 @@ static enum pawl_error page_open(struct query *query, const struct msg_list *lis
         page->looked_max = list->limit < LOOKED_AT_MAX ? list->limit : LOOKED_AT_MAX;
     page->last = newest_of_all;
     if (list->after.size > 0 && !id128_parse(list->after, &page->last))
-        return diag_fail(query->diag, PAWL_E_INVALID, "'after' is no `next` of a page before");
+        return diag_fail(query->diag, PAWL_E_INVALID,
+                         "'after' must be the `next` of an earlier page");
     page->is_done = list->after.size > 0 && !id_step_back(&page->last);
     TRY(filter_of(query, list, &page->filter));
     page->has_attributes = filter_has_attributes(page->filter);

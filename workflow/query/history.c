@@ -187,14 +187,14 @@ enum pawl_error query_history(struct query *query, const struct query_run *run,
     struct chain chain = {.begin = {run->row.last_index, run->row.last_ordinal, UINT32_MAX}};
     struct journal_record record;
     if (target->before.size > 0 && !place_read(target->before, &chain.begin))
-        return diag_fail(query->diag, PAWL_E_INVALID, "'before' is no `previous` of a page");
+        return diag_fail(query->diag, PAWL_E_INVALID, "'before' must be the `previous` of a page");
     if (target->after.size > 0 && !place_read(target->after, &chain.after))
-        return diag_fail(query->diag, PAWL_E_INVALID, "'after' is no `next` of a page");
+        return diag_fail(query->diag, PAWL_E_INVALID, "'after' must be the `next` of a page");
     if (chain.after.index != 0 && record_at(query, run, &chain.after, &record) != PAWL_OK)
-        return diag_fail(query->diag, PAWL_E_INVALID, "'after' is of another run");
+        return diag_fail(query->diag, PAWL_E_INVALID, "'after' belongs to another run");
     enum pawl_error error = chain_walk(query, run, &chain);
     if (error == PAWL_E_INVALID)
-        return diag_fail(query->diag, error, "'before' is of another run");
+        return diag_fail(query->diag, error, "'before' belongs to another run");
     TRY(error);
     const size_t begin = query->scratch->size;
     TRY(history_pack(query, run, &chain));

@@ -97,7 +97,8 @@ static enum pawl_error place_take(struct query *query, struct page *page, struct
     const size_t size = digits_read(after, place, sizeof place), begin = query->scratch->size;
     const uint8_t *end = name.size == 0 && size > 0 ? memchr(place, '\0', size) : NULL;
     if (size == 0 || (name.size == 0 && end == NULL))
-        return diag_fail(query->diag, PAWL_E_INVALID, "'after' is no `next` of a page before");
+        return diag_fail(query->diag, PAWL_E_INVALID,
+                         "'after' must be the `next` of an earlier page");
     if (name.size == 0 && page->cause.size > 0)
         TRY(part_open(query, page, bytes_of(place, (size_t)(end - place) + 1)));
     buffer_append(query->scratch, name.data, name.size);
@@ -116,8 +117,8 @@ static enum pawl_error page_open(struct query *query, const struct msg_incidents
     page->limit = page->limit > PAGE_MAX ? PAGE_MAX : page->limit;
     if (wanted->cause.size > 0 && digits_read(wanted->cause, cause, sizeof cause) != 8)
         return diag_fail(query->diag, PAWL_E_INVALID,
-                         "\"%.*s\" is no cause: pawl incident ls has them", (int)wanted->cause.size,
-                         (const char *)wanted->cause.data);
+                         "\"%.*s\" is not an incident cause; list the causes with pawl incident ls",
+                         (int)wanted->cause.size, (const char *)wanted->cause.data);
     if (wanted->cause.size > 0)
         page->cause = arena_copy(query->arena, bytes_of(cause, sizeof cause));
     if (page->namespace_name.size > 0) {

@@ -52,17 +52,17 @@ static void hold_say(struct buffer *out, const struct gate_rule *rule, const str
         say(out, "it is paused, until 'pawl limit resume'");
         return;
     case GATE_FULL:
-        say(out, "%u may be out at once, and %u are", rule->running, gate->running);
+        say(out, "its concurrency limit is %u, with %u running", rule->running, gate->running);
         return;
     case GATE_EARLY:
-        say(out, "its rate is used up");
+        say(out, "its rate limit is reached");
         return;
     case GATE_OPEN:
         breaker_say(out, gate);
         return;
     case GATE_PROBING:
         breaker_say(out, gate);
-        say(out, "; a probe is out, and tells whether it closes");
+        say(out, "; a probe is running and decides whether it closes");
         return;
     }
 }
@@ -194,7 +194,7 @@ static void gate_pack(struct query *query, const struct gate_rule *rule, const s
     text_or_null(out, "breaker", has_breaker ? states[gate->breaker] : NULL);
     hold_say(&says, rule, gate, (enum gate_hold)room.hold);
     if (keys.count > 0)
-        say(&says, "each step that waits is held by the gate of its key");
+        say(&says, "each waiting step is held by the limits of its key");
     pack_text(out, "says");
     if (says.size > 0)
         pack_string(out, buffer_bytes(&says));
@@ -332,7 +332,7 @@ enum pawl_error query_limits(struct query *query, const struct msg_list *list,
     bool are_more;
     const enum pawl_error error = limits_pack(query, list, &count, &are_more);
     if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && count == 0 && list->definition.size > 0))
-        return diag_fail(query->diag, PAWL_E_NOT_FOUND, "nothing limits the steps of '%.*s'",
+        return diag_fail(query->diag, PAWL_E_NOT_FOUND, "the step type '%.*s' has no limits",
                          (int)utf8_cut(list->definition, 80).size,
                          (const char *)list->definition.data);
     TRY(error);

@@ -13,9 +13,9 @@ static enum pawl_error newest_run(struct query *query, const struct msg_target *
     if (namespace_name.size == 0)
         namespace_name = BYTES_LITERAL("default");
     if (target->workflow_id.size == 0)
-        return diag_fail(query->diag, PAWL_E_INVALID, "neither a run nor a workflow id is given");
+        return diag_fail(query->diag, PAWL_E_INVALID, "missing run id or workflow id");
     if (target->workflow_id.size > NAME_BYTES_MAX || namespace_name.size > NAME_BYTES_MAX)
-        return diag_fail(query->diag, PAWL_E_INVALID, "a name has at most %d bytes",
+        return diag_fail(query->diag, PAWL_E_INVALID, "a name can have at most %d bytes",
                          NAME_BYTES_MAX);
     return find_workflow(&query->rows, namespace_name, target->workflow_id, id_out);
 }
@@ -60,12 +60,12 @@ static enum pawl_error query_open(struct query *query, struct id128 run, bool is
     for (size_t i = 0; is_told && i < row.tokens.count; i++)
         number = tokens[i].incident != 0 ? tokens[i].incident : number;
     if (number == 0)
-        return diag_fail(query->diag, PAWL_E_NOT_READY, "the run has not ended");
+        return diag_fail(query->diag, PAWL_E_NOT_READY, "the run has not finished");
     TRY(changes_get_row(&query->rows, TABLE_INCIDENT, key_run_number(query->arena, run, number),
                         &schema_incident_row, &incident));
     return diag_fail(query->diag, PAWL_E_WAITS_FOR_PERSON,
-                     "a person must resolve incident %u: %.*s", number, (int)incident.detail.size,
-                     (const char *)incident.detail.data);
+                     "an operator must resolve incident %u: %.*s", number,
+                     (int)incident.detail.size, (const char *)incident.detail.data);
 }
 
 static enum pawl_error query_result(struct query *query, struct id128 run,
@@ -81,7 +81,7 @@ static enum pawl_error query_result(struct query *query, struct id128 run,
         .type = BYTES_INITIAL("https://pawl.dev/errors/cancelled"),
         .status = 499,
         .title = BYTES_INITIAL("Cancelled"),
-        .detail = BYTES_INITIAL("the run was cancelled; its history says what was undone")};
+        .detail = BYTES_INITIAL("the run was cancelled; its history lists the compensations")};
     switch ((enum run_status)ending->status) {
     case RUN_RUNNING:
         return query_open(query, run, false);
@@ -176,7 +176,7 @@ static enum pawl_error control_query(struct query *query, struct bytes body,
     TRY(error);
     if (control.task.size == 0)
         return diag_fail(query->diag, PAWL_E_INVALID,
-                         "the step from which the new run is to go on is not given");
+                         "missing the step to fork from; pass --from STEP");
     return query_past(query, &run, control.task, answer_out);
 }
 

@@ -140,7 +140,7 @@ static void nobody_tell(struct teller *teller, const struct wait *wait)
     const struct bytes space = teller->why->namespace_name;
     const uint64_t known_us = since(teller, teller->workers->since_us);
     teller->because = "nobody-serves";
-    say(teller, "nobody serves ");
+    say(teller, "no worker serves ");
     say_type(teller, wait);
     say(teller, " in namespace %.*s", (int)space.size, (const char *)space.data);
     if (past != NULL) {
@@ -149,14 +149,14 @@ static void nobody_tell(struct teller *teller, const struct wait *wait)
         say(teller, " ago on host %.*s)", (int)past->host.size,
             past->host.size > 0 ? (const char *)past->host.data : "");
     } else if (known_us < SETTLED_US) {
-        say(teller, "; this leader has just begun, and workers may be on their way to it");
+        say(teller, "; the leader has just changed, and workers may still be reconnecting");
     } else {
-        say(teller, " (nor has in the ");
+        say(teller, " (and none has in the ");
         say_time(teller, known_us);
-        say(teller, " since this leader began)");
+        say(teller, " since this leader was elected)");
     }
     if (connector_is_served(wait->type))
-        say(teller, "; 'pawl connect %.*s -n %.*s' does", (int)wait->type.size,
+        say(teller, "; run 'pawl connect %.*s -n %.*s'", (int)wait->type.size,
             (const char *)wait->type.data, (int)space.size, (const char *)space.data);
 }
 
@@ -170,23 +170,23 @@ static void worker_tell(struct teller *teller, const struct wait *wait)
     if (crew.places > crew.taken) {
         teller->because = "free";
         say_type(teller, wait);
-        say(teller, " is about to be handed to a worker");
+        say(teller, " is about to be dispatched to a worker");
         return;
     }
     const bool is_nobody_there = crew.away_count + crew.drained_count == crew.count;
     if (!is_nobody_there) {
         teller->because = "places-taken";
         if (crew.places == 1)
-            say(teller, "the only place of the workers of ");
+            say(teller, "the only worker slot for ");
         else
-            say(teller, "all %llu places of the workers of ", (unsigned long long)crew.places);
+            say(teller, "all %llu worker slots for ", (unsigned long long)crew.places);
         say_type(teller, wait);
-        say(teller, crew.places == 1 ? " is taken" : " are taken");
+        say(teller, crew.places == 1 ? " is busy" : " are busy");
     } else if (crew.drained_count > 0) {
         teller->because = "workers-drained";
         say(teller, "all workers of ");
         say_type(teller, wait);
-        say(teller, " are drained, and take nothing new");
+        say(teller, " are drained and accept no new steps");
     } else {
         teller->because = "workers-away";
         say(teller, "the workers of ");
@@ -209,7 +209,7 @@ static void limit_tell(struct teller *teller, const struct wait *wait)
     say_bytes(teller, wait->detail);
     if (wait->due_us == 0)
         return;
-    say(teller, "; it goes on in ");
+    say(teller, "; it continues in ");
     say_time(teller, until(teller, wait->due_us));
 }
 
@@ -224,7 +224,7 @@ static void report_tell(struct teller *teller, const struct wait *wait)
             found = &all[i];
     teller->because = "worker-has-it";
     say_type(teller, wait);
-    say(teller, " is being done");
+    say(teller, " is running");
     if (wait->since_us != 0) {
         say(teller, " for ");
         say_time(teller, since(teller, wait->since_us));
@@ -235,7 +235,8 @@ static void report_tell(struct teller *teller, const struct wait *wait)
     if (found != NULL)
         say_worker(teller, found);
     if (found == NULL || found->is_away)
-        say(teller, found != NULL ? ", which has lost its connection" : "a worker that is leaving");
+        say(teller,
+            found != NULL ? ", which has lost its connection" : "a worker that is shutting down");
 }
 
 static void child_tell(struct teller *teller, const struct wait *wait)
@@ -243,19 +244,19 @@ static void child_tell(struct teller *teller, const struct wait *wait)
     char id[37];
     id128_format(wait->session, id);
     teller->because = "workflow";
-    say(teller, "the workflow %s, which it runs, has not ended", id);
+    say(teller, "its child workflow %s has not finished", id);
     if (wait->since_us != 0) {
         say(teller, " for ");
         say_time(teller, since(teller, wait->since_us));
     }
     if (wait->place.size > 0) {
-        say(teller, "; a person must resolve an incident of the workflow ");
+        say(teller, "; an operator must resolve an incident of the workflow ");
         say_bytes(teller, wait->place);
         say(teller, ": ");
         say_bytes(teller, wait->detail);
         return;
     }
-    say(teller, "; `pawl wf why %s` says what that one waits for", id);
+    say(teller, "; see `pawl wf why %s`", id);
     const uint8_t *slash =
         wait->type.size > 0 ? memchr(wait->type.data, '/', wait->type.size) : NULL;
     if (slash != NULL)
@@ -268,7 +269,7 @@ static void time_tell(struct teller *teller, const struct wait *wait)
     char at[25];
     teller->because = "time";
     if (wait->due_us == 0) {
-        say(teller, "its wait is over, and it goes on when it is resumed");
+        say(teller, "its wait is over, and it continues when it is resumed");
         return;
     }
     time_format(wait->due_us, at);
@@ -283,10 +284,10 @@ static void event_tell(struct teller *teller, const struct wait *wait)
     say_bytes(teller, wait->detail);
     say(teller, ", ");
     say_time(teller, since(teller, wait->since_us));
-    say(teller, " by now");
+    say(teller, " so far");
     if (wait->due_us == 0)
         return;
-    say(teller, ", and no longer than for another ");
+    say(teller, ", for at most another ");
     say_time(teller, until(teller, wait->due_us));
 }
 
@@ -294,9 +295,9 @@ static void retry_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = "retry";
     if (wait->due_us == 0) {
-        say(teller, "the next attempt, number %u, begins when it is resumed", wait->attempt);
+        say(teller, "the next attempt, number %u, starts when it is resumed", wait->attempt);
     } else {
-        say(teller, "the next attempt, number %u, begins in ", wait->attempt);
+        say(teller, "the next attempt, number %u, starts in ", wait->attempt);
         say_time(teller, until(teller, wait->due_us));
     }
     if (wait->detail.size > 0) {
@@ -304,15 +305,15 @@ static void retry_tell(struct teller *teller, const struct wait *wait)
         say_bytes(teller, wait->detail);
     }
     if (wait->help == HELP_SKIP)
-        say(teller, "; retry has it begin now, and skip goes on without it");
+        say(teller, "; retry starts it now, and skip continues without it");
     if (wait->help == HELP_MOVE)
-        say(teller, "; retry has it begin now, and move --input goes on at another task");
+        say(teller, "; retry starts it now, and move --input continues at another task");
 }
 
 static void person_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = "incident";
-    say(teller, "a person must resolve incident %u: ", wait->incident);
+    say(teller, "an operator must resolve incident %u: ", wait->incident);
     say_bytes(teller, wait->detail);
 }
 
@@ -321,7 +322,7 @@ static void pause_tell(struct teller *teller, const struct wait *wait)
     teller->because = "paused";
     if (wait->step != 0) {
         say_type(teller, wait);
-        say(teller, " begins when the workflow is resumed");
+        say(teller, " starts when the workflow is resumed");
         return;
     }
     say(teller, "it is paused");
@@ -342,14 +343,14 @@ static void turn_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = "turn";
     say(teller, wait->due_us != 0
-                    ? "it has much to do between two steps, and goes on when others had their turn"
-                    : "its next task begins when it is resumed");
+                    ? "it is running many tasks between two steps, and yields to other workflows"
+                    : "its next task starts when it is resumed");
 }
 
 static void undo_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = "compensation";
-    say(teller, "what it has done is being undone, the last step first: %u to go", wait->count);
+    say(teller, "it is compensating in reverse order: %u remaining", wait->count);
 }
 
 static void say_place(struct teller *teller, const struct wait *wait)
@@ -361,7 +362,7 @@ static void say_place(struct teller *teller, const struct wait *wait)
 static void accepted_tell(struct teller *teller, const struct wait *wait)
 {
     if ((wait->accepted & ACCEPTS_RETRY) != 0) {
-        say(teller, "; retry has it go on from there");
+        say(teller, "; retry continues from there");
     } else {
         say(teller, "; retry is rejected (");
         say_bytes(teller, wait->obstacle);
@@ -373,7 +374,7 @@ static void accepted_tell(struct teller *teller, const struct wait *wait)
         say(teller, " continues without that task");
     }
     if ((wait->accepted & ACCEPTS_CANCEL) != 0)
-        say(teller, "; cancel undoes what it has done");
+        say(teller, "; cancel runs its compensations");
 }
 
 /* Only what is not refused there. */
@@ -386,39 +387,38 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
         accepted_tell(teller, wait);
         return;
     case HELP_START:
-        say(teller, "; it cannot go on, for what it had done is undone: start it again");
+        say(teller, "; it cannot continue because it was compensated: start a new workflow");
         return;
     case HELP_TAKEN:
-        say(teller, "; it cannot go on, for another run has taken its place: if it has done "
-                    "anything that no other undoes, cancel by its run id does");
+        say(teller, "; it cannot continue because another run has replaced it: cancel it by its "
+                    "run id to run any compensations that it still has");
         return;
     case HELP_SKIP:
-        say(teller, "; retry has it go on from there, skip");
+        say(teller, "; retry continues from there, skip");
         say_place(teller, wait);
-        say(teller, " without that");
+        say(teller, " without that task");
         break;
     case HELP_NAMED:
-        say(teller, "; it may run at most once, and may have: if it has, skip");
+        say(teller, "; it is an at-most-once step and may have run: if it did, skip");
         say_place(teller, wait);
-        say(teller, " goes on without it, else retry --task %.*s tries it again",
+        say(teller, " continues without it, otherwise retry --task %.*s runs it again",
             (int)wait->task.size, (const char *)wait->task.data);
         break;
     case HELP_MOVE:
-        say(teller, "; retry has it go on from there, move --input at another task");
+        say(teller, "; retry continues from there, move --input at another task");
         break;
     case HELP_SET:
-        say(teller, "; retry has it go on from there once set has changed its data");
+        say(teller, "; correct its data with set, then retry");
         break;
     case HELP_DATA:
-        say(teller,
-            "; retry has it go on from there once set has changed its data, move --input at "
-            "another task");
+        say(teller, "; correct its data with set, then retry, or continue at another task with "
+                    "move --input");
         break;
     case HELP_RAISE:
-        say(teller, "; move --input has it go on at another task");
+        say(teller, "; move --input continues at another task");
         break;
     }
-    say(teller, ", and cancel undoes what it has done");
+    say(teller, ", and cancel runs its compensations");
 }
 
 static void failure_tell(struct teller *teller, const struct wait *wait)

@@ -49,7 +49,7 @@ static enum pawl_error compensate_on_read(struct compile *compile, struct bytes 
             spec->on_unknown = true;
         else
             CHECK(compile, compile_fail(compile, element, PAWL_E_INVALID,
-                                        "compensateOn can hold 'completed' and 'unknown'"));
+                                        "compensateOn can contain only 'completed' and 'unknown'"));
     }
     return PAWL_OK;
 }
@@ -66,11 +66,11 @@ static enum pawl_error compensation_read(struct compile *compile, struct bytes n
     CHECK(compile, compile_function_call(compile, node, PLACE_UNDO, &call));
     if (call.body.size > 0)
         CHECK(compile, compile_fail(compile, part, PAWL_E_UNSUPPORTED,
-                                    "what undoes a step is one step, and '%.*s' is a task",
+                                    "a compensation must be a single step, but '%.*s' is a task",
                                     TEXT_OF(call.name)));
     if (call.subscription.size > 0)
         CHECK(compile, compile_fail(compile, call.subscription, PAWL_E_UNSUPPORTED,
-                                    "what undoes a step is one step, and a subscription is many"));
+                                    "a compensation must be a single step, not a subscription"));
     spec->type = call.type;
     spec->with = call.with;
     if (node_get(node, "retry", &part))
@@ -177,8 +177,8 @@ static enum pawl_error function_metadata(struct compile *compile, struct bytes n
     if (task->is_at_most_once || task->fails_fast || task->priority != NULL ||
         (task->compensation != NULL && task->compensation->on_unknown))
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "'atMostOnce', 'failFast', 'priority', and 'unknown' in compensateOn, "
-                            "are for a step: say so in the function");
+                            "'atMostOnce', 'failFast', 'priority' and 'unknown' in compensateOn "
+                            "apply to a step; set them inside the function");
     return PAWL_OK;
 }
 

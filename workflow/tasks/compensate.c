@@ -21,7 +21,7 @@ static enum pawl_error scope_find(struct compile *compile, struct bytes node, st
         suggestion_offer(&suggestion, name, compile->tasks[i]->name);
     }
     return compile_fail(compile, node, PAWL_E_INVALID,
-                        "the scope '%.*s' is no task that this one stands in%s", TEXT_OF(name),
+                        "the scope '%.*s' is not an enclosing task%s", TEXT_OF(name),
                         suggestion.text);
 }
 

@@ -130,8 +130,8 @@ static enum pawl_error entry_check(struct compile *compile, struct bytes element
         CHECK(compile, node_want_string(compile, part, "'extend'", &text));
         if (value_string(part, &text) && kind_find(text) == NULL)
             CHECK(compile, compile_fail(compile, part, PAWL_E_INVALID,
-                                        "'extend' is call, composite, emit, for, listen, raise, "
-                                        "run, set, switch, try, wait or all"));
+                                        "'extend' must be call, composite, emit, for, listen, "
+                                        "raise, run, set, switch, try, wait or all"));
     }
     return body_check(compile, pair.value);
 }

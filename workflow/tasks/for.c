@@ -40,7 +40,7 @@ static enum pawl_error variables_read(struct compile *compile, struct bytes node
     const char *const *names = &compile->variables[compile->variable_count - 2];
     if (strcmp(names[0], names[1]) == 0)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "the item of a 'for' and its place are both called '%s'", names[0]);
+                            "the item and the index of a 'for' are both named '%s'", names[0]);
     return PAWL_OK;
 }
 

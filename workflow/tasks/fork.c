@@ -70,8 +70,8 @@ static enum pawl_error fork_read(struct compile *compile, struct bytes node, str
     const uint32_t width = width_of(compile, task->index + 1, compile->task_count - 1, true);
     if (width > BRANCHES_MAX)
         return compile_fail(compile, node, PAWL_E_LIMIT,
-                            "a workflow can be at %d places at once at most, and this 'fork' has "
-                            "more branches, with those inside of them",
+                            "a workflow can have at most %d concurrent branches, and this 'fork' "
+                            "has more, including nested ones",
                             BRANCHES_MAX);
     TRY(merge_read(compile, &spec->merged));
     compile_need_level(compile, width > BRANCHES_MAX_V6 ? LEVEL_WIDER_INPUT : LEVEL_FORK);

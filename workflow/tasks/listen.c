@@ -40,7 +40,7 @@ static enum pawl_error until_read(struct compile *compile, struct bytes node, st
         {"one", NULL}, {"any", NULL}, {"all", NULL}, {NULL, NULL}};
     struct bytes text;
     if (spec->to != TO_ANY)
-        return compile_fail(compile, node, PAWL_E_INVALID, "'until' can only stand beside 'any'");
+        return compile_fail(compile, node, PAWL_E_INVALID, "'until' is allowed only with 'any'");
     if (value_kind_of(node) == VALUE_MAP) {
         CHECK(compile, node_want_keys(compile, node, "the 'until' of a 'listen'", rules));
         return compile_events(compile, node, &task->filters, &task->filter_count, &spec->until);

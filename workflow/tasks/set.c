@@ -12,7 +12,7 @@ static enum pawl_error set_read(struct compile *compile, struct bytes node, stru
     const struct node_pairs pairs = node_pairs_of(node);
     if (kind == VALUE_MAP && pairs.left == 0 && compile_is_new(compile))
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "'set' has no key; an empty map is set by '${ {} }'");
+                            "'set' is empty; to set an empty map, write '${ {} }'");
     const struct template *value;
     TRY(compile_template(compile, node, PLACE_TASK, &value));
     task->spec = value;

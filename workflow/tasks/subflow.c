@@ -27,8 +27,9 @@ static enum pawl_error version_read(struct compile *compile, struct bytes node,
     if (bytes_equal(*version_out, BYTES_LITERAL("latest")))
         *version_out = bytes_of(NULL, 0);
     else if (!version_is_valid(*version_out))
-        return compile_fail(compile, node, PAWL_E_INVALID,
-                            "the version of a workflow is 'latest' or a semantic version: 1.0.0");
+        return compile_fail(
+            compile, node, PAWL_E_INVALID,
+            "the version of a workflow must be 'latest' or a semantic version such as 1.0.0");
     return PAWL_OK;
 }
 
@@ -60,7 +61,7 @@ static enum pawl_error return_read(struct compile *compile, struct bytes node,
     struct bytes word;
     if (!value_string(node, &word) || !bytes_equal(word, BYTES_LITERAL("none")))
         return compile_fail(compile, node, PAWL_E_UNSUPPORTED,
-                            "a workflow returns its output, or with 'return: none' nothing");
+                            "'return' of a workflow can only be 'none'");
     compile_need_level(compile, LEVEL_RUN_BY);
     subflow->is_output_dropped = true;
     return PAWL_OK;

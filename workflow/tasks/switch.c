@@ -43,7 +43,7 @@ static enum pawl_error switch_read(struct compile *compile, struct bytes node, s
     TRY(node_want_array(compile, node, "a switch"));
     struct node_elements elements = node_elements_of(node);
     if (elements.left == 0)
-        return compile_fail(compile, node, PAWL_E_INVALID, "a switch without cases");
+        return compile_fail(compile, node, PAWL_E_INVALID, "a switch must have at least one case");
     struct switch_spec *spec =
         arena_alloc(compile->arena, sizeof *spec + elements.left * sizeof(struct switch_case));
     if (spec == NULL)

@@ -15,11 +15,11 @@ static const struct cron_field {
     const char *names; /* three letters each, from `least` on */
     const char *problem;
 } fields[] = {
-    {0, 59, "", "the minute goes from 0 to 59"},
-    {0, 23, "", "the hour goes from 0 to 23"},
-    {1, 31, "", "the day goes from 1 to 31"},
-    {1, 12, "JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC", "the month goes from 1 to 12, or JAN to DEC"},
-    {0, 7, "SUNMONTUEWEDTHUFRISAT", "the weekday goes from 0 (Sunday) to 6, or SUN to SAT"},
+    {0, 59, "", "the minute must be 0 to 59"},
+    {0, 23, "", "the hour must be 0 to 23"},
+    {1, 31, "", "the day must be 1 to 31"},
+    {1, 12, "JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC", "the month must be 1 to 12, or JAN to DEC"},
+    {0, 7, "SUNMONTUEWEDTHUFRISAT", "the weekday must be 0 (Sunday) to 6, or SUN to SAT"},
 };
 enum { FIELDS = sizeof fields / sizeof fields[0] };
 
@@ -146,8 +146,8 @@ bool cron_read(struct bytes text, struct cron *cron_out, const char **problem_ou
         if (words[i].size == 0 || !field_read(&fields[i], words[i], &bits[i]))
             return false;
     }
-    *problem_out =
-        "it has five fields: minute, hour, day, month, weekday; seconds are none of them";
+    *problem_out = "it needs exactly five fields: minute, hour, day, month, weekday; seconds are "
+                   "not supported";
     if (word_take(&text).size > 0)
         return false;
     *cron_out = (struct cron){.minutes = bits[0],
@@ -158,7 +158,7 @@ bool cron_read(struct bytes text, struct cron *cron_out, const char **problem_ou
                               .is_hourly = bits[1] == ((uint64_t)1 << 24) - 1,
                               .has_days = words[2].data[0] != '*',
                               .has_weekdays = words[4].data[0] != '*'};
-    *problem_out = "none of its months has such a day: it would never come";
+    *problem_out = "none of its months has that day, so it would never fire";
     return has_date(cron_out) || cron_out->has_weekdays;
 }
 

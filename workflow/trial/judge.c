@@ -140,23 +140,22 @@ static const char *sentence_of(const struct played *played, char text[400])
         snprintf(text, 400, "the workflow failed with %s", shown(played->result).text);
         break;
     case PLAYED_ASKS:
-        snprintf(text, 400, "the workflow waits for a person at '%.*s': %s", TEXT_OF(played->task),
+        snprintf(text, 400, "the workflow has an incident at '%.*s': %s", TEXT_OF(played->task),
                  shown(played->result).text);
         break;
     case PLAYED_UNANSWERED:
-        snprintf(text, 400, "nothing here answers the call of '%.*s' at %.*s with %s",
+        snprintf(text, 400, "the scenario has no response for the call of '%.*s' at %.*s with %s",
                  TEXT_OF(played->type), TEXT_OF(played->task), shown(played->result).text);
         break;
     case PLAYED_WAITS:
         if (played->type.size > 0)
-            snprintf(text, 400, "the workflow waits for ever: '%.*s' is never answered",
+            snprintf(text, 400, "the workflow waits forever: '%.*s' is never answered",
                      TEXT_OF(played->type));
         else
-            snprintf(text, 400, "the workflow waits for ever: %.*s", TEXT_OF(says));
+            snprintf(text, 400, "the workflow waits forever: %.*s", TEXT_OF(says));
         break;
     case PLAYED_ENDLESS:
-        snprintf(text, 400,
-                 "the workflow does not end: it has done %d things, and goes on doing more",
+        snprintf(text, 400, "the workflow does not finish: it is still running after %d actions",
                  PLAYED_TURNS_MAX);
         break;
     }
@@ -182,7 +181,7 @@ static enum pawl_error end_judge(const struct compile *compile, const struct sce
         return compile_go_on(compile, compile_fail(compile, node, PAWL_E_INVALID, "%s; expected %s",
                                                    sentence_of(played, came),
                                                    is_error      ? "an error"
-                                                   : is_incident ? "it to wait for a person"
+                                                   : is_incident ? "an incident"
                                                                  : "it to complete"));
     if (is_error)
         return error_judge(compile, expected->error, played->result);
@@ -193,7 +192,7 @@ static enum pawl_error end_judge(const struct compile *compile, const struct sce
     if (value_string(node, &name) && task_is_named(definition, asks->index, name))
         return PAWL_OK;
     snprintf(came, sizeof came, "'%.*s'", TEXT_OF(asks->name));
-    return fail(compile, node, "the task that waits for a person", came, shown(node).text);
+    return fail(compile, node, "the task with the incident", came, shown(node).text);
 }
 
 /* ---- what it did on its way ---- */
@@ -245,7 +244,7 @@ static enum pawl_error took_judge(const struct compile *compile, struct bytes no
         (duration_read(node, &wanted_us, &problem) && (uint64_t)wanted_us == played->took_us))
         return PAWL_OK;
     snprintf(came, sizeof came, "PT%.12gS", (double)played->took_us / 1e6);
-    return fail(compile, node, "the time that it took", came, shown(node).text);
+    return fail(compile, node, "the duration", came, shown(node).text);
 }
 
 enum pawl_error scenario_judge(const struct scenarios *scenarios, size_t number,
@@ -259,8 +258,8 @@ enum pawl_error scenario_judge(const struct scenarios *scenarios, size_t number,
         return PAWL_OK;
     TRY(names_judge(compile, scenario->expected.path, &played->path, definition, "the path"));
     TRY(names_judge(compile, scenario->expected.undone, &played->undone, definition,
-                    "what was undone"));
+                    "the list of compensations"));
     TRY(names_judge(compile, scenario->expected.emitted, &played->emitted, definition,
-                    "what was emitted"));
+                    "the list of emitted events"));
     return took_judge(compile, scenario->expected.took, played);
 }

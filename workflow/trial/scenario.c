@@ -45,7 +45,7 @@ static enum pawl_error output_read(struct compile *compile, struct bytes node,
     if (answer->output->slots == 0)
         return PAWL_OK;
     return compile_fail(compile, node, PAWL_E_INVALID,
-                        "an answer knows nothing but '.', which the step was called with");
+                        "a response can use only '.', the arguments of the step");
 }
 
 static enum pawl_error after_read(struct compile *compile, struct bytes node, struct answer *answer)
@@ -69,7 +69,7 @@ static enum pawl_error answer_read(struct compile *compile, struct bytes node,
     struct bytes part;
     int64_t times = answer->times;
     answer->node = node;
-    CHECK(compile, node_want_keys(compile, node, "an answer", rules));
+    CHECK(compile, node_want_keys(compile, node, "a response", rules));
     (void)node_get(node, "with", &answer->with);
     if (node_get(node, "output", &part))
         CHECK(compile, output_read(compile, part, answer));
@@ -85,7 +85,7 @@ static enum pawl_error answer_read(struct compile *compile, struct bytes node,
     answer->times = times > 0 && times < UINT32_MAX ? (uint32_t)times : 0;
     if ((answer->output != NULL) + answer->is_failure + answer->is_lost > 1)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "an answer is one of output, error and lost");
+                            "a response must have only one of output, error and lost");
     return PAWL_OK;
 }
 
@@ -199,7 +199,7 @@ static enum pawl_error expected_read(struct compile *compile, struct bytes map,
     if ((expected->output.size > 0) + (expected->error.size > 0) + (expected->incident.size > 0) >
         1)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "a workflow ends with one of output, error and incident");
+                            "expect only one of output, error and incident");
     return PAWL_OK;
 }
 
@@ -254,7 +254,7 @@ static enum pawl_error file_read(struct compile *compile, struct scenarios *scen
     if (scenarios->scenario == NULL)
         return PAWL_E_NO_MEMORY;
     if (pairs.left == 0)
-        return compile_fail(compile, node, PAWL_E_INVALID, "there is no scenario here");
+        return compile_fail(compile, node, PAWL_E_INVALID, "the file has no scenario");
     while (node_pair_next(&pairs, &pair))
         CHECK(compile, scenario_read(compile, &pair, &scenarios->scenario[scenarios->count++]));
     return PAWL_OK;

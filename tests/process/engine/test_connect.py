@@ -472,7 +472,7 @@ def case_nobody_connects(test):
             'do': [{'one': task}, {'two': task}]}))
         deployed = test.pawl_ok('def', 'deploy', path)
         test.check('it is deployed, with a warning', deployed.err.count('warning:') == 1
-                   and f"nobody serves '{kind}'" in deployed.err, deployed)
+                   and f"no worker serves '{kind}'" in deployed.err, deployed)
         test.pawl_ok('wf', 'start', kind, '--id', kind)
         test.check_soon('and says what it waits for', lambda: f"'pawl connect {kind} -n default'"
                         in test.pawl_ok('wf', 'why', kind).out)

@@ -70,7 +70,7 @@ def case_what_is_followed(test):
     test.check('a type that is none', wrong.code == 1 and "did you mean 'workflow-faulted'" in
                wrong.err, wrong)
     late = test.pawl('events', '--after', '99999999')
-    test.check('a place that is none yet', late.code == 1 and 'has not come to' in late.err, late)
+    test.check('a place that is none yet', late.code == 1 and 'has not reached' in late.err, late)
     table = test.pawl_ok('events', namespace='shop')
     test.check('a table, and how to go on', table.out.startswith('TIME ') and
                '--after ' in table.err, table)

@@ -66,7 +66,7 @@ def case_a_function_that_nobody_serves(test):
     charged = _serve(test, 'payment.charge', 'echo \'{"amount":7}\'')
     refused = _goes_on(test)
     test.check('what is in the way is told', refused.code == 4 and '/do/1/charge' in refused.err
-               and 'map it' in refused.err, refused)
+               and '--map' in refused.err, refused)
     words = ['--map', 'charge=charge', '--input', '{}']
     dry = _goes_on(test, *words, '--dry-run')
     test.check('a dry run shows where it would be', dry.code == 0 and

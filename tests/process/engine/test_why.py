@@ -47,7 +47,7 @@ def case_each_reason(test):
     _start(test, 'rest', 'time')
     _soon(test, 'rest', 'time', r'^it waits until \d{4}-.*Z, for (60|59) minutes$')
     _start(test, 'again', 'retry')
-    _soon(test, 'again', 'retry', r'number 2, begins in .* minutes; the last one failed: no route')
+    _soon(test, 'again', 'retry', r'number 2, starts in .* minutes; the last one failed: no route')
     test.pawl_ok('wf', 'pause', 'again', '--reason', 'stock taking', namespace='shop')
     test.pawl_ok('wf', 'pause', 'again', namespace='shop')
     waits = _soon(test, 'again', 'paused', r'^it is paused, by .+, .* ago: stock taking$')
@@ -56,7 +56,7 @@ def case_each_reason(test):
     _worker(test, 'rooms', 'room.book', 'echo {}')
     _worker(test, 'undo', 'room.cancel', 'exit 65')
     _start(test, 'trip', 'undo')
-    waits = _soon(test, 'trip', 'incident', r"^a person must resolve incident 1: 'room.cancel' ")
+    waits = _soon(test, 'trip', 'incident', r"^an operator must resolve incident 1: 'room.cancel' ")
     test.check('and that it is being undone',
                waits[0]['because'] == 'compensation' and waits[0]['toUndo'] == 1, waits)
     test.pawl_ok('wf', 'terminate', 'trip', namespace='shop')
@@ -65,19 +65,19 @@ def case_each_reason(test):
                text == 'trip is not waiting: it is terminated\n', text)
     _worker(test, 'till', 'payment.charge', 'exit 65')
     _start(test, 'spoilt', 'step')
-    _soon(test, 'spoilt', 'failed', r'^it has failed, .* ago: .*; retry has it go on from there')
+    _soon(test, 'spoilt', 'failed', r'^it has failed, .* ago: .*; retry continues from there')
 
 
 def case_workers(test):
     _open(test, 1)
     _start(test, 'first', 'step')
-    _soon(test, 'first', 'nobody-serves', "^nobody serves 'payment.charge' in namespace shop")
+    _soon(test, 'first', 'nobody-serves', "^no worker serves 'payment.charge' in namespace shop")
     worker = _worker(test, 'till', 'payment.charge', 'sleep 1000')
     _soon(test, 'first', 'worker-has-it',
-          rf"^'payment.charge' is being done for .*, by pawl \(.*:{worker.pid}\)$")
+          rf"^'payment.charge' is running for .*, by pawl \(.*:{worker.pid}\)$")
     _start(test, 'second', 'step')
     _soon(test, 'second', 'places-taken',
-          rf"^the only place of the workers of 'payment.charge' is taken: pawl \(.*:{worker.pid}\)")
+          rf"^the only worker slot for 'payment.charge' is busy: pawl \(.*:{worker.pid}\)")
     late = test.pawl_expiring('wf', 'result', 'second', namespace='shop')
     test.check('who waits for the result is told the same', "the only place of the workers of "
                "'payment.charge' is taken" in late.err, late)
@@ -107,7 +107,7 @@ def case_limits(test):
                  'each.running=1', namespace='shop')
     for name in ('first', 'second'):
         _start(test, name, 'step')
-    _soon(test, 'first', 'worker-has-it', "^'payment.charge' is being done")
+    _soon(test, 'first', 'worker-has-it', "^'payment.charge' is running")
     _soon(test, 'second', 'limit', "^a limit holds back 'payment.charge': for the key 'none' 1 may "
           'be out at once, and 1 are$')
     test.pawl_ok('limit', 'set', 'payment.charge', 'running=1', namespace='shop')
@@ -119,7 +119,7 @@ def case_limits(test):
     test.pawl_ok('limit', 'rm', 'payment.charge', namespace='shop')
     _soon(test, 'second', 'limit', 'it is paused')
     test.pawl_ok('limit', 'resume', 'payment.charge', namespace='shop')
-    _soon(test, 'second', 'worker-has-it', "^'payment.charge' is being done")
+    _soon(test, 'second', 'worker-has-it', "^'payment.charge' is running")
 
 
 def _drained_worker(test):
@@ -178,7 +178,7 @@ def case_incidents(test):
     wait_until('who waits for the result is told that it waits for a person',
                lambda: not waiting.is_running())
     test.check('and that is an exit code of its own', waiting.wait() == 8
-               and 'a person must resolve incident 1' in waiting.log(), waiting.log())
+               and 'an operator must resolve incident 1' in waiting.log(), waiting.log())
     names = [f'w-{i}' for i in range(12)]
     for name in names[1:]:
         test.pawl_ok('wf', 'start', 'ask', '--id', name, namespace='shop')

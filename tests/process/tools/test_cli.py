@@ -364,7 +364,7 @@ def case_waiting_in_vain(test):
                problem['outcome'] == 'none' and 'nobody.serves' in problem['detail'], problem)
     waiting = test.spawn('waiting', test.words('wf', 'result', run))
     wait_until('the word that nobody serves it',
-               lambda: "waiting: nobody serves 'nobody.serves' in namespace " in waiting.log())
+               lambda: "waiting: no worker serves 'nobody.serves' in namespace " in waiting.log())
     worker = test.spawn('worker', test.words('run', '--type', 'nobody.serves', '--', 'echo', '7'))
     test.check('it is waited for on', waiting.wait() == 0 and waiting.log().endswith('7\n'),
                waiting.log())

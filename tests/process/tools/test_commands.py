@@ -81,7 +81,7 @@ def _definitions_and_workflows(story):
     story('def show hold', 'payment.charge')
     for name in ('one', 'two', 'three'):
         story(f'wf start hold --id {name}')
-    story('wf why one', "nobody serves 'payment.charge'")
+    story('wf why one', "no worker serves 'payment.charge'")
     story('wf pause one', 'paused')
     story('wf resume one', 'running')
     story('wf set one --input \'{"amount":5}\'', 'one')

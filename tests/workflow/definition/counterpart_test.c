@@ -90,7 +90,7 @@ static void test_counterparts_that_are_named_must_be_there(void **state)
     } cases[] = {
         {"{\"z\":\"a\"}", "version 1.0.0 has no task 'z'"},
         {"{\"a\":\"z\"}", "version 2.0.0 has no task 'z'"},
-        {"{\"b\":\"a\"}", "or several of that name"},
+        {"{\"b\":\"a\"}", "or several with that name"},
         {"{\"a\":1}", "no text"},
         {"{\"a\":\"a\",\"d\":\"/do/1/a\"}", "mapped twice"},
         {"{\"a\":\"a\",\"/do/0/a\":\"d\"}", "mapped twice"},

@@ -61,19 +61,19 @@ static void test_difference_names_changes_and_what_they_stop(void **state)
 {
     (void)state;
     check(old_text, new_text,
-          "{\"changes\":[{\"change\":\"changed\",\"task\":\"/\",\"parts\":[\"timeout\"]},"
-          "{\"change\":\"moved\",\"task\":\"/do/0/b\",\"from\":\"/do/1/b\"},"
-          "{\"change\":\"changed\",\"task\":\"/do/0/b\",\"parts\":[\"with\",\"timeout\"]},"
-          "{\"change\":\"moved\",\"task\":\"/do/4/d\",\"from\":\"/do/2/c/do/0/d\"},"
-          "{\"change\":\"changed\",\"task\":\"/do/5/f\",\"parts\":[\"call\"]},"
-          "{\"change\":\"added\",\"task\":\"/do/3/g\"}],\"refusals\":[{\"task\":\"/do/0/"
-          "a\",\"because\":\"/do/1/b is still to come then, and is passed there\"},"
-          "{\"task\":\"/do/1/b\",\"because\":\"/do/0/a may be done by then, and is still to come "
-          "there\"},"
-          "{\"task\":\"/do/2/c/do/0/d\",\"because\":\"/do/2/c/do/0/d is not there: map it to what "
-          "takes its place\"},"
-          "{\"task\":\"/do/3/f\",\"because\":\"/do/3/f calls another function there, which matters "
-          "once a worker has the step\"}]}");
+          "{\"changes\":[{\"change\":\"changed\",\"task\":\"/"
+          "\",\"parts\":[\"timeout\"]},{\"change\":\"moved\",\"task\":\"/do/0/b\",\"from\":\"/do/1/"
+          "b\"},{\"change\":\"changed\",\"task\":\"/do/0/"
+          "b\",\"parts\":[\"with\",\"timeout\"]},{\"change\":\"moved\",\"task\":\"/do/4/"
+          "d\",\"from\":\"/do/2/c/do/0/d\"},{\"change\":\"changed\",\"task\":\"/do/5/"
+          "f\",\"parts\":[\"call\"]},{\"change\":\"added\",\"task\":\"/do/3/"
+          "g\"}],\"refusals\":[{\"task\":\"/do/0/a\",\"because\":\"/do/1/b has not run by then, "
+          "but comes earlier in the new version\"},{\"task\":\"/do/1/b\",\"because\":\"/do/0/a may "
+          "be complete by then, but comes later in the new "
+          "version\"},{\"task\":\"/do/2/c/do/0/d\",\"because\":\"/do/2/c/do/0/d is missing in the "
+          "new version; map it to its replacement with "
+          "--map\"},{\"task\":\"/do/3/f\",\"because\":\"/do/3/f calls another function in the new "
+          "version, which matters once a worker has the step\"}]}");
 }
 
 static bool is_refused(struct bytes refusals, struct bytes task)

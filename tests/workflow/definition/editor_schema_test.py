@@ -19,14 +19,16 @@ from linter_test import Language, changes, documents_of
 
 # What needs an expression, or another place of the document, to be found wrong.
 BEYOND = [
-    r"^(the|an) expression .*'", r"^'then' names '", r"^use\.\w+ has no '", r"is no function name",
-    r"is a negative duration$", r"^the schema: ", r"^a definition without tasks$",
+    r"^(the|an) expression .*'", r"^'then' names '", r"^use\.\w+ has no '",
+    r"is not a valid function name",
+    r"is a negative duration$", r"^the schema: ", r"must have at least one task$",
     r"only one case without 'when'$",
-    r"^'key' is no expression", r"^burst is a number from 1 to", r"^these are limits of '",
-    r"is a time up to a day", r"need a 'key'",
+    r"^'key' is not a valid expression", r"^burst must be a number from 1 to",
+    r"^limits are declared for '",
+    r"must be a duration of up to a day", r"need a 'key'",
     r"a map needs dsl 1.0.0 to 1.0.2$", r"^there is no time zone",
-    r"is no cron expression", r"without a 'schedule'$",
-    r"nothing but the event: there is no workflow yet$", r"of each event, or of none$"]
+    r"is not a valid cron expression", r"without a 'schedule'$",
+    r"there is no workflow data yet$", r"of every event, or of none$"]
 
 
 def lint(pawl, documents):

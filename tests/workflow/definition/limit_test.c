@@ -80,7 +80,7 @@ static void test_limit_refuses_what_it_does_not_know(void **state)
         {"{\"rate\": \"5/w\"}", "100/s"},
         {"{\"rate\": \"0/s\"}", "100/s"},
         {"{\"rate\": \"5/\"}", "100/s"},
-        {"{\"burst\": 5}", "a rate, which is missing"},
+        {"{\"burst\": 5}", "requires a 'rate'"},
         {"{\"breaker\": {}}", "failures"},
         {"{\"breaker\": {\"failures\": \"101%\"}}", "50%"},
         {"{\"breaker\": {\"failures\": 5, \"wait\": \"soon\"}}", "wait is a time"},
@@ -89,7 +89,7 @@ static void test_limit_refuses_what_it_does_not_know(void **state)
         {"{\"key\": \".a |\"}", "no expression"},
         {"{\"key\": \".a\", \"keys\": {\"b\": {\"weight\": 0}}}", "a weight is"},
         {"{\"key\": \".a\", \"each\": {\"rate\": \"1/s\"}, \"keys\": {\"b\": {\"rate\": 7}}}",
-         "a rate is"},
+         "a rate must"},
         {"[]", "must be a map"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {

@@ -82,7 +82,7 @@ static void test_every_error_is_told_in_order(void **state)
          "- b: { set: { x: '${ .a + }', y: '${ $nowhere }' }, then: c }\n"
          "- d: { call: http, timeout: soon }\n",
          {{1, 38, "namespace 'n_'"},
-          {1, 60, "no semantic version"},
+          {1, 60, "not a semantic version"},
           {2, 23, "only jq"},
           {2, 33, "strict mode"},
           {4, 14, "'wait' is"},
@@ -107,7 +107,7 @@ static void test_every_error_is_told_in_order(void **state)
           {8, 23, "delay"},
           {8, 46, "linear backoff is a number"},
           {8, 78, "from 0 to"},
-          {9, 36, "lacks 'type'"},
+          {9, 36, "is missing 'type'"},
           {9, 46, "status of an error"}}},
         {HEAD
          "do:\n- a: { switch: [ { x: { when: '.a +', then: b } }, { y: { then: end } }, 7 ] }\n",
@@ -152,7 +152,7 @@ static void test_what_only_follows_from_an_error_is_not_told(void **state)
          {{2, 8, "did you mean 'retries'?"},
           {2, 39, "errors is a list"},
           {2, 63, "did you mean 'after'?"},
-          {7, 18, "no name for a variable"}}},
+          {7, 18, "not a valid variable name"}}},
         {HEAD "do:\n"
               "- a: { wait: PT1S, then: c }\n"
               "- b: { wait: PT1S }\n"
@@ -179,7 +179,7 @@ static void test_trap_is_warned_of(void **state)
                  "- b: { call: x, export: { as: '{ b: .id }' } }\n"
                  "- c: { call: x, export: { as: '$context + { c: .id }' } }\n"
                  "- d: { set: '${ $context }' }\n",
-         {{5, 17, "replaces all of $context, with what 'a'"}}},
+         {{5, 17, "replaces all of $context, including what 'a'"}}},
         {PATIENT "do:\n- a: { set: { x: .id, y: $context.id, z: [ .5, '$5', ... ] } }\n",
          {{4, 18, "the text '.id'"}, {4, 26, "the text '$context.id'"}}},
         {PATIENT "do:\n"
@@ -187,7 +187,7 @@ static void test_trap_is_warned_of(void **state)
                  "                     { high: { when: .x > 9, then: b } } ] }\n"
                  "- a: { call: x }\n"
                  "- b: { call: y }\n",
-         {{4, 3, "when no case of 'which' holds, it goes on as in the case 'low'"},
+         {{4, 3, "if no case of 'which' matches, the flow falls through into the case 'low'"},
           {6, 3, "goes on with 'b', as in the case 'high'"}}},
         {PATIENT "do:\n"
                  "- a: { wait: PT1S, then: c }\n"
@@ -204,12 +204,12 @@ static void test_trap_is_warned_of(void **state)
               "       catch: { retry: { limit: { attempt: { count: 1, duration: PT1S } } },\n"
               "                do: [ { g: { call: x } } ] } }\n",
          {{3, 3, "'a' has no timeout"}, {8, 25, "'g' has no timeout"}}},
-        {PATIENT "do:\n- a: { try: [], catch: { retry: {} } }\n", {{4, 33, "retries for ever"}}},
+        {PATIENT "do:\n- a: { try: [], catch: { retry: {} } }\n", {{4, 33, "retries forever"}}},
         {HEAD "do:\n- a: { listen: { to: { one: { with: { type: paid } } } } }\n",
-         {{3, 3, "if no event comes"}}},
+         {{3, 3, "if no event arrives"}}},
         {HEAD "use: { extensions: [ { e: { extend: call, after: [] } } ] }\n"
               "do: [ { end: { wait: PT1S } } ]\n",
-         {{2, 24, "'e' extends no task"}, {3, 9, "a task that is called 'end'"}}},
+         {{2, 24, "'e' extends no task"}, {3, 9, "a task named 'end'"}}},
     };
     CHECK_ALL(examples, true);
 }

@@ -99,8 +99,8 @@ static void test_file_that_is_wrong_is_told_whole(void **state)
         {CHARGE,
          "steps: { x: { outptu: 1, after: soon, times: often } }\n"
          "scenarios: { a: { now: noon, expect: { path: a, output: 1, error: 2 } } }\n",
-         {"1: lacks 'definition'", "1: did you mean 'output'?", "1: 'after' is", "1: 'times' is",
-          "2: 'now' must be a time", "2: one of output, error and incident",
+         {"1: is missing 'definition'", "1: did you mean 'output'?", "1: 'after' is",
+          "1: 'times' is", "2: 'now' must be a time", "2: one of output, error and incident",
           "2: 'path' is a string"}},
         {CHARGE,
          FILE "steps: { bank.chrage: {}, x: { output: 1, lost: true } }\n"
@@ -148,11 +148,12 @@ static void test_answer_is_that_of_the_call(void **state)
          {NULL}},
         {CHARGE,
          FILE "scenarios:\n  a: { input: { n: 5 } }\n",
-         {"3: nothing here answers the call of 'bank.charge' at /do/0/charge with {\"amount\":5}"}},
+         {"3: the scenario has no response for the call of 'bank.charge' at /do/0/charge with "
+          "{\"amount\":5}"}},
         {CHARGE,
          FILE
          "steps: { charge: [ { with: { amount: 4 } } ] }\nscenarios:\n  a: { input: { n: 5 } }\n",
-         {"4: nothing here answers"}},
+         {"4: the scenario has no response"}},
     };
     CHECK_ALL(examples);
 }
@@ -242,7 +243,7 @@ static void test_event_comes_when_the_scenario_says_so(void **state)
          {NULL}},
         {HEAD "do: [ { hear: { listen: { to: { one: { with: { type: paid } } } } } } ]\n",
          FILE "scenarios:\n  a: {}\n",
-         {"3: the workflow waits for ever: "}},
+         {"3: the workflow waits forever: "}},
     };
     CHECK_ALL(examples);
 }
@@ -283,7 +284,7 @@ static void test_what_does_not_come_true_is_told_where_it_was_expected(void **st
          {"6: the error's type is \"a://full\"; expected \"a://empty\"",
           "7: the error's status is 1; expected 2",
           "8: the path is [room, car, check, undo, again]; expected [\"room\",\"check\"]",
-          "9: what was undone is [return, cancel]; expected",
+          "9: the list of compensations is [return, cancel]; expected",
           "10: took is PT0S; expected \"PT1S\""}},
         {TRIP,
          FILE "steps: { book: {}, rent: {} }\nscenarios:\n  a: {}\n",
@@ -309,7 +310,7 @@ static void test_workflow_that_does_not_end_is_told(void **state)
     static const struct example examples[] = {
         {CHARGE,
          FILE "steps: { charge: { after: never } }\nscenarios:\n  a: {}\n",
-         {"4: waits for ever: 'bank.charge' is never answered"}},
+         {"4: waits forever: 'bank.charge' is never answered"}},
         {HEAD "do: [ { a: { wait: PT1S, then: a } } ]\n",
          FILE "scenarios:\n  a: {}\n",
          {"3: the workflow does not end"}},
@@ -321,7 +322,7 @@ static void test_workflow_that_does_not_end_is_told(void **state)
               "scenarios:\n"
               "  a: { expect: { incident: pay } }\n"
               "  b: { expect: { incident: charge } }\n",
-         {"5: the task that waits for a person is 'pay'; expected \"charge\""}},
+         {"5: the task with the incident is 'pay'; expected \"charge\""}},
     };
     CHECK_ALL(examples);
 }

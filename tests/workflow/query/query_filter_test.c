@@ -112,12 +112,12 @@ static void test_query_that_means_nothing_is_told_where_and_why(void **state)
     static const struct {
         const char *query, *why;
     } cases[] = {
-        {"status = fauled", "at column 10: no workflow has the status \"fauled\"; did you mean "
+        {"status = fauled", "at column 10: \"fauled\" is not a workflow status; did you mean "
                             "'faulted'?"},
-        {"status > failed", "at column 10: a status is one (=) or is not (!=)"},
+        {"status > failed", "at column 10: a status can be compared only with = or !="},
         {"customer", "at the end of the query: one of = != < <= > >= in is missing"},
         {"customer =", "at the end of the query: a value is missing"},
-        {"customer === x", "at column 12: a value is wanted in the place of '='"},
+        {"customer === x", "expected at column 12: a value instead of '='"},
         {"customer not x", "at column 14: 'in' is wanted"},
         {"not customer = “acme”", "at column 16: this is a typographic quote"},
         {"customer in (a, ‘b’)", "at column 17: this is a typographic quote"},
@@ -129,20 +129,20 @@ static void test_query_that_means_nothing_is_told_where_and_why(void **state)
         {"total < 1.000.000", "at column 9: this is not a number"},
         {"total >= €100", "at column 10: this is not a number"},
         {"total >= 100€", "at column 10: this is not a number"},
-        {"customer = x total = 1", "at column 14: 'and' or 'or' is wanted in the place of 'total'"},
+        {"customer = x total = 1", "expected at column 14: 'and' or 'or' instead of 'total'"},
         {"(customer = x", "at the end of the query: 'and', 'or' or ')' is missing"},
-        {"customer in (x y)", "at column 16: ',' or ')' is wanted in the place of 'y'"},
-        {"customer = 'x", "at column 12: this text has no end"},
-        {"customer = %", "at column 12: this character means nothing here"},
+        {"customer in (x y)", "expected at column 16: ',' or ')' instead of 'y'"},
+        {"customer = 'x", "at column 12: this string has no closing quote"},
+        {"customer = %", "at column 12: unexpected character"},
         {"started > yesterday", "at column 11: neither a timestamp nor an age such as 2h ago"},
         {"started > 2h", "at the end of the query: 'ago' is missing"},
         {"started > 2026-13-01", "that date does not exist"},
         {"started > 2026-02-29", "that date does not exist"},
         {"started > 1y ago", "no fixed length"},
         {"started = 2026-12-01", "at column 11: timestamps are compared with < and >"},
-        {"incident = 1", "at column 12: it is true or false"},
+        {"incident = 1", "at column 12: the value must be true or false"},
         {"17 = x", "at column 1: what to compare"},
-        {"customer > ac*", "at column 12: a text that ends with *"},
+        {"customer > ac*", "at column 12: a string that ends with *"},
         {"and", "at column 1: what to compare"},
     };
     (void)state;

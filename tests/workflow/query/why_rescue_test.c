@@ -21,11 +21,11 @@ static const struct {
     const char *word; /* in the sentence */
     uint8_t act;
     bool is_told; /* of a run that has failed, wherever it is possible */
-} acts[ACTS] = {{"retry has it", CONTROL_RETRY, true},
+} acts[ACTS] = {{"retry", CONTROL_RETRY, true},
                 {"skip", CONTROL_SKIP, true},
                 {"move", CONTROL_MOVE, false},
                 {"cancel", CONTROL_CANCEL, true},
-                {"once set", CONTROL_SET, false}};
+                {"with set", CONTROL_SET, false}};
 
 static const struct decision *decide(struct world *world, struct command command)
 {
@@ -113,7 +113,7 @@ static void check(const char *definition, const char *task)
     const char *says = why(&world);
     for (size_t i = 0; i < ACTS; i++) {
         const bool is_advised = strstr(says, acts[i].word) != NULL;
-        const bool is_later = acts[i].act == CONTROL_RETRY && strstr(says, "once set") != NULL;
+        const bool is_later = acts[i].act == CONTROL_RETRY && strstr(says, "with set") != NULL;
         const bool is_told = acts[i].is_told && strstr(says, "it has failed") != NULL;
         if (is_later || (!is_advised && !is_told))
             continue;

@@ -74,21 +74,21 @@ static void test_a_step_with_nobody_says_who_could_do_it(void **state)
     for (uint8_t i = 0; i < 5; i++)
         all[i] = worker(i + 1);
     expect(wait, &workers, "nobody-serves",
-           "nobody serves 'charge' in namespace shop; this leader has just begun, and workers may "
-           "be on their way to it");
+           "no worker serves 'charge' in namespace shop; the leader has just changed, and workers "
+           "may still be reconnecting");
     workers.since_us = NOW_US - 7200 * SECOND_US;
     expect(wait, &workers, "nobody-serves",
-           "nobody serves 'charge' in namespace shop (nor has in the 2 hours since this leader "
-           "began)");
+           "no worker serves 'charge' in namespace shop (and none has in the 2 hours since this "
+           "leader was elected)");
     workers.past = (struct list){&past, 1};
     expect(wait, &workers, "nobody-serves",
-           "nobody serves 'charge' in namespace shop (last seen 3 minutes ago on host b)");
+           "no worker serves 'charge' in namespace shop (last seen 3 minutes ago on host b)");
     workers.now.count = 5;
     expect(wait, &workers, "places-taken",
-           "all 10 places of the workers of 'charge' are taken: till (a:1), till (a:2), till (a:3) "
-           "and 2 more");
+           "all 10 worker slots for 'charge' are busy: till (a:1), till (a:2), till (a:3) and 2 "
+           "more");
     all[4].taken = 1;
-    expect(wait, &workers, "free", "'charge' is about to be handed to a worker");
+    expect(wait, &workers, "free", "'charge' is about to be dispatched to a worker");
     workers.now.count = 2;
     all[0].is_away = all[1].is_away = true;
     expect(wait, &workers, "workers-away",
@@ -96,11 +96,11 @@ static void test_a_step_with_nobody_says_who_could_do_it(void **state)
     all[1].is_away = false;
     all[1].is_drained = true;
     expect(wait, &workers, "workers-drained",
-           "all workers of 'charge' are drained, and take nothing new: till (a:1), till (a:2)");
+           "all workers of 'charge' are drained and accept no new steps: till (a:1), till (a:2)");
     all[0].is_leaving = all[1].is_leaving = true;
     all[0].namespace_name = BYTES_LITERAL("lab");
     expect(wait, &workers, "nobody-serves",
-           "nobody serves 'charge' in namespace shop (last seen 3 minutes ago on host b)");
+           "no worker serves 'charge' in namespace shop (last seen 3 minutes ago on host b)");
 }
 
 static void test_a_step_that_is_out_says_who_has_it(void **state)
@@ -111,15 +111,14 @@ static void test_a_step_that_is_out_says_who_has_it(void **state)
     struct wait wait = step(WAIT_FOR_REPORT);
     wait.session = all[1].session;
     wait.since_us = NOW_US - 12 * SECOND_US;
-    expect(wait, &workers, "worker-has-it", "'charge' is being done for 12 s, by till (a:2)");
+    expect(wait, &workers, "worker-has-it", "'charge' is running for 12 s, by till (a:2)");
     wait.attempt = 3;
     all[1].is_away = true;
     expect(wait, &workers, "worker-has-it",
-           "'charge' is being done for 12 s, attempt 3, by till (a:2), which has lost its "
-           "connection");
+           "'charge' is running for 12 s, attempt 3, by till (a:2), which has lost its connection");
     wait.session.byte[0] = 9;
     expect(wait, &workers, "worker-has-it",
-           "'charge' is being done for 12 s, attempt 3, by a worker that is leaving");
+           "'charge' is running for 12 s, attempt 3, by a worker that is shutting down");
 }
 
 static void test_everything_else_has_its_sentence(void **state)
@@ -132,16 +131,15 @@ static void test_everything_else_has_its_sentence(void **state)
                          .due_us = NOW_US + 40 * SECOND_US,
                          .detail = error},
            &nobody, "retry",
-           "the next attempt, number 2, begins in 40 s; the last one failed: no "
-           "route");
+           "the next attempt, number 2, starts in 40 s; the last one failed: no route");
     expect((struct wait){.cause = WAIT_FOR_RETRY, .attempt = 2}, &nobody, "retry",
-           "the next attempt, number 2, begins when it is resumed");
+           "the next attempt, number 2, starts when it is resumed");
     expect((struct wait){.cause = WAIT_FOR_TIME, .due_us = NOW_US + SECOND_US}, &nobody, "time",
            "it waits until 1970-01-12T13:46:41.000Z, for 1 s");
     expect((struct wait){.cause = WAIT_FOR_TIME}, &nobody, "time",
-           "its wait is over, and it goes on when it is resumed");
+           "its wait is over, and it continues when it is resumed");
     expect((struct wait){.cause = WAIT_FOR_PERSON, .incident = 3, .detail = error}, &nobody,
-           "incident", "a person must resolve incident 3: no route");
+           "incident", "an operator must resolve incident 3: no route");
     expect((struct wait){.cause = WAIT_FOR_RESUME,
                          .by = BYTES_LITERAL("ada"),
                          .since_us = NOW_US - 180 * SECOND_US,
@@ -149,18 +147,18 @@ static void test_everything_else_has_its_sentence(void **state)
            &nobody, "paused", "it is paused, by ada, 3 minutes ago: stock taking");
     expect((struct wait){.cause = WAIT_FOR_RESUME}, &nobody, "paused", "it is paused");
     expect(step(WAIT_FOR_RESUME), &nobody, "paused",
-           "'charge' begins when the workflow is resumed");
+           "'charge' starts when the workflow is resumed");
     expect((struct wait){.cause = WAIT_FOR_TURN, .due_us = NOW_US}, &nobody, "turn",
-           "it has much to do between two steps, and goes on when others had their turn");
+           "it is running many tasks between two steps, and yields to other workflows");
     expect((struct wait){.cause = WAIT_FOR_UNDO, .count = 2}, &nobody, "compensation",
-           "what it has done is being undone, the last step first: 2 to go");
+           "it is compensating in reverse order: 2 remaining");
     expect((struct wait){.cause = WAIT_FOR_RESCUE,
                          .since_us = NOW_US - 180 * SECOND_US,
                          .detail = error,
                          .help = HELP_SKIP},
            &nobody, "failed",
-           "it has failed, 3 minutes ago: no route; retry has it go on from there, skip without "
-           "that, and cancel undoes what it has done");
+           "it has failed, 3 minutes ago: no route; retry continues from there, skip without that, "
+           "and cancel runs its compensations");
 }
 
 int main(void)

@@ -268,14 +268,14 @@ static void advice_check(struct scenario *scenario)
     static const struct {
         const char *words;
         uint8_t act;
-    } advice[] = {{"; retry has it go on from there, ", CONTROL_RETRY},
-                  {"else retry --task ", CONTROL_RETRY},
+    } advice[] = {{"; retry continues from there, ", CONTROL_RETRY},
+                  {"otherwise retry --task ", CONTROL_RETRY},
                   {" skip (--task ", CONTROL_SKIP},
                   {"; skip continues", CONTROL_SKIP},
-                  {"; retry has it go on from there;", CONTROL_RETRY},
+                  {"; retry continues from there;", CONTROL_RETRY},
                   {", skip without", CONTROL_SKIP},
-                  {", skip goes on", CONTROL_SKIP},
-                  {"cancel undoes what it has done", CONTROL_CANCEL}};
+                  {", skip continues", CONTROL_SKIP},
+                  {"cancel runs its compensations", CONTROL_CANCEL}};
     const struct id128 run = scenario->runs[draw(scenario, scenario->run_count)];
     if (header_of(scenario, run).status != RUN_FAULTED)
         return;

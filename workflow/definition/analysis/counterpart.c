@@ -41,13 +41,13 @@ static enum pawl_error task_want(const struct definition *definition, struct byt
 {
     struct bytes wanted;
     if (!value_string(node, &wanted))
-        return diag_fail(diag, PAWL_E_INVALID, "a task is mapped to something that is no text");
+        return diag_fail(diag, PAWL_E_INVALID, "the target of a task mapping must be a string");
     *task_out = task_find(definition, wanted);
     if (*task_out != 0)
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_INVALID,
-                     "version %.*s has no task '%.*s', or several of that name: say which by its "
-                     "place, as in /do/0/pay",
+                     "version %.*s has no task '%.*s', or several with that name; give its path, "
+                     "such as /do/0/pay",
                      (int)definition->version.size, (const char *)definition->version.data,
                      TEXT_OF(wanted));
 }
@@ -59,7 +59,7 @@ static enum pawl_error map_take(struct counterparts *found, struct bytes map,
     if (map.size == 0)
         return PAWL_OK;
     if (value_kind_of(map) != VALUE_MAP)
-        return diag_fail(diag, PAWL_E_INVALID, "what maps tasks to others is a map");
+        return diag_fail(diag, PAWL_E_INVALID, "the task mapping must be a map");
     struct node_pairs pairs = node_pairs_of(map);
     while (node_pair_next(&pairs, &pair)) {
         uint32_t task, other;

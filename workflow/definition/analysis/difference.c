@@ -202,15 +202,16 @@ static bool around_check(struct difference *difference, const struct task *task,
     const uint32_t there = tasks->there[around->index];
     const char *because = NULL;
     if (there == 0)
-        because = "is not there: map it to what takes its place";
+        because = "is missing in the new version; map it to its replacement with --map";
     else if (counterpart_entry(tasks, around) != there)
-        because = "is in another task there";
+        because = "is inside another task in the new version";
     else if (tasks->to->tasks[there]->kind != around->kind)
-        because = "is another kind of task there";
+        because = "is another kind of task in the new version";
     else if (around->kind->has_branches && !counterpart_has_branches(tasks, around))
-        because = "has other branches there";
+        because = "has other branches in the new version";
     else if (!bytes_equal(tasks->to->tasks[there]->call_type, around->call_type))
-        because = "calls another function there, which matters once a worker has the step";
+        because =
+            "calls another function in the new version, which matters once a worker has the step";
     if (because != NULL)
         refusal_add(difference, task, because, around);
     return because == NULL;
@@ -229,8 +230,9 @@ static void refusal_find(struct difference *difference, const struct task *task)
         if (order == ORDER_KEPT)
             continue;
         refusal_add(difference, task,
-                    order == ORDER_AGAIN ? "may be done by then, and is still to come there"
-                                         : "is still to come then, and is passed there",
+                    order == ORDER_AGAIN
+                        ? "may be complete by then, but comes later in the new version"
+                        : "has not run by then, but comes earlier in the new version",
                     from->tasks[i]);
         return;
     }

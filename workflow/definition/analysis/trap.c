@@ -50,7 +50,7 @@ static enum pawl_error unreachable_find(struct compile *compile)
         const struct task *task = compile->tasks[i];
         if (is_reached[i])
             continue;
-        TRY(compile_warn(compile, task->name, "'%.*s' is never run: nothing leads to it",
+        TRY(compile_warn(compile, task->name, "'%.*s' is unreachable: no task leads to it",
                          TEXT_OF(task->name)));
         reach(compile, i, is_reached); /* the rest follows from that */
         i = task->last;
@@ -91,16 +91,16 @@ static enum pawl_error fall_through_find(struct compile *compile, const struct t
         if (way.flow == &choice->flow && simply_goes_on(choice) &&
             case_find(choice, choice->next, &other))
             TRY(compile_warn(compile, choice->name,
-                             "when no case of '%.*s' holds, it goes on as in the case '%.*s'; a "
-                             "case without 'when' says what is to happen then",
+                             "if no case of '%.*s' matches, the flow falls through into the case "
+                             "'%.*s'; add a case without 'when' as the default",
                              TEXT_OF(choice->name), TEXT_OF(other.name)));
         const struct task *target = compile->tasks[way_target(choice, &way)];
         if (way.name.size == 0 || target->index == 0 || !simply_goes_on(target) ||
             !case_find(choice, target->next, &other))
             continue;
         TRY(compile_warn(compile, target->name,
-                         "after '%.*s' the workflow goes on with '%.*s', as in the case '%.*s'; if "
-                         "that is meant, say so with 'then'",
+                         "after '%.*s' the flow falls through to '%.*s', as in the case '%.*s'; if "
+                         "that is intended, add a 'then'",
                          TEXT_OF(target->name), TEXT_OF(compile->tasks[target->next]->name),
                          TEXT_OF(other.name)));
     }
@@ -136,16 +136,16 @@ static enum pawl_error export_check(struct compile *compile, const struct task *
     const struct bytes key = node_key(task->source, "export");
     if (!compile->reads_context)
         return compile_warn(compile, key,
-                            "'export' changes $context alone, which nothing here reads; what the "
-                            "next task gets is said with 'output'");
+                            "'export' changes only $context, which nothing here reads; use "
+                            "'output' to change what the next task receives");
     if ((task->export_as->slots & (uint64_t)1 << SLOT_CONTEXT) != 0)
         return PAWL_OK;
     for (uint32_t i = task->index - 1; i > 0; i--) {
         const struct task *before = compile->tasks[i];
         if (before->export_as != NULL && may_follow(compile, before, task))
             return compile_warn(compile, key,
-                                "this replaces all of $context, with what '%.*s' has put there; "
-                                "'$context + { ... }' keeps it",
+                                "this replaces all of $context, including what '%.*s' exported; "
+                                "use '$context + { ... }' to keep it",
                                 TEXT_OF(before->name));
     }
     return PAWL_OK;
@@ -187,10 +187,10 @@ static enum pawl_error name_find(struct compile *compile, const struct task *tas
     static const char *const directives[] = {"continue", "exit", "end"};
     for (size_t i = 0; i < sizeof directives / sizeof directives[0]; i++)
         if (bytes_equal(task->name, bytes_string(directives[i])))
-            return compile_warn(compile, task->name,
-                                "no 'then' leads to a task that is called '%s': it understands "
-                                "that otherwise",
-                                directives[i]);
+            return compile_warn(
+                compile, task->name,
+                "'then' cannot lead to a task named '%s', because that name is a flow directive",
+                directives[i]);
     return PAWL_OK;
 }
 
@@ -208,7 +208,7 @@ static enum pawl_error idle_find(struct compile *compile)
             is_used = compile->tasks[i]->extension != NULL &&
                       compile->tasks[i]->extension->name.data == pair.key.data;
         if (!is_used)
-            TRY(compile_warn(compile, pair.key, "'%.*s' extends no task that is here",
+            TRY(compile_warn(compile, pair.key, "'%.*s' extends no task of this definition",
                              TEXT_OF(pair.key)));
     }
     return PAWL_OK;
@@ -228,11 +228,11 @@ enum pawl_error traps_find(struct compile *compile)
             TRY(export_check(compile, task));
         if (waits_for_worker(task) && !has_time_limit(compile, task))
             TRY(compile_warn(compile, task->name,
-                             "'%.*s' has no timeout: while no worker answers, it waits for ever",
+                             "'%.*s' has no timeout: if no worker answers, it waits forever",
                              TEXT_OF(task->name)));
         if (task->filter_count > 0 && !has_time_limit(compile, task))
             TRY(compile_warn(compile, task->name,
-                             "'%.*s' has no timeout: if no event comes, it waits for ever",
+                             "'%.*s' has no timeout: if no event arrives, it waits forever",
                              TEXT_OF(task->name)));
     }
     return PAWL_OK;

@@ -12,7 +12,7 @@ static enum pawl_error parameters_check(const struct compile *compile, struct by
 {
     if (node_pairs_of(node).left > 0)
         return PAWL_OK;
-    return compile_fail(compile, node, PAWL_E_INVALID, "'parameters' has no key; leave it out");
+    return compile_fail(compile, node, PAWL_E_INVALID, "'parameters' is empty; omit it");
 }
 
 static enum pawl_error lifetime_check(const struct compile *compile, struct bytes node)
@@ -23,7 +23,7 @@ static enum pawl_error lifetime_check(const struct compile *compile, struct byte
     if (is_later == node_get(node, "after", &after))
         return PAWL_OK;
     return compile_fail(compile, node, PAWL_E_INVALID,
-                        "'lifetime' has 'after' when 'cleanup' is eventually, and only then");
+                        "'lifetime' must have 'after' if and only if 'cleanup' is eventually");
 }
 
 /* clang-format off */

@@ -138,11 +138,10 @@ static enum pawl_error want(struct compile *compile, struct bytes node, struct b
     if (error == PAWL_OK)
         error = compile_connector(compile, BYTES_LITERAL("http"), copy, PLACE_TASK, &arguments);
     if (error == PAWL_OK && !static_pack(arguments, &request))
-        error =
-            compile_fail(compile, node, PAWL_E_INVALID,
-                         "where the function '%.*s' is must be known before it is deployed: its "
-                         "catalog can have no expressions but $secrets",
-                         TEXT_OF(name));
+        error = compile_fail(compile, node, PAWL_E_INVALID,
+                             "the address of the function '%.*s' must be known at deployment: its "
+                             "catalog can contain no expressions except $secrets",
+                             TEXT_OF(name));
     else if (error == PAWL_OK)
         finding_want(compile->findings, name, buffer_bytes(&request));
     buffer_done(&uri);
@@ -176,8 +175,8 @@ enum pawl_error compile_elsewhere(struct compile *compile, struct bytes node, st
     }
     const enum pawl_error error =
         compile_fail(compile, node, PAWL_E_UNSUPPORTED,
-                     "the function '%.*s' is not in the document, and no node fetches it: "
-                     "'pawl def deploy' does, and puts it under use.functions",
+                     "the function '%.*s' is not in the document, and nodes do not fetch "
+                     "functions; deploy with 'pawl def deploy', which embeds it",
                      TEXT_OF(*name));
     if (compile->findings != NULL)
         TRY(want(compile, node, *name, entry));

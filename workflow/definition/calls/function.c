@@ -83,7 +83,8 @@ static bool is_innermost(const struct compile *compile, struct bytes name)
 
 static enum pawl_error circle_tell(const struct compile *compile, struct bytes node)
 {
-    return compile_fail(compile, node, PAWL_E_INVALID, "the functions under 'use' go in a circle");
+    return compile_fail(compile, node, PAWL_E_INVALID,
+                        "the functions under 'use' call each other in a cycle");
 }
 
 static enum pawl_error function_find(struct compile *compile, struct bytes node,
@@ -114,14 +115,13 @@ static enum pawl_error function_find(struct compile *compile, struct bytes node,
     }
     TRY(compile_elsewhere(compile, at, &name));
     if (!is_type_name(name))
-        return compile_fail(
-            compile, at, PAWL_E_INVALID,
-            "'%.*s' is no function name: up to %d letters, digits and . _ : / -, the "
-            "first a letter or digit",
-            TEXT_OF(name), NAME_BYTES_MAX);
+        return compile_fail(compile, at, PAWL_E_INVALID,
+                            "'%.*s' is not a valid function name: use up to %d letters, digits and "
+                            ". _ : / -, starting with a letter or digit",
+                            TEXT_OF(name), NAME_BYTES_MAX);
     if (bytes_have_prefix(name, BYTES_LITERAL("pawl.")))
         return compile_fail(compile, at, PAWL_E_INVALID,
-                            "'%.*s' is no function of pawl; the only one is pawl.compensate",
+                            "'%.*s' is not a built-in function; the only one is pawl.compensate",
                             TEXT_OF(name));
     use.type = name;
     *use_out = use;
@@ -197,7 +197,7 @@ static enum pawl_error connector_arguments(struct compile *compile, const struct
     uint32_t left = is_function ? use->with_count - 1 : 0;
     const struct bytes own = is_function ? use->with[left] : with;
     if (own.size == 0)
-        return compile_fail(compile, call, PAWL_E_INVALID, "'call: %.*s' lacks 'with'",
+        return compile_fail(compile, call, PAWL_E_INVALID, "'call: %.*s' is missing 'with'",
                             TEXT_OF(use->type));
     TRY(compile_connector(compile, use->type, own, place, template_out));
     while (left > 0)

@@ -13,7 +13,7 @@ struct phrase {
     const char *text;
 };
 static const struct phrase phrases[] = {
-    {SHAPE_TEXT, "a text"},
+    {SHAPE_TEXT, "a string"},
     {SHAPE_URI, "a URI such as https://example.com/things/{id}"},
     {SHAPE_EXPRESSION, "an expression in ${ }"},
     {SHAPE_HOST, "the name or address of a host"},

@@ -38,9 +38,8 @@ enum pawl_error compile_event_attributes(const struct compile *compile, struct b
     while (node_pair_next(&pairs, &pair)) {
         if (!is_attribute_name(pair.key))
             return compile_fail(compile, pair.key_node, PAWL_E_INVALID,
-                                "no attribute of an event is called '%.*s': their names are "
-                                "lower-case letters and digits; what else it says belongs into its "
-                                "data",
+                                "'%.*s' is not a valid event attribute name: use lower-case "
+                                "letters and digits, and put other values into the event's data",
                                 TEXT_OF(pair.key));
         if (is_text_attribute(pair.key))
             CHECK(compile,
@@ -223,8 +222,8 @@ static enum pawl_error data_add(struct filter_reader *reader, struct bytes node)
         return literal_add(reader, BYTES_LITERAL("data"), node);
     if (template->kind != TEMPLATE_EXPRESSION)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "what is asked of the data of an event must be one expression, in "
-                            "which '.' is the data, or a value without any");
+                            "a filter on the event's data must be one expression, in which '.' is "
+                            "the data, or a value without expressions");
     if (template->slots != 0) {
         reader->filter->of_run = template->expression;
         return PAWL_OK;

@@ -14,8 +14,8 @@ static enum pawl_error filters_read(struct compile *compile, struct bytes list,
     if (all == NULL)
         return PAWL_E_NO_MEMORY;
     if (*count + more > EVENT_FILTERS_MAX)
-        return compile_fail(compile, list, PAWL_E_LIMIT,
-                            "at most %d event filters can stand together", EVENT_FILTERS_MAX);
+        return compile_fail(compile, list, PAWL_E_LIMIT, "a list can have at most %d event filters",
+                            EVENT_FILTERS_MAX);
     if (*count > 0)
         memcpy(all, *filters, *count * sizeof *all);
     *filters = all;
@@ -39,13 +39,13 @@ enum pawl_error compile_events(struct compile *compile, struct bytes node,
             continue;
         if (list.size > 0)
             return compile_fail(compile, node_key(node, keys[i]), PAWL_E_INVALID,
-                                "events are waited for with one of 'one', 'any' and 'all'");
+                                "specify only one of 'one', 'any' and 'all'");
         *strategy_out = (enum event_strategy)i;
         list = part;
     }
     if (list.size == 0)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "which events are waited for must stand under 'one', 'any' or 'all'");
+                            "specify the events under 'one', 'any' or 'all'");
     if (*strategy_out != TO_ONE)
         TRY(node_want_array(compile, list, "a list of event filters"));
     if (*strategy_out == TO_ALL && node_elements_of(list).left == 0)

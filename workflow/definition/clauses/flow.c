@@ -40,7 +40,7 @@ static enum pawl_error flow_resolve(struct compile *compile, uint32_t first, str
         suggestion_offer(&suggestion, flow->name, compile->tasks[i]->name);
     /* The name is the content of its node: the nearest node before it is the node itself. */
     return compile_fail(compile, flow->name, PAWL_E_INVALID,
-                        "'then' names '%.*s', which is no task of the same list%s",
+                        "'then' names '%.*s', which is not a task of the same list%s",
                         TEXT_OF(flow->name), suggestion.text);
 }
 

@@ -36,8 +36,8 @@ enum pawl_error limit_count_read(const struct compile *compile, struct bytes nod
     int64_t count;
     TRY(node_want_integer(compile, node, what, &count));
     if (count < 1 || count > max)
-        return compile_fail(compile, node, PAWL_E_INVALID, "%s is a number from 1 to %lld", what,
-                            (long long)max);
+        return compile_fail(compile, node, PAWL_E_INVALID, "%s must be a number from 1 to %lld",
+                            what, (long long)max);
     *count_out = (uint32_t)count;
     return PAWL_OK;
 }
@@ -75,7 +75,7 @@ static enum pawl_error span_read(const struct compile *compile, struct bytes nod
     int64_t us = 0;
     if (!duration_read(node, &us, &problem) || us <= 0 || (uint64_t)us > PERIOD_MAX)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "%s is a time up to a day, as 30s, 5m or PT30S", what);
+                            "%s must be a duration of up to a day, such as 30s, 5m or PT30S", what);
     if (value_string(node, &text) && !duration_is_iso(text) && !is_plain_span(text))
         compile_need_level(compile, LEVEL_WIDER_INPUT);
     *us_out = (uint64_t)us;
@@ -95,7 +95,7 @@ enum pawl_error limit_rate_read(const struct compile *compile, struct bytes node
     if (!has_slash || duration_parse_period(text, &us) != NULL || us < 1000 ||
         (uint64_t)us > PERIOD_MAX)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "a rate is written as 100/s, 5/m or 1/10s");
+                            "a rate must have the form 100/s, 5/m or 1/10s");
     if (!is_plain_span(text))
         compile_need_level(compile, LEVEL_WIDER_INPUT);
     rule->rate_us = (uint64_t)us;
@@ -118,8 +118,9 @@ static enum pawl_error failures_read(const struct compile *compile, struct bytes
     if (limit_number_take(&text, &rule->share) && rule->share <= 100 &&
         bytes_equal(text, BYTES_LITERAL("%")))
         return PAWL_OK;
-    return compile_fail(compile, node, PAWL_E_INVALID,
-                        "the failures that open a breaker are a number, or a share as 50%%");
+    return compile_fail(
+        compile, node, PAWL_E_INVALID,
+        "the failures that open a breaker must be a number, or a percentage such as 50%%");
 }
 
 /* One that is misspelt would never open the breaker. Workers may have any of their own. */
@@ -128,12 +129,12 @@ static enum pawl_error error_read(const struct compile *compile, struct bytes no
 {
     struct suggestion suggestion;
     struct bytes text;
-    TRY(node_want_string(compile, node, "a type of error", &text));
+    TRY(node_want_string(compile, node, "an error type", &text));
     *type_out = problem_type_canonical(text);
     problem_suggest(*type_out, &suggestion);
     if (suggestion.text[0] == '\0' || !compile_is_new(compile))
         return PAWL_OK;
-    return compile_fail(compile, node, PAWL_E_INVALID, "'%.*s' is no type of error%s",
+    return compile_fail(compile, node, PAWL_E_INVALID, "'%.*s' is not an error type%s",
                         TEXT_OF(text), suggestion.text);
 }
 
@@ -144,7 +145,7 @@ static enum pawl_error errors_read(struct compile *compile, struct bytes node, s
     TRY(node_want_array(compile, node, "the errors that open a breaker"));
     if (elements.left == 0 || elements.left > ERRORS_MAX)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "a breaker can have from 1 to %d types of error", ERRORS_MAX);
+                            "a breaker can have from 1 to %d error types", ERRORS_MAX);
     struct bytes *types = arena_array(compile->arena, elements.left, sizeof *types);
     if (types == NULL)
         return PAWL_E_NO_MEMORY;
@@ -196,8 +197,7 @@ static enum pawl_error rule_read(struct compile *compile, struct bytes node, str
     if (!node_get(node, "burst", &part))
         return PAWL_OK;
     if (rule->rate == 0)
-        return compile_fail(compile, part, PAWL_E_INVALID,
-                            "a burst is of a rate, which is missing");
+        return compile_fail(compile, part, PAWL_E_INVALID, "'burst' requires a 'rate'");
     return limit_count_read(compile, part, "burst", rule->rate, &rule->burst);
 }
 
@@ -220,7 +220,7 @@ static enum pawl_error exceptions_read(struct compile *compile, struct bytes nod
         struct bytes part;
         *exception = (struct limit_exception){.weight = 1, .rule = limit->each};
         TRY(limit_key_fit(pair.key, compile->arena, &exception->key));
-        TRY(node_want_keys(compile, pair.value, "what holds for a key", exception_keys));
+        TRY(node_want_keys(compile, pair.value, "the limits of a key", exception_keys));
         TRY(rule_read(compile, pair.value, &exception->rule));
         if (node_get(pair.value, "weight", &part))
             TRY(limit_count_read(compile, part, "a weight", LIMIT_WEIGHT_MAX, &exception->weight));
@@ -238,7 +238,7 @@ static enum pawl_error key_read(struct compile *compile, struct bytes node, stru
     const enum pawl_error error =
         expression_compile(limit->key, &none, compile->arena, &expression, &diag);
     if (error != PAWL_OK && error != PAWL_E_NO_MEMORY)
-        return compile_fail(compile, node, error, "'key' is no expression: %s", diag.text);
+        return compile_fail(compile, node, error, "'key' is not a valid expression: %s", diag.text);
     return error;
 }
 
@@ -315,9 +315,10 @@ static enum pawl_error type_check(const struct compile *compile, const struct no
             (task->compensation != NULL && bytes_equal(task->compensation->type, pair->key)))
             return PAWL_OK;
     }
-    return compile_fail(compile, pair->key_node, PAWL_E_INVALID,
-                        "these are limits of '%.*s', but no step of the definition has that type",
-                        TEXT_OF(pair->key));
+    return compile_fail(
+        compile, pair->key_node, PAWL_E_INVALID,
+        "limits are declared for '%.*s', but no step of the definition has that type",
+        TEXT_OF(pair->key));
 }
 
 enum pawl_error compile_limits(struct compile *compile)

@@ -31,8 +31,8 @@ static enum pawl_error duration_check(const struct compile *compile, struct byte
     if (value_string(node, &text) && !text_is_expression(text)) {
         if (has_expression(node))
             return compile_fail(compile, node, PAWL_E_INVALID,
-                                "%s has an expression inside a text; one that gives all of it is "
-                                "taken, like '${ \"PT\\(.n)S\" }'",
+                                "%s has an expression inside a string; use one expression for the "
+                                "whole value, such as '${ \"PT\\(.n)S\" }'",
                                 what);
         if (text.size > 0 && memchr(text.data, ',', text.size) != NULL)
             return compile_fail(compile, node, PAWL_E_INVALID, "%s has a comma; write PT1.5S",
@@ -268,7 +268,7 @@ enum pawl_error compile_retry(struct compile *compile, struct bytes node,
     if (is_right && !policy->has_count && !policy->total_limit.is_given)
         TRY(compile_warn(compile, spec,
                          "this retry policy has neither limit.attempt.count nor limit.duration: it "
-                         "retries for ever"));
+                         "retries forever"));
     *policy_out = policy;
     return PAWL_OK;
 }
@@ -291,7 +291,7 @@ static enum pawl_error error_words(struct compile *compile, struct bytes spec, c
     if (words == NULL || words->kind != TEMPLATE_VALUE ||
         value_kind_of(words->value) == VALUE_NULL || !compile_is_new(compile))
         return PAWL_OK;
-    return node_want_string(compile, words->value, "a text of an error", &text);
+    return node_want_string(compile, words->value, "the title or detail of an error", &text);
 }
 
 static enum pawl_error type_spelling_check(struct compile *compile, struct bytes node,
@@ -316,7 +316,7 @@ static enum pawl_error error_type_check(struct compile *compile, struct bytes no
         return type_spelling_check(compile, node, text);
     const struct bytes type = problem_type_canonical(text);
     if (problem_standard(type, &status, &title))
-        return compile_warn(compile, node, "other engines want the whole type here: %.*s",
+        return compile_warn(compile, node, "other engines require the full type here: %.*s",
                             TEXT_OF(type));
     return compile_fail(
         compile, node, PAWL_E_INVALID,
@@ -331,7 +331,8 @@ static enum pawl_error error_check(struct compile *compile, struct bytes spec)
     int64_t status;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
         if (node_get(spec, texts[i], &node))
-            CHECK(compile, node_want_string(compile, node, "a text of an error", &text));
+            CHECK(compile,
+                  node_want_string(compile, node, "the title or detail of an error", &text));
     if (node_get(spec, "instance", &node) && value_string(node, &text) && text.size > 0 &&
         text.data[0] != '/' && !text_is_expression(text))
         CHECK(compile, compile_fail(compile, node, PAWL_E_INVALID,
@@ -405,7 +406,7 @@ enum pawl_error compile_error_filter(struct compile *compile, struct bytes node,
     struct node_pairs fields = node_pairs_of(with);
     if (fields.left == 0 && compile_is_new(compile))
         return compile_fail(compile, with, PAWL_E_INVALID,
-                            "an error filter without fields; leave 'with' out to catch all");
+                            "the error filter is empty; omit 'with' to catch every error");
     CHECK(compile, filter_text(compile, with, "type", &filter_out->type));
     CHECK(compile, filter_text(compile, with, "instance", &filter_out->instance));
     CHECK(compile, filter_text(compile, with, "title", &filter_out->title));

@@ -20,7 +20,8 @@ enum pawl_error compile_priority(struct compile *compile, struct bytes node,
     uint8_t priority;
     if (!priority_read(node, &priority) && !(value_string(node, &text) && text_is_expression(text)))
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "a priority is a number from 1 (first) to 5, or ${ } that gives one");
+                            "a priority must be a number from 1 (highest) to 5, or a ${ } "
+                            "expression that returns one");
     compile_need_level(compile, LEVEL_PRIORITIES);
     return compile_template(compile, node, place, template_out);
 }

@@ -27,7 +27,7 @@ static enum pawl_error interval_read(struct compile *compile, struct bytes node,
     TRY(constant_read(compile, node, "the interval of a schedule", &schedule->interval_us));
     if (schedule->interval_us < INTERVAL_MIN)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "the interval of a schedule is a second at least");
+                            "the interval of a schedule must be at least one second");
     if (value_string(node, &schedule->text))
         return PAWL_OK;
     char text[32];
@@ -43,7 +43,7 @@ static enum pawl_error cron_node_read(struct compile *compile, struct bytes node
     TRY(node_want_string(compile, node, "schedule.cron", &schedule->text));
     if (cron_read(schedule->text, &schedule->cron, &problem))
         return PAWL_OK;
-    return compile_fail(compile, node, PAWL_E_INVALID, "'%.*s' is no cron expression: %s",
+    return compile_fail(compile, node, PAWL_E_INVALID, "'%.*s' is not a valid cron expression: %s",
                         TEXT_OF(schedule->text), problem);
 }
 
@@ -54,7 +54,7 @@ static enum pawl_error overlap_read(struct compile *compile, struct bytes node, 
     *skips_out = bytes_equal(text, BYTES_LITERAL("skip"));
     if (*skips_out || bytes_equal(text, BYTES_LITERAL("allow")))
         return PAWL_OK;
-    return compile_fail(compile, node, PAWL_E_INVALID, "overlap can be 'allow' or 'skip'");
+    return compile_fail(compile, node, PAWL_E_INVALID, "overlap must be 'allow' or 'skip'");
 }
 
 /* In POSIX rules and in the zones under Etc/, + means west of Greenwich. Most people mean east. */
@@ -115,7 +115,7 @@ static enum pawl_error settings_read(struct compile *compile, struct bytes node,
     TRY(node_want_keys(compile, node, "metadata.pawl.schedule", rules));
     if (schedule->kind == SCHEDULE_ON && node_get(node, "input", &part))
         return compile_fail(compile, node_key(node, "input"), PAWL_E_INVALID,
-                            "the input of workflows that events begin is the events");
+                            "a schedule with 'on' cannot have an input: the events are the input");
     if (node_get(node, "timeZone", &part))
         TRY(zone_node_read(compile, part, schedule));
     if (node_get(node, "overlap", &part))
@@ -139,8 +139,8 @@ static enum pawl_error filter_check(const struct compile *compile, struct bytes 
                                 filter->keys[i].expected->kind == TEMPLATE_VALUE);
     return is_alone ? PAWL_OK
                     : compile_fail(compile, node, PAWL_E_INVALID,
-                                   "what is asked of an event that begins a workflow can name "
-                                   "nothing but the event: there is no workflow yet");
+                                   "a filter that starts a workflow can refer only to the event, "
+                                   "because there is no workflow data yet");
 }
 
 /* What its events must have in common with others has that name. */
@@ -160,7 +160,7 @@ static enum pawl_error links_check(const struct compile *compile, struct bytes n
     for (size_t i = 0; i < filter->key_count; i++)
         if (filter->keys[i].expected == NULL && !is_linked_by(other, filter->keys[i].name))
             return compile_fail(compile, node, PAWL_E_INVALID,
-                                "'%.*s' must stand under the 'correlate' of each event, or of none",
+                                "'%.*s' must be in the 'correlate' of every event, or of none",
                                 TEXT_OF(filter->keys[i].name));
     return PAWL_OK;
 }
@@ -207,7 +207,7 @@ static enum pawl_error events_read(struct compile *compile, struct bytes node,
         {"one", NULL},
         {"any", NULL},
         {"all", NULL},
-        {"until", "a workflow that begins by itself does so with one event, or one of each"},
+        {"until", "a schedule starts a workflow on one event, or on one event per filter"},
         {NULL, NULL}};
     static const uint8_t no_events[] = {0x90};
     CHECK(compile, node_want_keys(compile, node, "schedule.on", rules));
@@ -243,10 +243,10 @@ static enum pawl_error kind_read(struct compile *compile, struct bytes node,
         }
     if (count != 1)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "'schedule' has one of every, cron, after and on");
+                            "'schedule' must have exactly one of every, cron, after and on");
     if (node_get(node, "read", &part) && schedule->kind != SCHEDULE_ON)
         return compile_fail(compile, node_key(node, "read"), PAWL_E_INVALID,
-                            "'read' can only stand beside 'on'");
+                            "'read' is allowed only with 'on'");
     return kinds[schedule->kind].read(compile, found, schedule);
 }
 

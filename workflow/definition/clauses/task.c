@@ -26,7 +26,7 @@ static enum pawl_error schema_read(struct compile *compile, struct bytes node,
     static const struct key_rule rules[] = {
         {"format", NULL},
         {"document", NULL},
-        {"resource", "pawl fetches no schemas; write it under 'document'"},
+        {"resource", "pawl does not fetch schemas; write the schema under 'document'"},
         {NULL, NULL}};
     uint64_t fuel = EXPRESSION_FUEL;
     bool needs_ecma = false;
@@ -40,7 +40,8 @@ static enum pawl_error schema_read(struct compile *compile, struct bytes node,
     if (!bytes_equal(format, BYTES_LITERAL("json")) &&
         !bytes_have_prefix(format, BYTES_LITERAL("json:")))
         return compile_fail(compile, part, PAWL_E_UNSUPPORTED,
-                            "pawl knows JSON Schema ('json'), not '%.*s'", TEXT_OF(format));
+                            "the schema format must be JSON Schema ('json'), not '%.*s'",
+                            TEXT_OF(format));
     TRY(node_want(compile, node, "a schema", "document", schema_out));
     struct schema_node at = {compile, *schema_out};
     const enum pawl_error error = compile->findings != NULL
@@ -103,7 +104,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
     TRY(node_want_map(compile, pawl, "metadata.pawl of a task"));
     if (task->kind->read_metadata == NULL)
         return compile_fail(compile, pawl, PAWL_E_INVALID,
-                            "metadata.pawl can only stand on a call of a function, or on a try");
+                            "metadata.pawl is allowed only on a call or a try");
     return task->kind->read_metadata(compile, pawl, task);
 }
 
@@ -187,7 +188,7 @@ static enum pawl_error name_check(const struct compile *compile, const struct no
     for (uint32_t i = first; i != 0; i = compile->tasks[i]->next)
         if (bytes_equal(compile->tasks[i]->name, pair->key))
             return compile_fail(compile, pair->key_node, PAWL_E_INVALID,
-                                "two tasks of this list are called '%.*s'", TEXT_OF(pair->key));
+                                "two tasks of this list are named '%.*s'", TEXT_OF(pair->key));
     return PAWL_OK;
 }
 

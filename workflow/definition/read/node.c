@@ -276,5 +276,5 @@ enum pawl_error node_want(const struct compile *compile, struct bytes map, const
         return PAWL_OK;
     if (!node_lacks(compile, map, bytes_string(key)))
         return PAWL_E_INVALID;
-    return compile_fail(compile, map, PAWL_E_INVALID, "%s lacks '%s'", what, key);
+    return compile_fail(compile, map, PAWL_E_INVALID, "%s is missing '%s'", what, key);
 }

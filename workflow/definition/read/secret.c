@@ -13,11 +13,11 @@ enum pawl_error compile_secret_misplaced(const struct compile *compile, struct b
 {
     if (!compile->takes_secrets)
         return compile_fail(compile, node, PAWL_E_INVALID,
-                            "only a connector has secrets: $secrets can be named in what 'call: "
-                            "http' and the like are called with, and in 'run'");
+                            "only connectors have secrets: $secrets is allowed in the arguments of "
+                            "'call: http' and similar calls, and in 'run'");
     return compile_fail(compile, node, PAWL_E_INVALID,
-                        "a secret is put into a text as it is, and expressions never see it: write "
-                        "'Bearer ${ $secrets.token }'");
+                        "a secret can only be inserted into a string, because expressions never "
+                        "see it; write 'Bearer ${ $secrets.token }'");
 }
 
 /* ---- naming one ---- */

@@ -338,7 +338,7 @@ static enum pawl_error text_check(struct compile *compile, struct bytes node, st
     const bool is_name = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
     if (!is_name && (text.data[0] != '.' || c != '['))
         return PAWL_OK;
-    return compile_warn(compile, node, "this is the text '%.*s'; an expression stands in ${ }",
+    return compile_warn(compile, node, "'%.*s' is a literal string; write an expression in ${ }",
                         TEXT_OF(text));
 }
 

@@ -39,8 +39,8 @@ enum pawl_error compile_variable(struct compile *compile, struct bytes node, con
         CHECK(compile, node_want_string(compile, node, what, &name));
     if (node.size > 0 && !is_variable_name(name)) {
         CHECK(compile, compile_fail(compile, node, PAWL_E_INVALID,
-                                    "%s '%.*s' is no name for a variable: letters, digits and _, "
-                                    "and none of the language's own variables",
+                                    "%s '%.*s' is not a valid variable name: use letters, digits "
+                                    "and _, and no built-in variable name",
                                     what, TEXT_OF(name)));
         name = name_part(name);
     }

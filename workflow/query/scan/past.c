@@ -218,8 +218,8 @@ static enum pawl_error record_add(struct search *search, const struct journal_re
     if (search->record_count <= PAST_RECORDS_MAX && search->bytes <= PAST_BYTES_MAX)
         return PAWL_OK;
     return diag_fail(query->diag, PAWL_E_LIMIT,
-                     "too much has happened before that step for another run to have it as its "
-                     "past: choose an earlier one, or move the run");
+                     "the history before that step is too large to fork; choose an earlier step, "
+                     "or move the run");
 }
 
 /* Newest events first, up to the step that is meant; then its record is the newest of the past. */
@@ -268,7 +268,7 @@ static enum pawl_error chain_walk(struct search *search, struct arena *scan)
             &query->rows, TABLE_JOURNAL, key_journal(query->arena, index, ordinal), &value);
         if (error == PAWL_E_NOT_FOUND)
             return diag_fail(query->diag, PAWL_E_CONFLICT,
-                             "what the run did before that step is not kept any more");
+                             "the history before that step is no longer stored");
         TRY(error);
         TRY(record_take(search, value, scan, &record));
         index = record.previous_index;
@@ -285,8 +285,8 @@ static enum pawl_error past_complete(struct search *search)
     struct past *past = &search->past;
     if (past->task.size == 0)
         return diag_fail(query->diag, PAWL_E_CONFLICT,
-                         "the run has not come to a step '%.*s'%s; its history shows those that it "
-                         "has come to",
+                         "the run has not reached a step '%.*s'%s; its history lists the steps "
+                         "that it has reached",
                          TEXT_OF(search->wanted), search->suggestion.text);
     for (size_t i = 0, k = search->record_count; i + 1 < k; i++) { /* the oldest first */
         const struct journal_record record = search->records[i];

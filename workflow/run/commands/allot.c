@@ -36,8 +36,9 @@ static enum pawl_error size_read(const struct compile *compile, const char *key,
     else
         (void)value_integer(node, &number);
     if (number <= 0)
-        return compile_fail(compile, node, PAWL_E_INVALID,
-                            "%s is a number of bytes, or a size as 64KiB, 500MiB or 10GiB", key);
+        return compile_fail(
+            compile, node, PAWL_E_INVALID,
+            "%s must be a number of bytes, or a size such as 64KiB, 500MiB or 10GiB", key);
     *bytes_out = (uint64_t)number;
     return PAWL_OK;
 }
@@ -53,8 +54,7 @@ static enum pawl_error starts_read(const struct compile *compile, struct quota_r
     if (!node_get(compile->document, "burst", &node))
         return PAWL_OK;
     if (rule->starts == 0)
-        return compile_fail(compile, node, PAWL_E_INVALID,
-                            "a burst is of starts, which are missing");
+        return compile_fail(compile, node, PAWL_E_INVALID, "'burst' requires 'starts'");
     return limit_count_read(compile, node, "burst", rule->starts, &rule->burst);
 }
 
@@ -75,7 +75,7 @@ static enum pawl_error rule_read(struct decide *decide, struct quota_rule *rule)
     TRY(size_read(&compile, "payload", &rule->payload_bytes));
     if (rule->payload_bytes > VALUE_BYTES_MAX)
         return diag_fail(compile.diag, PAWL_E_INVALID,
-                         "no payload has more than %zu bytes, whatever a quota says",
+                         "the payload quota cannot exceed %zu bytes, the size limit of a value",
                          VALUE_BYTES_MAX);
     return starts_read(&compile, rule);
 }
@@ -133,7 +133,7 @@ enum pawl_error wf_allot(struct decide *decide)
     struct quota_row row;
     bool is_answered;
     if (!utf8_is_name(namespace_name))
-        return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "that is no name of a namespace");
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "invalid namespace name");
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
         return PAWL_OK;

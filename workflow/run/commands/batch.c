@@ -125,15 +125,16 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
     struct pawl_diag *diag = &decide->decision->diag;
     const struct filter *filter;
     if (batch_verb(asked) == NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "many runs can be asked for no such thing");
+        return diag_fail(diag, PAWL_E_INVALID, "a batch does not support this command");
     if (asked->query.size == 0)
-        return diag_fail(diag, PAWL_E_INVALID, "a query has to say which runs are meant");
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "missing query; pass --query to select the workflows");
     if (asked->control.act == CONTROL_MIGRATE && asked->control.version.size == 0)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "the version to which the runs are to come is not given");
+        return diag_fail(diag, PAWL_E_INVALID, "missing target version; pass --to VERSION");
     if (asked->rate_s > RATE_S_MAX || batch_interval_us(asked) < INTERVAL_US_MIN)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "a batch comes to 10000 runs a second at most, and to one a day at least");
+        return diag_fail(
+            diag, PAWL_E_INVALID,
+            "the rate of a batch must be between one run per day and 10000 per second");
     TRY(filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag));
     if (filter->is_extended && decide->context->level < LEVEL_WIDER_INPUT)
         return diag_fail(diag, PAWL_E_VERSION,
@@ -181,7 +182,7 @@ static enum pawl_error room_make(struct decide *decide, struct bytes namespace_n
         TRY(error);
     }
     return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                     "%d batches of this namespace have not ended: stop one of them first",
+                     "this namespace already has %d unfinished batches; stop one of them first",
                      KEPT_MAX);
 }
 
@@ -242,14 +243,13 @@ static enum pawl_error batch_move(struct decide *decide, struct bytes namespace_
     char id[37];
     struct batch batch;
     if (act >= sizeof acts / sizeof acts[0] || acts[act].act == NULL)
-        return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
-                         "a batch can be asked for no such thing");
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "unknown batch operation");
     TRY(batch_find(decide, namespace_name, &batch));
     if (batch.progress.state == acts[act].state)
         return answer_make(decide, &batch);
     if (batch.row.end.state != 0)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "the batch has ended, and cannot be changed any more");
+                         "the batch has finished and cannot be changed");
     batch.progress.state = acts[act].state;
     if (act == BATCH_RESUME && batch.progress.due_us < decide->context->now_us)
         batch.progress.due_us = decide->context->now_us; /* the pause is not made up for */

@@ -65,8 +65,8 @@ static enum pawl_error run_retry(struct decide *decide)
         TRY(wf_child_standing(decide, &row, &standing));
     if (standing == CHILD_UNAWAITED) /* a retry by itself rejects an abandoned one too */
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "the workflow that ran it has gone on or ended without it: retry it "
-                         "by itself if its work is still wanted");
+                         "its parent workflow has continued or finished without it; retry it "
+                         "individually if you still want its work");
     return wf_control_once(decide);
 }
 

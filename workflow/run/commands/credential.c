@@ -73,18 +73,18 @@ static enum pawl_error credential_check(struct decide *decide)
     const bool is_token = credential->kind == CREDENTIAL_TOKEN;
     struct pawl_diag *diag = &decide->decision->diag;
     if (!utf8_is_name(credential->name))
-        return diag_fail(diag, PAWL_E_INVALID, "a credential's name has 1 to %d bytes of text",
+        return diag_fail(diag, PAWL_E_INVALID, "a credential name must be 1 to %d bytes of UTF-8",
                          NAME_BYTES_MAX);
     if (credential->key.size != KEY_BYTES)
-        return diag_fail(diag, PAWL_E_INVALID, "the open half of a key has %d bytes", KEY_BYTES);
+        return diag_fail(diag, PAWL_E_INVALID, "a public key must have %d bytes", KEY_BYTES);
     if (credential->kind < CREDENTIAL_PERSON || credential->kind > CREDENTIAL_TOKEN)
-        return diag_fail(diag, PAWL_E_INVALID, "there is no such kind of credential");
+        return diag_fail(diag, PAWL_E_INVALID, "unknown kind of credential");
     TRY(rights_check(&credential->rights, diag));
     if (is_token != has_join(&credential->rights) || (is_token && credential->rights.count > 1) ||
         (!is_token && credential->nodes.count > 0))
         return diag_fail(diag, PAWL_E_INVALID,
-                         "nodes join with a token, which is good for nothing else: pawl cluster "
-                         "token create");
+                         "the join permission belongs only to join tokens; create one with pawl "
+                         "cluster token create");
     return PAWL_OK;
 }
 
@@ -110,15 +110,16 @@ static enum pawl_error room_find(struct decide *decide)
     struct bytes value;
     TRY(look_through(decide, credential->name, true, &found));
     if (found.key.size > 0)
-        return diag_fail(diag, PAWL_E_EXISTS, "there is a credential \"%.*s\" already",
+        return diag_fail(diag, PAWL_E_EXISTS, "the credential \"%.*s\" already exists",
                          (int)credential->name.size, (const char *)credential->name.data);
     if (found.count >= CREDENTIALS_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "there are %d credentials; delete some first",
+        return diag_fail(diag, PAWL_E_LIMIT,
+                         "the cluster already has %d credentials; delete some first",
                          CREDENTIALS_MAX);
     const enum pawl_error error = changes_get(&decide->changes, TABLE_CREDENTIAL,
                                               arena_copy(decide->arena, credential->key), &value);
     if (error == PAWL_OK)
-        return diag_fail(diag, PAWL_E_EXISTS, "another credential has this key already");
+        return diag_fail(diag, PAWL_E_EXISTS, "another credential already has this key");
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 

@@ -48,10 +48,10 @@ static uint32_t unserved_pack(struct decide *decide, const struct definition *de
         if (!connector_is_named(type) || is_called_before(definition, i) ||
             dispatch_serves(decide->context->dispatch, step_type_name(space, type, room)))
             continue;
-        (void)diag_fail(&diag, PAWL_OK, "nobody serves '%.*s' in namespace %.*s yet%s",
+        (void)diag_fail(&diag, PAWL_OK, "no worker serves '%.*s' in namespace %.*s yet%s",
                         (int)type.size, (const char *)type.data, (int)space.size,
                         (const char *)space.data,
-                        connector_is_served(type) ? "; pawl connect does" : "");
+                        connector_is_served(type) ? "; start pawl connect" : "");
         warning_pack(buffer, &diag);
         count++;
     }
@@ -160,7 +160,7 @@ static enum pawl_error deploy_new(struct decide *decide, const struct definition
     if (is_existing && !bytes_equal(row.value, definition->value))
         return diag_fail(
             &decide->decision->diag, PAWL_E_EXISTS,
-            "version %.*s of '%.*s' is deployed with another content; raise the version",
+            "version %.*s of '%.*s' is already deployed with different content; raise the version",
             (int)definition->version.size, (const char *)definition->version.data,
             (int)definition->name.size, (const char *)definition->name.data);
     TRY(latest_put(decide, definition));
@@ -204,7 +204,8 @@ enum pawl_error wf_deploy(struct decide *decide)
         TRY(refusal_check(decide, read));
     TRY(wf_permit(decide, read->definition->namespace_name));
     if (read->definition->level > decide->context->level)
-        return diag_fail(&decide->decision->diag, PAWL_E_VERSION,
-                         "not all nodes run the release that knows this: upgrade them first");
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_VERSION,
+            "the definition uses a feature that not all nodes support; upgrade them first");
     return deploy_new(decide, read->definition);
 }

@@ -13,7 +13,7 @@ static enum pawl_error publish_check(struct decide *decide)
     const struct msg_publish *publish = &decide->command->publish;
     struct pawl_diag *diag = &decide->decision->diag;
     if (publish->is_for_run && id128_is_none(publish->run) && publish->workflow_id.size == 0)
-        return diag_fail(diag, PAWL_E_INVALID, "neither a run nor a workflow id is given");
+        return diag_fail(diag, PAWL_E_INVALID, "missing run id or workflow id");
     if (publish->keep_ms > EVENT_KEPT_MS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "an event can be kept for %d days at most",
                          (int)(EVENT_KEPT_MS_MAX / (24 * 3600 * 1000)));

@@ -18,9 +18,9 @@ static enum pawl_error wanted_check(struct decide *decide)
     const struct msg_retention *wanted = &decide->command->retention;
     struct pawl_diag *diag = &decide->decision->diag;
     if (wanted->keep_s != 0 && (wanted->keep_s < KEEP_S_MIN || wanted->keep_s > KEEP_S_MAX))
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "what has ended is kept for ten seconds at least, and for a hundred years "
-                         "at most, or for ever");
+        return diag_fail(
+            diag, PAWL_E_INVALID,
+            "the retention period must be between ten seconds and 100 years, or forever");
     return PAWL_OK;
 }
 

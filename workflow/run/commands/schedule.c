@@ -54,8 +54,8 @@ static enum pawl_error zone_get(struct decide *decide, struct plan *plan)
     if (plan->row.zone.size > 0 && zone_find(NULL, plan->row.zone, &plan->zone))
         return PAWL_OK;
     return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
-                     "there is no time zone '%.*s': it is called as in Europe/Berlin, and the node "
-                     "needs the package tzdata to know it",
+                     "unknown time zone '%.*s'; use an IANA name such as Europe/Berlin, and "
+                     "install tzdata on the nodes",
                      (int)schedule->zone.size, (const char *)schedule->zone.data);
 }
 
@@ -205,7 +205,7 @@ static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
     TRY(wf_decide_if_allowed(decide, &start, wf_start, refusal_out));
     if (*refusal_out == PAWL_OK && decide->changes.count == change_count)
         *refusal_out = diag_fail(&decide->decision->diag, PAWL_E_EXISTS,
-                                 "a run has begun at this very moment: nothing was done");
+                                 "a run already started at this timestamp; nothing was changed");
     if (*refusal_out != PAWL_OK)
         return PAWL_OK;
     const struct bytes run = value_map_string(decide->decision->answer, BYTES_LITERAL("run"));
@@ -401,15 +401,17 @@ static enum pawl_error fill_begin(struct decide *decide, struct plan *plan)
 {
     const struct msg_schedule *asked = &decide->command->schedule;
     if (plan->schedule->kind == SCHEDULE_AFTER || plan->schedule->kind == SCHEDULE_ON)
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_INVALID, "its runs begin %s: there is nothing to fill",
-            plan->schedule->kind == SCHEDULE_ON ? "with events" : "when the one before has ended");
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                         "the schedule starts its runs %s, so there is nothing to backfill",
+                         plan->schedule->kind == SCHEDULE_ON
+                             ? "on events"
+                             : "when the previous one has finished");
     if (asked->from_us >= asked->until_us || asked->until_us > decide->context->now_us)
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
-                         "what is filled lies between two moments of the past");
+                         "a backfill needs two timestamps in the past, the earlier one first");
     if (plan->row.fill_until_us != 0)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "an earlier backfill has not ended: nothing was done");
+                         "an earlier backfill has not finished; nothing was changed");
     plan->row.filled_us = asked->from_us - (asked->from_us > 0); /* that moment included */
     plan->row.fill_until_us = asked->until_us;
     return wf_schedule_fill_arm(decide, &plan->place, &plan->row, decide->context->now_us + 1);
@@ -451,8 +453,7 @@ static enum pawl_error act_carry_out(struct decide *decide, struct plan *plan)
     case SCHEDULE_BACKFILL:
         return fill_begin(decide, plan);
     }
-    return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
-                     "a schedule can be asked for no such thing");
+    return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "unknown schedule operation");
 }
 
 static const char *act_name(uint8_t act)
@@ -502,9 +503,10 @@ enum pawl_error wf_schedule(struct decide *decide)
         return PAWL_OK;
     const enum pawl_error error = plan_get(decide, &place, &plan);
     if (error == PAWL_E_NOT_FOUND)
-        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
-                         "the newest release of '%.*s' has no schedule, or there is none",
-                         (int)place.name.size, (const char *)place.name.data);
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_NOT_FOUND,
+            "the definition '%.*s' does not exist, or its newest version has no schedule",
+            (int)place.name.size, (const char *)place.name.data);
     TRY(error);
     TRY(act_carry_out(decide, &plan));
     TRY(wf_schedule_put(decide, &place, &plan.row));

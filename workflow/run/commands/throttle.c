@@ -18,24 +18,23 @@ static enum pawl_error limit_remove(struct decide *decide, struct limit *limit)
     struct pawl_diag *diag = &decide->decision->diag;
     const bool is_paused = limit->whole.is_paused || limit->paused.count > 0;
     if (limit->is_removed)
-        return diag_fail(diag, PAWL_E_NOT_FOUND, "nothing limits the steps of '%.*s'",
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "the step type '%.*s' has no limits",
                          TEXT_OF(type));
     if (wf_rules_are_of_person(limit))
         return wf_rules_take_declared(decide, limit);
     if (limit->by.size > 0)
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "the definition '%.*s' declares the limits of '%.*s', and they stay: "
-                         "deploy a release without them, or set others%s",
+                         "the definition '%.*s' declares the limits of '%.*s', so they remain; "
+                         "deploy a version without them, or set other limits%s",
                          TEXT_OF(limit->by), TEXT_OF(type),
                          is_paused ? "; 'pawl limit resume' ends a pause" : "");
     if (limit->paused.count > 0 && !limit->whole.is_paused)
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "'%.*s' has no limits, but its key '%.*s' is paused, and stays so: 'pawl "
-                         "limit resume' with the type and the key ends that",
+                         "'%.*s' has no limits, but its key '%.*s' remains paused; run 'pawl limit "
+                         "resume' with the type and the key",
                          TEXT_OF(type), TEXT_OF(paused[0]));
     return diag_fail(diag, PAWL_E_CONFLICT,
-                     "'%.*s' has no limits, but is paused, and stays so: 'pawl limit resume' ends "
-                     "that",
+                     "'%.*s' has no limits, but remains paused; run 'pawl limit resume'",
                      TEXT_OF(type));
 }
 
@@ -47,7 +46,7 @@ static enum pawl_error key_pause(struct decide *decide, struct limit *limit, boo
     size_t count = 0;
     if (limit->key.size == 0 && (is_paused || limit->paused.count == 0))
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "the limits of this type know no keys: nothing was done");
+                         "the limits of this type have no key; nothing was changed");
     if (left == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(limit_key_fit(named, decide->arena, &key));
@@ -56,8 +55,7 @@ static enum pawl_error key_pause(struct decide *decide, struct limit *limit, boo
             left[count++] = paused[i];
     if (is_paused && count == LIMIT_PAUSED_MAX)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                         "at most %d keys can be paused at once: nothing was done",
-                         LIMIT_PAUSED_MAX);
+                         "at most %d keys can be paused; nothing was changed", LIMIT_PAUSED_MAX);
     if (is_paused)
         left[count++] = key;
     limit->paused = (struct list){.elements = left, .count = count};
@@ -80,8 +78,7 @@ static enum pawl_error act_carry_out(struct decide *decide, struct limit *limit)
         limit->whole.is_paused = asked->act == LIMIT_PAUSE;
         return PAWL_OK;
     }
-    return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
-                     "limits can be asked for no such thing");
+    return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "unknown limit operation");
 }
 
 static const char *act_name(uint8_t act)
@@ -107,7 +104,7 @@ enum pawl_error wf_throttle(struct decide *decide)
     if (is_answered)
         return PAWL_OK;
     if (!utf8_is_name(asked->type))
-        return diag_fail(diag, PAWL_E_INVALID, "'%.*s' is no name of a step type",
+        return diag_fail(diag, PAWL_E_INVALID, "'%.*s' is not a valid step type",
                          (int)utf8_cut(asked->type, 80).size, (const char *)asked->type.data);
     const struct bytes type = step_type_name(namespace_name, asked->type, room);
     TRY(wf_queues_open(decide, type, &queues));

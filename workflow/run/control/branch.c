@@ -112,8 +112,8 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
         token = token->next;
     if (token == NULL || task == 0)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "what the run did before '%.*s' does not lead there again: an earlier "
-                         "release of pawl did it otherwise; choose an earlier step",
+                         "replaying the history does not reach '%.*s', because an earlier release "
+                         "of pawl behaved differently; choose an earlier step",
                          (int)event->task.size, (const char *)event->task.data);
     TRY(branch_pack(decide, branch, &event->value));
     TRY(wf_journal(decide, run, event));

@@ -7,10 +7,9 @@ enum pawl_error wf_cancel(struct decide *decide, struct run *run)
 {
     const struct token *ending = wf_ending_token(run);
     if (ending != NULL && ending->row.state == TOKEN_STOPPED)
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_CONFLICT,
-            "what the run has done is being undone, and that waits for a person: retry "
-            "tries again, skip goes on without it, terminate leaves it as it is");
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the run is compensating and has an open incident; use retry to try "
+                         "again, skip to continue without that compensation, or terminate");
     if (ending != NULL)
         return wf_unpause(decide, run); /* it ends already */
     run->row.is_held = false;

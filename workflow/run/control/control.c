@@ -43,12 +43,11 @@ static enum pawl_error control_check(struct decide *decide)
     const struct msg_control *control = &decide->command->control;
     struct pawl_diag *diag = &decide->decision->diag;
     if (control->act >= sizeof acts / sizeof acts[0] || acts[control->act].name == NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "a run can be asked for no such thing");
+        return diag_fail(diag, PAWL_E_INVALID, "unknown workflow operation");
     if (id128_is_none(control->run) && control->workflow_id.size == 0)
-        return diag_fail(diag, PAWL_E_INVALID, "neither a run nor a workflow id is given");
+        return diag_fail(diag, PAWL_E_INVALID, "missing run id or workflow id");
     if (control->act == CONTROL_MIGRATE && control->version.size == 0)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "the version to which the run is to come is not given");
+        return diag_fail(diag, PAWL_E_INVALID, "missing target version; pass --to VERSION");
     return PAWL_OK;
 }
 
@@ -183,7 +182,7 @@ enum pawl_error wf_refuse_ended(struct decide *decide, const struct run *run)
 {
     if (run->row.status == RUN_FAULTED)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "the run has failed, and does nothing until a person has it go on");
+                         "the run has failed; use retry, skip or move to continue it");
     static const char *const how[] = {[RUN_COMPLETED] = "has completed",
                                       [RUN_TERMINATED] = "was terminated",
                                       [RUN_CANCELLED] = "was cancelled"};
@@ -205,15 +204,14 @@ static enum pawl_error run_delete(struct decide *decide, struct run *run)
     bool is_needed;
     if (run_status_is_open(run->row.status))
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "the run has not ended: cancel or terminate it first");
+                         "the run has not finished; cancel or terminate it first");
     if (has_gone_on(&decide->command->control, &run->row))
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "more has happened to the run than was seen: it was not deleted");
+                         "the run has changed since it was read; it was not deleted");
     TRY(wf_child_is_needed(decide, &run->row, &is_needed));
     if (is_needed)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "the workflow that ran it may still have it undo what it has done: "
-                         "delete that one first");
+                         "its parent workflow may still compensate it; delete the parent first");
     TRY(wf_audit(decide, "workflow-deleted", run->row.workflow_id)); /* its history goes with it */
     TRY(wf_run_forget(decide, run->id, &run->row));
     TRY(wf_header_put(decide, run->id, &run->row, false));
@@ -251,9 +249,10 @@ static enum pawl_error failed_mend(struct decide *decide, struct run *run, const
 /* Else it would have to be helped on again, and again. */
 static enum pawl_error refuse_again(struct decide *decide, const struct run *run)
 {
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "it would stop again at once: %.*s; mend that first, or skip it or give up",
-                     (int)run->stopped_by.size, (const char *)run->stopped_by.data);
+    return diag_fail(
+        &decide->decision->diag, PAWL_E_CONFLICT,
+        "it would stop again immediately: %.*s; fix that first, or use skip or give-up",
+        (int)run->stopped_by.size, (const char *)run->stopped_by.data);
 }
 
 /* The data that a person gives is on the record, the incident that is meant, and from which
@@ -336,7 +335,7 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
     if (control->act == CONTROL_RETRY && run->stopped_by.size > 0)
         return refuse_again(decide, run);
     if (control->act == CONTROL_MIGRATE && wf_has_fault(run) && !had_fault)
-        return wf_refuse_fault(decide, "the run would fail at once under that version");
+        return wf_refuse_fault(decide, "the run would fail immediately under that version");
     if (goes_on && control->act != CONTROL_CANCEL && run_status_is_open(run->row.status))
         TRY(wf_quota_reopen(decide, run->row.namespace_name));
     return wf_run_finish(decide, run);

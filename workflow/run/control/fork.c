@@ -88,8 +88,8 @@ static enum pawl_error pending_check(struct decide *decide, const struct run *ru
         for (size_t k = 0; k < past->undone.count; k++)
             if (bytes_equal(undone[k], undo.pointer))
                 return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                                 "what '%.*s' had done was undone since: choose a step that comes "
-                                 "before it, or start a new workflow",
+                                 "'%.*s' has been compensated since; choose an earlier step, or "
+                                 "start a new workflow",
                                  TEXT_OF(undo.pointer));
     }
     return PAWL_OK;
@@ -108,17 +108,16 @@ static enum pawl_error undone_check(struct decide *decide, const struct run *run
                              "started; choose a step before or after the branches",
                              TEXT_OF(past->task));
     if (past->last_index != old->last_index || past->last_ordinal != old->last_ordinal)
-        return diag_fail(diag, PAWL_E_BUSY, "the run has gone on meanwhile: ask again");
+        return diag_fail(diag, PAWL_E_BUSY, "the run has changed meanwhile; try again");
     if (is_undoing(old))
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "what the run has done is being undone: wait for the end of that");
+                         "the run is compensating; wait until it has finished");
     if (id128_is_none(old->heir))
         return PAWL_OK;
     id128_format(old->heir, heir);
-    return diag_fail(diag, PAWL_E_CONFLICT,
-                     "run %s goes on with what this one has done, and undoes it if need be: fork "
-                     "that one",
-                     heir);
+    return diag_fail(
+        diag, PAWL_E_CONFLICT,
+        "run %s has taken over this run's work and compensations; fork that run instead", heir);
 }
 
 /* A run that keeps compensations must know exactly which of them the new run takes over. */
@@ -176,8 +175,8 @@ static enum pawl_error renamed_check(struct decide *decide, struct id128 id,
     if (!id128_parse(old->workflow_id, &named) || !id128_equal(named, id))
         return PAWL_OK;
     return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "the run was cancelled after another had taken its workflow id: fork that "
-                     "one, or start a new workflow");
+                     "the run was cancelled after another run took its workflow id; fork that run, "
+                     "or start a new workflow");
 }
 
 static struct bytes version_first(const struct run_row *old)
@@ -197,8 +196,8 @@ static enum pawl_error run_new(struct decide *decide, const struct command *star
         return error;
     decide->decision->answer = value_null;
     return diag_fail(diag, error,
-                     "the workflow '%.*s' is running: give the new one an id of its own, or end "
-                     "that one first",
+                     "the workflow '%.*s' is running; give the fork its own id with --id, or end "
+                     "that workflow first",
                      (int)start->start.workflow_id.size,
                      (const char *)start->start.workflow_id.data);
 }
@@ -250,7 +249,7 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     *undoes_out = branch.undoes;
     TRY(wf_branch(decide, run, &branch, &event));
     if (wf_has_fault(run))
-        return wf_refuse_fault(decide, "the new run would fail at once");
+        return wf_refuse_fault(decide, "the new run would fail immediately");
     TRY(signals_receive(decide, run, past));
     return wf_run_finish(decide, run);
 }
@@ -284,8 +283,8 @@ static enum pawl_error size_check(struct decide *decide)
     if (count < DECISION_WRITES_MAX && bytes < ENTRY_BYTES_MAX)
         return PAWL_OK;
     return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                     "too much has happened before that step for another run to have it as its "
-                     "past: choose an earlier one, or move the run");
+                     "the history before that step is too large to fork; choose an earlier step, "
+                     "or move the run");
 }
 
 /* The request's answer is kept as long as the run, as that of a start is. */

@@ -64,8 +64,7 @@ static enum pawl_error refuse_nothing(struct decide *decide, const char *what)
     if (incident == 0)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT, "%s", what);
     return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "incident %u of the run waits for nobody: it is resolved, or there is none",
-                     incident);
+                     "incident %u of the run is already resolved or does not exist", incident);
 }
 
 /* ---- retry ---- */
@@ -154,9 +153,11 @@ enum pawl_error wf_retry(struct decide *decide, struct run *run)
     }
     if (count > 0)
         return PAWL_OK;
-    return refuse_nothing(decide, run->row.is_held ? "nothing there waits for another attempt; the "
-                                                     "run is paused, and resume lets it go on"
-                                                   : "nothing there waits for another attempt");
+    return refuse_nothing(
+        decide,
+        run->row.is_held
+            ? "no task there is waiting for a retry; the run is paused, and resume continues it"
+            : "no task there is waiting for a retry");
 }
 
 /* ---- skip ---- */
@@ -167,7 +168,7 @@ static enum pawl_error former_keep(struct decide *decide, struct run *run,
 {
     const enum pawl_error error = wf_child_leave(decide, run, token, step);
     return error == PAWL_E_EXPRESSION
-               ? wf_refuse_fault(decide, "how to undo the step at hand cannot be noted")
+               ? wf_refuse_fault(decide, "cannot record the compensation of the current step")
                : error;
 }
 
@@ -243,9 +244,9 @@ enum pawl_error wf_skip(struct decide *decide, struct run *run)
         }
     if (count == 1)
         return token_skip(decide, run, found);
-    return refuse_nothing(decide,
-                          count == 0 ? "the run waits for nothing there that could be skipped"
-                                     : "the run waits for several things; say which task is meant");
+    return refuse_nothing(
+        decide, count == 0 ? "the run is not waiting for anything there that can be skipped"
+                           : "the run is waiting at several tasks; select one with --task");
 }
 
 /* ---- giving up ---- */
@@ -256,6 +257,6 @@ enum pawl_error wf_give_up(struct decide *decide, struct run *run)
     while (token != NULL && (token->row.state != TOKEN_STOPPED || !is_meant(decide, run, token)))
         token = token->next;
     if (token == NULL)
-        return refuse_nothing(decide, "no incident stops the run there");
+        return refuse_nothing(decide, "the run has no open incident there");
     return is_asking(token) ? wf_fault_let_go(decide, run, token) : wf_terminate(decide, run);
 }

@@ -41,19 +41,18 @@ enum obstacle {
     OBSTACLES,
 };
 static const char *const obstacle_texts[OBSTACLES] = {
-    [IS_MISSING] = "not there: map it to what takes its place, or keep it",
-    [IS_ELSEWHERE] = "there in a task that the run is not in: map it to another, or let it end",
-    [IS_OTHERWISE] = "another kind of task there: map it to one of its kind, or let it end",
-    [HAS_OTHER_BRANCHES] = "with other branches there, and these have begun: let it end",
-    [COMES_AGAIN] = "perhaps done, and there still to come: rename it to have it done again",
-    [IS_PASSED] = "still to come, and there passed by now: rename it to leave it out",
-    [IS_BEGUN] = "called otherwise there, and this one has begun: let it end, or skip it",
-    [HAS_CHILD] =
-        "run otherwise there, and has begun: migrate its child and retry, or cancel the child",
-    [HAS_EVENTS] = "waiting for other events there, and has some already: let it end, or skip it",
-    [HAS_CHOSEN] = "has chosen a way on that is not clear there: keep its cases, or move the run",
-    [LACKS_INPUT] = "its input is needed there, and is not kept: give it",
-    [HAS_OLD_INPUT] = "undone there with its input, which lacks what was set: give the right one",
+    [IS_MISSING] = "missing in that version: name its replacement with --map, or keep it",
+    [IS_ELSEWHERE] = "in a task that the run has not entered: use --map, or let it finish",
+    [IS_OTHERWISE] = "another kind of task in that version: use --map, or let it finish",
+    [HAS_OTHER_BRANCHES] = "its branches differ, and have started: let it finish",
+    [COMES_AGAIN] = "may be complete, but comes later in that version: rename it to run it again",
+    [IS_PASSED] = "has not run, but comes earlier in that version: rename it to omit it",
+    [IS_BEGUN] = "its call differs, and has started: let it finish, or skip it",
+    [HAS_CHILD] = "its child differs, and has started: migrate the child and retry, or cancel it",
+    [HAS_EVENTS] = "its filters differ, and it has events already: let it finish, or skip it",
+    [HAS_CHOSEN] = "its chosen case is ambiguous in that version: keep its cases, or move the run",
+    [LACKS_INPUT] = "its input is needed but no longer stored: pass --input",
+    [HAS_OLD_INPUT] = "its compensation needs an input with the values that were set: pass --input",
 };
 
 /* Where the run is: a token, or where it has failed. */
@@ -141,7 +140,7 @@ static enum pawl_error refuse(struct migration *migration)
         met_tell(migration, (enum obstacle)obstacle, decide->scratch->size == begin);
     TRY(wf_scratch_take(decide, begin, &told));
     return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "it cannot go on under version %.*s: %.*s", TEXT_OF(version), (int)told.size,
+                     "cannot migrate to version %.*s: %.*s", TEXT_OF(version), (int)told.size,
                      (const char *)told.data);
 }
 
@@ -380,7 +379,7 @@ static enum pawl_error all_check(struct migration *migration)
     if (migration->decide->command->control.input.size == 0 || migration->is_input_taken)
         return PAWL_OK;
     return diag_fail(&migration->decide->decision->diag, PAWL_E_CONFLICT,
-                     "no task of the run begins anew, and nothing takes the input");
+                     "no task of the run restarts, so --input has no effect");
 }
 
 /* ---- what would be ---- */
@@ -440,7 +439,7 @@ static enum pawl_error place_leave(struct migration *migration, struct place *pl
     }
     const enum pawl_error error = wf_token_interrupt(decide, migration->run, place->token);
     if (error == PAWL_E_EXPRESSION)
-        return wf_refuse_fault(decide, "how to undo the step at hand cannot be noted");
+        return wf_refuse_fault(decide, "cannot record the compensation of the current step");
     TRY(error);
     return wf_frame_pop(decide, migration->run, place->token);
 }
@@ -531,7 +530,7 @@ static enum pawl_error version_change(struct migration *migration)
     struct past_version *past = arena_room(decide->arena, (count + 1) * sizeof *past);
     if (count == PAST_VERSIONS_MAX)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                         "a run can come to another version %d times at most", PAST_VERSIONS_MAX);
+                         "a run can be migrated at most %d times", PAST_VERSIONS_MAX);
     if (past == NULL)
         return PAWL_E_NO_MEMORY;
     if (count > 0)

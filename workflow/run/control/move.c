@@ -60,9 +60,9 @@ static enum pawl_error input_choose(struct decide *decide, struct run *run,
     *number_out = token->row.value != 0 ? token->row.value : wf_token_top(token)->input;
     if (*number_out != 0)
         return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "the step that the run is at has taken its input: say with what input the run "
-                     "is to go on");
+    return diag_fail(
+        &decide->decision->diag, PAWL_E_CONFLICT,
+        "the current step has consumed its input; pass the input to continue with (--input)");
 }
 
 /* Returns the depth of the outermost `try` around the goal that can run again, or 0. */
@@ -166,25 +166,24 @@ enum pawl_error wf_move(struct decide *decide, struct run *run)
     struct pawl_diag *diag = &decide->decision->diag;
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         if (token->row.undoing.is_on)
-            return diag_fail(diag, PAWL_E_CONFLICT,
-                             "what the run has done is being undone: let that end, or skip it");
+            return diag_fail(
+                diag, PAWL_E_CONFLICT,
+                "the run is compensating; wait until it has finished, or skip the compensation");
         const struct goal found = goal_find(decide, run, token);
         if (goal.token == NULL)
             goal = found;
         else if (found.token != NULL && found.task != goal.task &&
                  run->reliving == NULL) /* earlier releases took the first */
-            return diag_fail(
-                diag, PAWL_E_CONFLICT,
-                "several tasks have that name; say which is meant, as '%.*s' or '%.*s'",
-                TEXT_OF(run->definition->tasks[goal.task]->pointer),
-                TEXT_OF(run->definition->tasks[found.task]->pointer));
+            return diag_fail(diag, PAWL_E_CONFLICT,
+                             "several tasks have that name; give a path such as '%.*s' or '%.*s'",
+                             TEXT_OF(run->definition->tasks[goal.task]->pointer),
+                             TEXT_OF(run->definition->tasks[found.task]->pointer));
     }
     if (goal.token == NULL)
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "no list that the run is in has a task of that name: it can go on beside "
-                         "the task that it is at, or beside one around it");
+                         "no task of that name is in the current task list or an enclosing one");
     const enum pawl_error error = token_move(decide, run, &goal);
     if (error != PAWL_E_EXPRESSION)
         return error;
-    return wf_refuse_fault(decide, "how to undo the step at hand cannot be noted");
+    return wf_refuse_fault(decide, "cannot record the compensation of the current step");
 }

@@ -68,8 +68,8 @@ enum pawl_error wf_unpause(struct decide *decide, struct run *run)
     if (!run->row.is_held && run->row.status == RUN_PAUSED)
         return diag_fail(
             &decide->decision->diag, PAWL_E_CONFLICT,
-            "an incident stops the run: retry tries again, skip goes on without it, %s",
-            wf_ending_token(run) != NULL ? "terminate leaves it as it is"
+            "the run has an open incident: retry tries again, skip continues without the task, %s",
+            wf_ending_token(run) != NULL ? "terminate ends the run as it is"
                                          : "cancel and terminate end the run");
     run->row.is_held = false;
     for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;

@@ -80,8 +80,8 @@ static enum pawl_error lived_collect(struct replay *replay, const struct past *p
 static enum pawl_error otherwise(const struct replay *replay, const struct journal_event *event)
 {
     return diag_fail(&replay->decide->decision->diag, PAWL_E_CONFLICT,
-                     "what the run did before cannot be gone through again: at '%.*s' an earlier "
-                     "release of pawl did otherwise; choose a step before that one",
+                     "cannot replay the history: at '%.*s' an earlier release of pawl behaved "
+                     "differently; choose a step before that one",
                      (int)event->task.size, (const char *)event->task.data);
 }
 
@@ -351,8 +351,8 @@ static enum pawl_error record_begin(struct replay *replay, const struct journal_
         TRY(wf_run_tell(replay->decide, run));
     if (replay->decide->arena->used > ARENA_BYTES_MAX / 2)
         return diag_fail(&replay->decide->decision->diag, PAWL_E_LIMIT,
-                         "what the run did before that step takes too much memory to be gone "
-                         "through again: choose an earlier one, or move the run");
+                         "replaying the history before that step needs too much memory; choose an "
+                         "earlier step, or move the run");
     replay->context.now_us = record->time_us;
     replay->decide->begun_us = record->time_us - record->computed_us;
     replay->decide->arena_begin = replay->decide->arena->used;
@@ -427,8 +427,8 @@ static enum pawl_error relive(struct replay *replay, const struct past *past,
         if (replay->reliving.has_come && is_overtaken(replay))
             return diag_fail(
                 &replay->decide->decision->diag, PAWL_E_CONFLICT,
-                "a branch beside '%.*s' fails or wins at once, and ends it before it "
-                "can begin: choose a step before the branches, or start a new workflow",
+                "another branch fails or wins immediately and ends '%.*s' before it can start; "
+                "choose a step before the branches, or start a new workflow",
                 (int)replay->reliving.last_task.size,
                 (const char *)replay->reliving.last_task.data);
     }

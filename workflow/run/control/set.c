@@ -48,8 +48,8 @@ static enum pawl_error data_find(struct decide *decide, struct run *run, struct 
     struct step_row *step = step_is_awaited(&row->awaited) ? &row->awaited : NULL;
     if (step != NULL && step->state == STEP_OUT)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "a worker has the step that the run waits for, with the old input: wait "
-                         "for its report, or change the variables alone");
+                         "a worker already has the step with the old input; wait for its report, "
+                         "or change only the variables");
     if (row->undoing.undo != 0) {
         TRY(wf_undo_get(decide, run, row->undoing.undo, &data.undo));
         data.undone = step;
@@ -107,7 +107,7 @@ static enum pawl_error data_choose(struct decide *decide, struct run *run, struc
         return PAWL_OK;
     return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                      count == 0 ? "the run is not at that task"
-                                : "the run is at several tasks; say which one is meant");
+                                : "the run is at several tasks; select one with --task");
 }
 
 /* ---- what else is made of the same data ---- */
@@ -144,8 +144,8 @@ static enum pawl_error undos_check(struct decide *decide, struct run *run,
         TRY(undo_reads_input(decide, run, token, &token->frames[i], &reads));
         if (reads)
             return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                             "'%.*s' would be undone with its old input, which does not have these "
-                             "data as they are: move the run to that task, with the right input",
+                             "the compensation of '%.*s' would still use the old input; move the "
+                             "run to that task with the correct --input",
                              (int)name.size, (const char *)name.data);
     }
     return PAWL_OK;
@@ -280,7 +280,7 @@ enum pawl_error wf_set(struct decide *decide, struct run *run)
     struct token *first;
     if (control->variables.size == 0 && control->input.size == 0)
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
-                         "neither variables nor an input are given");
+                         "nothing to set; pass --variables or --input");
     TRY(tokens_find(decide, run, &first));
     TRY(expecting_find(decide, run, first, &expecting));
     if (control->variables.size > 0)

@@ -77,9 +77,9 @@ enum pawl_error wf_request_find(struct decide *decide, struct request_row *row_o
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "the request id was used for another kind of request");
     if (row_out->content != 0 && row_out->content != content_of(command))
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "the request id was used to ask for something else: nothing was done; "
-                         "take another id");
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_CONFLICT,
+            "the request id was used for a different request; nothing was changed; use another id");
     *is_known_out = true;
     return PAWL_OK;
 }

@@ -110,8 +110,8 @@ static enum pawl_error refuse(struct decide *decide, const struct evaluation *ev
 {
     if (evaluation->is_relived)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                         "what the run computed before that step is too much to be gone through "
-                         "again: choose an earlier one, or move the run");
+                         "the expressions before that step are too large to replay; choose an "
+                         "earlier step, or move the run");
     return diag_fail(diag, PAWL_E_EXPRESSION,
                      "the expressions of the task take more work than those of one task may do");
 }

@@ -329,11 +329,11 @@ enum pawl_error wf_listen_anew(struct decide *decide, struct run *run, const str
         if (bytes_equal(after[i], before[i]) || bytes_equal(after[i], filters[i].expected))
             continue;
         if (after[i].size == 0)
-            return wf_refuse_fault(decide, "the run could not say which events it waits for");
+            return wf_refuse_fault(decide, "the run could not evaluate its event filters");
         if (filters[i].is_met)
             return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                             "'%.*s' has taken an event already that it would not want with these "
-                             "data: move the run to that task to have it begin anew",
+                             "'%.*s' has already consumed an event that does not match the new "
+                             "data; move the run to that task to restart it",
                              (int)name.size, (const char *)name.data);
         filters[i].expected = after[i];
         is_changed = true;

@@ -71,8 +71,8 @@ static enum pawl_error listen_at(struct decide *decide, const struct schedule_pl
             : PAWL_OK;
     if (error == PAWL_E_LIMIT)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                         "listeners ask %d different things of events of any type already: name "
-                         "the type of those that begin the workflow",
+                         "listeners already use %d distinct filters on events of any type; specify "
+                         "the type of the events that start the workflow",
                          QUESTIONS_MAX);
     TRY(error);
     const struct bytes name = arena_copy(decide->arena, place->name); /* a definition's own */

@@ -274,8 +274,8 @@ static enum pawl_error task_enter(struct decide *decide, struct run *run, struct
     decide->fuel_spent += sweep_fuel(run);
     if (run->reliving != NULL && decide->fuel_spent > PAST_FUEL)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                         "what the run did before that step is too much to be gone through again: "
-                         "choose an earlier one, or move the run");
+                         "the history before that step is too large to replay; choose an earlier "
+                         "step, or move the run");
     if (is_stopped(run, task)) {
         if (run->reliving != NULL && bytes_equal(run->reliving->last_task, task->pointer))
             run->reliving->has_come = true;

@@ -447,7 +447,7 @@ enum pawl_error wf_child_skip(struct decide *decide, struct run *run, const stru
         TRY(error);
     if (error == PAWL_OK && is_undoing(&child))
         return refuse_child(decide, step,
-                            "is undoing what it has done: let that end, or terminate it");
+                            "is compensating; wait until it has finished, or terminate it");
     errand.type = step->type;
     run->told_count++;
     return errand_send(decide, run, step->session, &errand);

@@ -164,10 +164,10 @@ static enum pawl_error arrive(struct decide *decide, struct run *run, struct byt
     if (*is_known_out)
         return PAWL_OK;
     if (run->row.arrivals.count >= ARRIVALS_MAX)
-        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                         "%d events wait for the run already, which has taken none of them: it "
-                         "takes no more before it listens",
-                         ARRIVALS_MAX);
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_LIMIT,
+            "the run already has %d unconsumed events, and accepts no more until it listens",
+            ARRIVALS_MAX);
     TRY(had_note(decide, run, key));
     TRY(wf_value_receive(decide, run, event, &value));
     TRY(arrival_add(decide, run, value, number));

@@ -168,8 +168,7 @@ enum pawl_error wf_names_carry(struct decide *decide, struct run *run,
     TRY(names_pack(decide, to, names, &value));
     run->row.names = 0;
     if (value.size > VALUE_BYTES_MAX)
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_LIMIT,
-            "the places of its tasks are too long to be kept: give them shorter names");
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "the task paths are too long to store; use shorter task names");
     return value.size > 0 ? wf_value_add(decide, run, value, &run->row.names) : PAWL_OK;
 }

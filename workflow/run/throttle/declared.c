@@ -58,8 +58,8 @@ static enum pawl_error type_declare(struct decide *decide, const struct definiti
         after[count++] = (struct limit_declared){definition->name, document};
     if (count > LIMIT_DECLARED_MAX)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                         "%d definitions declare limits of '%.*s' already, which hold for this one "
-                         "too: leave them out here",
+                         "%d definitions already declare limits for '%.*s', which also apply to "
+                         "this one; omit them here",
                          LIMIT_DECLARED_MAX, TEXT_OF(type));
     queues.limit.declared = (struct list){after, count};
     if (!is_overruled)
@@ -97,15 +97,16 @@ enum pawl_error wf_limits_dissent(struct decide *decide, const struct definition
     const struct limit_declared *declared = queues.limit.declared.elements;
     *dissent_out = (struct pawl_diag){.text = ""};
     if (wf_rules_are_of_person(&queues.limit))
-        return diag_fail(dissent_out, PAWL_OK,
-                         "a person has set the limits of '%.*s': those hold until 'pawl limit rm'",
-                         TEXT_OF(type));
+        return diag_fail(
+            dissent_out, PAWL_OK,
+            "an operator has set the limits of '%.*s'; those apply until 'pawl limit rm'",
+            TEXT_OF(type));
     for (size_t i = 0; i < queues.limit.declared.count; i++)
         if (!bytes_equal(declared[i].definition, definition->name) &&
             !bytes_equal(declared[i].document, document))
-            return diag_fail(dissent_out, PAWL_OK,
-                             "'%.*s' declares other limits of '%.*s'; those of '%.*s' hold for all",
-                             TEXT_OF(declared[i].definition), TEXT_OF(type),
-                             TEXT_OF(queues.limit.by));
+            return diag_fail(
+                dissent_out, PAWL_OK,
+                "'%.*s' declares other limits for '%.*s'; those of '%.*s' apply to all",
+                TEXT_OF(declared[i].definition), TEXT_OF(type), TEXT_OF(queues.limit.by));
     return PAWL_OK;
 }
