@@ -22,11 +22,10 @@ option(PAWL_FUZZ "Build the fuzz targets with libFuzzer (needs clang)" OFF)
 option(PAWL_MUTANTS "Compile the run-time mutants in; test builds only" OFF)
 option(PAWL_FAILPOINTS "Compile the failpoints in; test builds only" OFF)
 
-# Test builds link about 200 programs, which mold does several times faster. For some section
-# sizes mold 1.10 starts the RELRO segment on an unmapped page, and the program cannot be loaded.
-find_program(PAWL_MOLD mold)
-if(PAWL_MOLD AND PAWL_FAILPOINTS)
-  add_link_options(-fuse-ld=mold -Wl,-z,norelro)
+# Test builds link about 200 programs, which lld does several times faster.
+find_program(PAWL_LLD ld.lld)
+if(PAWL_LLD AND PAWL_FAILPOINTS)
+  add_link_options(-fuse-ld=lld)
 endif()
 # Paths relative to the source tree let all clones share one cache.
 find_program(PAWL_CCACHE ccache)
