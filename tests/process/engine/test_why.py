@@ -108,11 +108,11 @@ def case_limits(test):
     for name in ('first', 'second'):
         _start(test, name, 'step')
     _soon(test, 'first', 'worker-has-it', "^'payment.charge' is running")
-    _soon(test, 'second', 'limit', "^a limit holds back 'payment.charge': for the key 'none' 1 may "
-          'be out at once, and 1 are$')
+    _soon(test, 'second', 'limit', "^a limit holds back 'payment.charge': for the key 'none' its "
+          'concurrency limit is 1, with 1 running$')
     test.pawl_ok('limit', 'set', 'payment.charge', 'running=1', namespace='shop')
-    _soon(test, 'second', 'limit', "^a limit holds back 'payment.charge': 1 may be out at once, "
-          'and 1 are$')
+    _soon(test, 'second', 'limit', "^a limit holds back 'payment.charge': its concurrency limit is 1, "
+          'with 1 running$')
     test.pawl_ok('limit', 'pause', 'payment.charge', namespace='shop')
     test.check('a pause counts more', "it is paused, until 'pawl limit resume'"
                in _why(test, 'second')[0]['says'], _why(test, 'second'))
