@@ -356,8 +356,8 @@ def case_waiting_in_vain(test):
     test.pawl_ok('def', 'deploy', _flow(test, 'lost', '{ call: nobody.serves }'))
     words = ['wf', 'start', 'lost', '--id', 'x', '--wait', '--on-conflict', 'terminate']
     late = _expect_late(test, 'who waits in vain', words, '^$',
-                        r'started x.*has started and has not finished within \d+s: no worker serves '
-                        r"'nobody\.serves' in namespace ")
+                        r'started x.*has started and has not finished within \d+s: no worker '
+                        r"serves 'nobody\.serves' in namespace ")
     run = re.search(r'pawl wf result (\S+) keeps waiting', late.err).group(1)
     problem = json.loads(test.pawl_expiring('-o', 'json', 'wf', 'result', run).err)
     test.check('a result that does not come changes nothing',

@@ -91,10 +91,10 @@ static void test_counterparts_that_are_named_must_be_there(void **state)
         {"{\"z\":\"a\"}", "version 1.0.0 has no task 'z'"},
         {"{\"a\":\"z\"}", "version 2.0.0 has no task 'z'"},
         {"{\"b\":\"a\"}", "or several with that name"},
-        {"{\"a\":1}", "no text"},
+        {"{\"a\":1}", "must be a string"},
         {"{\"a\":\"a\",\"d\":\"/do/1/a\"}", "mapped twice"},
         {"{\"a\":\"a\",\"/do/0/a\":\"d\"}", "mapped twice"},
-        {"[]", "is a map"},
+        {"[]", "must be a map"},
     };
     struct definition *from = read_version("1.0.0", old_tasks);
     struct definition *to = read_version("2.0.0", new_tasks);

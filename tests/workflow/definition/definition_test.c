@@ -86,7 +86,7 @@ static void test_document_that_is_wrong_is_refused_with_its_place(void **state)
         {"document: { dsl: 1.0, namespace: n, name: d, version: '1.0.0' }\ndo: []", PAWL_E_INVALID,
          1, 18, "quotes"},
         {"document: { dsl: '0.8', namespace: n, name: d, version: '1.0.0' }\ndo: []",
-         PAWL_E_INVALID, 1, 18, "no version"},
+         PAWL_E_INVALID, 1, 18, "not a version"},
         {"document: { dsl: '2.0.0', namespace: n, name: d, version: '1.0.0' }\ndo: []",
          PAWL_E_UNSUPPORTED, 1, 18, "version 1.0"},
         {"document: { dsl: '1.0.0', namespace: n_, name: d, version: '1.0.0' }\ndo: []",
@@ -209,7 +209,8 @@ static void test_task_that_is_wrong_is_refused_with_its_place(void **state)
         {HEAD "do:\n- a: { wait: P1M }", PAWL_E_INVALID, 3, 14, "years or months"},
         {HEAD "do:\n- a: { wait: { fortnights: 1 } }", PAWL_E_INVALID, 3, 16, "none of days"},
         {HEAD "do:\n- a: { try: [] }", PAWL_E_INVALID, 3, 6, "is missing 'catch'"},
-        {HEAD "do:\n- a: { try: [], catch: { as: input } }", PAWL_E_INVALID, 3, 30, "no name"},
+        {HEAD "do:\n- a: { try: [], catch: { as: input } }", PAWL_E_INVALID, 3, 30,
+         "not a valid variable name"},
         {HEAD "do:\n- a: { try: [], catch: { retry: slow } }", PAWL_E_INVALID, 3, 33,
          "use.retries has no 'slow'"},
         {HEAD "do:\n- a: { try: [], catch: { retry: { backoff: { constant: {}, linear: {} } } } }",
@@ -230,7 +231,8 @@ static void test_task_that_is_wrong_is_refused_with_its_place(void **state)
         {HEAD "do:\n- a: { for: { each: x }, do: [] }", PAWL_E_INVALID, 3, 13, "is missing 'in'"},
         {HEAD "do:\n- a: { for: { in: 3 }, do: [] }", PAWL_E_INVALID, 3, 19, "for.in is a number"},
         {HEAD "do:\n- a: { for: { in: $item }, do: [] }", PAWL_E_INVALID, 3, 19, "item"},
-        {HEAD "do:\n- a: { for: { in: ., each: 1x }, do: [] }", PAWL_E_INVALID, 3, 28, "no name"},
+        {HEAD "do:\n- a: { for: { in: ., each: 1x }, do: [] }", PAWL_E_INVALID, 3, 28,
+         "not a valid variable name"},
         {HEAD "do:\n- a: { for: { in: ., at: item }, do: [] }", PAWL_E_INVALID, 3, 13, "both"},
         {HEAD "do:\n- a: { for: { in: . } }", PAWL_E_INVALID, 3, 6, "is missing 'do'"},
         {HEAD "do:\n- a: { for: { in: . }, set: '' }", PAWL_E_INVALID, 3, 8, "only one thing"},
@@ -444,7 +446,7 @@ static void test_call_that_is_wrong_is_refused_with_its_place(void **state)
               "- a: { call: f, metadata: { pawl: { atMostOnce: true } } }",
          PAWL_E_INVALID, 4, 35, "set them inside the function"},
         {HEAD "use: { functions: { f: { call: g }, g: { call: f } } }\ndo:\n- a: { call: f }",
-         PAWL_E_INVALID, 2, 32, "circle"},
+         PAWL_E_INVALID, 2, 32, "cycle"},
     };
     CHECK_WRONG(rows);
 }
@@ -686,7 +688,7 @@ static void test_retry_without_limit_is_warned_about(void **state)
     const struct definition_warning *warnings = definition_warnings(definition, &count);
     assert_int_equal(count, 1);
     assert_int_equal(warnings[0].diag.line, 3);
-    assert_non_null(strstr(warnings[0].diag.text, "for ever"));
+    assert_non_null(strstr(warnings[0].diag.text, "forever"));
     definition_free(definition);
 }
 

@@ -101,7 +101,7 @@ static void test_every_error_is_told_in_order(void **state)
          "      retry: { delay: PT, backoff: { linear: 1 }, limit: { attempt: { count: -1 } } }\n"
          "      do: [ { c: { raise: { error: { status: x } } } } ]\n",
          {{4, 60, "true or false"},
-          {4, 79, "can hold"},
+          {4, 79, "can contain only"},
           {5, 27, "call: http"},
           {7, 33, "status of an error filter"},
           {8, 23, "delay"},
@@ -120,7 +120,7 @@ static void test_every_error_is_told_in_order(void **state)
               "until: 7 },\n"
               "                 read: all } }\n"
               "- b: { emit: { evnt: 1 }, metadata: { pawl: { keep: long } } }\n",
-         {{3, 41, "called 'Type'"},
+         {{3, 41, "'Type' is not a valid"},
           {3, 52, "did you mean 'correlate'?"},
           {3, 75, "names no attribute"},
           {3, 90, "'until' is a number"},
@@ -181,21 +181,21 @@ static void test_trap_is_warned_of(void **state)
                  "- d: { set: '${ $context }' }\n",
          {{5, 17, "replaces all of $context, including what 'a'"}}},
         {PATIENT "do:\n- a: { set: { x: .id, y: $context.id, z: [ .5, '$5', ... ] } }\n",
-         {{4, 18, "the text '.id'"}, {4, 26, "the text '$context.id'"}}},
+         {{4, 18, "'.id' is a literal"}, {4, 26, "'$context.id' is a literal"}}},
         {PATIENT "do:\n"
                  "- which: { switch: [ { low: { when: .x < 9, then: a } },\n"
                  "                     { high: { when: .x > 9, then: b } } ] }\n"
                  "- a: { call: x }\n"
                  "- b: { call: y }\n",
          {{4, 3, "if no case of 'which' matches, the flow falls through into the case 'low'"},
-          {6, 3, "goes on with 'b', as in the case 'high'"}}},
+          {6, 3, "falls through to 'b', as in the case 'high'"}}},
         {PATIENT "do:\n"
                  "- a: { wait: PT1S, then: c }\n"
                  "- b: { wait: PT1S }\n"
                  "- b2: { wait: PT1S }\n"
                  "- c: { do: [ { d: { raise: { error: { type: 'a://b', status: 1 } } } },\n"
                  "              { e: { wait: PT1S } } ] }\n",
-         {{5, 3, "'b' is never run"}, {8, 17, "'e' is never run"}}},
+         {{5, 3, "'b' is unreachable"}, {8, 17, "'e' is unreachable"}}},
         {HEAD "do:\n"
               "- a: { call: x }\n"
               "- b: { call: x, timeout: { after: PT1S } }\n"

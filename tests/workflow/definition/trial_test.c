@@ -112,7 +112,7 @@ static void test_file_that_is_wrong_is_told_whole(void **state)
          {"2: did you mean 'bank.charge'?", "3: did you mean 'charge'?"}},
         {CHARGE,
          FILE "steps: { charge: { output: '${ $workflow.id }' } }\nscenarios: { a: {} }\n",
-         {"2: knows nothing but '.'"}},
+         {"2: can use only '.'"}},
     };
     CHECK_ALL(examples);
 }
@@ -285,7 +285,7 @@ static void test_what_does_not_come_true_is_told_where_it_was_expected(void **st
           "7: the error's status is 1; expected 2",
           "8: the path is [room, car, check, undo, again]; expected [\"room\",\"check\"]",
           "9: the list of compensations is [return, cancel]; expected",
-          "10: took is PT0S; expected \"PT1S\""}},
+          "10: the duration is PT0S; expected \"PT1S\""}},
         {TRIP,
          FILE "steps: { book: {}, rent: {} }\nscenarios:\n  a: {}\n",
          {"4: the workflow failed with {\"type\":\"a://full\""}},
@@ -313,7 +313,7 @@ static void test_workflow_that_does_not_end_is_told(void **state)
          {"4: waits forever: 'bank.charge' is never answered"}},
         {HEAD "do: [ { a: { wait: PT1S, then: a } } ]\n",
          FILE "scenarios:\n  a: {}\n",
-         {"3: the workflow does not end"}},
+         {"3: the workflow does not finish"}},
         {HEAD
          "do:\n"
          "- pay: { try: [ { charge: { call: x } } ], catch: { errors: { with: { status: 1 } } },\n"

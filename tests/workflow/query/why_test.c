@@ -157,8 +157,8 @@ static void test_everything_else_has_its_sentence(void **state)
                          .detail = error,
                          .help = HELP_SKIP},
            &nobody, "failed",
-           "it has failed, 3 minutes ago: no route; retry continues from there, skip without that, "
-           "and cancel runs its compensations");
+           "it has failed, 3 minutes ago: no route; retry continues from there, skip without that "
+           "task, and cancel runs its compensations");
 }
 
 int main(void)
