@@ -111,7 +111,7 @@ static bool replacement_translate(struct translation *translation)
     for (size_t i = 0; i < sizeof replacements / sizeof replacements[0]; i++) {
         const struct replacement *row = &replacements[i];
         const char *to = translation->is_in_brackets ? row->inside : row->outside;
-        if (to == NULL || translation->rest.data[0] != row->from[0] ||
+        if (to == NULL || translation->rest.data[0] != (uint8_t)row->from[0] ||
             !take(&translation->rest, row->from))
             continue;
         text_append(&translation->out, bytes_string(to));
@@ -174,7 +174,7 @@ static bool has_inline_options(struct bytes pattern)
         size_t at = i + 2;
         while (at + 1 < pattern.size && (pattern.data[at] == 'i' || pattern.data[at] == '-'))
             at++;
-        if (memchr("msx#", pattern.data[at], 4) != NULL)
+        if (pattern.data[at] != 0 && strchr("msx#", pattern.data[at]) != NULL)
             return true;
     }
     return find(pattern, "\\Q") != NULL;
