@@ -165,7 +165,8 @@ def case_set_and_move(test):
     test.pawl_ok(*words, '--reason', 'asked her', namespace='shop')
     test.check('it has failed still', _shown(test, 'trip')['status'] == 'faulted', words)
     wrong = test.pawl('wf', 'move', 'trip', '--to', 'nowhere', namespace='shop')
-    test.check('there is no such task', wrong.code == 4 and 'no task of that name' in wrong.err, wrong)
+    test.check('there is no such task', wrong.code == 4 and 'no task of that name' in wrong.err,
+               wrong)
     told = test.pawl_ok('wf', 'move', 'trip', '--to', 'car', '--input', '{}', namespace='shop').out
     test.check('where it goes on is told', '\nit continues at /do/1/car\n' in told, told)
     wait_until('the car is booked again, and the trip has failed again',

@@ -111,8 +111,8 @@ def case_limits(test):
     _soon(test, 'second', 'limit', "^a limit holds back 'payment.charge': for the key 'none' its "
           'concurrency limit is 1, with 1 running$')
     test.pawl_ok('limit', 'set', 'payment.charge', 'running=1', namespace='shop')
-    _soon(test, 'second', 'limit', "^a limit holds back 'payment.charge': its concurrency limit is 1, "
-          'with 1 running$')
+    _soon(test, 'second', 'limit', "^a limit holds back 'payment.charge': its concurrency limit "
+          'is 1, with 1 running$')
     test.pawl_ok('limit', 'pause', 'payment.charge', namespace='shop')
     test.check('a pause counts more', "it is paused, until 'pawl limit resume'"
                in _why(test, 'second')[0]['says'], _why(test, 'second'))
