@@ -94,7 +94,7 @@
 #define SESSION_CREDIT_MAX       4096
 #define SESSION_HELD_MAX         8192  /* with what was reported, and is not answered yet */
 #define SESSION_LEASE_MS         10000 /* by default a session silent this long loses its leases */
-#define SESSION_LEASE_MS_MIN     5000 /* of the setting worker-lease; all that a client may assume */
+#define SESSION_LEASE_MS_MIN     5000 /* of the setting worker-lease; a client may assume no more */
 #define SESSION_HEARTBEAT_MS     2000
 #define RECONNECT_BACKOFF_MS_MAX 500
 #define CONNECTIONS_MAX          4096
