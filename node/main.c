@@ -7,6 +7,7 @@
 #include <sys/signalfd.h>
 
 #include "node/daemon/daemon.h"
+#include "node/daemon/planted_defects.h"
 #include "node/host/crash.h"
 #include "node/host/say.h"
 #include "node/offline/import.h"
@@ -123,6 +124,7 @@ static int run_node(const struct daemon_options *options, char *const words[])
     struct pawl_diag diag = {0};
     const int stop_fd = stop_signals();
     crash_catch(words);
+    planted_defects_enable();
     say_begin();
     const enum pawl_error error = daemon_run(options, stop_fd, &diag);
     say_end();

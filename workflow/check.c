@@ -141,7 +141,7 @@ static void check_awaited(struct check *check, uint32_t number, const struct ste
 {
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     assert(step_is_awaited(step));
-    assert(step->state != STEP_HELD || check->row.is_held);
+    assert(step->state != STEP_HELD || check->row.is_held || check->row.is_quarantined);
     check_step(step);
     assert(has_value(check, step->arguments_value));
     struct queued queued = {.cost = 0};
@@ -185,12 +185,26 @@ static void check_numbered_step(struct check *check, uint32_t number)
     check_step(&step);
 }
 
+static bool has_parked_timers(struct check *check)
+{
+    const struct view *view = check->rows.view;
+    struct row row;
+    size_t count;
+    enum pawl_error error = view->scan(
+        view->self, TABLE_TIMER, key_timer(&check->arena, TIMER_PARKED_US, check->run, 0),
+        key_timer(&check->arena, TIMER_PARKED_US, check->run, UINT32_MAX), 1, &row, &count);
+    assert(error == PAWL_OK);
+    return count > 0;
+}
+
 static void check_timer(struct check *check, uint64_t due_us, uint32_t number, enum timer_kind kind)
 {
     struct timer_row timer;
     enum pawl_error error = changes_get_row(&check->rows, TABLE_TIMER,
                                             key_timer(&check->arena, due_us, check->run, number),
                                             &schema_timer_row, &timer);
+    if (error == PAWL_E_NOT_FOUND && has_parked_timers(check))
+        return;
     assert(error == PAWL_OK);
     assert(timer.kind == kind);
     assert(number <= check->row.timer_last);
@@ -326,7 +340,8 @@ static void check_tokens(struct check *check)
         for (size_t k = 0; k < i; k++)
             check_apart(&tokens[k], &tokens[i]);
     }
-    assert((check->row.status == RUN_PAUSED) == (is_stopped || check->row.is_held));
+    assert((check->row.status == RUN_PAUSED) ==
+           (is_stopped || check->row.is_held || check->row.is_quarantined));
 }
 
 static void check_open(struct check *check)
@@ -362,7 +377,7 @@ static void check_closed(struct check *check)
 {
     const struct token_row *tokens = check->row.tokens.elements;
     assert(!run_status_is_open(check->row.status) && check->row.status <= RUN_CANCELLED);
-    assert(!check->row.is_held);
+    assert(!check->row.is_held && !check->row.is_quarantined);
     assert(check->row.ended_us >= check->row.started_us);
     assert(check->row.tokens.count == 0 || check->row.status == RUN_FAULTED);
     assert(check->row.tokens.count > 0 || check->row.undos.count == 0 ||

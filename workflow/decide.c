@@ -2,6 +2,7 @@
 #include <assert.h>
 
 #include "workflow/engine.h"
+#include "workflow/run/control/quarantine.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
@@ -137,7 +138,9 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
     };
     enum pawl_error error = wf_permit_command(&decide);
     if (error == PAWL_OK)
-        error = command_decide(&decide);
+        error = context->defect == NULL ? command_decide(&decide) : wf_quarantine(&decide);
+    if (error == PAWL_E_NOT_LOADED && !id128_is_none(decide.quarantined))
+        error = wf_quarantine_defer(&decide);
     if (decide.heavy.wanted != NULL) {
         decide.heavy.wanted->begun_us = decide.begun_us;
         decide.heavy.wanted->seed = seed;

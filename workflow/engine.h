@@ -22,6 +22,7 @@
 #include "workflow/query/scan/census.h"
 #include "workflow/query/scan/expired.h"
 #include "workflow/query/why.h"
+#include "workflow/rows/planted.h"
 #include "workflow/rows/state.h" /* the events that a decision tells */
 #include "workflow/run/decision/command.h"
 

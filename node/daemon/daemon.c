@@ -9,6 +9,7 @@
 
 #include "node/cluster/newcomer.h"
 #include "node/cluster/peers.h"
+#include "node/daemon/crash_notes.h"
 #include "node/daemon/gather.h"
 #include "node/daemon/health.h"
 #include "node/daemon/links.h"
@@ -116,6 +117,7 @@ static enum pawl_error open_replica(struct daemon *daemon, const struct replica_
                                                 .client_dial = client_dial},
                                       .jobs = runner_port(daemon->run.runner),
                                       .init = {.self = daemon, .take = init_take},
+                                      .defects = crash_notes_log,
                                       .stopped = daemon->stopped,
                                       .quarantined = daemon->run.storage.damage};
     const struct noise_keys *keys = &daemon->identity.cluster_key;
@@ -123,7 +125,9 @@ static enum pawl_error open_replica(struct daemon *daemon, const struct replica_
     memcpy(options.cluster_key.open, &keys->open, sizeof keys->open);
     memcpy(options.members, daemon->identity.members, sizeof options.members);
     timing_apply(&daemon->options.timing, &options);
-    return replica_new(&options, restored, &daemon->run.replica);
+    TRY(replica_new(&options, restored, &daemon->run.replica));
+    crash_notes_open(&daemon->dir, daemon->run.replica);
+    return PAWL_OK;
 }
 
 static enum pawl_error open_peers(struct daemon *daemon)

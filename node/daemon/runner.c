@@ -9,6 +9,7 @@
 
 #include "node/host/crash.h"
 #include "node/host/say.h"
+#include "node/replica/io/guarded_jobs.h"
 #include "node/replica/io/log_queue.h"
 #include "node/replica/io/page_jobs.h"
 #include "proto/base/failpoint.h"
@@ -258,6 +259,8 @@ static void *store_main(void *user)
 static void *reader_main(void *user)
 {
     struct lane *lane = user;
+    struct crash_stack stack;
+    crash_use_stack(&stack);
     crash_blames_store(lane == &lane->runner->load); /* a query has more to do */
     for (struct job_list jobs; (jobs = lane_take(lane, true)).first != NULL;)
         for (struct job *job; (job = job_list_take(&jobs)) != NULL;) {
@@ -271,10 +274,12 @@ static void *reader_main(void *user)
 static void *compute_main(void *user)
 {
     struct lane *lane = user;
+    struct crash_stack stack;
+    crash_use_stack(&stack);
     for (struct job_list jobs; (jobs = lane_take(lane, true)).first != NULL;)
         for (struct job *job; (job = job_list_take(&jobs)) != NULL;) {
             FAILPOINT("computing");
-            computations_run(&job->computations);
+            job_run_compute(job);
             finish_one(lane->runner, job);
         }
     return NULL;

@@ -10,9 +10,10 @@
 enum { EXIT_DISK_FAILED = 70 };
 
 const char crash_mark[] = "store/unreadable";
-static const int signals[] = {SIGBUS, SIGSEGV, SIGABRT};
+static const int signals[] = {SIGBUS, SIGSEGV, SIGABRT, SIGILL, SIGFPE};
 static char *const *command;
 static int data_dir = -1;
+static void (*volatile note_write)(int data_dir, const char *cause);
 static _Thread_local volatile sig_atomic_t is_store_blamed;
 
 /* Only calls that a signal's handler may make. */
@@ -45,9 +46,23 @@ static void begin_again(void)
     (void)execv("/proc/self/exe", command);
 }
 
-static void end(int number)
+static const char *cause_of(int number)
 {
-    if (number != SIGBUS && !is_store_blamed) { /* a defect of the program: as without this */
+    return number == SIGSEGV   ? "a node crashed with SIGSEGV"
+           : number == SIGABRT ? "a node crashed with SIGABRT"
+           : number == SIGFPE  ? "a node crashed with SIGFPE"
+                               : "a node crashed with SIGILL";
+}
+
+static void end(int number, siginfo_t *info, void *context)
+{
+    const bool is_from_outside = info->si_code <= 0 && info->si_pid != getpid();
+    const bool can_be_store = number == SIGSEGV || number == SIGABRT;
+    (void)context;
+    /* a defect of the program: as without this */
+    if (number != SIGBUS && !(is_store_blamed && can_be_store)) {
+        if (!is_from_outside && note_write != NULL)
+            note_write(data_dir, cause_of(number));
         put(STDERR_FILENO,
             "level=error msg=\"this node crashed because of a bug in pawld; exiting\"\n");
         signal(number, SIG_DFL);
@@ -64,14 +79,29 @@ static void end(int number)
 /* What a tool for finding defects has put there stays. */
 void crash_catch(char *const words[])
 {
+    static struct crash_stack stack;
+    crash_use_stack(&stack);
     command = words;
     for (size_t i = 0; i < sizeof signals / sizeof signals[0]; i++) {
         struct sigaction action;
         if (sigaction(signals[i], NULL, &action) != 0 || action.sa_handler != SIG_DFL)
             continue;
-        action = (struct sigaction){.sa_handler = end};
+        action = (struct sigaction){.sa_sigaction = end, .sa_flags = SA_SIGINFO | SA_ONSTACK};
         (void)sigaction(signals[i], &action, NULL);
     }
+}
+
+void crash_notes_with(void (*note)(int data_dir, const char *cause))
+{
+    note_write = note;
+}
+
+/* A sanitizer's own stack stays in place. */
+void crash_use_stack(struct crash_stack *stack)
+{
+    stack_t current;
+    if (sigaltstack(NULL, &current) == 0 && (current.ss_flags & SS_DISABLE) != 0)
+        (void)sigaltstack(&(stack_t){.ss_sp = stack->bytes, .ss_size = sizeof stack->bytes}, NULL);
 }
 
 void crash_data_dir(int fd)

@@ -19,4 +19,15 @@ void crash_data_dir(int fd);
 /* This thread works on the store from now on, and on nothing else; or it does not any more. */
 void crash_blames_store(bool is_blamed);
 
+/* Sets the function that the handler calls, on the faulting thread, when the program itself has
+ * crashed. A signal that another process sent blames nothing. `note` must be async-signal-safe. */
+void crash_notes_with(void (*note)(int data_dir, const char *cause));
+
+struct crash_stack {
+    char bytes[64 << 10];
+};
+/* Lets the handler run on this thread after a stack overflow. `stack` must outlive the thread's
+ * work. crash_catch does this for its own thread. */
+void crash_use_stack(struct crash_stack *stack);
+
 #endif

@@ -30,6 +30,7 @@
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/commands.h"
 #include "node/replica/requests/computing.h"
+#include "node/replica/requests/defects.h"
 #include "node/replica/requests/forks.h"
 #include "node/replica/requests/leases.h"
 #include "node/replica/requests/outcomes.h"
@@ -119,6 +120,8 @@ static void job_done(struct replica *replica, struct job *job)
     assert(replica->jobs_out > 0);
     replica->jobs_out--;
     partition_count_finished(partition, job);
+    if (job->has_failed_assertion)
+        defects_job_failed(partition, job);
     weigh_damage(partition, job);
     tally_job(partition, job);
     switch (job->kind) {
@@ -206,6 +209,9 @@ static void take_from_peer(struct partition *partition, const struct replica_inp
         return;
     case FRAME_PEER_SURVEY:
         surveys_heard(partition, input->body, input->source);
+        return;
+    case FRAME_PEER_CRASHES:
+        defects_learn(partition, input->body);
         return;
     case FRAME_PEER_HELLO:
         changes_hello(partition, input->body, input->source);
@@ -316,8 +322,14 @@ void replica_turn(struct replica *replica, const struct replica_input *inputs, s
     scrubbing_due(partition);
     comparing_due(partition);
     backlog_due(partition);
+    defects_due(partition);
     arena_reset(&replica->turn_arena);
     tally_turn(partition);
+}
+
+void replica_learn_crashes(struct replica *replica, struct bytes records)
+{
+    defects_learn(&replica->partition, records);
 }
 
 uint64_t replica_deadline_us(const struct replica *replica)

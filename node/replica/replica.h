@@ -29,6 +29,14 @@ struct init_port {
     void (*take)(void *self, uint64_t connection, const struct msg_request *request);
 };
 
+enum defect_event { DEFECT_CONTAINED, DEFECT_CRASHED, DEFECT_QUARANTINED };
+
+/* Receives reports of defects in the engine, for the log. `report` may be NULL. */
+struct defects_port {
+    void *self;
+    void (*report)(void *self, enum defect_event event, const struct suspect *suspect);
+};
+
 struct replica_options {
     struct id128 cluster;
     uint64_t node;
@@ -48,6 +56,7 @@ struct replica_options {
     struct links_port links;
     struct jobs_port jobs;
     struct init_port init;
+    struct defects_port defects;
     struct bytes stopped;             /* as an earlier life's status said it; size 0: it has not */
     struct bytes quarantined;         /* the same, for the store that it has still */
     uint32_t heartbeat_ms;            /* 0: 50 */
@@ -137,6 +146,8 @@ MUST_USE enum pawl_error replica_withhold_vote(struct wal *wal, const struct wal
 MUST_USE enum pawl_error replica_new(const struct replica_options *options,
                                      const struct replica_restored *restored,
                                      struct replica **replica_out);
+/* Passes the crash notes of this node (suspect records), before the first turn. */
+void replica_learn_crashes(struct replica *replica, struct bytes records);
 /* Clients come back by themselves, to this node or another one. Only replica_free may follow. */
 void replica_close_clients(struct replica *replica);
 /* Every job must have come back, or have been abandoned. */

@@ -34,9 +34,10 @@ enum frame_type {
     FRAME_PEER_PIECE_TAKEN = 39,
     FRAME_PEER_JOIN = 40, /* a node without a cluster -> any member: let me in */
     FRAME_PEER_JOINED = 41,
-    FRAME_PEER_PAGE = 42,   /* member -> leader: the next page of rows, please */
-    FRAME_PEER_SUMS = 45,   /* node -> node: of its tables, as of a common entry */
-    FRAME_PEER_SURVEY = 46, /* node -> node: how are you? and the answer */
+    FRAME_PEER_PAGE = 42,    /* member -> leader: the next page of rows, please */
+    FRAME_PEER_SUMS = 45,    /* node -> node: of its tables, as of a common entry */
+    FRAME_PEER_SURVEY = 46,  /* node -> node: how are you? and the answer */
+    FRAME_PEER_CRASHES = 48, /* node -> node: engine work that crashed a node */
 };
 
 /* The fence of one hand-out: unique, rising in (term, index, ordinal). */

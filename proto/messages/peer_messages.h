@@ -48,6 +48,7 @@ enum {
     LEVEL_CHILDREN_GO_ON = 6,
     LEVEL_WIDER_INPUT = 7, /* more syntax in definitions and queries; higher size limits */
     LEVEL_SERIAL_BACKFILL = 7,
+    LEVEL_QUARANTINE = 7,
     RELEASE_LEVEL = 7,
 };
 

@@ -4,6 +4,7 @@
 #include "workflow/definition/read/problem.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
+#include "workflow/rows/planted.h"
 #include "workflow/run/eval/cache.h"
 
 static enum pawl_error newest_run(struct query *query, const struct msg_target *target,
@@ -59,6 +60,8 @@ static enum pawl_error query_open(struct query *query, struct id128 run, bool is
     const struct token_row *tokens = is_told ? row.tokens.elements : NULL;
     for (size_t i = 0; is_told && i < row.tokens.count; i++)
         number = tokens[i].incident != 0 ? tokens[i].incident : number;
+    if (is_told && row.is_quarantined)
+        number = row.incident_last;
     if (number == 0)
         return diag_fail(query->diag, PAWL_E_NOT_READY, "the run has not finished");
     TRY(changes_get_row(&query->rows, TABLE_INCIDENT, key_run_number(query->arena, run, number),
@@ -277,6 +280,7 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
                           .scratch = scratch,
                           .diag = diag};
     struct msg_definition wanted;
+    WF_PLANTED("query", body);
     if (kind == REQUEST_CONTROL)
         return control_query(&query, body, answer_out);
     switch (kind) {

@@ -115,7 +115,7 @@ static enum pawl_error definition_find(struct query *query, const struct query_r
 static enum pawl_error step_name(struct query *query, const struct query_run *run, uint32_t number,
                                  struct found *found, struct step_row *step)
 {
-    if (step->pointer.size > 0)
+    if (step->pointer.size > 0 || run->row.is_quarantined)
         return PAWL_OK;
     TRY(definition_find(query, run, number, found));
     const struct definition *definition = found->definition;
@@ -214,9 +214,11 @@ static enum pawl_error position_pack(struct buffer *out, const struct definition
     uint32_t task = token->task;
     if (task == 0 && token->frames.count > 0)
         task = token_row_top(token)->task;
-    if (task >= definition->task_count)
+    if (definition != NULL && task >= definition->task_count)
         return PAWL_E_CORRUPT;
-    pack_pair_string(out, "position", definition->tasks[task]->pointer);
+    pack_pair_string(out, "position",
+                     definition != NULL ? definition->tasks[task]->pointer
+                                        : token->awaited.pointer);
     return PAWL_OK;
 }
 
@@ -343,8 +345,9 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
 {
     struct bytes input, result;
     struct buffer *out = query->scratch;
-    const struct definition *definition;
-    TRY(wf_definition_get(query->engine, &query->rows, &run->row, &definition, query->diag));
+    const struct definition *definition = NULL;
+    if (!run->row.is_quarantined) /* compiling the definition may be what fails */
+        TRY(wf_definition_get(query->engine, &query->rows, &run->row, &definition, query->diag));
     TRY(query_value(query, run->id, &run->row.values, run->row.input, &input));
     TRY(query_value(query, run->id, &run->row.values, run->row.result, &result));
     const struct omitted omitted[3] = {{"steps", past_shown(run->row.step_last)},

@@ -475,12 +475,16 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
                             .clues = arena_array(query->arena, waits_max, sizeof(struct clue))};
     if (search.waits == NULL || search.clues == NULL)
         return PAWL_E_NO_MEMORY;
-    TRY(wf_definition_get(query->engine, &query->rows, &run->row, &search.definition, query->diag));
+    if (run->row.is_quarantined)
+        TRY(incident_tell(&search, run->row.incident_last, wait_add(&search, WAIT_FOR_PERSON)));
+    else
+        TRY(wf_definition_get(query->engine, &query->rows, &run->row, &search.definition,
+                              query->diag));
     if (run->row.is_held)
         (void)wait_add(&search, WAIT_FOR_RESUME);
     if (run->row.status == RUN_FAULTED)
         TRY(failure_tell(&search));
-    for (size_t i = 0; i < token_count; i++)
+    for (size_t i = 0; i < token_count && !run->row.is_quarantined; i++)
         TRY(token_tell(&search, &tokens[i]));
     TRY(journal_ask(&search));
     const struct why why = {.namespace_name = run->row.namespace_name,

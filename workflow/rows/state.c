@@ -185,6 +185,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, is_scheduled, 32, FIELD_BOOL),
     FIELD(struct run_row, priority, 33, FIELD_U8),
     FIELD(struct run_row, stored_bytes, 34, FIELD_U64),
+    FIELD(struct run_row, is_quarantined, 40, FIELD_BOOL),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);

@@ -208,6 +208,7 @@ struct run_row {
     struct bytes workflow_id; /* left out of the row when `request` serves as one */
     bool is_unnamed;          /* it does; not in the row */
     bool is_held;             /* a person has paused it: no task and no step begins */
+    bool is_quarantined;      /* nothing of it is evaluated; its newest incident gives the cause */
     bool has_attributes;      /* in a row of their own */
     struct id128 request;     /* that started it */
     uint64_t started_us, ended_us;
@@ -269,6 +270,7 @@ enum timer_kind {
     TIMER_SCHEDULE = 12,    /* the key names the schedule of `errand.type` in its namespace */
     TIMER_HEARD = 13,       /* of an event again: that schedule is told of it */
     TIMER_SHED = 14,        /* a breaker is open for the steps whose keys begin with `row` */
+    TIMER_PARKED = 15,      /* of a quarantined run: holds the timer with key `row`, row `after` */
 };
 
 enum errand_kind {
@@ -532,6 +534,7 @@ struct bytes key_timer(struct arena *arena, uint64_t due_us, struct id128 run, u
  * a run look for events. */
 enum { REQUEST_TIMER_NUMBER = 0 };
 #define LISTEN_TIMER_NUMBER UINT32_MAX
+#define TIMER_PARKED_US     ((uint64_t)1 << 62) /* the due time of all parked timers */
 bool key_timer_parse(struct bytes key, uint64_t *due_out, struct id128 *run_out,
                      uint32_t *number_out);
 struct bytes key_expiry(struct arena *arena, uint64_t due_us, struct id128 run);

@@ -3,6 +3,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/membership/timekeeper.h"
+#include "node/replica/requests/defects.h"
 
 enum { LOOK_US = 5 * 1000 * 1000 };
 
@@ -38,7 +39,7 @@ void backlog_due(struct partition *partition)
         return;
     job->backlog.now_us = timekeeper_now_us(partition);
     backlog->is_under_way = true;
-    partition_submit(partition, job);
+    defects_submit_scan(partition, job);
 }
 
 uint64_t backlog_deadline_us(const struct partition *partition)

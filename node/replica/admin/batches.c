@@ -6,6 +6,7 @@
 #include "node/replica/maintenance/flush.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/commands.h"
+#include "node/replica/requests/defects.h"
 
 enum {
     WAITING_MAX = 8,                 /* steps, for rows that they need */
@@ -91,7 +92,7 @@ static void look(struct partition *partition)
         return;
     job->batches.now_us = timekeeper_now_us(partition);
     batches->is_under_way = true;
-    partition_submit(partition, job);
+    defects_submit_scan(partition, job);
 }
 
 void batches_due(struct partition *partition)

@@ -5,6 +5,7 @@
 #include "node/replica/consensus/window.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/commands.h"
+#include "node/replica/requests/defects.h"
 
 enum {
     /* Between two pieces, so that forgetting takes no more than a part of the log and the store,
@@ -100,7 +101,7 @@ static void look(struct partition *partition)
     }
     forgetting->is_under_way = true;
     forgetting->looked_index = raft_last_index(partition->raft) + partition->commands.batch_count;
-    partition_submit(partition, job);
+    defects_submit_scan(partition, job);
 }
 
 void forgetting_due(struct partition *partition)

@@ -9,6 +9,7 @@
 #include "node/replica/base/tally.h"
 #include "node/replica/consensus/window.h"
 #include "node/replica/membership/members.h"
+#include "node/replica/requests/defects.h"
 #include "proto/text/json.h"
 #include "proto/value/value.h"
 

@@ -66,6 +66,7 @@ struct partition {
     struct timers timers;
     struct commands commands;
     struct computing computing;
+    struct defects defects;
     struct forgetting forgetting;
     struct backlog backlog;
     struct batches batches;

@@ -5,6 +5,7 @@
 
 #include "node/replica/base/mutant.h"
 #include "node/replica/io/backup_page.h"
+#include "node/replica/io/guarded_jobs.h"
 #include "node/replica/io/page_jobs.h"
 #include "node/store/table_place.h"
 #include "proto/base/array.h"
@@ -345,63 +346,64 @@ static enum pawl_error ask_events(struct engine *engine, const struct view *view
                      &job->diag);
 }
 
-static enum pawl_error run_query(const struct rows_port *rows, struct rows_snapshot *snapshot,
-                                 struct engine *engine, struct net_change *change, struct job *job)
+static enum pawl_error answer_query(struct engine *engine, const struct view *view, struct job *job)
 {
-    struct rows_view over = {.rows = rows, .snapshot = snapshot, .arena = &job->arena};
     struct bytes answer = {NULL, 0};
-    const struct rows_mark stored = rows->snapshot_mark(rows->self, snapshot);
-    TRY(lay_over(job, &stored, change, &over));
-    const struct view view = rows_view_of(&over);
     enum pawl_error error = job->query.kind == REQUEST_EVENTS
-                                ? ask_events(engine, &view, job, &answer)
-                                : wf_query(engine, &view, job->query.kind, job->query.body,
+                                ? ask_events(engine, view, job, &answer)
+                                : wf_query(engine, view, job->query.kind, job->query.body,
                                            &job->arena, &answer, &job->query.run, &job->diag);
-    job->is_store_damaged = over.is_damaged;
     job->query.answer = arena_copy(&job->arena, answer);
     if (answer.size > 0 && job->query.answer.data == NULL)
         return PAWL_E_NO_MEMORY;
     return error;
 }
 
-static enum pawl_error find_ended(const struct rows_port *rows, struct rows_snapshot *snapshot,
-                                  struct job *job)
+static enum pawl_error run_query(const struct rows_port *rows, struct rows_snapshot *snapshot,
+                                 struct engine *engine, struct net_change *change, struct job *job)
 {
-    struct rows_view stored = {.rows = rows, .snapshot = snapshot, .arena = &job->arena};
-    const struct view view = rows_view_of(&stored);
-    enum pawl_error error = wf_expired(&view, job->ended.now_us, job->ended.after, &job->arena,
-                                       &job->ended.over, &job->ended.after);
-    if (error == PAWL_OK && job->ended.after.size == 0)
-        error = wf_ended(&view, &job->arena, &job->ended.ended);
-    if (error == PAWL_OK)
-        error = wf_quotas_find(&view, &job->arena, &job->ended.quotas);
-    job->is_store_damaged = stored.is_damaged;
-    return stored.is_damaged ? PAWL_E_CORRUPT : error;
+    struct rows_view over = {.rows = rows, .snapshot = snapshot, .arena = &job->arena};
+    const struct rows_mark stored = rows->snapshot_mark(rows->self, snapshot);
+    TRY(lay_over(job, &stored, change, &over));
+    const struct view view = rows_view_of(&over);
+    const enum pawl_error error = job_read_guarded(answer_query, engine, &view, job);
+    job->is_store_damaged = over.is_damaged;
+    return error;
 }
 
-static enum pawl_error find_batches(const struct rows_port *rows, struct rows_snapshot *snapshot,
-                                    struct job *job)
+static enum pawl_error find_ended(const struct view *view, struct job *job)
 {
-    struct rows_view stored = {.rows = rows, .snapshot = snapshot, .arena = &job->arena};
-    const struct view view = rows_view_of(&stored);
-    const enum pawl_error error =
-        wf_batch_plan(&view, job->batches.now_us, &job->arena, &job->batches.steps);
-    job->is_store_damaged = stored.is_damaged;
-    return stored.is_damaged ? PAWL_E_CORRUPT : error;
+    TRY(wf_expired(view, job->ended.now_us, job->ended.after, &job->arena, &job->ended.over,
+                   &job->ended.after));
+    if (job->ended.after.size == 0)
+        TRY(wf_ended(view, &job->arena, &job->ended.ended));
+    return wf_quotas_find(view, &job->arena, &job->ended.quotas);
 }
 
-static enum pawl_error find_backlog(const struct rows_port *rows, struct rows_snapshot *snapshot,
-                                    struct engine *engine, struct job *job)
+static enum pawl_error find_backlog(struct engine *engine, const struct view *view, struct job *job)
 {
-    struct rows_view stored = {.rows = rows, .snapshot = snapshot, .arena = &job->arena};
-    const struct view view = rows_view_of(&stored);
     const struct msg_list all = {.asked_us = job->backlog.now_us};
     const struct bytes body = codec_encode_in(&job->arena, &schema_list, &all);
-    enum pawl_error error = wf_query(engine, &view, REQUEST_STEPS, body, &job->arena,
-                                     &job->backlog.steps, NULL, &job->diag);
-    if (error == PAWL_OK)
-        error = wf_query(engine, &view, REQUEST_LIMIT_LIST, body, &job->arena, &job->backlog.limits,
-                         NULL, &job->diag);
+    TRY(wf_query(engine, view, REQUEST_STEPS, body, &job->arena, &job->backlog.steps, NULL,
+                 &job->diag));
+    return wf_query(engine, view, REQUEST_LIMIT_LIST, body, &job->arena, &job->backlog.limits, NULL,
+                    &job->diag);
+}
+
+static enum pawl_error scan(struct engine *engine, const struct view *view, struct job *job)
+{
+    if (job->kind == JOB_BATCHES)
+        return wf_batch_plan(view, job->batches.now_us, job->batches.excluded, &job->work.run,
+                             &job->arena, &job->batches.steps);
+    return job->kind == JOB_ENDED ? find_ended(view, job) : find_backlog(engine, view, job);
+}
+
+static enum pawl_error run_scan(const struct rows_port *rows, struct rows_snapshot *snapshot,
+                                struct engine *engine, struct job *job)
+{
+    struct rows_view stored = {.rows = rows, .snapshot = snapshot, .arena = &job->arena};
+    const struct view view = rows_view_of(&stored);
+    const enum pawl_error error = job_read_guarded(scan, engine, &view, job);
     job->is_store_damaged = stored.is_damaged;
     return stored.is_damaged ? PAWL_E_CORRUPT : error;
 }
@@ -424,6 +426,8 @@ static bool is_of_store_alone(const struct job *job)
 void job_run_read(const struct rows_port *rows, struct engine *engine, struct job *job)
 {
     struct rows_snapshot *snapshot;
+    if (is_of_store_alone(job) && job->error != PAWL_OK) /* the scan is a suspect */
+        return;
     if (job->kind == JOB_PAGE) {
         page_job_read(rows, job);
         return;
@@ -439,12 +443,8 @@ void job_run_read(const struct rows_port *rows, struct engine *engine, struct jo
     const struct rows_mark mark = rows->snapshot_mark(rows->self, snapshot);
     if (is_of_store_alone(job) && !rows_mark_is_settled(&mark)) {
         job->error = PAWL_E_NOT_READY;
-    } else if (job->kind == JOB_ENDED) {
-        job->error = find_ended(rows, snapshot, job);
-    } else if (job->kind == JOB_BATCHES) {
-        job->error = find_batches(rows, snapshot, job);
-    } else if (job->kind == JOB_BACKLOG) {
-        job->error = find_backlog(rows, snapshot, engine, job);
+    } else if (is_of_store_alone(job)) {
+        job->error = run_scan(rows, snapshot, engine, job);
     } else if (job->kind == JOB_QUERY) {
         struct net_change change = {0};
         job->error = run_query(rows, snapshot, engine, &change, job);

@@ -12,6 +12,7 @@
 #define PAWL_NODE_REPLICA_JOBS_H
 
 #include "node/log/wal.h"
+#include "node/replica/base/suspect.h"
 #include "node/store/memory/memory.h"
 #include "node/store/net_change.h"
 #include "node/store/walk.h"
@@ -61,8 +62,10 @@ struct job {
     enum pawl_error error;
     struct pawl_diag diag;
     bool is_store_damaged; /* PAWL_E_CORRUPT of a reader is more than a row that says nonsense */
-    uint64_t submitted_us; /* the loop's time then */
-    struct arena arena;    /* of what the job carries and brings back */
+    bool has_failed_assertion; /* in the engine, which `diag` names */
+    struct engine_work work;   /* of a job that calls the engine */
+    uint64_t submitted_us;     /* the loop's time then */
+    struct arena arena;        /* of what the job carries and brings back */
     union {
         struct {
             struct wal_record *records;
@@ -141,8 +144,9 @@ struct job {
             struct quotas_found quotas;
         } ended;
         struct {
-            uint64_t now_us;   /* the cluster's time */
-            struct list steps; /* brought back: struct batch_step */
+            uint64_t now_us;      /* the cluster's time */
+            struct list excluded; /* struct id128: batches to skip */
+            struct list steps;    /* brought back: struct batch_step */
         } batches;
         struct {
             uint64_t now_us;            /* the cluster's time */

@@ -14,7 +14,9 @@
 #include "node/replica/io/loads.h"
 #include "node/replica/membership/members.h"
 #include "node/replica/membership/timekeeper.h"
+#include "node/replica/requests/attempt.h"
 #include "node/replica/requests/computing.h"
+#include "node/replica/requests/defects.h"
 #include "node/replica/requests/feeds.h"
 #include "node/replica/requests/outcomes.h"
 #include "node/replica/requests/pressure.h"
@@ -25,7 +27,6 @@
 #include "node/replica/sessions/sessions.h"
 #include "node/replica/sessions/withdrawn.h"
 #include "proto/base/array.h"
-#include "proto/base/random.h"
 
 enum {
     DISPATCHES_PER_TURN = 64,
@@ -166,56 +167,7 @@ static enum pawl_error admit(const struct partition *partition, const struct com
                : PAWL_OK;
 }
 
-static void random_seed(struct partition *partition, uint64_t seed_out[2])
-{
-    for (int i = 0; i < 2; i++)
-        seed_out[i] = random_next(&partition->replica->seed[i]);
-}
-
 enum decided { DECIDED, NEEDS_MORE };
-
-struct attempt {
-    const struct computation *computed; /* for the command so far */
-    const struct computation *wanted; /* next; NULL: if it needs more, the reader says which rows */
-    struct memory_reader reader;
-};
-
-static const struct credential_row gone;
-
-/* As it is known at this moment, also when the command has waited. */
-static void name_asker(struct partition *partition, struct origin origin,
-                       struct command_context *context)
-{
-    if (origin.connection == 0)
-        return;
-    struct client_connection *connection = connection_find(partition->replica, origin.connection);
-    context->by = connection != NULL ? caller_credential(partition, connection) : &gone;
-    if (connection != NULL)
-        context->by_key = caller_key(connection);
-}
-
-static enum pawl_error ask_engine(struct partition *partition, const struct command *command,
-                                  struct origin origin, struct decision *decision,
-                                  struct attempt *attempt)
-{
-    const struct view view = memory_view(&attempt->reader);
-    struct arena *arena = &partition->replica->decision_arena;
-    struct command_context context = {
-        .now_us = timekeeper_now_us(partition),
-        .partition = partition->number,
-        .term = partition->role.term,
-        .index = next_index(partition),
-        .level = partition->members.latest.is.level,
-        .dispatch = pressure_holds_steps(partition) ? partition->nobody_free : partition->dispatch,
-        .arena = arena,
-        .computed = attempt->computed};
-    if (command->kind == CMD_TIMER_FIRE && timer_key_is_runless(command->timer_key))
-        context.overtaken_us = timers_overtaken_us(partition);
-    arena_reset(arena);
-    random_seed(partition, context.seed);
-    name_asker(partition, origin, &context);
-    return wf_decide(partition->engine, &view, command, &context, decision);
-}
 
 /* The decision's entry, in the cache's room: its size; 0: it writes nothing, or was turned down. */
 static size_t entry_of(struct partition *partition, const struct command *command,
@@ -293,15 +245,22 @@ static bool conclude(struct partition *partition, const struct command *command,
     return true;
 }
 
+static void forget_run_by_run(struct partition *partition, const struct command *command)
+{
+    struct expired_run *runs = command->expired.runs.elements;
+    for (size_t i = 0; i < command->expired.runs.count; i++)
+        commands_take(partition,
+                      &(struct command){.kind = CMD_FORGET, .expired.runs = {&runs[i], 1}},
+                      (struct origin){0});
+}
+
 /* Decide once. NEEDS_MORE: the attempt says what; nothing happened. */
 static enum decided decide(struct partition *partition, const struct command *command,
                            struct origin origin, struct attempt *attempt)
 {
     struct decision decision;
-    attempt->reader = (struct memory_reader){.memory = partition->memory,
-                                             .level = MEMORY_HEAD,
-                                             .arena = &partition->replica->turn_arena};
-    enum pawl_error error = ask_engine(partition, command, origin, &decision, attempt);
+    enum pawl_error error =
+        attempt_decide(partition, command, origin, next_index(partition), attempt, &decision);
     attempt->wanted = error == PAWL_OK ? decision.wanted : NULL;
     if (error == PAWL_E_NOT_LOADED || attempt->wanted != NULL) {
         assert(attempt->wanted != NULL || attempt->reader.missing_count > 0);
@@ -311,6 +270,8 @@ static enum decided decide(struct partition *partition, const struct command *co
         error = PAWL_E_NO_MEMORY;
     if (error != PAWL_OK)
         give_up(partition, command, origin, error);
+    if (attempt->must_split)
+        forget_run_by_run(partition, command);
     return DECIDED;
 }
 
@@ -348,9 +309,10 @@ static enum pawl_error wait_for_rows(struct partition *partition, struct waiting
 static void wait_for(struct partition *partition, struct waiting *waiting,
                      const struct attempt *attempt)
 {
-    const enum pawl_error error = attempt->wanted != NULL
-                                      ? computing_want(partition, waiting, attempt->wanted)
-                                      : wait_for_rows(partition, waiting, &attempt->reader);
+    const enum pawl_error error =
+        attempt->wanted != NULL
+            ? computing_want(partition, waiting, attempt->wanted, &attempt->work)
+            : wait_for_rows(partition, waiting, &attempt->reader);
     if (error == PAWL_OK)
         return;
     give_up(partition, &waiting->command, waiting->origin, error);
@@ -486,7 +448,9 @@ static void fire_timers(struct partition *partition)
  * counts as one of which nothing waits. */
 static void dispatch_type(struct partition *partition, struct bytes type)
 {
-    const struct command command = {.kind = CMD_DISPATCH, .type = type};
+    const struct command command = {.kind = CMD_DISPATCH,
+                                    .is_for_one_run = defects_take_single_dispatch(partition),
+                                    .type = type};
     struct attempt attempt = {.computed = NULL};
     if (decide(partition, &command, nobody, &attempt) == DECIDED)
         return;

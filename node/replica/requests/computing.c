@@ -55,7 +55,7 @@ static enum pawl_error line_join(struct partition *partition, struct waiting *wa
 }
 
 enum pawl_error computing_want(struct partition *partition, struct waiting *waiting,
-                               const struct computation *wanted)
+                               const struct computation *wanted, const struct engine_work *work)
 {
     struct computing *computing = &partition->computing;
     if (wanted->is_anew)
@@ -73,6 +73,8 @@ enum pawl_error computing_want(struct partition *partition, struct waiting *wait
     if (computing->job == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(computations_add(&computing->job->computations, wanted));
+    computing->job->work = (struct engine_work){
+        .fingerprint = engine_work_fingerprint(work), .at_us = work->at_us, .run = work->run};
     computing->is_out = true;
     computing->count++;
     partition_submit(partition, computing->job);

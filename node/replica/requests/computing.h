@@ -21,7 +21,8 @@ struct partition;
 /* It wakes when that is computed, or when its turn comes. PAWL_E_BUSY: too much waits, and its
  * client has to ask again. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error computing_want(struct partition *partition, struct waiting *waiting,
-                                        const struct computation *wanted);
+                                        const struct computation *wanted,
+                                        const struct engine_work *work);
 /* What was computed for a command that is awake; NULL: nothing. */
 const struct computation *computing_results(const struct partition *partition,
                                             const struct waiting *waiting);

@@ -12,6 +12,8 @@
 #include "node/replica/maintenance/backups.h"
 #include "node/replica/maintenance/flush.h"
 #include "node/replica/membership/timekeeper.h"
+#include "node/replica/requests/defects.h"
+#include "node/replica/requests/loop_query.h"
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/registry.h"
@@ -157,6 +159,8 @@ static enum pawl_error prepare_query(struct partition *partition, struct job *jo
     job->query.cluster = partition->replica->options.cluster;
     job->query.token = loads_new_token(partition);
     job->query.body = arena_copy(&job->arena, body);
+    job->work = (struct engine_work){
+        .request = reading->kind, .body = job->query.body, .at_us = timekeeper_now_us(partition)};
     if (job->query.body.size != body.size || !lend_window(partition, job, reading))
         return PAWL_E_NO_MEMORY;
     return reading->kind == REQUEST_BACKUP ? backups_prepare(partition, job) : PAWL_OK;
@@ -334,24 +338,17 @@ static bool wants_snapshot(enum request_kind kind)
 static size_t answer_from_memory(struct partition *partition, struct reading *reading,
                                  uint64_t index)
 {
-    struct replica *replica = partition->replica;
-    struct memory_reader reader = {
-        .memory = partition->memory, .level = MEMORY_COMMITTED, .arena = &replica->scratch};
-    const struct view view = memory_view(&reader);
-    struct bytes answer = {NULL, 0};
-    struct pawl_diag diag = {0};
-    struct id128 run = {0};
-    arena_reset(&replica->scratch);
-    enum pawl_error error = wf_query(partition->engine, &view, reading->kind, body_of(reading),
-                                     &replica->scratch, &answer, &run, &diag);
-    reading->is_settled = error == PAWL_E_NOT_LOADED && is_run_settled(partition, &reader);
+    struct loop_query query = {
+        .partition = partition, .kind = reading->kind, .body = body_of(reading)};
+    const enum pawl_error error = loop_query_memory(&query);
+    reading->is_settled = error == PAWL_E_NOT_LOADED && is_run_settled(partition, &query.reader);
     if (error == PAWL_E_NOT_LOADED)
         go_to_snapshot(partition, reading, index);
     else if (error == PAWL_E_NOT_READY && reading->kind == REQUEST_RESULT)
-        watch(partition, reading, run);
+        watch(partition, reading, query.run);
     else
-        respond(partition, reading, error, bytes_string(diag.text), answer, index);
-    return answer.size;
+        respond(partition, reading, error, bytes_string(query.diag.text), query.answer, index);
+    return query.answer.size;
 }
 
 /* Whether the run may have ended after `index`: its end was seen since, or more ends than are
@@ -373,15 +370,11 @@ static bool may_have_closed(const struct partition *partition, struct id128 run,
 /* Rows have said what the run waits for; who could do it is known here. */
 static void answer_why(struct partition *partition, struct reading *reading, const struct job *job)
 {
-    struct arena *scratch = &partition->replica->scratch;
-    struct workers_seen workers;
-    struct bytes answer = none;
-    arena_reset(scratch);
-    enum pawl_error error = registry_list(partition, scratch, &workers);
-    if (error == PAWL_OK)
-        error = wf_why_tell(job->query.answer, &workers, timekeeper_now_us(partition), scratch,
-                            &answer);
-    respond(partition, reading, error, none, answer, job->query.index);
+    struct loop_query query = {
+        .partition = partition, .kind = reading->kind, .body = body_of(reading)};
+    const enum pawl_error error = loop_query_why(&query, job->query.answer);
+    respond(partition, reading, error, bytes_string(query.diag.text), query.answer,
+            job->query.index);
 }
 
 /* Who follows what happens waits for it, if he has everything else. */
@@ -452,9 +445,11 @@ static bool is_refused(struct partition *partition, struct reading *reading,
     struct pawl_diag diag = {.text = ""};
     struct arena *scratch = &partition->replica->scratch;
     arena_reset(scratch);
-    const enum pawl_error error =
+    enum pawl_error error =
         caller_permit_read(caller_committed(partition, connection), (uint8_t)reading->kind,
                            body_of(reading), scratch, &diag);
+    if (error == PAWL_OK && partition->defects.count > 0)
+        error = defects_screen_query(partition, reading->kind, body_of(reading), &diag);
     if (error != PAWL_OK)
         respond(partition, reading, error, bytes_string(diag.text), none, 0);
     return error != PAWL_OK;

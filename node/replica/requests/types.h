@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "node/replica/base/id_map.h"
+#include "node/replica/base/suspect.h"
 #include "node/replica/io/waiting.h"
 #include "node/replica/requests/timer_lines.h"
 #include "proto/base/bytes.h"
@@ -30,6 +31,22 @@ struct timers {
     uint64_t stuck_count;      /* ever */
     uint64_t slice_ends_us;    /* of the first line; 0: it begins with the next one that fires */
     uint64_t gather_us;        /* when the next page is; 0: a slice after the next one that fires */
+};
+
+enum { SUSPECTS_MAX = 64 }; /* beyond this, the oldest is dropped, crashes last */
+
+struct known_suspect {
+    struct suspect suspect;
+    bool is_crash;
+    uint64_t obsolete_term; /* in which this node, as the leader, found it obsolete */
+};
+
+struct defects {
+    size_t count;
+    uint32_t single_dispatch_count; /* this many more dispatches handle one run each */
+    uint64_t due_us;                /* of the next expiry check and message to the peers */
+    uint64_t assertion_count, quarantine_count;
+    struct known_suspect known[SUSPECTS_MAX];
 };
 
 struct commands {

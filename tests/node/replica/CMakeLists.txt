@@ -24,3 +24,7 @@ pawl_test(node_timers_test SOURCES timers_test.c ROOMS replica LIBRARIES support
 pawl_test(node_transfer_test SOURCES transfer_test.c ROOMS replica LIBRARIES support_replica)
 pawl_test(node_waiting_test SOURCES waiting_test.c ROOMS replica)
 pawl_test(node_origin_test SOURCES origin_test.c ROOMS replica LIBRARIES support_replica)
+if(PAWL_FAILPOINTS)
+  pawl_test(node_containment_test SOURCES containment_test.c planted.c ROOMS replica
+    LIBRARIES support_replica)
+endif()

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "node/replica/io/guarded_jobs.h"
 #include "raft/raft.h"
 
 static struct id128 id_of(uint8_t number)
@@ -67,6 +68,10 @@ static void peer_send(void *self, uint64_t node, uint8_t type, const struct byte
     struct arena arena = {0};
     struct msg_raft message;
     (void)node;
+    if (type == FRAME_PEER_CRASHES) {
+        single->crash_bytes_sent = parts[0].size;
+        return;
+    }
     if (type == FRAME_PEER_SUMS || type == FRAME_PEER_PIECE || type == FRAME_PEER_SURVEY)
         return; /* they have none of their own, take no pages, and say nothing of themselves */
     assert(type == FRAME_PEER_RAFT);
@@ -197,7 +202,7 @@ static void run(struct single *single, struct job *job)
         job_run_read(&rows, single->engine, job);
         return;
     case JOB_COMPUTE:
-        computations_run(&job->computations);
+        job_run_compute(job);
         return;
     }
 }
@@ -283,7 +288,14 @@ void single_settle(struct single *single)
             return;
         turn(single, NULL, 0);
     }
-    assert(!"it does not come to rest");
+    assert(false && "it does not come to rest");
+}
+
+void single_run(struct single *single, unsigned turns_max)
+{
+    turn(single, NULL, 0);
+    while (--turns_max > 0 && (work(single) || hear_followers(single)))
+        continue;
 }
 
 void single_sleep(struct single *single, uint64_t us)

@@ -47,6 +47,7 @@ struct single {
         uint64_t clock_ms, monotonic_ms;              /* as the last says */
     } handouts;
     uint32_t append_count;    /* writes to the log, each a round of the quorum */
+    size_t crash_bytes_sent;  /* in the last FRAME_PEER_CRASHES to a follower */
     uint32_t heartbeat_count; /* answered */
     enum pawl_error attached; /* the last answer to an attach */
     uint64_t closed;          /* the last connection that was closed */
@@ -74,6 +75,8 @@ void single_end(struct single *single);
 void single_restart(struct single *single);
 /* Turns and jobs until nothing is left to do but wait; each takes a millisecond. */
 void single_settle(struct single *single);
+/* A turn, then jobs while there are any, for a node that may never come to rest. */
+void single_run(struct single *single, unsigned turns_max);
 /* Time passes, then single_settle. */
 void single_sleep(struct single *single, uint64_t us);
 

@@ -31,7 +31,9 @@ DEADLINE_S = 60
 STALL_S = 3  # the longest that a busy machine is assumed to delay a process
 SHIPPED = {'election_timeout': None}  # timing for cases that hold whenever the leader changes
 PR_SET_PDEATHSIG = 1
-SANITIZER_REPORT = re.compile(r'(WARNING|ERROR): \w+Sanitizer|\.[ch]:\d+:\d+: runtime error: ')
+SANITIZER_REPORT = re.compile(r'(WARNING|ERROR): \w+Sanitizer|\.[ch]:\d+:\d+: runtime error: '
+                              r'|msg="contained a failed assertion(?!.*planted defect)'
+                              r'|workflow/\S+: \w+: Assertion')
 
 _libc = ctypes.CDLL(None)
 

@@ -1,5 +1,6 @@
 /* An operator retries, moves, forks, skips and cancels runs of random definitions (shapes.h) while
- * their steps complete and fail. Finally every run is cancelled. effects.h checks the outcome.
+ * their steps complete and fail, and defects quarantine them. Finally every run is cancelled.
+ * effects.h checks the outcome.
  *
  *   workflow_repair_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show]
  *
@@ -28,7 +29,8 @@ struct scenario {
     size_t run_count;
     uint64_t outcome_count; /* of a step; five of them are failures */
     bool is_shown;
-    uint64_t accepted[CONTROL_FORK + 1], compensated_count;
+    bool has_defects; /* in every fifth seed */
+    uint64_t accepted[CONTROL_FORK + 1], compensated_count, quarantined_count;
 };
 
 static const struct bytes test = BYTES_INITIAL("test");
@@ -161,6 +163,22 @@ static bool timer_fire(struct scenario *scenario, uint64_t ahead_us)
     const struct command command = {.kind = CMD_TIMER_FIRE,
                                     .timer_key = arena_copy(&world->lasting, row->key)};
     return decide(scenario, command)->rejection == PAWL_OK;
+}
+
+/* A defect behind a dispatch blames a random open run. */
+static void run_quarantine(struct scenario *scenario)
+{
+    struct world *world = &scenario->world;
+    const struct defect defect = {.run = scenario->runs[draw(scenario, scenario->run_count)],
+                                  .at_us = world->now_us,
+                                  .cause = "test"};
+    const struct run_row row = header_of(scenario, defect.run);
+    if (!run_status_is_open(row.status) || row.is_quarantined)
+        return;
+    world->defect = &defect;
+    scenario->quarantined_count +=
+        decide(scenario, (struct command){.kind = CMD_DISPATCH})->has_quarantined;
+    world->defect = NULL;
 }
 
 static void ready_dispatch(struct scenario *scenario)
@@ -321,6 +339,8 @@ static bool run_cancel(struct scenario *scenario, struct id128 run)
     const struct token_row *token = row.tokens.elements;
     if (row.tokens.count == 0)
         return false;
+    if (row.is_quarantined)
+        return control_send(scenario, (struct msg_control){.run = run, .act = CONTROL_RETRY});
     const bool is_ending = token->undoing.is_for_cancel || token->undoing.is_for_fault;
     if (is_ending && token->incident != 0)
         return incident_resolve(scenario, run, token->incident);
@@ -356,6 +376,7 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     world->misses_rows = seed % 8 == 0;
     scenario->ledger = (struct effects){.effects = NULL};
     scenario->run_count = 0;
+    scenario->has_defects = seed % 5 == 0;
     scenario->outcome_count = 10 + draw(scenario, 20);
     const struct bytes types[] = {world_type(&world->lasting, "test", EFFECT_APPLY),
                                   world_type(&world->lasting, "test", EFFECT_REVERT)};
@@ -387,6 +408,8 @@ static void action_take(struct scenario *scenario)
     if (draw(scenario, 4) > 0)
         ready_dispatch(scenario);
     scenario->world.now_us += 1000;
+    if (scenario->has_defects && draw(scenario, 10) == 0)
+        run_quarantine(scenario);
     if (kind < 10)
         (void)step_finish(scenario, true);
     else if (kind < 13)
@@ -463,8 +486,8 @@ int main(int argc, char **argv)
         failure_count++;
     }
     printf("%" PRIu64 " seeds: %" PRIu64 " retries, %" PRIu64 " moves, %" PRIu64 " forks, %" PRIu64
-           " effects compensated\n",
+           " quarantines, %" PRIu64 " effects compensated\n",
            count, scenario.accepted[CONTROL_RETRY], scenario.accepted[CONTROL_MOVE],
-           scenario.accepted[CONTROL_FORK], scenario.compensated_count);
+           scenario.accepted[CONTROL_FORK], scenario.quarantined_count, scenario.compensated_count);
     return is_mutant || failure_count > 0;
 }

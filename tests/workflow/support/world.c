@@ -276,7 +276,8 @@ const struct decision *world_decide(struct world *world, const struct command *c
                                       .index = ++world->index,
                                       .level = world->level,
                                       .seed = {world->index * 77, world->index * 1001},
-                                      .dispatch = world->dispatch};
+                                      .dispatch = world->dispatch,
+                                      .defect = world->defect};
     struct buffer with_misses = {.limit = 0}, without = {.limit = 0}, after = {.limit = 0};
     if (world->misses_rows)
         decide_with_misses(world, command, &context, &with_misses);

@@ -5,6 +5,7 @@
 #include "proto/base/array.h"
 #include "workflow/query/scan/candidates.h"
 #include "workflow/rows/find.h"
+#include "workflow/rows/planted.h"
 
 enum {
     AHEAD_US = 1000000,
@@ -108,7 +109,18 @@ struct planning {
     uint32_t looked_max; /* of one batch */
     struct batch_step *steps;
     size_t count, capacity;
+    struct list excluded;
+    struct id128 *batch_at_work;
 };
+
+static bool is_excluded(const struct planning *planning, struct id128 batch)
+{
+    const struct id128 *excluded = planning->excluded.elements;
+    for (size_t i = 0; i < planning->excluded.count; i++)
+        if (id128_equal(excluded[i], batch))
+            return true;
+    return false;
+}
 
 static enum pawl_error step_add(struct planning *planning, const struct batch_step *step)
 {
@@ -201,12 +213,16 @@ static enum pawl_error batch_add(struct planning *planning, const struct row *op
     if (progress.state != BATCH_IS_ON || progress.due_us > planning->until_us)
         return PAWL_OK;
     memcpy(id.byte, open->key.data + open->key.size - sizeof id.byte, sizeof id.byte);
+    if (is_excluded(planning, id))
+        return PAWL_OK;
+    *planning->batch_at_work = id;
     TRY(planning->view->get(planning->view->self, TABLE_BATCH, open->key, &value));
     if (codec_decode(&schema_batch_row, value, planning->arena, &row, NULL) != PAWL_OK)
         return PAWL_E_CORRUPT;
     const struct bytes namespace_name = arena_copy(planning->arena, row.asked.namespace_name);
     if (namespace_name.data == NULL)
         return PAWL_E_NO_MEMORY;
+    WF_PLANTED("batch-scan", row.asked.query);
     enum pawl_error error = chase_begin(&chase, &row, progress.next);
     if (error == PAWL_OK)
         error = batch_follow(planning, &chase,
@@ -225,7 +241,8 @@ static int sooner_first(const void *a, const void *b)
     return a_us < b_us ? -1 : a_us > b_us;
 }
 
-enum pawl_error wf_batch_plan(const struct view *view, uint64_t now_us, struct arena *arena,
+enum pawl_error wf_batch_plan(const struct view *view, uint64_t now_us, struct list excluded,
+                              struct id128 *batch_at_work, struct arena *arena,
                               struct list *steps_out)
 {
     const struct bytes none = {NULL, 0};
@@ -237,6 +254,8 @@ enum pawl_error wf_batch_plan(const struct view *view, uint64_t now_us, struct a
     struct planning planning = {.view = view,
                                 .arena = arena,
                                 .until_us = now_us + AHEAD_US,
+                                .excluded = excluded,
+                                .batch_at_work = batch_at_work,
                                 .looked_max = (uint32_t)(LOOKED_AT_MAX / (count + 1)) + 1};
     for (size_t i = 0; i < count; i++)
         TRY(batch_add(&planning, &open[i]));

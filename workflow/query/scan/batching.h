@@ -10,8 +10,10 @@
 /* The steps of about a second, of all batches that go on: struct batch_step, in the order of their
  * times; those of one batch go on where the one before leaves off. Without any there is nothing to
  * do for a second. The view is that of a snapshot; one that is behind finds steps that come to
- * nothing. PAWL_E_CORRUPT, PAWL_E_NO_MEMORY. */
+ * nothing. Batches in `excluded` (struct id128) are skipped. `batch_at_work` receives the batch to
+ * blame for a defect. PAWL_E_CORRUPT, PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error wf_batch_plan(const struct view *view, uint64_t now_us,
+                                       struct list excluded, struct id128 *batch_at_work,
                                        struct arena *arena, struct list *steps_out);
 
 /* How many runs a batch has not come to, that are as its query wants them. are_more_out: and there

@@ -1,4 +1,5 @@
 /* CMD_DISPATCH: steps that waited for a worker are handed out to sessions with credit. */
+#include "workflow/rows/planted.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/eval/priority.h"
 #include "workflow/run/execute/limit.h"
@@ -43,6 +44,7 @@ static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
     struct run run;
     *is_out_out = false;
     TRY(ready_open(decide, ready, &run, &token));
+    WF_PLANTED("dispatch", run.row.workflow_id);
     struct step_row step = token->row.awaited;
     if (!dispatch_pick(decide->context->dispatch, decide->command->type, &decide->decision->draft,
                        &session))
@@ -124,8 +126,9 @@ static size_t free_count(struct decide *decide, struct bytes type)
 {
     struct dispatch_draft trial = {.arena = decide->arena};
     struct id128 session;
+    const size_t count_max = decide->command->is_for_one_run ? 1 : HANDOUTS_MAX;
     size_t count = 0;
-    while (count < HANDOUTS_MAX && dispatch_pick(decide->context->dispatch, type, &trial, &session))
+    while (count < count_max && dispatch_pick(decide->context->dispatch, type, &trial, &session))
         count++;
     return count;
 }

@@ -3,6 +3,7 @@
 #include "workflow/run/commands/errand.h"
 #include "workflow/run/commands/schedule.h"
 #include "workflow/run/commands/shed.h"
+#include "workflow/run/control/parked.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/events/event_expiry.h"
@@ -96,6 +97,7 @@ static enum pawl_error runless_fire(struct decide *decide, const struct timer_ro
     case TIMER_SCHEDULE:
     case TIMER_LISTEN:
     case TIMER_HEARD:
+    case TIMER_PARKED:
         break;
     }
     return PAWL_E_CORRUPT;
@@ -119,8 +121,10 @@ enum pawl_error wf_timer(struct decide *decide)
         return diag_fail(&decide->decision->diag, PAWL_E_NOT_READY, "the timer is not due yet");
     if (row.kind == TIMER_REQUEST_EXPIRY)
         return wf_requests_forget(decide, key, due_us);
-    if (row.kind == TIMER_ERRAND)
+    if (row.kind == TIMER_ERRAND) {
+        wf_blame(decide, row.errand.parent.run); /* until an open child is loaded */
         TRY(wf_errand(decide, &row.errand));
+    }
     if (row.kind == TIMER_SCHEDULE)
         TRY(wf_schedule_due(decide, &row.errand, due_us, number));
     if (row.kind == TIMER_HEARD)
@@ -128,6 +132,8 @@ enum pawl_error wf_timer(struct decide *decide)
     TRY(changes_delete(&decide->changes, TABLE_TIMER, arena_copy(decide->arena, key)));
     if (row.kind == TIMER_ERRAND || row.kind == TIMER_SCHEDULE || row.kind == TIMER_HEARD)
         return PAWL_OK;
+    if (row.kind == TIMER_PARKED)
+        return wf_parked_continue(decide, run);
     return number == REQUEST_TIMER_NUMBER ? runless_fire(decide, &row)
                                           : run_fire(decide, run, number);
 }

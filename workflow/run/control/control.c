@@ -6,6 +6,7 @@
 
 #include "workflow/rows/find.h"
 #include "workflow/run/control/forget.h"
+#include "workflow/run/control/quarantine.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -319,6 +320,8 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
                                   .detail = control->reason};
     if (control->act == CONTROL_DELETE)
         return run_delete(decide, run);
+    if (run->row.is_quarantined)
+        return wf_quarantine_control(decide, run, &event);
     const bool has_failed = run->row.status == RUN_FAULTED && run->failed.count > 0;
     const bool goes_on = run->row.status == RUN_FAULTED && act->when_failed == FAILED_GOES_ON;
     if (!run_status_is_open(run->row.status) && !goes_on &&

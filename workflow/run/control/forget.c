@@ -2,6 +2,7 @@
  * on nobody sees them. What is left of one that has many rows goes piece by piece. */
 #include "workflow/run/control/forget.h"
 
+#include "workflow/rows/planted.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
@@ -97,7 +98,9 @@ static enum pawl_error expired_decide(struct decide *decide, const struct expire
     if (error == PAWL_E_NOT_FOUND)
         return changes_delete(&decide->changes, TABLE_EXPIRY, expiry);
     TRY(error);
+    wf_blame(decide, expired->run);
     TRY(run_row_read(header, decide->arena, &row));
+    WF_PLANTED("forget", row.workflow_id);
     if (run_status_is_open(row.status)) /* that it ends will put it there again */
         return changes_delete(&decide->changes, TABLE_EXPIRY, expiry);
     if (row.status != RUN_FORGOTTEN)

@@ -11,6 +11,7 @@
 
 #include "workflow/run/control/branch.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/control/quarantine.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/execute/advance.h"
@@ -296,6 +297,10 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
     int64_t incident;
     if (is_branch(event))
         return branch_again(replay, event);
+    if (bytes_equal(event->type, BYTES_LITERAL(QUARANTINE_LIFT_NAME)))
+        return diag_fail(&replay->decide->decision->diag, PAWL_E_CONFLICT,
+                         "cannot fork from a step after a quarantine of the run; nothing was "
+                         "changed; choose an earlier step, or use pawl wf move");
     if (control.act == 0)
         return otherwise(replay, event);
     control.version = value_map_string(event->value, BYTES_LITERAL("to"));

@@ -24,6 +24,8 @@ void engine_know_zones(struct engine *engine, const struct zones *zones);
 void engine_keep_light(struct engine *engine, size_t row_bytes_max);
 /* The definitions that were compiled for a command are the engine's from now on. */
 void engine_adopt(struct engine *engine, struct computations *computations);
+/* Drops all compiled definitions, after a call of the engine was abandoned. */
+void engine_discard_cache(struct engine *engine);
 
 enum command_kind {
     CMD_START = 1,
@@ -61,6 +63,7 @@ struct command {
     struct parent parent; /* CMD_START, a retry of a child: the run that wants it */
     bool is_scheduled;    /* CMD_START: nobody asks for it, it is time */
     bool leaves_undos;    /* CMD_STEP_REPORT, of a child: what it has done can be undone */
+    bool is_for_one_run;  /* CMD_DISPATCH: it dispatches at most one step */
     union {
         struct msg_start start;
         struct msg_report report;
@@ -94,6 +97,13 @@ struct command {
     };
 };
 
+/* A defect in the engine that an earlier attempt to decide the command ran into. */
+struct defect {
+    struct id128 run; /* that the engine was working on */
+    uint64_t at_us;
+    const char *cause;
+};
+
 struct command_context {
     uint64_t now_us; /* cluster clock, microseconds since 1970 UTC */
     uint32_t partition;
@@ -109,6 +119,8 @@ struct command_context {
     /* For a timer that is runless: when the oldest was due that has not fired yet, because it waits
      * for a computation or is of another namespace; or 0. */
     uint64_t overtaken_us;
+    struct id128 *run_at_work;   /* receives the run to blame for a defect; may be NULL */
+    const struct defect *defect; /* not NULL: quarantine its run instead of deciding the command */
 };
 
 struct decision_handout {
@@ -150,8 +162,10 @@ struct decision {
     /* CMD_DISPATCH: more steps of the type may be ready; again, from when on */
     bool has_more;
     uint64_t more_us;
-    bool is_plain;       /* the type is (dispatch.h) */
-    size_t opened_count; /* circuit breakers that it has opened */
+    bool is_plain;           /* the type is (dispatch.h) */
+    bool has_quarantined;    /* context.defect: its run was quarantined by this decision */
+    bool is_defect_obsolete; /* context.defect: nothing was decided; decide without it */
+    size_t opened_count;     /* circuit breakers that it has opened */
     struct dispatch_draft draft;
 };
 

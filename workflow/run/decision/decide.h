@@ -53,9 +53,17 @@ struct decide {
     uint32_t event_count;  /* that were given a number */
     uint32_t fence_count;  /* drawn for hand-outs, also those that were taken back */
     size_t handout_capacity, release_capacity, readied_capacity, closed_capacity;
-    struct bytes unbounded; /* a namespace that was found to have no quota */
+    struct bytes unbounded;   /* a namespace that was found to have no quota */
+    struct id128 quarantined; /* the run at whose quarantine the decision stopped, if any */
     struct fault fault;
 };
+
+/* Blames the run for a defect from here on. */
+static inline void wf_blame(const struct decide *decide, struct id128 run)
+{
+    if (decide->context->run_at_work != NULL)
+        *decide->context->run_at_work = run;
+}
 
 /* What can be left to a later decision is. */
 static inline bool wf_is_spent(const struct decide *decide)

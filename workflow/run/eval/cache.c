@@ -4,6 +4,7 @@
 
 #include "proto/base/array.h"
 #include "workflow/definition/clauses/task.h"
+#include "workflow/rows/planted.h"
 #include "workflow/run/decision/command.h"
 
 struct cached {
@@ -52,8 +53,7 @@ void engine_free(struct engine *engine)
 {
     if (engine == NULL)
         return;
-    for (size_t i = 0; i < engine->cached_count; i++)
-        cached_free(&engine->cached[i]);
+    engine_discard_cache(engine);
     free(engine->cached);
     buffer_done(&engine->scratch);
     free(engine);
@@ -68,6 +68,13 @@ static void cache_drop_oldest(struct engine *engine)
     engine->cached_bytes -= bytes_of_cached(&engine->cached[oldest]);
     cached_free(&engine->cached[oldest]);
     engine->cached[oldest] = engine->cached[--engine->cached_count];
+}
+
+void engine_discard_cache(struct engine *engine)
+{
+    while (engine->cached_count > 0)
+        cached_free(&engine->cached[--engine->cached_count]);
+    engine->cached_bytes = 0;
 }
 
 void engine_know_zones(struct engine *engine, const struct zones *zones)
@@ -137,6 +144,7 @@ static enum pawl_error cache_compile(struct engine *engine, struct bytes row, st
     struct definition *definition;
     if (row.size > engine->light_bytes_max)
         return PAWL_E_NOT_LOADED;
+    WF_PLANTED("compile", row);
     TRY(definition_of_row(row, engine->kinds, arena, &definition, diag));
     *cached_out = cache_add(engine, row, definition);
     return *cached_out != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;

@@ -3,6 +3,7 @@
 #include "proto/base/limits.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/expression/expression.h"
+#include "workflow/rows/planted.h"
 #include "workflow/rows/state.h"
 #include "workflow/schema/schema.h"
 
@@ -121,6 +122,7 @@ void computations_run(struct computations *computations)
     const struct schema_means means = {
         .arena = &work, .fuel = &fuel, .has_jq_patterns = last->has_jq_patterns};
     struct bytes result = {NULL, 0};
+    WF_PLANTED("compute", last->operands[OPERAND_PROGRAM]);
     last->error = run(last, &means, &result);
     last->fuel_spent = HEAVY_FUEL - fuel;
     if (last->error == PAWL_OK)

@@ -45,6 +45,8 @@ enum pawl_error wf_run_load(struct decide *decide, struct id128 id, struct run *
 {
     struct run run = {.id = id};
     TRY(find_run(&decide->changes, id, &run.row));
+    if (run_status_is_open(run.row.status))
+        wf_blame(decide, id);
     run.status_before = run.row.status;
     TRY(wf_values_open(decide, &run));
     run.undos = run.row.undos.elements;
@@ -87,6 +89,10 @@ enum pawl_error wf_version_get(struct decide *decide, const struct run_row *row,
 
 enum pawl_error wf_run_define(struct decide *decide, struct run *run)
 {
+    if (run->row.is_quarantined) { /* no caller handles this error; wf_decide concludes */
+        decide->quarantined = run->id;
+        return PAWL_E_NOT_LOADED;
+    }
     TRY(wf_version_get(decide, &run->row, &run->definition));
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         for (uint32_t i = 0; i < token->frame_count; i++)
@@ -126,7 +132,7 @@ static enum pawl_error tokens_finish(struct decide *decide, struct run *run)
 static enum pawl_error status_settle(struct decide *decide, struct run *run)
 {
     const bool was_paused = run->row.status == RUN_PAUSED;
-    bool is_paused = run->row.is_held;
+    bool is_paused = run->row.is_held || run->row.is_quarantined;
     if (!run_status_is_open(run->row.status))
         return PAWL_OK;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)

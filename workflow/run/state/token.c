@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/base/array.h"
+#include "workflow/rows/planted.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/run.h"
@@ -60,6 +61,7 @@ enum pawl_error wf_frame_push(struct decide *decide, const struct run *run, stru
                               uint32_t task, uint32_t value)
 {
     assert(token->frame_count < FRAMES_MAX);
+    WF_PLANTED("task", run->definition->tasks[task]->name);
     if (!ARENA_RESERVE(decide->arena, &token->frames, &token->frame_capacity,
                        token->frame_count + 1))
         return PAWL_E_NO_MEMORY;

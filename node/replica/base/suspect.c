@@ -1,0 +1,150 @@
+#include "node/replica/base/suspect.h"
+
+#include "proto/codec/codec_field.h"
+
+/* ---- fingerprints: FNV-1a ---- */
+
+#define HASH_BEGIN ((uint64_t)0xcbf29ce484222325)
+
+static uint64_t hash_byte(uint64_t hash, uint8_t byte)
+{
+    return (hash ^ byte) * 0x100000001b3;
+}
+
+static uint64_t hash_number(uint64_t hash, uint64_t number)
+{
+    for (int shift = 0; shift < 64; shift += 8)
+        hash = hash_byte(hash, (uint8_t)(number >> shift));
+    return hash;
+}
+
+static uint64_t hash_bytes(uint64_t hash, struct bytes bytes)
+{
+    hash = hash_number(hash, bytes.size);
+    for (size_t i = 0; i < bytes.size; i++)
+        hash = hash_byte(hash, bytes.data[i]);
+    return hash;
+}
+
+/* Encoding the message would allocate, which a signal handler must not do. */
+static uint64_t hash_message(uint64_t hash, const struct schema *schema, const void *message)
+{
+    for (size_t i = 0; i < schema->field_count; i++) {
+        const struct field *field = &schema->fields[i];
+        const size_t size = field_element_bytes(field);
+        const uint8_t *element = (const uint8_t *)message + field->offset;
+        size_t count = 1;
+        if (field->is_list) {
+            const struct list *list = (const void *)element;
+            element = list->elements;
+            count = list->count;
+        }
+        hash = hash_number(hash, count);
+        for (; count > 0; count--, element += size) {
+            if (field->kind == FIELD_MESSAGE)
+                hash = hash_message(hash, field->schema, element);
+            else if (field_is_fixed(field))
+                hash = hash_bytes(hash, bytes_of(element, size));
+            else
+                hash = hash_bytes(hash, *(const struct bytes *)(const void *)element);
+        }
+    }
+    return hash;
+}
+
+/* Internal commands leave out what differs when another leader finds the same work. */
+static uint64_t command_fingerprint(const struct command *command)
+{
+    const uint64_t hash = hash_number(HASH_BEGIN, command->kind);
+    switch (command->kind) {
+    case CMD_START:
+        return hash_message(hash, &schema_start, &command->start);
+    case CMD_DEPLOY:
+        return hash_message(hash, &schema_deploy, &command->deploy);
+    case CMD_CONTROL:
+        return hash_message(hash, &schema_control, &command->control);
+    case CMD_RETAIN:
+        return hash_message(hash, &schema_retention, &command->retention);
+    case CMD_CREDENTIAL:
+        return hash_message(hash, &schema_credential, &command->credential);
+    case CMD_REVOKE:
+        return hash_message(hash, &schema_revoke, &command->revoke);
+    case CMD_SCHEDULE:
+        return hash_message(hash, &schema_schedule, &command->schedule);
+    case CMD_PUBLISH:
+        return hash_message(hash, &schema_publish, &command->publish);
+    case CMD_LIMIT:
+        return hash_message(hash, &schema_limit_act, &command->limit);
+    case CMD_BATCH:
+        return hash_message(hash, &schema_batch, &command->batch);
+    case CMD_QUOTA:
+        return hash_message(hash, &schema_quota, &command->quota);
+    case CMD_STEP_REPORT:
+        return hash_number(hash_bytes(hash, id128_bytes(&command->report.run)),
+                           command->report.step);
+    case CMD_TIMER_FIRE:
+        return hash_bytes(hash, command->timer_key);
+    case CMD_LEASE_LOST:
+        return hash_number(hash_number(hash, command->lease.fence.index),
+                           command->lease.fence.ordinal);
+    case CMD_DISPATCH:
+        return hash_bytes(hash, command->type);
+    case CMD_BATCH_STEP:
+        return hash_bytes(hash_bytes(hash_number(hash, command->batch_step.refusal),
+                                     id128_bytes(&command->batch_step.batch)),
+                          id128_bytes(&command->batch_step.run));
+    case CMD_ACT:
+        return hash_bytes(hash_bytes(hash, command->act.act), command->act.detail);
+    case CMD_RETAIN_ENDED:
+        return hash_bytes(hash, command->ended.namespace_name);
+    case CMD_CENSUS:
+        return hash_bytes(hash, command->census.namespace_name);
+    case CMD_FORGET:
+    case CMD_CLOCK_JUMP:
+        break;
+    }
+    return hash;
+}
+
+uint64_t engine_work_fingerprint(const struct engine_work *work)
+{
+    if (work->command != NULL)
+        return command_fingerprint(work->command);
+    if (work->request != 0)
+        return hash_bytes(hash_number(~HASH_BEGIN, work->request), work->body);
+    return work->fingerprint;
+}
+
+/* ---- records ---- */
+
+static void cause_copy(struct suspect *suspect, const uint8_t *cause)
+{
+    for (size_t i = 0; i < sizeof suspect->cause - 1 && cause[i] != '\0'; i++)
+        suspect->cause[i] = cause[i] == '"'                      ? '\''
+                            : cause[i] >= ' ' && cause[i] <= '~' ? (char)cause[i]
+                                                                 : '?';
+}
+
+struct suspect suspect_of(const struct engine_work *work, const char *cause)
+{
+    struct suspect suspect = {
+        .fingerprint = engine_work_fingerprint(work), .at_us = work->at_us, .run = work->run};
+    cause_copy(&suspect, (const uint8_t *)cause);
+    return suspect;
+}
+
+void suspect_encode(const struct suspect *suspect, uint8_t record_out[SUSPECT_RECORD_BYTES])
+{
+    be64_put(record_out, suspect->fingerprint);
+    be64_put(record_out + 8, suspect->at_us);
+    memcpy(record_out + 16, suspect->run.byte, sizeof suspect->run.byte);
+    memcpy(record_out + 32, suspect->cause, sizeof suspect->cause);
+}
+
+struct suspect suspect_decode(const uint8_t record[SUSPECT_RECORD_BYTES])
+{
+    struct suspect suspect = {.fingerprint = be64_get(record), .at_us = be64_get(record + 8)};
+    memcpy(suspect.run.byte, record + 16, sizeof suspect.run.byte);
+    cause_copy(&suspect, record + 32);
+    return suspect;
+}

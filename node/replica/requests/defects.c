@@ -1,0 +1,242 @@
+#include "node/replica/requests/defects.h"
+
+#include "node/replica/base/partition.h"
+#include "node/replica/io/jobs.h"
+#include "node/replica/membership/timekeeper.h"
+
+enum { SUSPECT_ASSERTION_US = 10 * 1000 * 1000, REPEAT_US = 100 * 1000 };
+
+/* ---- the list ---- */
+
+static void report(const struct partition *partition, enum defect_event event,
+                   const struct suspect *suspect)
+{
+    const struct defects_port *port = &partition->replica->options.defects;
+    if (port->report != NULL)
+        port->report(port->self, event, suspect);
+}
+
+static uint64_t expiry_us(const struct known_suspect *known)
+{
+    return known->suspect.at_us + (known->is_crash ? SUSPECT_CRASH_US : SUSPECT_ASSERTION_US);
+}
+
+static void known_remove(struct defects *defects, size_t at)
+{
+    defects->count--;
+    memmove(&defects->known[at], &defects->known[at + 1],
+            (defects->count - at) * sizeof defects->known[0]);
+}
+
+/* The suspect that expires first makes room. Returns false if that is the new one, so that all
+ * nodes agree on the crashes to keep. One place is left for the latest assertion. */
+static bool known_add(struct partition *partition, const struct known_suspect *known)
+{
+    struct defects *defects = &partition->defects;
+    const bool has_no_crash_room =
+        known->is_crash && defects_crash_count(partition) == SUSPECTS_MAX - 1;
+    size_t first = SIZE_MAX;
+    for (size_t i = 0; i < defects->count; i++)
+        if (defects->known[i].is_crash == has_no_crash_room &&
+            (first == SIZE_MAX ||
+             expiry_us(&defects->known[i]) < expiry_us(&defects->known[first])))
+            first = i;
+    if (has_no_crash_room && expiry_us(known) <= expiry_us(&defects->known[first]))
+        return false;
+    if (has_no_crash_room || defects->count == SUSPECTS_MAX)
+        known_remove(defects, first);
+    defects->known[defects->count++] = *known;
+    return true;
+}
+
+/* Returns the position of the suspect, or defects->count. */
+static size_t known_position(const struct defects *defects, const struct suspect *suspect)
+{
+    size_t at = 0;
+    while (at < defects->count && (defects->known[at].suspect.fingerprint != suspect->fingerprint ||
+                                   defects->known[at].suspect.at_us != suspect->at_us ||
+                                   !id128_equal(defects->known[at].suspect.run, suspect->run)))
+        at++;
+    return at;
+}
+
+void defects_contained(struct partition *partition, const struct suspect *suspect)
+{
+    partition->defects.assertion_count++;
+    report(partition, DEFECT_CONTAINED, suspect);
+}
+
+void defects_remember(struct partition *partition, const struct suspect *suspect)
+{
+    (void)known_add(partition, &(struct known_suspect){.suspect = *suspect});
+}
+
+void defects_learn(struct partition *partition, struct bytes records)
+{
+    for (size_t at = 0; at + SUSPECT_RECORD_BYTES <= records.size; at += SUSPECT_RECORD_BYTES) {
+        const struct known_suspect crash = {suspect_decode(records.data + at), .is_crash = true};
+        if (expiry_us(&crash) > timekeeper_now_us(partition) &&
+            known_position(&partition->defects, &crash.suspect) == partition->defects.count &&
+            known_add(partition, &crash))
+            report(partition, DEFECT_CRASHED, &crash.suspect);
+    }
+}
+
+void defects_quarantined(struct partition *partition, const struct suspect *suspect)
+{
+    partition->defects.quarantine_count++;
+    report(partition, DEFECT_QUARANTINED, suspect);
+}
+
+/* The verdict may rest on entries that are not committed yet, so a crash is kept for later terms
+ * and other leaders. */
+void defects_dismiss(struct partition *partition, const struct suspect *suspect)
+{
+    struct defects *defects = &partition->defects;
+    const size_t at = known_position(defects, suspect);
+    if (at < defects->count && defects->known[at].is_crash)
+        defects->known[at].obsolete_term = partition->role.term;
+    else if (at < defects->count)
+        known_remove(defects, at);
+}
+
+static bool is_match(const struct partition *partition, const struct known_suspect *known,
+                     uint64_t fingerprint)
+{
+    return known->suspect.fingerprint == fingerprint &&
+           known->obsolete_term != partition->role.term &&
+           expiry_us(known) > timekeeper_now_us(partition);
+}
+
+const struct suspect *defects_find(const struct partition *partition, uint64_t fingerprint,
+                                   const struct id128 *run)
+{
+    const struct suspect *found = NULL;
+    for (size_t i = 0; i < partition->defects.count; i++) {
+        const struct known_suspect *known = &partition->defects.known[i];
+        if (!is_match(partition, known, fingerprint))
+            continue;
+        if (id128_is_none(known->suspect.run))
+            return &known->suspect;
+        if (run == NULL || id128_equal(known->suspect.run, *run))
+            found = &known->suspect;
+    }
+    return found;
+}
+
+size_t defects_crash_count(const struct partition *partition)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < partition->defects.count; i++)
+        count += partition->defects.known[i].is_crash;
+    return count;
+}
+
+enum pawl_error defects_explain(const struct partition *partition, const struct suspect *suspect,
+                                struct pawl_diag *diag)
+{
+    const struct defects *defects = &partition->defects;
+    const size_t at = known_position(defects, suspect);
+    const uint64_t now_us = timekeeper_now_us(partition);
+    const uint64_t until_us = at < defects->count ? expiry_us(&defects->known[at]) : now_us;
+    return diag_fail(diag, PAWL_E_INTERNAL,
+                     "the request hit a defect in pawl (%s); it was not applied, and identical "
+                     "requests are rejected for %llu s; please report the defect",
+                     suspect->cause,
+                     (unsigned long long)(until_us > now_us ? until_us - now_us : 0) / 1000000);
+}
+
+/* ---- queries and scans ---- */
+
+enum pawl_error defects_work_failed(struct partition *partition, const struct engine_work *work,
+                                    struct pawl_diag *diag)
+{
+    const struct suspect suspect = suspect_of(work, diag->text);
+    defects_contained(partition, &suspect);
+    defects_remember(partition, &suspect);
+    return defects_explain(partition, &suspect, diag);
+}
+
+enum pawl_error defects_screen_query(const struct partition *partition, enum request_kind kind,
+                                     struct bytes body, struct pawl_diag *diag)
+{
+    const struct engine_work work = {.request = kind, .body = body};
+    const struct suspect *suspect = defects_find(partition, engine_work_fingerprint(&work), NULL);
+    return suspect != NULL ? defects_explain(partition, suspect, diag) : PAWL_OK;
+}
+
+void defects_job_failed(struct partition *partition, struct job *job)
+{
+    job->has_failed_assertion = false;
+    (void)defects_work_failed(partition, &job->work, &job->diag);
+}
+
+/* The scan for batches skips those that are suspects, so that the others continue. */
+static enum pawl_error batches_exclude(const struct partition *partition, struct job *job)
+{
+    struct id128 *ids = arena_array(&job->arena, partition->defects.count, sizeof *ids);
+    if (ids == NULL)
+        return PAWL_E_NO_MEMORY;
+    job->batches.excluded.elements = ids;
+    for (size_t i = 0; i < partition->defects.count; i++)
+        if (is_match(partition, &partition->defects.known[i], job->work.fingerprint))
+            ids[job->batches.excluded.count++] = partition->defects.known[i].suspect.run;
+    return PAWL_OK;
+}
+
+void defects_submit_scan(struct partition *partition, struct job *job_take)
+{
+    job_take->work =
+        (struct engine_work){.fingerprint = job_take->kind, .at_us = timekeeper_now_us(partition)};
+    if (defects_find(partition, job_take->work.fingerprint, &job_take->work.run) != NULL)
+        job_take->error = PAWL_E_INTERNAL;
+    else if (job_take->kind == JOB_BATCHES && partition->defects.count > 0)
+        job_take->error = batches_exclude(partition, job_take);
+    partition_submit(partition, job_take);
+}
+
+/* ---- dispatch ---- */
+
+void defects_dispatch_singly(struct partition *partition)
+{
+    partition->defects.single_dispatch_count = HANDOUTS_MAX;
+}
+
+bool defects_take_single_dispatch(struct partition *partition)
+{
+    if (partition->defects.single_dispatch_count == 0)
+        return false;
+    partition->defects.single_dispatch_count--;
+    return true;
+}
+
+/* ---- peers ---- */
+
+static void crashes_send(const struct partition *partition)
+{
+    const struct replica_options *options = &partition->replica->options;
+    uint8_t records[SUSPECTS_MAX][SUSPECT_RECORD_BYTES];
+    size_t count = 0;
+    for (size_t i = 0; i < partition->defects.count; i++)
+        if (partition->defects.known[i].is_crash)
+            suspect_encode(&partition->defects.known[i].suspect, records[count++]);
+    if (count == 0)
+        return;
+    const struct bytes frame = bytes_of(records, count * SUSPECT_RECORD_BYTES);
+    for (size_t i = 0; i < partition->members.count; i++)
+        if (partition->members.at[i].who.node != options->node)
+            options->links.peer_send(options->links.self, partition->members.at[i].who.node,
+                                     FRAME_PEER_CRASHES, &frame, 1);
+}
+
+void defects_due(struct partition *partition)
+{
+    struct defects *defects = &partition->defects;
+    if (defects->count == 0 || defects->due_us > partition->replica->now_us)
+        return;
+    defects->due_us = partition->replica->now_us + REPEAT_US;
+    for (size_t i = defects->count; i-- > 0;)
+        if (expiry_us(&defects->known[i]) <= timekeeper_now_us(partition))
+            known_remove(defects, i);
+    crashes_send(partition);
+}

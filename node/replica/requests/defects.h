@@ -1,0 +1,60 @@
+/* What a node knows about defects in the engine: the suspects whose work it does not repeat.
+ *
+ * 1. A failed assertion makes its work a suspect on this node for ten seconds, so that a timer or a
+ *    scan does not run into it continuously.
+ * 2. A crash makes its work a suspect on all nodes for an hour. The crashed node reads its crash
+ *    notes when it starts, and every node repeats the crashes that it knows to its peers.
+ * 3. A suspect that names a run leads to the quarantine of that run (attempt.h), which is
+ *    replicated and lasts until an operator lifts it.
+ */
+#ifndef PAWL_NODE_REPLICA_REQUESTS_DEFECTS_H
+#define PAWL_NODE_REPLICA_REQUESTS_DEFECTS_H
+
+#include "node/replica/base/suspect.h"
+
+struct job;
+struct partition;
+
+/* Counts and reports a contained assertion. */
+void defects_contained(struct partition *partition, const struct suspect *suspect);
+/* Makes the work of a contained assertion a suspect. */
+void defects_remember(struct partition *partition, const struct suspect *suspect);
+/* Adds crashes, from this node's notes or from a peer: a sequence of suspect records. */
+void defects_learn(struct partition *partition, struct bytes records);
+/* Counts and reports a quarantine. */
+void defects_quarantined(struct partition *partition, const struct suspect *suspect);
+/* Ignores the suspect for the rest of this term. */
+void defects_dismiss(struct partition *partition, const struct suspect *suspect);
+
+/* Returns a suspect with the fingerprint, preferring one without a run; NULL if there is none.
+ * Unless `run` is NULL, suspects that name another run do not count. The result is valid until the
+ * suspects change. */
+const struct suspect *defects_find(const struct partition *partition, uint64_t fingerprint,
+                                   const struct id128 *run);
+size_t defects_crash_count(const struct partition *partition);
+/* Explains to a client why its request failed, and returns PAWL_E_INTERNAL. */
+enum pawl_error defects_explain(const struct partition *partition, const struct suspect *suspect,
+                                struct pawl_diag *diag);
+
+/* Returns PAWL_E_INTERNAL if the query is a suspect. */
+MUST_USE enum pawl_error defects_screen_query(const struct partition *partition,
+                                              enum request_kind kind, struct bytes body,
+                                              struct pawl_diag *diag);
+/* Takes note of an assertion that failed in a query or a job. `diag` names the assertion, and then
+ * explains it to a client. Returns PAWL_E_INTERNAL. */
+enum pawl_error defects_work_failed(struct partition *partition, const struct engine_work *work,
+                                    struct pawl_diag *diag);
+/* Submits a background scan. If the scan is a suspect, it comes back with PAWL_E_INTERNAL. */
+void defects_submit_scan(struct partition *partition, struct job *job_take);
+/* The same for a job that comes back with `has_failed_assertion`. */
+void defects_job_failed(struct partition *partition, struct job *job);
+
+/* The next dispatches handle one run each, so that a defect is blamed on the right run. */
+void defects_dispatch_singly(struct partition *partition);
+/* Returns true if this dispatch is one of them. */
+bool defects_take_single_dispatch(struct partition *partition);
+
+/* Expires suspects and sends crashes to the peers. It needs no deadline: Raft ticks more often. */
+void defects_due(struct partition *partition);
+
+#endif

@@ -1,0 +1,60 @@
+#include "node/replica/requests/loop_query.h"
+
+#include "node/replica/base/guard.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/membership/timekeeper.h"
+#include "node/replica/requests/defects.h"
+#include "node/replica/sessions/registry.h"
+
+static enum pawl_error call_guarded(struct loop_query *query, void (*call)(void *user), void *user)
+{
+    struct partition *partition = query->partition;
+    const struct engine_work work = {
+        .request = query->kind, .body = query->body, .at_us = timekeeper_now_us(partition)};
+    if (guard_call(&work, call, user, &query->diag))
+        return query->error;
+    engine_discard_cache(partition->engine);
+    query->answer = bytes_of(NULL, 0);
+    return defects_work_failed(partition, &work, &query->diag);
+}
+
+static void memory_call(void *user)
+{
+    struct loop_query *query = user;
+    const struct view view = memory_view(&query->reader);
+    query->error = wf_query(query->partition->engine, &view, query->kind, query->body,
+                            query->reader.arena, &query->answer, &query->run, &query->diag);
+}
+
+enum pawl_error loop_query_memory(struct loop_query *query)
+{
+    struct partition *partition = query->partition;
+    query->reader = (struct memory_reader){.memory = partition->memory,
+                                           .level = MEMORY_COMMITTED,
+                                           .arena = &partition->replica->scratch};
+    arena_reset(query->reader.arena);
+    return call_guarded(query, memory_call, query);
+}
+
+struct why_call {
+    struct loop_query *query;
+    struct bytes found;
+    struct workers_seen workers;
+};
+
+static void why_call(void *user)
+{
+    struct why_call *call = user;
+    struct partition *partition = call->query->partition;
+    call->query->error = wf_why_tell(call->found, &call->workers, timekeeper_now_us(partition),
+                                     &partition->replica->scratch, &call->query->answer);
+}
+
+enum pawl_error loop_query_why(struct loop_query *query, struct bytes found)
+{
+    struct arena *scratch = &query->partition->replica->scratch;
+    struct why_call call = {.query = query, .found = found};
+    arena_reset(scratch);
+    TRY(registry_list(query->partition, scratch, &call.workers));
+    return call_guarded(query, why_call, &call);
+}

@@ -1,0 +1,29 @@
+/* Queries that the replica loop answers itself, under the guard (base/guard.h). A failed assertion
+ * makes them return PAWL_E_INTERNAL. */
+#ifndef PAWL_NODE_REPLICA_REQUESTS_LOOP_QUERY_H
+#define PAWL_NODE_REPLICA_REQUESTS_LOOP_QUERY_H
+
+#include "node/store/memory/memory.h"
+#include "proto/messages/requests.h"
+
+struct partition;
+
+/* The caller sets the first three members. The results live in the replica's scratch arena. */
+struct loop_query {
+    struct partition *partition;
+    enum request_kind kind;
+    struct bytes body;
+    struct bytes answer;
+    struct pawl_diag diag;
+    struct id128 run;
+    struct memory_reader reader;
+    enum pawl_error error;
+};
+
+/* Answers from the committed rows in memory. Errors are those of wf_query. */
+MUST_USE enum pawl_error loop_query_memory(struct loop_query *query);
+/* Completes the answer to REQUEST_WHY, of which the reader thread has found the stored part, with
+ * what the leader knows about workers. */
+MUST_USE enum pawl_error loop_query_why(struct loop_query *query, struct bytes found);
+
+#endif
