@@ -8,6 +8,7 @@
 
 #include "proto/base/limits.h"
 #include "proto/messages/address.h"
+#include "wire/now.h"
 
 enum { ADDRESS_MS_MIN = 250 };
 
@@ -24,6 +25,7 @@ struct dial {
     struct reap_item reap_item;
     struct connection *connection;
     nng_stream_dialer *dialer; /* NULL: a lookup */
+    nng_stream *unconfirmed;   /* owned; see confirm_start */
     nng_aio *aio;
     struct resolver_request lookup;
     struct route route;
@@ -52,6 +54,8 @@ static void dial_bury(struct reap_item *item)
         nng_stream_dialer_close(dial->dialer);
     nng_aio_stop(dial->aio);
     nng_aio_free(dial->aio);
+    if (dial->unconfirmed != NULL)
+        nng_stream_free(dial->unconfirmed);
     if (dial->dialer != NULL)
         nng_stream_dialer_free(dial->dialer);
     free(dial);
@@ -158,6 +162,31 @@ static void dial_ended(struct dial *dial, nng_stream *stream, const char *failur
     }
 }
 
+/* nng 1.5 polls a socket before it connects it, and can take the resulting hangup event for the
+ * completion of the connect. An empty send waits for the real outcome, so start one on the same aio
+ * if the stream has no peer. Returns true if it was started. */
+static bool confirm_start(struct dial *dial)
+{
+    nng_sockaddr peer;
+    if (dial->dialer == NULL || dial->unconfirmed != NULL || dial->connection->is_down ||
+        nng_aio_result(dial->aio) != 0)
+        return false;
+    nng_stream *stream = nng_aio_get_output(dial->aio, 0);
+    if (nng_stream_get_addr(stream, NNG_OPT_REMADDR, &peer) == 0)
+        return false;
+    dial->unconfirmed = stream;
+    nng_stream_send(stream, dial->aio);
+    return true;
+}
+
+static void confirm_ended(struct dial *dial, int result)
+{
+    nng_stream *stream = result == 0 ? dial->unconfirmed : NULL;
+    if (stream != NULL)
+        dial->unconfirmed = NULL;
+    dial_ended(dial, stream, result_text(result));
+}
+
 static void dial_done(void *self)
 {
     struct dial *dial = self;
@@ -165,7 +194,13 @@ static void dial_done(void *self)
     struct wire *wire = connection->wire;
     const int result = nng_aio_result(dial->aio);
     pthread_mutex_lock(&connection->mutex);
-    if (dial->dialer == NULL) {
+    if (confirm_start(dial)) {
+        pthread_mutex_unlock(&connection->mutex);
+        return;
+    }
+    if (dial->unconfirmed != NULL) {
+        confirm_ended(dial, result);
+    } else if (dial->dialer == NULL) {
         resolver_finish(wire->resolver, &dial->lookup);
         dial->route.addresses = dial->lookup.result;
         dial_ended(dial, NULL, dial->lookup.result.failure);

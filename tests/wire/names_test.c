@@ -109,8 +109,9 @@ static void blackhole_open(const char *host, uint16_t port, int fds_out[BLACKHOL
     for (size_t i = 1; i < BLACKHOLE_FDS; i++) {
         fds_out[i] = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
         (void)!connect(fds_out[i], (struct sockaddr *)&address, sizeof address);
-        poll(&(struct pollfd){.fd = fds_out[i], .events = POLLOUT}, 1, 50);
     }
+    struct pollfd backlog = {.fd = fds_out[0], .events = POLLIN};
+    assert_int_equal(poll(&backlog, 1, TURNS_MAX * POLL_MS), 1);
 }
 
 static void test_refused_and_silent_addresses_are_skipped(void **state)
@@ -119,10 +120,22 @@ static void test_refused_and_silent_addresses_are_skipped(void **state)
     const struct wire_event *events;
     int blackhole[BLACKHOLE_FDS];
     blackhole_open("127.0.0.3", bed->port, blackhole);
-    assert_int_equal(outcome_of(bed, dial(bed, "three.test", 3000)).kind, WIRE_DIALLED);
+    assert_int_equal(outcome_of(bed, dial(bed, "three.test", 6000)).kind, WIRE_DIALLED);
     poll(&(struct pollfd){.fd = wire_fd(bed->server), .events = POLLIN}, 1, TURNS_MAX * POLL_MS);
     assert_true(wire_take(bed->server, &events) > 0);
     assert_int_equal(events[0].kind, WIRE_ACCEPTED);
+    for (size_t i = 0; i < BLACKHOLE_FDS; i++)
+        close(blackhole[i]);
+}
+
+/* nng reports about one in ten of these dials as connected when the machine is busy. */
+static void test_silent_address_is_never_reported_as_connected(void **state)
+{
+    struct bed *bed = *state;
+    int blackhole[BLACKHOLE_FDS];
+    blackhole_open("127.0.0.3", bed->port, blackhole);
+    for (int i = 0; i < 200; i++)
+        assert_int_equal(outcome_of(bed, dial(bed, "127.0.0.3", 5)).kind, WIRE_CLOSED);
     for (size_t i = 0; i < BLACKHOLE_FDS; i++)
         close(blackhole[i]);
 }
@@ -168,6 +181,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_hung_lookup_delays_nothing_else, setup, teardown),
         cmocka_unit_test_setup_teardown(test_refused_and_silent_addresses_are_skipped, setup,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(test_silent_address_is_never_reported_as_connected, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(test_failures_name_their_cause, setup, teardown),
     };
