@@ -82,7 +82,7 @@ static void test_tally_types_past_the_limit_count_together(void **state)
     struct partition *partition = &((struct replica *)*state)->partition;
     for (int round = 0; round < 2; round++)
         for (int i = 0; i < TYPES; i++) {
-            char name[16];
+            char name[24];
             snprintf(name, sizeof name, "type-%d", i);
             struct journal_event event = {.kind = EV_STEP_COMPLETED, .type = bytes_string(name)};
             decide(partition, "a", &event, 1);
