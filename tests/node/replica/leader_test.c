@@ -252,6 +252,24 @@ static void test_leader_holds_its_log_for_who_is_filled(void **state)
     assert_false(sends_page(single, &asked));
 }
 
+/* The followers of this rig never report a flush, so they lag by the whole log. */
+static void test_log_is_kept_for_a_lagging_member_only_up_to_the_bound(void **state)
+{
+    struct single *single = *state;
+    struct replica *replica = single->replica;
+    replica->options.cut_bytes = 1;
+    start(single, 1, 11);
+    single_sleep(single, 1000000);
+    assert_int_equal(raft_first_index(replica_raft(replica)), 1);
+
+    const uint64_t flushed_index = replica_status(replica).flushed_index;
+    replica->options.lag_bytes_max = replica->partition.flush.lag_bytes;
+    assert_true(replica->options.lag_bytes_max > 0);
+    start(single, 2, 12);
+    single_sleep(single, 1000000);
+    assert_true(raft_first_index(replica_raft(replica)) > flushed_index);
+}
+
 static uint32_t level_of(const struct single *single)
 {
     struct msg_member members[MEMBERS_MAX];
@@ -374,6 +392,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_leader_whose_store_is_damaged_steps_down, begin, end),
         cmocka_unit_test_setup_teardown(test_leader_goes_on_without_old_entries_that_are_damaged,
+                                        begin, end),
+        cmocka_unit_test_setup_teardown(test_log_is_kept_for_a_lagging_member_only_up_to_the_bound,
                                         begin, end),
         cmocka_unit_test_setup_teardown(test_leader_holds_its_log_for_who_is_filled, begin, end),
         cmocka_unit_test_setup_teardown(
