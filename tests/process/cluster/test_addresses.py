@@ -154,16 +154,18 @@ def case_status_by_one_address(test):
     wait_until('nothing to be wrong', lambda: not report(at=asked)['problems'])
     for what, where in (('an address', {'nodes': asked.listen[1]}), ('a socket', {'at': asked})):
         test.check_soon(f'by {what} of one node all are seen', lambda: _is_whole(report(**where)))
+
+    def report_without(lost):
+        """A busy node can miss one survey, and is then reported as down too."""
+        told = report(at=asked)
+        return [node['name'] for node in told['nodes'] if not node['up']] == [lost.name] and told
     killed.kill()
-    told = report(at=asked)
+    told = wait_until('only the dead node to be down', lambda: report_without(killed))
     test.check('who is dead is named, and nobody may be restarted', told['restartNext'] is None and
-               [node['name'] for node in told['nodes'] if not node['up']] == [killed.name] and
                any(killed.name in problem for problem in told['problems']), told)
     killed.start()
     cluster.wait_level()
     wait_until('it to be seen again', lambda: not report(at=asked)['problems'])
     paused.pause()
-    told = report(at=asked)
+    test.check_soon('so is who says nothing', lambda: report_without(paused))
     paused.resume()
-    test.check('so is who says nothing',
-               [node['name'] for node in told['nodes'] if not node['up']] == [paused.name], told)

@@ -1,7 +1,7 @@
 """The cluster stays reachable: contexts, draining, and waits that time out."""
 import os
 
-from cluster import SUPPORT, wait_until
+from cluster import STALL_S, SUPPORT, wait_until
 
 
 def _use_contexts(test):
@@ -45,10 +45,10 @@ def case_a_restarted_leader_can_be_drained(test):
 
 
 def case_a_result_that_timed_out_leaves_the_node(test):
-    node = test.cluster(1).form().nodes[0]
+    node = test.cluster(1, worker_lease='10m').form().nodes[0]  # the session must not expire
     test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
     test.pawl_ok('wf', 'start', 'hold', '--id', 'one', namespace='shop')
-    waiter = test.spawn('waiter', test.words('--timeout', '4s', 'wf', 'result', 'one',
+    waiter = test.spawn('waiter', test.words('--timeout', f'{2 * STALL_S}s', 'wf', 'result', 'one',
                                              namespace='shop'))
     wait_until('the result to wait', lambda: node.status()['resultsWaiting'] == 1)
     waiter.pause()  # keeps its connection open

@@ -22,6 +22,13 @@ def case_contradicting_settings_are_rejected(test):
     assert 'worker-lease: "60000ms"' in accepted.log()
 
 
+def case_an_empty_node_listens_for_members_before_it_creates_a_cluster(test):
+    """Otherwise a wiped member would create one before its peers have dialled it."""
+    begin = time.monotonic()
+    test.pawl_ok('cluster', 'init', at=test.cluster(1).start().nodes[0])
+    assert time.monotonic() - begin >= 0.4
+
+
 def case_election_timeout(test):
     cluster = test.cluster(3, election_timeout='4s', heartbeat_interval='20ms').form()
     leader, followers = cluster.leader(), cluster.followers()
@@ -36,8 +43,11 @@ def case_election_timeout(test):
 def case_flush_interval(test):
     node = test.cluster(1, flush_interval='2s').form().nodes[0]
     test.pawl_ok('def', 'deploy', HOLD)
-    begin = time.monotonic()
-    node.flush()
+
+    def time_before_a_clean_status():
+        now, status = time.monotonic(), node.status()
+        return status['flushedIndex'] == status['lastIndex'] and now
+    begin = wait_until('the first flush', time_before_a_clean_status)
     test.pawl_ok('wf', 'start', 'hold', namespace='shop')
     committed = node.status()['commitIndex']
     wait_until('the flush', lambda: node.status()['flushedIndex'] >= committed)

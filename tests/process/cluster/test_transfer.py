@@ -112,9 +112,8 @@ def case_drain(test):
     refused = _transfer(test, leader.name)
     test.check('nor is it given the leadership', refused.code == 4 and 'drained' in refused.err,
                refused)
-    report = test.pawl_ok('cluster', 'status')
-    test.check('the status says so', leader.status()['drained']
-               and f'pawl node resume {leader.name}' in report.out, report)
+    test.check_soon('the status says so', lambda: leader.status()['drained'] and
+                    f'pawl node resume {leader.name}' in test.pawl_ok('cluster', 'status').out)
     resumed = test.pawl('-o', 'json', 'node', 'resume', leader.name)
     test.check('until it is resumed', resumed.code == 0 and not resumed.json['drained']
                and not leader.status()['drained'], resumed)

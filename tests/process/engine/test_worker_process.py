@@ -1,4 +1,5 @@
 """The processes of `pawl run`: after a revocation, and as the first process of a container."""
+import contextlib
 import os
 import signal
 import subprocess
@@ -47,7 +48,7 @@ def case_process_1_reaps_orphans_and_stops_on_a_signal(test):
     [first] = _children(container.pid)
 
     def is_orphan(pid):
-        with open(f'/proc/{pid}/comm') as file:
+        with contextlib.suppress(OSError), open(f'/proc/{pid}/comm') as file:  # it may have ended
             return file.read() == 'sleep\n'
     [orphan] = wait_until('the orphan', lambda: list(filter(is_orphan, _children(first))))
     os.kill(orphan, signal.SIGKILL)

@@ -128,7 +128,7 @@ def _finding(test):
         test.check(f'wf count {query}', test.pawl_ok('wf', 'count', *words).out == f'{count}\n')
     _expect(test, 'words of a query need no quotes', 0, ['wf', 'count', 'total', '=', '120'], '^1$')
     _expect(test, 'a query that is wrong', 1, ['wf', 'ls', 'status = fauled'], '^$',
-            "at column 10: no workflow has the status .* did you mean 'faulted'")
+            "at column 10: .* is not a workflow status; did you mean 'faulted'")
     _expect(test, 'a name that nobody has', 0, ['wf', 'ls', 'custmer = x'], 'WORKFLOW',
             "no workflow has an attribute 'custmer'; did you mean 'customer'")
     _expect(test, 'an attribute that cannot be', 1,
@@ -179,8 +179,9 @@ def case_definitions_and_workflows(test):
             r'role: \w+\n.*NODE +NAME +ROLE +PEER +CLIENT.*\n3 +n3 ')
     _expect(test, 'node compact of one that is none', 3, ['node', 'compact', 'n9'], '^$',
             'has no member n9')
-    _expect(test, 'cluster status for people', 0, ['cluster', 'status'],
-            r'survives: 1\n.*NAME +ROLE +UP .*\nn3 +\w+ +true ')
+    wait_until('all nodes to answer one survey',
+               lambda: _expect(test, 'cluster status for people', 0, ['cluster', 'status'],
+                               r'survives: 1\n.*NAME +ROLE +UP .*\nn3 +\w+ +true '))
 
     test.pawl_ok('def', 'deploy', _flow(test, 'take', '{ set: { taken: true } }'))
     page = _expect(test, 'def ls in pages says so too', 0, ['def', 'ls', '--limit', 1], 'give',

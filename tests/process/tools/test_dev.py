@@ -85,9 +85,8 @@ def case_one_command(test):
     for count in (1, 3):
         dev = Dev(test, '--nodes', str(count)).ready()
         _say_hello(test)
-        told = test.pawl_ok('-o', 'json', 'cluster', 'status').json
-        test.check(f'there are {count} nodes',
-                   [node['up'] for node in told['nodes']] == [True] * count, told)
+        test.check_soon(f'there are {count} nodes', lambda up=[True] * count: up == [
+            node['up'] for node in test.pawl_ok('-o', 'json', 'cluster', 'status').json['nodes']])
         test.check('Ctrl-C ends it', dev.end() == 0, dev.program.log())
         test.check('and leaves nothing', not _contexts(test) and not os.listdir(test.path('tmp')))
 

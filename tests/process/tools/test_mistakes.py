@@ -7,7 +7,7 @@ import select
 import subprocess
 import uuid
 
-from cluster import DEADLINE_S, die_with_parent, wait_until
+from cluster import DEADLINE_S, STALL_S, die_with_parent, wait_until
 from outcomes import fits
 
 ORDER = '''
@@ -59,7 +59,7 @@ LOCAL = [
     (['run', '--type', 'a', 'python3', 'a.py'], 2, 'put -- before the program'),
     (['run', '--type', 'a', 'python3', '-u', 'a.py'], 2, 'put -- before the program'),
     (['wf', 'ls', '--connection', '127.0.0.1:1'], 2, 'needs a credential.*--nodes'),
-    (['wf', 'ls', '--connection', LINE, '--timeout', '1s'], 5,
+    (['wf', 'ls', '--connection', LINE, '--timeout', f'{STALL_S}s'], 5,
      'Connection refused.*check that a majority of the nodes is running'),
 ]
 
