@@ -10,7 +10,7 @@ from pathlib import Path
 import command_line
 import pytest
 from answers import fields
-from cluster import ORDER, wait_until
+from cluster import ORDER, STALL_S, wait_until
 from releases import FORMAT_4, RELEASES
 from scenario import ask, serve, wait_for_event, write_definitions
 
@@ -194,7 +194,7 @@ def _nodes(session, test, cluster):
     session.run('cluster remove {}', second.name)
     for program in test.programs:
         program.kill()
-    session.run('wf ls --timeout 1ms', code=5)
+    session.run(f'wf ls --timeout {STALL_S}s', code=5)  # has a hint only once a dial has failed
 
 
 def _files(session, test, node):
