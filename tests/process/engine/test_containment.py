@@ -4,6 +4,7 @@ The defects are planted (node/daemon/planted_defects.h): an assertion, which a n
 crashes, after which a supervisor restarts it.
 """
 import contextlib
+import json
 import os
 import signal
 
@@ -155,8 +156,8 @@ def case_a_batch_passes_over_one_run(test, action):
         nodes.pawl_ok('wf', 'pause', workflow)
     nodes.pawl_ok('wf', 'skip', 'bad')
     nodes.plant('task', action, 'poison')
-    batch = test.pawl_ok('-o', 'json', 'batch', 'resume', '--query', 'status = paused',
-                         '--yes').json['batch']
+    nodes.pawl_ok('batch', 'resume', '--query', 'status = paused', '--yes')  # may crash the node
+    batch = json.loads(nodes.pawl_ok('-o', 'json', 'batch', 'ls'))['batches'][0]['batch']
     show = ('-o', 'json', 'batch', 'show', batch)
     nodes.wait_until('the batch to finish', lambda: '"state":"done"' in nodes.pawl_ok(*show))
     shown = test.pawl_ok(*show).json['batches'][0]
