@@ -138,7 +138,7 @@ def case_what_is_still_needed(test):
     folder = test.path('archive')
     early = test.pawl_ok('archive', folder, *OLD, namespace='shop')
     test.check('it is not written, and why is said', not early.out
-               and '1 postponed' in early.err and 'undo' in early.err, early)
+               and '1 postponed' in early.err and 'compensate' in early.err, early)
     _end(test, 'trip')
     late = test.pawl_ok('archive', folder, *OLD, '--definition', 'part', namespace='shop')
     test.check('it goes once nobody needs it', '1 workflows archived, 1 deleted' in late.out

@@ -79,8 +79,8 @@ def case_workers(test):
     _soon(test, 'second', 'places-taken',
           rf"^the only worker slot for 'payment.charge' is busy: pawl \(.*:{worker.pid}\)")
     late = test.pawl_expiring('wf', 'result', 'second', namespace='shop')
-    test.check('who waits for the result is told the same', "the only place of the workers of "
-               "'payment.charge' is taken" in late.err, late)
+    test.check('who waits for the result is told the same', "the only worker slot for "
+               "'payment.charge' is busy" in late.err, late)
     found = _workers(test, 'ls')
     test.check('the worker is listed', len(found) == 1 and found[0]['pid'] == worker.pid
                and found[0]['types'] == ['payment.charge'] and found[0]['taken'] == 1

@@ -72,13 +72,13 @@ def _overwrite(node, offset, content):
 
 
 def _flip(test, node, count):
-    size = os.path.getsize(_data(node))
-    for _ in range(count):
-        offset = test.random.randrange(size)
-        with open(_data(node), 'rb') as file:
-            file.seek(offset)
-            byte = file.read(1)[0]
-        _overwrite(node, offset, bytes([byte ^ 1 << test.random.randrange(8)]))
+    """Opens the file once, because a running node may notice and replace it meanwhile."""
+    with open(_data(node), 'r+b', buffering=0) as file:
+        size = os.fstat(file.fileno()).st_size
+        for _ in range(count):
+            offset = test.random.randrange(size)
+            byte = os.pread(file.fileno(), 1, offset)[0]
+            os.pwrite(file.fileno(), bytes([byte ^ 1 << test.random.randrange(8)]), offset)
 
 
 def _unreadable(node):
