@@ -120,7 +120,7 @@ static const struct raft_message unlikely[] = {
     {.kind = RAFT_MSG_VOTE_REPLY, .from = 2, .to = 1, .term = UINT64_MAX},
     {.kind = RAFT_MSG_PRE_VOTE_REPLY, .from = 2, .to = 1, .term = 0},
     {.kind = RAFT_MSG_APPEND, .from = 2, .to = 1, .term = UINT64_C(1) << 62},
-    {.kind = RAFT_MSG_VOTE, .from = 2, .to = 1, .term = UINT64_C(1) << 33},
+    {.kind = RAFT_MSG_VOTE, .from = 2, .to = 1, .term = UINT64_C(1) << 45},
     /* candidates with a log that they cannot have */
     {.kind = RAFT_MSG_VOTE, .from = 2, .to = 1, .term = 5, .previous_index = 5},
     {.kind = RAFT_MSG_VOTE, .from = 2, .to = 1, .term = 5, .previous_term = 4},

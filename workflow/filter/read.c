@@ -441,9 +441,9 @@ static enum pawl_error comparison_read(struct reader *reader, const struct filte
     const struct name known = name_of(name);
     struct filter like = {.kind = FILTER_COMPARE, .subject = known.subject, .name = name};
     if (reader->piece.kind != PIECE_WORD || reader->piece.is_beginning)
-        return wrong_piece(reader, "what to compare, such as status or an attribute,");
+        return wrong_piece(reader, "a field such as status or an attribute");
     if (known.subject == OF_ATTRIBUTE && !attribute_name_is_valid(name))
-        return wrong_piece(reader, "what to compare, such as status or an attribute,");
+        return wrong_piece(reader, "a field such as status or an attribute");
     go_on(reader);
     if (is_word(reader, "not")) {
         reader->is_extended = true;

@@ -141,9 +141,9 @@ static void test_query_that_means_nothing_is_told_where_and_why(void **state)
         {"started > 1y ago", "no fixed length"},
         {"started = 2026-12-01", "at column 11: timestamps are compared with < and >"},
         {"incident = 1", "at column 12: the value must be true or false"},
-        {"17 = x", "at column 1: what to compare"},
+        {"17 = x", "at column 1: expected a field"},
         {"customer > ac*", "at column 12: a string that ends with *"},
-        {"and", "at column 1: what to compare"},
+        {"and", "at column 1: expected a field"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
