@@ -8,7 +8,13 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
 # Assertions stay on in every build, so no configuration may add NDEBUG.
-set(CMAKE_C_FLAGS_RELEASE "-O2 -g1 -fstack-protector-strong -D_FORTIFY_SOURCE=2")
+# No function of ours is replaced at load time, so position-independent code may inline them.
+set(CMAKE_C_FLAGS_RELEASE
+  "-O2 -g1 -fno-semantic-interposition -fno-plt -fstack-protector-strong -D_FORTIFY_SOURCE=2")
+# A step passes through many functions that are just too large for -O2 to inline.
+if(CMAKE_C_COMPILER_ID STREQUAL GNU)
+  string(APPEND CMAKE_C_FLAGS_RELEASE " --param max-inline-insns-auto=24")
+endif()
 set(PAWL_OPTIMIZE "-O2 -g1" CACHE STRING "Optimisation and debug flags of RelWithDebInfo builds")
 set(CMAKE_C_FLAGS_RELWITHDEBINFO "${PAWL_OPTIMIZE}")
 # A step crosses many rooms.
