@@ -92,6 +92,19 @@ def rewritten(value):
 
 # ---- the schema ----
 
+def remembered(keyword):
+    """The keyword with a cache of its verdicts: most parts of a changed document are unchanged."""
+    verdicts = {}
+
+    def check(validator, value, instance, schema):
+        key = (value if isinstance(value, str) else id(value), repr(instance))
+        if key not in verdicts:
+            verdicts[key] = next(keyword(validator, value, instance, schema), None) is None
+        if not verdicts[key]:
+            yield jsonschema.ValidationError("invalid")
+    return check
+
+
 class Language:
     """The schema, asked about each task by itself: it tries every kind of task on each one, and
     would do so again for all that lies inside."""
@@ -100,7 +113,10 @@ class Language:
         formats = jsonschema.FormatChecker(formats=())
         formats.checks("json-pointer")(
             lambda value: not isinstance(value, str) or value[:1] in ("", "/"))
-        self.whole = jsonschema.Draft202012Validator(schema, format_checker=formats)
+        plain = jsonschema.Draft202012Validator
+        keywords = {name: remembered(plain.VALIDATORS[name])
+                    for name in ("$ref", "oneOf", "anyOf", "allOf", "properties")}
+        self.whole = jsonschema.validators.extend(plain, keywords)(schema, format_checker=formats)
         self.tasks = self.whole.evolve(schema={"$ref": "#/$defs/taskList"})
 
     @functools.lru_cache(maxsize=None)
