@@ -39,8 +39,8 @@ struct wire {
     struct notices notices;
     struct reaper reaper;
     struct resolver *resolver;
-    struct greeter greeter; /* where anybody is met */
-    bool has_greeter;
+    struct greeter greeter;                /* where anybody is met */
+    _Atomic bool has_greeter;              /* the reaper reads it */
     struct wire_keys *planes[WIRE_PLANES]; /* NULL: nobody is met there */
     _Atomic uint64_t number_next;
     _Atomic uint32_t connection_count; /* up, or not yet reaped */
