@@ -1,4 +1,5 @@
 /* The client core: under what lease steps begin, and what was withdrawn. */
+#include "client/core/mutant.h"
 #include "proto/base/limits.h"
 #include "tests/client/core_rig.h"
 
@@ -59,6 +60,33 @@ static void test_handout_brings_the_lease_with_it_unless_it_is_old(void **state)
     rig_close(&rig);
 }
 
+static void hear_handout_after_clock_step(struct rig *rig, uint64_t index, uint64_t monotonic_ms)
+{
+    struct msg_handout handout = {.fence = {.term = 5, .index = index, .ordinal = 1},
+                                  .run = {{3}},
+                                  .step = 1,
+                                  .type = BYTES_LITERAL("charge")};
+    const struct msg_handouts handouts = {.term = 5,
+                                          .attachment = 1,
+                                          .handouts = {.elements = &handout, .count = 1},
+                                          .clock_ms = 93100,
+                                          .monotonic_ms = monotonic_ms};
+    hear(rig, 1, FRAME_HANDOUTS, &schema_handouts, &handouts);
+}
+
+/* The handout is 2.9 s old by the leader's monotonic clock and new by the cluster clock. */
+static void hear_stale_handout_after_clock_step(struct rig *rig)
+{
+    const struct msg_heartbeat echo = {.term = 5,
+                                       .attachment = 1,
+                                       .sent_ms = rig->now_ms,
+                                       .clock_ms = 90000,
+                                       .monotonic_ms = 700000};
+    hear(rig, 1, FRAME_HEARTBEAT, &schema_heartbeat, &echo);
+    rig->now_ms += 3000;
+    hear_handout_after_clock_step(rig, 10, 700100);
+}
+
 /* The leader's own clock tells the age: the cluster's may have jumped while the process stood
  * still. */
 static void test_handout_is_as_old_as_the_leaders_own_clock_says(void **state)
@@ -66,31 +94,30 @@ static void test_handout_is_as_old_as_the_leaders_own_clock_says(void **state)
     (void)state;
     struct rig rig;
     rig_attach(&rig);
-    const struct msg_heartbeat echo = {.term = 5,
-                                       .attachment = 1,
-                                       .sent_ms = rig.now_ms,
-                                       .clock_ms = 90000,
-                                       .monotonic_ms = 700000};
-    hear(&rig, 1, FRAME_HEARTBEAT, &schema_heartbeat, &echo);
-    rig.now_ms += 3000;
-    struct msg_handout handout = {.fence = {.term = 5, .index = 10, .ordinal = 1},
-                                  .run = {{3}},
-                                  .step = 1,
-                                  .type = BYTES_LITERAL("charge")};
-    struct msg_handouts handouts = {.term = 5,
-                                    .attachment = 1,
-                                    .handouts = {.elements = &handout, .count = 1},
-                                    .clock_ms = 93100,
-                                    .monotonic_ms = 700100};
-    hear(&rig, 1, FRAME_HANDOUTS, &schema_handouts, &handouts);
+    hear_stale_handout_after_clock_step(&rig);
     assert_true(client_lease_until(rig.core) <= rig.now_ms);
-    handout.fence.index = 11;
-    handouts.monotonic_ms = 703000;
-    hear(&rig, 1, FRAME_HANDOUTS, &schema_handouts, &handouts);
+    hear_handout_after_clock_step(&rig, 11, 703000);
     assert_int_equal(client_lease_until(rig.core), rig.now_ms + 1000 - 300);
     buffer_reset(&rig.film);
     rig_close(&rig);
 }
+
+#ifdef PAWL_MUTANTS
+/* The simulator cannot detect this mutant: the minimum session lease masks its clock steps. */
+static void test_mutant_that_ages_a_handout_by_the_cluster_clock_gains_a_lease(void **state)
+{
+    (void)state;
+    struct rig rig;
+    client_mutant_set(CLIENT_MUTANT_AGE_BY_CLUSTER_CLOCK);
+    rig_attach(&rig);
+    hear_stale_handout_after_clock_step(&rig);
+    const uint64_t lease_until_ms = client_lease_until(rig.core);
+    client_mutant_set(CLIENT_MUTANT_NONE);
+    assert_true(lease_until_ms > rig.now_ms);
+    buffer_reset(&rig.film);
+    rig_close(&rig);
+}
+#endif
 
 /* The leader hands out to a session until it takes it for lost, and takes back at once then. */
 static void test_handout_brings_no_lease_when_the_session_may_be_lost(void **state)
@@ -231,6 +258,9 @@ int main(void)
         cmocka_unit_test(test_steps_begin_only_under_a_lease_that_is_renewed_on_request),
         cmocka_unit_test(test_handout_brings_the_lease_with_it_unless_it_is_old),
         cmocka_unit_test(test_handout_is_as_old_as_the_leaders_own_clock_says),
+#ifdef PAWL_MUTANTS
+        cmocka_unit_test(test_mutant_that_ages_a_handout_by_the_cluster_clock_gains_a_lease),
+#endif
         cmocka_unit_test(test_handout_brings_no_lease_when_the_session_may_be_lost),
         cmocka_unit_test(test_steps_begin_under_a_leader_of_an_earlier_version),
         cmocka_unit_test(test_handout_may_overtake_the_answer_that_made_room_for_it),
