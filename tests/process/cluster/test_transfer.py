@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from cluster import SUPPORT, wait_until
+from cluster import DEADLINE_S, SUPPORT, wait_until
 
 STEPS = 4
 
@@ -125,7 +125,9 @@ def case_drain_all(test):
     last = cluster.leader()
     for node in cluster.followers():
         test.pawl_ok('node', 'drain', node.name)
-    stuck = test.pawl('node', 'drain', last.name)
+    # A leader that has not yet heard of those drains attempts a transfer, and answers only when
+    # that expires, after two election timeouts.
+    stuck = test.pawl('--timeout', f'{DEADLINE_S}s', 'node', 'drain', last.name)
     test.check('the last one is told that it leads on', stuck.code == 4
                and f'{last.name} remains the leader' in stuck.err, stuck)
     last.kill()
