@@ -154,6 +154,9 @@ static const char *sentence_of(const struct played *played, char text[400])
         else
             snprintf(text, 400, "the workflow waits forever: %.*s", TEXT_OF(says));
         break;
+    case PLAYED_REJECTED:
+        snprintf(text, 400, "the workflow could not run");
+        break;
     case PLAYED_ENDLESS:
         snprintf(text, 400, "the workflow does not finish: it is still running after %d actions",
                  PLAYED_TURNS_MAX);

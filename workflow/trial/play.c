@@ -203,6 +203,21 @@ static void unanswered(struct play *play, const struct asked *asked)
     play->has_ended = true;
 }
 
+static enum pawl_error dispatch_note(struct play *play, const struct msg_handout *handout,
+                                     const struct asked *asked)
+{
+    struct played *played = play->played;
+    const struct step *step = step_find(play, handout->run, handout->step);
+    if (!ARENA_RESERVE(play->arena, &played->steps, &played->step_capacity, played->step_count + 1))
+        return PAWL_E_NO_MEMORY;
+    played->steps[played->step_count++] =
+        (struct played_step){.task = id128_equal(step->run, play->run) ? step->task : asked->task,
+                             .type = asked->type,
+                             .arguments = asked->arguments,
+                             .is_compensation = asked->is_undo};
+    return PAWL_OK;
+}
+
 static enum pawl_error call_add(struct play *play, const struct decision_handout *given)
 {
     static const struct answer undone = {.times = 0}; /* an undo that nobody speaks of is done */
@@ -214,6 +229,7 @@ static enum pawl_error call_add(struct play *play, const struct decision_handout
     call->handout.type = arena_copy(play->arena, given->handout.type);
     call->handout.input = arena_copy(play->arena, given->handout.input);
     TRY(asked_find(play, &call->handout, &asked));
+    TRY(dispatch_note(play, &call->handout, &asked));
     call->answer = answer_find(play->scenarios, play->scenario, &asked, &play->given, play->arena);
     if (call->answer == NULL && asked.is_undo)
         call->answer = &undone;
@@ -556,6 +572,8 @@ enum pawl_error scenario_play(const struct scenarios *scenarios, size_t number, 
                         .now_us = scenario->now_us};
     *played_out = (struct played){.result = value_null};
     const enum pawl_error error = run(&play);
+    if (error != PAWL_OK)
+        played_out->end = PLAYED_REJECTED;
     played_out->took_us = play.now_us - scenario->now_us;
     shelf_done(&play.rows);
     engine_free(play.engine);

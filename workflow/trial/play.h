@@ -14,11 +14,19 @@ enum played_end {
     PLAYED_UNANSWERED, /* nothing in the scenario answers a call; result: its arguments */
     PLAYED_WAITS,      /* for ever: for an answer to `type`, or for what result says */
     PLAYED_ENDLESS,    /* it has done much, and has not ended */
+    PLAYED_REJECTED,   /* scenario_play returned an error */
 };
 
 struct names {
     struct bytes *name;
     size_t count, capacity;
+};
+
+/* One dispatch of a step. */
+struct played_step {
+    struct bytes task; /* empty: a step of a child workflow */
+    struct bytes type, arguments;
+    bool is_compensation;
 };
 
 /* In the arena. */
@@ -30,6 +38,8 @@ struct played {
     struct names undone;     /* types of the steps that undid something */
     struct names emitted;    /* types of events */
     uint64_t took_us;
+    struct played_step *steps;
+    size_t step_count, step_capacity;
 };
 
 /* A workflow that the definition runs, and that is not staged, is answered like a step.

@@ -233,7 +233,8 @@ static enum pawl_error scenario_read(struct compile *compile, const struct node_
     return expected_read(compile, pair->value, &scenario->expected);
 }
 
-static enum pawl_error file_read(struct compile *compile, struct scenarios *scenarios)
+static enum pawl_error file_read(struct compile *compile, bool needs_path,
+                                 struct scenarios *scenarios)
 {
     static const struct key_rule rules[] = {
         {"definition", NULL}, {"runs", NULL}, {"steps", NULL}, {"scenarios", NULL}, {NULL, NULL}};
@@ -241,7 +242,8 @@ static enum pawl_error file_read(struct compile *compile, struct scenarios *scen
     struct bytes node;
     struct node_pair pair;
     CHECK(compile, node_want_keys(compile, whole, "a file of scenarios", rules));
-    CHECK(compile, node_want(compile, whole, "a file of scenarios", "definition", &node));
+    if (needs_path)
+        CHECK(compile, node_want(compile, whole, "a file of scenarios", "definition", &node));
     if (node_get(whole, "definition", &node))
         CHECK(compile, node_want_string(compile, node, "'definition'", &scenarios->definition));
     (void)node_get(whole, "runs", &scenarios->others);
@@ -260,8 +262,8 @@ static enum pawl_error file_read(struct compile *compile, struct scenarios *scen
     return PAWL_OK;
 }
 
-enum pawl_error scenarios_read(struct bytes source, struct arena *arena, struct findings *findings,
-                               struct scenarios *scenarios_out)
+static enum pawl_error text_parse(struct bytes source, bool needs_path, struct arena *arena,
+                                  struct findings *findings, struct scenarios *scenarios_out)
 {
     struct pawl_diag diag = {.line = 0};
     struct buffer value = {.limit = 0};
@@ -279,10 +281,22 @@ enum pawl_error scenarios_read(struct bytes source, struct arena *arena, struct 
                                 .findings = findings};
     buffer_done(&value);
     if (error == PAWL_OK)
-        error = file_read(compile, scenarios_out);
+        error = file_read(compile, needs_path, scenarios_out);
     else
         finding_put(findings, error, &diag);
     return compile_go_on(compile, error);
+}
+
+enum pawl_error scenarios_read(struct bytes source, struct arena *arena, struct findings *findings,
+                               struct scenarios *scenarios_out)
+{
+    return text_parse(source, true, arena, findings, scenarios_out);
+}
+
+enum pawl_error scenarios_read_inline(struct bytes source, struct arena *arena,
+                                      struct findings *findings, struct scenarios *scenarios_out)
+{
+    return text_parse(source, false, arena, findings, scenarios_out);
 }
 
 /* ---- what they name ---- */

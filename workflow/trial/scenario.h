@@ -86,6 +86,10 @@ struct scenarios {
  * whatever is found; then findings->error_count says whether scenarios_out may be played. */
 MUST_USE enum pawl_error scenarios_read(struct bytes source, struct arena *arena,
                                         struct findings *findings, struct scenarios *scenarios_out);
+/* Like scenarios_read, for a caller that already has the definition: `definition` is optional. */
+MUST_USE enum pawl_error scenarios_read_inline(struct bytes source, struct arena *arena,
+                                               struct findings *findings,
+                                               struct scenarios *scenarios_out);
 /* The same of what they name in their definition. */
 MUST_USE enum pawl_error scenarios_check(const struct scenarios *scenarios);
 /* The task that a name or pointer of the file means; 0: there is none. Several may have the name.

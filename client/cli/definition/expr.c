@@ -1,9 +1,9 @@
 /* pawl expr: an expression as definitions have them, over JSON from standard input. Its options are
  * those of jq. */
 #include <stdio.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "client/authoring/authoring.h"
 #include "client/cli/definition/commands.h"
 #include "client/shell/session.h"
 #include "client/shell/text_file.h"
@@ -53,13 +53,6 @@ static bool output_print(void *user, struct bytes value)
     return true;
 }
 
-static uint64_t now_us(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
-}
-
 static enum pawl_error variable_read(const struct named *named, struct arena *arena,
                                      struct bytes *value_out, struct pawl_diag *diag)
 {
@@ -97,18 +90,8 @@ static enum pawl_error prepare(struct calculation *calculation, struct pawl_diag
 static enum pawl_error evaluate(struct calculation *calculation, struct bytes input,
                                 struct pawl_diag *diag)
 {
-    uint64_t fuel = HEAVY_FUEL;
-    struct arena work = {.limit = HEAVY_ARENA_MAX};
-    const struct expression_context context = {.input = input,
-                                               .variables = calculation->variables,
-                                               .now_us = now_us(),
-                                               .fuel = &fuel,
-                                               .arena = &work,
-                                               .arena_bytes_max = HEAVY_ARENA_MAX};
-    const enum pawl_error error = expression_evaluate_each(calculation->expression, &context,
-                                                           output_print, calculation, NULL, diag);
-    arena_done(&work);
-    return error;
+    return authoring_evaluate(calculation->expression, input, calculation->variables, output_print,
+                              calculation, diag);
 }
 
 /* One array of all the values. */

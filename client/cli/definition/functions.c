@@ -4,14 +4,13 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "client/authoring/authoring.h"
 #include "client/exec/program.h"
 #include "client/shell/sibling.h"
 #include "proto/base/limits.h"
 #include "proto/text/json.h"
 #include "proto/text/yaml.h"
 #include "workflow/definition/read/node.h"
-#include "workflow/tasks/kinds.h"
-#include "workflow/time/tzif.h"
 
 enum { FUNCTIONS_MAX = 64 };
 
@@ -139,26 +138,6 @@ static bool wanted_get(const struct arguments *arguments, struct findings *findi
     return true;
 }
 
-/* Applies the test that a node applies when it loads its zones. Without tzdata on this machine,
- * the node decides. */
-static bool zone_exists(struct bytes name)
-{
-    char path[sizeof ZONES_DIRECTORY + NAME_BYTES_MAX + 1];
-    uint8_t content[ZONE_FILE_BYTES_MAX];
-    struct zone_name zone;
-    if (name.size > NAME_BYTES_MAX || !tzif_name_is_valid(name))
-        return false;
-    if (access(ZONES_DIRECTORY "/Etc", F_OK) != 0)
-        return true;
-    snprintf(path, sizeof path, ZONES_DIRECTORY "/%.*s", (int)name.size, (const char *)name.data);
-    FILE *file = fopen(path, "re");
-    if (file == NULL)
-        return false;
-    const size_t size = fread(content, 1, sizeof content, file);
-    (void)fclose(file);
-    return tzif_parse(bytes_of(content, size), &zone);
-}
-
 enum pawl_error document_read(const struct arguments *arguments, struct bytes source,
                               struct arena *arena, struct document *document_out)
 {
@@ -172,8 +151,7 @@ enum pawl_error document_read(const struct arguments *arguments, struct bytes so
         pack_value(&map, buffer_bytes(&library.pairs));
         const struct bytes functions = library.count > 0 ? buffer_bytes(&map) : bytes_of(NULL, 0);
         document = (struct document){.is_completed = library.count > 0};
-        error = definition_lint((struct definition_text){source, functions, zone_exists},
-                                task_kinds, arena, &document.findings, &document.definition);
+        error = authoring_lint(source, functions, arena, &document.findings, &document.definition);
     } while (error == PAWL_OK && document.findings.wanted_count > 0 &&
              wanted_get(arguments, &document.findings, &library));
     buffer_done(&library.pairs);

@@ -7,16 +7,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/authoring/authoring.h"
 #include "client/cli/definition/commands.h"
 #include "client/cli/definition/functions.h"
 #include "client/shell/print.h"
 #include "client/shell/text_file.h"
 #include "proto/base/limits.h"
-#include "proto/text/yaml.h"
 #include "proto/value/value.h"
 #include "workflow/definition/definition.h"
-#include "workflow/tasks/kinds.h"
-#include "workflow/trial/judge.h"
 
 struct report {
     struct buffer results; /* one behind the other */
@@ -158,23 +156,6 @@ static bool definitions_open(struct trial *trial, struct report *report)
     return true;
 }
 
-/* Passing the definition in place of its scenarios would otherwise give several schema errors. */
-static enum pawl_error scenarios_expect(struct trial *trial, struct pawl_diag *diag)
-{
-    struct buffer value = {0};
-    struct bytes header;
-    const bool is_definition =
-        yaml_read(bytes_of(trial->text.data, trial->text.size - 1), NULL, &trial->arena, &value,
-                  NULL, NULL) == PAWL_OK &&
-        value_map_get(buffer_bytes(&value), BYTES_LITERAL("document"), &header);
-    buffer_done(&value);
-    if (!is_definition)
-        return PAWL_OK;
-    return diag_fail(diag, PAWL_E_INVALID,
-                     "this file is a definition; pass a file of scenarios (usually "
-                     "NAME.test.yaml), or check the definition with pawl def lint");
-}
-
 /* False: why nothing can be played was reported. */
 static bool trial_open(struct trial *trial, struct report *report)
 {
@@ -183,7 +164,7 @@ static bool trial_open(struct trial *trial, struct report *report)
     findings->arena = &trial->arena;
     enum pawl_error error = text_read(trial->path, DEFINITION_BYTES_MAX, &trial->text, &diag);
     if (error == PAWL_OK)
-        error = scenarios_expect(trial, &diag);
+        error = authoring_expect_scenarios(bytes_of(trial->text.data, trial->text.size - 1), &diag);
     if (error == PAWL_OK)
         error = scenarios_read(bytes_of(trial->text.data, trial->text.size - 1), &trial->arena,
                                findings, &trial->scenarios);
@@ -216,14 +197,7 @@ static enum pawl_error scenario_try(struct trial *trial, size_t number, struct r
     struct findings *findings = &trial->findings;
     const size_t before = findings->count;
     struct played played;
-    struct pawl_diag diag = {.line = 0};
-    enum pawl_error error = scenario_play(&trial->scenarios, number, &trial->arena, &played, &diag);
-    if (error == PAWL_OK)
-        error = scenario_judge(&trial->scenarios, number, &played);
-    else if (error != PAWL_E_NO_MEMORY)
-        finding_put(findings, error, &diag);
-    if (error == PAWL_E_NO_MEMORY || findings->is_failed)
-        return PAWL_E_NO_MEMORY;
+    TRY(authoring_run_scenario(&trial->scenarios, number, findings, &played));
     pack_map(&report->results, 3);
     pack_pair_string(&report->results, "file", bytes_string(trial->path));
     pack_pair_string(&report->results, "scenario", scenario->name);
