@@ -29,7 +29,8 @@ TOOLS = {
         [VENV / "ruff", "check", "--quiet", "--no-cache", f"--config={ROOT}/ruff.toml"],
         "wrong.py", "import os\n", "F401"),
     "mypy": Tool(
-        [VENV / "mypy", "--strict", "--scripts-are-modules", f"--cache-dir={ROOT}/build/mypy"],
+        [VENV / "mypy", "--strict", "--scripts-are-modules", f"--cache-dir={ROOT}/build/mypy",
+         f"--config-file={ROOT}/tests/lint/mypy.ini"],
         "wrong.py", "def untyped(value):\n    return value\n", "no-untyped-def"),
     "shellcheck": Tool(
         ["shellcheck", "--external-sources"], "wrong.sh", "#!/bin/sh\nrm $1\n", "SC2086"),
@@ -74,7 +75,7 @@ def tools_for(path):
     if path.endswith((".c", ".h")):
         return ["clang-tidy"]
     if path.endswith(".py") or b"python" in interpreter:
-        return ["ruff"] if path.startswith("tests/") else ["ruff", "mypy"]
+        return ["ruff"] if "/tests/" in f"/{path}" else ["ruff", "mypy"]
     return ["shellcheck"] if path.endswith(".sh") or interpreter.endswith(b"sh") else []
 
 
