@@ -2,6 +2,7 @@
 import contextlib
 import os
 import re
+import signal
 import types
 
 import pytest
@@ -22,6 +23,14 @@ def pytest_addoption(parser):
     group.addoption('--seconds', type=float, default=10,
                     help='duration of the cases that inject faults for a given time')
     group.addoption('--keep', action='store_true', help='keep the directories of passed cases too')
+
+
+def pytest_configure():
+    # A background job or nohup ignores these signals, and child processes would inherit that. They
+    # inherit a handler as the default action.
+    for number in (signal.SIGINT, signal.SIGQUIT, signal.SIGHUP):
+        if signal.getsignal(number) == signal.SIG_IGN:
+            signal.signal(number, lambda *_: None)
 
 
 def pytest_report_header(config):
