@@ -1,0 +1,50 @@
+#include "proto/messages/traceparent.h"
+
+#include <stdio.h>
+
+enum { LENGTH = TRACEPARENT_BYTES - 1, TRACE_AT = 3, PARENT_AT = 36, FLAGS_AT = 53 };
+
+void traceparent_of_step(struct id128 run, uint32_t step, uint32_t attempt,
+                         char out[TRACEPARENT_BYTES])
+{
+    snprintf(out, TRACEPARENT_BYTES, "00-%016llx%016llx-%08x%08x-01",
+             (unsigned long long)be64_get(run.byte), (unsigned long long)be64_get(run.byte + 8),
+             step, attempt);
+}
+
+static bool is_blank(uint8_t byte)
+{
+    return byte == ' ' || byte == '\t';
+}
+
+static bool is_zero(const uint8_t *digits, const uint8_t *end)
+{
+    while (digits < end && *digits == '0')
+        digits++;
+    return digits == end;
+}
+
+struct bytes traceparent_valid(struct bytes header)
+{
+    const struct bytes invalid = {NULL, 0};
+    while (header.size > 0 && is_blank(header.data[0]))
+        header = bytes_of(header.data + 1, header.size - 1);
+    while (header.size > 0 && is_blank(header.data[header.size - 1]))
+        header.size--;
+    if (header.size < LENGTH)
+        return invalid;
+    const uint8_t *text = header.data;
+    for (size_t i = 0; i < LENGTH; i++) {
+        const bool is_hex =
+            (text[i] >= '0' && text[i] <= '9') || (text[i] >= 'a' && text[i] <= 'f');
+        const bool wants_dash = i == TRACE_AT - 1 || i == PARENT_AT - 1 || i == FLAGS_AT - 1;
+        if (wants_dash ? text[i] != '-' : !is_hex)
+            return invalid;
+    }
+    if (memcmp(text, "ff", 2) == 0 || is_zero(text + TRACE_AT, text + PARENT_AT - 1) ||
+        is_zero(text + PARENT_AT, text + FLAGS_AT - 1))
+        return invalid;
+    if (header.size > LENGTH && (memcmp(text, "00", 2) == 0 || text[LENGTH] != '-'))
+        return invalid;
+    return bytes_of(text, LENGTH);
+}
