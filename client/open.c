@@ -10,7 +10,9 @@
 #include "client/open.h"
 
 #include "client/lib/access.h"
+#include "client/lib/loop.h"
 #include "client/lib/options.h"
+#include "client/lib/scope.h"
 #include "client/worker/pool.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
@@ -27,27 +29,16 @@ static const struct worker_hooks worker_hooks = {
 
 static void handle_free(struct pawl *pawl)
 {
-    wire_free(pawl->wire);
-    if (pawl->keys != NULL)
-        sodium_memzero(pawl->keys, sizeof *pawl->keys);
-    free(pawl->keys);
-    client_free(pawl->core);
-    if (pawl->wake_fd >= 0)
-        close(pawl->wake_fd);
-    if (pawl->is_own != NULL)
-        munmap((void *)(uintptr_t)pawl->is_own, sizeof *pawl->is_own);
-    pthread_mutex_destroy(&pawl->mutex);
-    answer_done(&pawl->answer);
-    free(pawl->namespace_name);
-    free(pawl);
+    handle_stop(pawl);
+    scope_release(pawl);
 }
 
 static enum pawl_error core_open(struct pawl *pawl, const struct pawl_options *options,
-                                 const char *fallback_nodes, struct pawl_diag *diag)
+                                 struct bytes fallback_nodes, struct pawl_diag *diag)
 {
     char host[NAME_BYTES_MAX + 1] = "";
     struct client_options core = {.nodes = bytes_string(options->nodes),
-                                  .fallback_nodes = bytes_string(fallback_nodes),
+                                  .fallback_nodes = fallback_nodes,
                                   .name = bytes_string(options->name),
                                   .version = bytes_string(options->version),
                                   .pid = (uint32_t)getpid()};
@@ -85,17 +76,36 @@ static enum pawl_error mark_make(struct pawl *pawl, struct pawl_diag *diag)
     return PAWL_OK;
 }
 
+/* The addresses of a long-running program may all be outdated, but its other handles know better. */
+static enum pawl_error loop_join(struct pawl *pawl, const struct pawl_options *options,
+                                 const char *fallback_nodes, struct pawl_diag *diag)
+{
+    struct buffer learnt = {0};
+    if (pawl->keys != NULL)
+        loop_member_addresses(pawl->loop, &pawl->cluster, &learnt);
+    const bool has_learnt = learnt.size > 0 && !learnt.is_failed;
+    const enum pawl_error error = core_open(
+        pawl, options, has_learnt ? buffer_bytes(&learnt) : bytes_string(fallback_nodes), diag);
+    buffer_done(&learnt);
+    if (error == PAWL_OK)
+        loop_add(pawl);
+    return error;
+}
+
 static enum pawl_error handle_start(struct pawl *pawl, const struct pawl_options *options,
                                     const char *fallback_nodes, struct pawl_diag *diag)
 {
     pawl->namespace_name = strdup(options->namespace_name);
-    pawl->wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    if (pawl->namespace_name == NULL)
+    pawl->ids = calloc(1, sizeof *pawl->ids);
+    if (pawl->namespace_name == NULL || pawl->ids == NULL)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a handle");
+    TRY(mark_make(pawl, diag));
+    if (pawl->loop != NULL)
+        return loop_join(pawl, options, fallback_nodes, diag);
+    pawl->wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (pawl->wake_fd < 0)
         return diag_fail(diag, PAWL_E_IO, "eventfd: %s", strerror(errno));
-    TRY(mark_make(pawl, diag));
-    TRY(core_open(pawl, options, fallback_nodes, diag));
+    TRY(core_open(pawl, options, bytes_string(fallback_nodes), diag));
     TRY(wire_new(&(struct wire_options){.connections_max = 64}, &pawl->wire, diag));
     if (!thread_start(pawl))
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create the handle's thread");
@@ -139,7 +149,8 @@ static enum pawl_error open_with(const struct pawl_options *options, const struc
     pawl->wake_fd = -1;
     pawl->hooks = &worker_hooks;
     pawl->timeout_ms = options->timeout_ms != 0 ? options->timeout_ms : TIMEOUT_MS_DEFAULT;
-    pthread_mutex_init(&pawl->mutex, NULL);
+    pawl->loop = options->loop;
+    scope_init(pawl, pawl);
     enum pawl_error error = keys_take(pawl, access, diag);
     if (error == PAWL_OK)
         error = handle_start(pawl, options, access->members, diag);
@@ -157,7 +168,10 @@ static enum pawl_error access_take(struct pawl_options *options, struct access *
 {
     TRY(text_given_check(options->connection, "the connection", diag));
     TRY(text_given_check(options->namespace_name, "the namespace", diag));
-    TRY(access_find(options->connection, access, diag));
+    if (options->secret != NULL)
+        TRY(access_with_secret(options->connection, options->secret, access, diag));
+    else
+        TRY(access_find(options->connection, access, diag));
     const bool is_socket = access->socket[0] != '\0';
     if (is_socket && options->nodes != NULL)
         return diag_fail(diag, PAWL_E_INVALID,
@@ -214,6 +228,15 @@ void handle_close(struct pawl *pawl, struct buffer *members_out)
 {
     if (pawl == NULL || handle_enter(pawl) != PAWL_OK)
         return; /* in a forked child the threads are gone, and so is the right to touch this */
+    if (pawl->scope.root != pawl) {
+        scope_close(pawl);
+        return;
+    }
+    if (pawl->loop != NULL) {
+        loop_close(pawl);
+        scope_release(pawl);
+        return;
+    }
     pthread_mutex_lock(&pawl->mutex);
     pawl->is_closing = true;
     pthread_mutex_unlock(&pawl->mutex);

@@ -2,9 +2,9 @@
  *
  * 1. A handle (struct pawl) is one session: it keeps connections to the cluster, follows the leader
  *    and retries by itself. All calls may come from any thread. One handle is enough for a process.
- * 2. Everything can be asked in two ways: the plain call waits for its answer; the _async call
- *    returns at once and hands the answer to a callback on the library's thread, where nothing may
- *    block.
+ * 2. A plain call waits for its answer. An _async call, or any call through a scope with a callback
+ *    (pawl_scope), returns immediately and passes the answer to the callback, which must not block.
+ *    Callbacks run on the handle's own thread, or on the caller's if the handle is in a pawl_loop.
  * 3. A call is retried inside the library until it is answered or its time is up, always under the
  *    same request id, so it takes effect at most once. The error says which of three happened:
  *    pawl_error_outcome().
@@ -41,6 +41,7 @@ const char *pawl_version(void);
 
 struct pawl;
 struct pawl_answer;
+struct pawl_loop;
 struct pawl_worker;
 struct pawl_task;
 
@@ -63,18 +64,53 @@ struct pawl_options {
     const char *name;           /* of this program, for people; NULL: none */
     uint32_t timeout_ms;        /* of calls that name none; 0: 30000 */
     const char *version;        /* of this program, for people; NULL: none */
+    /* The private key of a credential as text, which is also its bearer token. If it is set,
+     * `connection` must be a connection string, whose own secret may be absent and is ignored. No
+     * file, context, environment variable or local socket is used. NULL: the connection's. */
+    const char *secret;
+    struct pawl_loop *loop; /* runs the handle; NULL: the handle has a thread of its own */
 };
 
 /* Begins to connect in the background; succeeds also while no node can be reached. options NULL:
  * all defaults. PAWL_E_INVALID: the connection is none, or the nodes are no addresses; diag never
- * repeats a secret. PAWL_E_NOT_FOUND: nothing says which cluster is meant. */
+ * repeats a secret. PAWL_E_NOT_FOUND: nothing says which cluster is meant.
+ * PAWL_E_UNAUTHENTICATED: `secret` is not a key. */
 PAWL_MUST_USE enum pawl_error pawl_open(const struct pawl_options *options, struct pawl **pawl_out,
                                         struct pawl_diag *diag);
 /* What still waits is answered PAWL_E_CANCELLED. Stop and free the worker first. Not in a callback.
- * NULL is nothing. */
+ * NULL is nothing. Loops and scopes, below, have their own rules. */
 void pawl_close(struct pawl *pawl);
 /* Of workflows, and of a worker's steps; as long as the handle. */
 const char *pawl_namespace(const struct pawl *pawl);
+
+enum { PAWL_CONNECTION_BYTES = 8448 }; /* holds every connection string */
+/* Writes a connection string without a secret: the addresses, the namespace and the cluster's
+ * public key. `connection` is resolved as in struct pawl_options, but does not need a secret.
+ * Returns PAWL_E_INVALID for a local socket, and PAWL_E_LIMIT if `size` is too small. */
+PAWL_MUST_USE enum pawl_error pawl_connection_public(const char *connection, char *out, size_t size,
+                                                     struct pawl_diag *diag);
+
+/* Loops. A loop runs any number of handles on the caller's thread:
+ *
+ *     for (;;) {
+ *         poll(&(struct pollfd){pawl_loop_fd(loop), POLLIN, 0}, 1, pawl_loop_prepare(loop));
+ *         pawl_loop_run(loop);
+ *     }
+ *
+ * Only one thread at a time may use a loop and its handles. A blocking call on such a handle returns
+ * PAWL_E_INVALID, and so does pawl_worker_new. pawl_close of such a handle does not block and is
+ * allowed in a callback; pawl_loop_run then answers its pending calls with PAWL_E_CANCELLED. */
+PAWL_MUST_USE enum pawl_error pawl_loop_new(struct pawl_loop **loop_out, struct pawl_diag *diag);
+/* Answers all pending calls with PAWL_E_CANCELLED. Handles that are still open return PAWL_E_CLOSED
+ * from then on, and must still be closed. Not allowed in a callback. Accepts NULL. */
+void pawl_loop_free(struct pawl_loop *loop);
+/* Returns the descriptor to poll for reading, level-triggered. It never changes. */
+int pawl_loop_fd(const struct pawl_loop *loop);
+/* Returns the longest time to wait, in milliseconds; -1: no limit. Call it before every wait. */
+int pawl_loop_prepare(struct pawl_loop *loop);
+/* Handles input and timers, runs callbacks, and sends the submitted requests in one write per
+ * connection. Never blocks. Call it after every wait. Not allowed in a callback. */
+void pawl_loop_run(struct pawl_loop *loop);
 
 /* Answers */
 
@@ -95,6 +131,34 @@ const char *pawl_answer_text(struct pawl_answer *answer, const char *key);
 void pawl_answer_free(struct pawl_answer *answer);
 
 typedef void (*pawl_answered)(struct pawl_answer *answer, void *user);
+
+/* Scopes. A scope is a lightweight handle that shares the session of its parent and has its own
+ * namespace, request id, timeout and callback. Every request function accepts a scope.
+ *
+ * With `answered`, a plain call behaves like an _async call: after PAWL_OK the callback is called
+ * once, and after any other result it is not called. Pass NULL as answer_out. A scope can make any
+ * number of calls, concurrently or from its callback. The _async functions use their own callback.
+ *
+ * pawl_close of a scope cancels its pending calls without calling back. It is allowed in any
+ * callback, and before or after the parent is closed. On another thread than the handle's, it waits
+ * for a callback of the scope that is running. */
+struct pawl_scope {
+    size_t size;
+    /* NULL: the parent's. "": none, which means all namespaces for lists, otherwise "default". */
+    const char *namespace_name;
+    /* A UUID for a call that changes something and has no request id of its own, so make only one
+     * such call with it. Reads ignore it. NULL: generated for each call. */
+    const char *request_id;
+    uint32_t timeout_ms;    /* of calls that name none; 0: the parent's */
+    pawl_answered answered; /* NULL: plain calls block */
+    void *user;
+};
+PAWL_MUST_USE enum pawl_error pawl_scope(struct pawl *parent, const struct pawl_scope *options,
+                                         struct pawl **scope_out, struct pawl_diag *diag);
+/* Cancels the pending calls of a scope, or those made directly on a handle. Each is answered with
+ * PAWL_E_CANCELLED unless its answer arrives first, and the node releases those that wait. A
+ * cancelled change may still take effect. */
+void pawl_cancel(struct pawl *pawl);
 
 /* Calls. A plain call returns the answer's error; *answer_out (may be NULL) is set whenever there
  * is an answer, also one that says no, and is NULL otherwise. An _async call that fails has not
@@ -118,6 +182,7 @@ struct pawl_start {
     const char *attributes_json;       /* a map of texts, numbers, true and false by which it is
                                           found, beside those of its definition; NULL: none */
     uint32_t priority;                 /* from 1 (first) to 5; 0: its definition's, or 3 */
+    const char *traceparent;           /* W3C trace context of the caller; NULL or invalid: none */
 };
 
 /* Start a workflow. Answer: run, workflowId, existing (true: it is one that was there).
@@ -218,6 +283,13 @@ enum pawl_error pawl_result(struct pawl *pawl, const struct pawl_target *target,
 PAWL_MUST_USE enum pawl_error pawl_result_async(struct pawl *pawl, const struct pawl_target *target,
                                                 pawl_answered answered, void *user,
                                                 struct pawl_diag *diag);
+/* Returns the status of a workflow and, once it has finished, its result. Waits up to wait_ms for
+ * it to finish; 0: does not wait. The timeout applies after that. An open or failed workflow is not
+ * an error. Answer: namespace, workflowId, run, status; output if it has completed; fault if it has
+ * failed, as for pawl_result. A node of an earlier release answers as to pawl_show.
+ * PAWL_E_NOT_FOUND. PAWL_E_WAITS_FOR_PERSON as for pawl_result. */
+enum pawl_error pawl_await(struct pawl *pawl, const struct pawl_target *target, uint32_t wait_ms,
+                           struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 enum pawl_act {
     PAWL_ACT_CANCEL = 1, /* what it has done is undone, then it ends */
@@ -720,6 +792,8 @@ struct pawl_fence pawl_task_fence(const struct pawl_task *task);
 const char *pawl_task_fence_text(const struct pawl_task *task); /* "partition-term-index-ordinal" */
 /* The same over all attempts of the step. */
 const char *pawl_task_idempotency_key(const struct pawl_task *task);
+/* The W3C trace context of this attempt. The trace id is the run id. One thread at a time. */
+const char *pawl_task_traceparent(struct pawl_task *task);
 /* Milliseconds since 1970 UTC, cluster clock; 0: none. */
 uint64_t pawl_task_deadline_ms(const struct pawl_task *task);
 /* The cluster goes on without it (see pawl_withdrawn). For handlers that take long: look now and

@@ -396,6 +396,11 @@ int wire_fd(struct wire *wire)
                : wire->notices.fd;
 }
 
+int wire_idle_fd(const struct wire *wire)
+{
+    return wire->notices.fd;
+}
+
 size_t wire_take(struct wire *wire, const struct wire_event **events_out)
 {
     unsigned seen = 0, left = 0;

@@ -110,6 +110,8 @@ void wire_close(struct wire *wire, uint64_t connection);
  * for anew before each wait, for it is not always the same one: what arrived since the last
  * wire_take is read here. */
 int wire_fd(struct wire *wire);
+/* Returns the descriptor that wire_fd returns when it has found no events. It never changes. */
+int wire_idle_fd(const struct wire *wire);
 /* All events that wait, in order per connection; borrowed until the next wire_fd or wire_take. */
 size_t wire_take(struct wire *wire, const struct wire_event **events_out);
 

@@ -276,6 +276,7 @@ bool attached_take(struct client_core *core, struct link *link, struct bytes bod
         return false;
     }
     attachment->state = ATTACHMENT_HELD;
+    core->requests.waits_max = attached.waits_max;
     attachment->fail_count = 0;
     attachment->lease_until_ms = 0;
     attachment->heard_ms = attachment->asked_ms;

@@ -92,8 +92,10 @@ static void closed_take(struct client_core *core, const struct client_input *inp
 static void cancel_take(struct client_core *core, uint64_t token)
 {
     struct request *request = requests_find_token(&core->requests, token);
-    if (request != NULL)
-        request_answer(core, request, PAWL_E_CANCELLED, NULL);
+    if (request == NULL)
+        return;
+    request_abandon(core, request, true);
+    request_answer(core, request, PAWL_E_CANCELLED, NULL);
 }
 
 static enum pawl_error input_take(struct client_core *core, const struct client_input *input)
@@ -184,7 +186,7 @@ enum pawl_error client_step(struct client_core *core, const struct client_input 
     TRY(input_take(core, input));
     settle(core);
     sending_tick(core);
-    if (core->attachment.refusal != PAWL_OK)
+    if (sending_shed_waits(core) || core->attachment.refusal != PAWL_OK)
         settle(core); /* what was delayed may be a reason to ask again */
     sending_pump(core);
     *outputs_out = outbox_finish(&core->outbox);

@@ -153,9 +153,13 @@ struct request *requests_find_correlation(const struct requests *requests, uint6
 
 bool requests_have_room(const struct requests *requests, const struct request *request)
 {
-    if (requests->sent_count >= WINDOW_REQUESTS)
+    /* An older node has one limit for all requests. */
+    const bool has_wait_window = requests->waits_max > 0;
+    const size_t counted = requests->sent_count - (has_wait_window ? requests->patient_sent : 0);
+    if (counted >= WINDOW_REQUESTS)
         return false;
-    if (request->is_patient && requests->patient_sent >= WINDOW_PATIENT)
+    if (request->is_patient &&
+        requests->patient_sent >= (has_wait_window ? requests->waits_max : WINDOW_PATIENT))
         return false;
     return requests->sent_count == 0 || requests->sent_bytes + request->body_bytes <= window_bytes;
 }

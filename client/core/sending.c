@@ -3,7 +3,7 @@
 #include "client/core/backoff.h"
 #include "client/core/state.h"
 
-enum { RETRY_MS_MIN = 5, RETRY_MS_MAX = 1000 };
+enum { RETRY_MS_MIN = 5, RETRY_MS_MAX = 1000, ABANDONED_MAX = 256 };
 
 void request_answer(struct client_core *core, struct request *request, enum pawl_error error,
                     const struct msg_response *response)
@@ -22,6 +22,28 @@ void request_answer(struct client_core *core, struct request *request, enum pawl
     if (request->kind == REQUEST_REPORT && !is_given_up)
         held_remove(&core->held, &request->fence);
     requests_remove(&core->requests, request);
+}
+
+void request_abandon(struct client_core *core, const struct request *request, bool wants_cancel)
+{
+    const struct msg_cancel cancel = {.correlation = request->correlation};
+    if (!request->is_patient || request->place != REQUESTS_SENT)
+        return;
+    if (core->requests.waits_max == 0 ||
+        (wants_cancel &&
+         !outbox_send(&core->outbox, request->connection, FRAME_CANCEL, &schema_cancel, &cancel)))
+        core->requests.abandoned_count++;
+}
+
+bool sending_shed_waits(struct client_core *core)
+{
+    if (core->requests.abandoned_count < ABANDONED_MAX)
+        return false;
+    struct link *link = link_find(core, core->attachment.connection);
+    core->requests.abandoned_count = 0;
+    if (link != NULL)
+        link_close(core, link, NULL);
+    return true;
 }
 
 /* What to do about an answer that the caller is spared. */
@@ -60,6 +82,8 @@ void response_take(struct client_core *core, struct link *link, struct bytes bod
         return;
     }
     struct request *request = requests_find_correlation(&core->requests, response.correlation);
+    if (request == NULL && core->requests.abandoned_count > 0)
+        core->requests.abandoned_count--;
     if (request == NULL || request->connection != link->connection)
         return;
     enum pawl_error error = pawl_error_from_wire(response.error);
@@ -101,6 +125,7 @@ static bool request_send(struct client_core *core, struct request *request,
     bool is_bound = place == REQUESTS_SENT;
     requests_sent(&core->requests, request, place, connection);
     request->sent_ms = core->now_ms;
+    const bool is_result = request->kind == REQUEST_RESULT || request->kind == REQUEST_AWAIT;
     const struct msg_request message = {
         .correlation = request->correlation,
         .partition = PARTITION_FIRST,
@@ -109,7 +134,7 @@ static bool request_send(struct client_core *core, struct request *request,
         .request = request->id,
         .kind = (uint8_t)request->kind,
         .body = bytes_of(request->body, request->body_bytes),
-        .wait_ms = request->kind == REQUEST_RESULT ? wait_ms_of(core, request) : 0,
+        .wait_ms = is_result && request->is_patient ? wait_ms_of(core, request) : 0,
     };
     if (outbox_send(&core->outbox, connection, FRAME_REQUEST, &schema_request, &message))
         return true;
@@ -168,6 +193,8 @@ static void requests_expire(struct client_core *core)
             struct request *next = at->link.next;
             if (at->deadline_ms <= core->now_ms) {
                 enum pawl_error error = given_up(core, at);
+                /* The node ends a RESULT or EVENTS by itself, at about the same time. */
+                request_abandon(core, at, at->kind != REQUEST_RESULT && at->kind != REQUEST_EVENTS);
                 request_answer(core, at, error, error == PAWL_E_NO_LEADER ? &trouble : NULL);
             }
             at = next;

@@ -1,5 +1,6 @@
 #include "client/lib/access.h"
 #include "client/lib/redact.h"
+#include "client/pawl.h"
 #include "proto/messages/address.h"
 
 #include <errno.h>
@@ -75,7 +76,7 @@ static enum pawl_error socket_take(const char *path, struct access *access, stru
 }
 
 /* Who can read a credential has it. */
-static enum pawl_error owner_check(int fd, const char *path, struct pawl_diag *diag)
+static enum pawl_error owner_check(int fd, const char *path, bool is_secret, struct pawl_diag *diag)
 {
     struct stat file;
     if (fstat(fd, &file) != 0 || !S_ISREG(file.st_mode))
@@ -84,12 +85,18 @@ static enum pawl_error owner_check(int fd, const char *path, struct pawl_diag *d
         return diag_fail(diag, PAWL_E_INVALID,
                          "%s belongs to another user and cannot be trusted; make your own copy",
                          path);
-    if ((file.st_mode & 077) != 0)
+    if (is_secret && (file.st_mode & 077) != 0)
         return diag_fail(diag, PAWL_E_INVALID,
                          "other users can read the credential %s; run chmod 600 %s, and replace "
                          "the credential if it may have leaked",
                          path, path);
     return PAWL_OK;
+}
+
+static enum pawl_error line_take(struct bytes text, struct access *access, struct pawl_diag *diag)
+{
+    return access->is_public ? connection_line_read_public(text, &access->line, diag)
+                             : connection_line_read(text, &access->line, diag);
 }
 
 static enum pawl_error file_take(int fd, const char *path, struct access *access,
@@ -99,13 +106,16 @@ static enum pawl_error file_take(int fd, const char *path, struct access *access
     struct pawl_diag why = {0};
     size_t size = 0;
     ssize_t count = 0;
-    TRY(owner_check(fd, path, diag));
+    TRY(owner_check(fd, path, !access->is_public, diag));
     while (size < sizeof text && (count = read(fd, text + size, sizeof text - size)) > 0)
         size += (size_t)count;
-    enum pawl_error error = connection_line_read(bytes_of(text, size), &access->line, &why);
+    enum pawl_error error = line_take(bytes_of(text, size), access, &why);
     if (count < 0)
         error = diag_fail(&why, PAWL_E_IO, "%s", strerror(errno));
+    const bool has_secret = memmem(text, size, "secret=", strlen("secret=")) != NULL;
     sodium_memzero(text, sizeof text);
+    if (access->is_public && has_secret)
+        TRY(owner_check(fd, path, true, diag));
     return error == PAWL_OK ? error : diag_fail(diag, error, "%s: %s", path, why.text);
 }
 
@@ -133,7 +143,7 @@ static bool is_there(const char *path)
 static enum pawl_error given_take(const char *given, struct access *access, struct pawl_diag *diag)
 {
     if (connection_line_is_one(bytes_string(given)))
-        return connection_line_read(bytes_string(given), &access->line, diag);
+        return line_take(bytes_string(given), access, diag);
     if (!is_there(given) && (strstr(given, "://") != NULL || strstr(given, "secret=") != NULL))
         return diag_fail(diag, PAWL_E_INVALID,
                          "the connection is neither a file nor a connection string; a connection "
@@ -154,7 +164,6 @@ static enum pawl_error find(const char *given, struct access *access_out, struct
     const char *told = secure_getenv("PAWL_CONNECTION");
     char context[ACCESS_PATH_BYTES];
     struct pawl_diag why = {0};
-    *access_out = (struct access){0};
     if (given != NULL)
         return given_take(given, access_out, diag);
     if (told != NULL && told[0] != '\0') {
@@ -183,10 +192,49 @@ static enum pawl_error find(const char *given, struct access *access_out, struct
                      usual_socket);
 }
 
-enum pawl_error access_find(const char *given, struct access *access_out, struct pawl_diag *diag)
+static enum pawl_error find_redacted(const char *given, bool is_public, struct access *access_out,
+                                     struct pawl_diag *diag)
 {
+    *access_out = (struct access){.is_public = is_public};
     const enum pawl_error error = find(given, access_out, diag);
     if (error != PAWL_OK && diag != NULL)
         secrets_redact(diag->text);
     return error;
+}
+
+enum pawl_error access_find(const char *given, struct access *access_out, struct pawl_diag *diag)
+{
+    return find_redacted(given, false, access_out, diag);
+}
+
+enum pawl_error access_with_secret(const char *connection, const char *secret,
+                                   struct access *access_out, struct pawl_diag *diag)
+{
+    *access_out = (struct access){0};
+    TRY(connection_line_read_public(bytes_string(connection), &access_out->line, diag));
+    if (!key_parse(bytes_string(secret), access_out->line.secret))
+        return diag_fail(diag, PAWL_E_UNAUTHENTICATED,
+                         "the secret is malformed; expected 43 letters, digits, '-' and '_'");
+    return PAWL_OK;
+}
+
+_Static_assert((int)PAWL_CONNECTION_BYTES >= (int)CONNECTION_LINE_BYTES, "see pawl.h");
+
+enum pawl_error pawl_connection_public(const char *connection, char *out, size_t size,
+                                       struct pawl_diag *diag)
+{
+    struct access access;
+    char text[CONNECTION_LINE_BYTES];
+    TRY(find_redacted(connection, true, &access, diag));
+    if (access.socket[0] != '\0')
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the connection is the local socket %s, which has no addresses or cluster "
+                         "key; pass a connection string, or a file or context that has one",
+                         access.socket);
+    connection_line_show(&access.line, text);
+    if (strlen(text) >= size)
+        return diag_fail(diag, PAWL_E_LIMIT, "the connection string needs %zu bytes",
+                         strlen(text) + 1);
+    memcpy(out, text, strlen(text) + 1);
+    return PAWL_OK;
 }

@@ -21,6 +21,7 @@ MUST_USE bool access_path(const char *name, char out[ACCESS_PATH_BYTES]);
 MUST_USE bool access_members_path(const char *context, char out[ACCESS_PATH_BYTES]);
 
 struct access {
+    bool is_public;                 /* the line is read without its secret */
     char socket[SOCKET_PATH_BYTES]; /* of a node on this machine; "": there is a line */
     struct connection_line line;
     char context[NAME_BYTES_MAX + 1];     /* that holds the line; "": it came from elsewhere */
@@ -33,5 +34,10 @@ struct access {
  * way in, and why; PAWL_E_NOT_FOUND: nothing was given, and there is none. */
 MUST_USE enum pawl_error access_find(const char *given, struct access *access_out,
                                      struct pawl_diag *diag);
+/* Takes the credential from `secret` and the rest from a connection string, and looks nowhere else.
+ * Returns PAWL_E_INVALID if `connection` is not a connection string, and PAWL_E_UNAUTHENTICATED if
+ * `secret` is not a key. */
+MUST_USE enum pawl_error access_with_secret(const char *connection, const char *secret,
+                                            struct access *access_out, struct pawl_diag *diag);
 
 #endif

@@ -75,24 +75,35 @@ enum pawl_error pawl_start_async(struct pawl *pawl, const struct pawl_start *sta
 
 /* show, history, result */
 
+static enum pawl_error target_read(const struct pawl *pawl, enum request_kind kind,
+                                   const struct pawl_target *given, struct pawl_target *target,
+                                   struct msg_target *message, struct pawl_diag *diag)
+{
+    *target = (struct pawl_target){.size = sizeof *target};
+    TRY(options_take(target, sizeof *target, given, diag));
+    *message = (struct msg_target){.namespace_name = question_namespace(pawl),
+                                   .workflow_id = bytes_string(target->workflow_id),
+                                   .before = bytes_string(target->before),
+                                   .after = bytes_string(target->after),
+                                   .is_told = (kind == REQUEST_RESULT || kind == REQUEST_AWAIT) &&
+                                              !target->is_patient};
+    if (target->run != NULL && !id128_parse(bytes_string(target->run), &message->run))
+        return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
+                         target->run);
+    if (message->workflow_id.size == 0 && id128_is_none(message->run))
+        return diag_fail(diag, PAWL_E_INVALID, "missing workflow id or run id");
+    return PAWL_OK;
+}
+
 static enum pawl_error target_by(struct pawl *pawl, enum request_kind kind,
                                  const struct pawl_target *given, struct way way,
                                  struct pawl_diag *diag)
 {
-    struct msg_target message = {.namespace_name = question_namespace(pawl)};
-    struct pawl_target target = {.size = sizeof target};
+    struct msg_target message;
+    struct pawl_target target;
     if (way.answer_out != NULL)
         *way.answer_out = NULL;
-    TRY(options_take(&target, sizeof target, given, diag));
-    message.before = bytes_string(target.before);
-    message.after = bytes_string(target.after);
-    message.is_told = kind == REQUEST_RESULT && !target.is_patient;
-    message.workflow_id = bytes_string(target.workflow_id);
-    if (target.run != NULL && !id128_parse(bytes_string(target.run), &message.run))
-        return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
-                         target.run);
-    if (message.workflow_id.size == 0 && id128_is_none(message.run))
-        return diag_fail(diag, PAWL_E_INVALID, "missing workflow id or run id");
+    TRY(target_read(pawl, kind, given, &target, &message, diag));
     const struct question question = {
         .kind = kind,
         .message = &message,
@@ -147,6 +158,48 @@ enum pawl_error pawl_result_async(struct pawl *pawl, const struct pawl_target *t
                                   pawl_answered answered, void *user, struct pawl_diag *diag)
 {
     return target_by(pawl, REQUEST_RESULT, target, async_way(answered, user), diag);
+}
+
+/* A wait that ends without a result is followed by a request that does not wait. An older node does
+ * not know AWAIT, so RESULT does the waiting and SHOW the answering. All have the same body. */
+static bool await_follow_up(struct user_call *call, struct pawl_answer *answer)
+{
+    struct client_request *request = &call->call.request;
+    const enum pawl_error error = pawl_answer_error(answer);
+    const bool is_expired = error != PAWL_E_CANCELLED && pawl_error_is_retryable(error);
+    if (request->kind == REQUEST_AWAIT && error == PAWL_E_UNSUPPORTED) {
+        request->kind = request->is_patient ? REQUEST_RESULT : REQUEST_SHOW;
+        return true;
+    }
+    if (request->kind == REQUEST_RESULT &&
+        (is_expired || error == PAWL_OK || error == PAWL_E_WORKFLOW_FAILED))
+        request->kind = REQUEST_SHOW;
+    else if (!request->is_patient || !is_expired)
+        return false;
+    request->is_patient = false;
+    call->call.timeout_ms = call->follow_up_timeout_ms;
+    return true;
+}
+
+enum pawl_error pawl_await(struct pawl *pawl, const struct pawl_target *given, uint32_t wait_ms,
+                           struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    enum { WAIT_MS_MAX = 7 * 24 * 3600 * 1000 };
+    struct msg_target message;
+    struct pawl_target target;
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(target_read(pawl, REQUEST_AWAIT, given, &target, &message, diag));
+    if (wait_ms > WAIT_MS_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "the wait time can be at most 7 days");
+    const uint32_t timeout_ms = question_timeout_ms(pawl, target.timeout_ms);
+    const struct question question = {.kind = REQUEST_AWAIT,
+                                      .message = &message,
+                                      .timeout_ms = wait_ms > 0 ? wait_ms : timeout_ms,
+                                      .is_patient = wait_ms > 0,
+                                      .follow_up = await_follow_up,
+                                      .follow_up_timeout_ms = timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
 }
 
 /* control */

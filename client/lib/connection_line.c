@@ -94,7 +94,7 @@ static enum pawl_error key_read(struct bytes text, const char *name, uint8_t *ke
     return PAWL_OK;
 }
 
-static enum pawl_error keys_read(struct bytes text, struct connection_line *line,
+static enum pawl_error keys_read(struct bytes text, bool is_public, struct connection_line *line,
                                  struct pawl_diag *diag)
 {
     bool has_cluster = false, has_secret = false;
@@ -103,6 +103,8 @@ static enum pawl_error keys_read(struct bytes text, struct connection_line *line
         const struct bytes name = take_until(&value, '=');
         if (bytes_equal(name, BYTES_LITERAL("cluster")))
             TRY(key_read(value, "cluster", line->cluster, &has_cluster, diag));
+        else if (bytes_equal(name, BYTES_LITERAL("secret")) && is_public)
+            continue;
         else if (bytes_equal(name, BYTES_LITERAL("secret")))
             TRY(key_read(value, "secret", line->secret, &has_secret, diag));
         else
@@ -110,7 +112,7 @@ static enum pawl_error keys_read(struct bytes text, struct connection_line *line
                              "the connection string has an unknown parameter; expected cluster=KEY "
                              "and secret=KEY");
     }
-    if (!has_cluster || !has_secret)
+    if (!has_cluster || (!has_secret && !is_public))
         return diag_fail(diag, PAWL_E_INVALID,
                          "the connection string is missing %s=KEY; copy the complete line, and "
                          "quote it in a shell",
@@ -123,8 +125,8 @@ bool connection_line_is_one(struct bytes text)
     return bytes_have_prefix(trimmed(text), scheme);
 }
 
-enum pawl_error connection_line_read(struct bytes text, struct connection_line *line_out,
-                                     struct pawl_diag *diag)
+static enum pawl_error line_read(struct bytes text, bool is_public,
+                                 struct connection_line *line_out, struct pawl_diag *diag)
 {
     struct connection_line line = {0};
     if (!connection_line_is_one(text))
@@ -138,11 +140,23 @@ enum pawl_error connection_line_read(struct bytes text, struct connection_line *
     if (error == PAWL_OK)
         error = namespace_read(place, &line, diag);
     if (error == PAWL_OK)
-        error = keys_read(rest, &line, diag);
+        error = keys_read(rest, is_public, &line, diag);
     if (error == PAWL_OK)
         *line_out = line;
     sodium_memzero(&line, sizeof line);
     return error;
+}
+
+enum pawl_error connection_line_read(struct bytes text, struct connection_line *line_out,
+                                     struct pawl_diag *diag)
+{
+    return line_read(text, false, line_out, diag);
+}
+
+enum pawl_error connection_line_read_public(struct bytes text, struct connection_line *line_out,
+                                            struct pawl_diag *diag)
+{
+    return line_read(text, true, line_out, diag);
 }
 
 /* ---- writing ---- */

@@ -30,6 +30,10 @@ bool connection_line_is_one(struct bytes text);
 /* PAWL_E_INVALID. Space around the line is none of it. */
 MUST_USE enum pawl_error connection_line_read(struct bytes text, struct connection_line *line_out,
                                               struct pawl_diag *diag);
+/* Like connection_line_read, but the secret is optional and line_out->secret stays zero. */
+MUST_USE enum pawl_error connection_line_read_public(struct bytes text,
+                                                     struct connection_line *line_out,
+                                                     struct pawl_diag *diag);
 /* The whole line, for a file that only its owner can read. */
 void connection_line_write(const struct connection_line *line, char out[CONNECTION_LINE_BYTES]);
 /* Without the secret, for people. */

@@ -2,10 +2,13 @@
 
 #include <assert.h>
 #include <poll.h>
+#include <sodium.h>
 #include <stdatomic.h>
+#include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "client/lib/loop.h"
 #include "client/pawl.h"
 
 enum {
@@ -23,7 +26,7 @@ uint64_t handle_now_ms(void)
 
 bool handle_is_own_thread(const struct pawl *pawl)
 {
-    return pthread_equal(pthread_self(), pawl->thread);
+    return pawl->loop != NULL || pthread_equal(pthread_self(), pawl->thread);
 }
 
 enum pawl_error handle_enter(struct pawl *pawl)
@@ -50,12 +53,14 @@ bool handle_submit(struct pawl *pawl, struct submission *submission)
     pthread_mutex_unlock(&pawl->mutex);
     if (was_asleep)
         handle_wake(pawl);
+    else if (is_taken && pawl->loop != NULL)
+        loop_activate(pawl);
     return is_taken;
 }
 
 /* Calls */
 
-static void call_end(struct pawl *pawl, struct call *call, enum pawl_error error)
+void call_end(struct pawl *pawl, struct call *call, enum pawl_error error)
 {
     const struct bytes none = {NULL, 0};
     answer_set(&pawl->answer, error, none, none, 0);
@@ -73,9 +78,9 @@ static void request_name(struct pawl *pawl, struct client_request *request)
         return;
     const enum request_id id = request_rule((uint8_t)request->kind)->id;
     if (id == ID_RANDOM)
-        request->request = ids_random(&pawl->ids);
+        request->request = ids_random(pawl->ids);
     else if (id == ID_TIMED)
-        request->request = ids_timed(&pawl->ids);
+        request->request = ids_timed(pawl->ids);
 }
 
 void call_run(struct pawl *pawl, struct submission *submission)
@@ -86,12 +91,20 @@ void call_run(struct pawl *pawl, struct submission *submission)
     call->request.body = buffer_bytes(&call->body);
     call->request.deadline_ms = call->timeout_ms == 0 ? 0 : handle_now_ms() + call->timeout_ms;
     LIST_PREPEND(&pawl->calls, call, link);
+    /* The step may already answer the call, which frees it. */
+    struct buffer sent = {0};
+    if (!call->keeps_body) {
+        sent = call->body;
+        call->body = (struct buffer){0};
+    }
     enum pawl_error error = handle_step(
         pawl, (struct client_input){.kind = CLIENT_IN_REQUEST, .request = call->request});
     if (error == PAWL_OK) {
-        buffer_done(&call->body);
+        buffer_done(&sent);
         return;
     }
+    if (!call->keeps_body)
+        call->body = sent;
     LIST_REMOVE(&pawl->calls, call, link);
     if (call->request.kind == REQUEST_REPORT && is_passing(error)) {
         LIST_PREPEND(&pawl->stalled, call, link);
@@ -115,8 +128,11 @@ static void stalled_run(struct pawl *pawl)
 
 static void dial(struct pawl *pawl, const struct client_output *output)
 {
-    const uint64_t connection =
-        wire_dial(pawl->wire, output->address, output->slot, DIAL_MS, pawl->keys);
+    uint64_t connection = wire_dial(pawl->wire, output->address, output->slot, DIAL_MS, pawl->keys);
+    if (connection != 0 && pawl->loop != NULL && !loop_route(pawl, connection)) {
+        wire_close(pawl->wire, connection);
+        connection = 0;
+    }
     if (connection == 0 && pawl->failed_slot_count < CONNECTIONS_KEPT)
         pawl->failed_slots[pawl->failed_slot_count++] = output->slot;
 }
@@ -249,7 +265,7 @@ static void closed_take(struct pawl *pawl, const struct wire_event *event)
     (void)handle_step(pawl, input);
 }
 
-static void event_take(struct pawl *pawl, const struct wire_event *event)
+void handle_event(struct pawl *pawl, const struct wire_event *event)
 {
     switch (event->kind) {
     case WIRE_ACCEPTED:
@@ -292,15 +308,9 @@ static void submissions_run(struct pawl *pawl, struct submission *submission)
     }
 }
 
-/* False: the handle is closing. */
-static bool turn(struct pawl *pawl)
+bool handle_work(struct pawl *pawl)
 {
-    const struct wire_event *events;
     bool is_closing;
-    size_t count = wire_take(pawl->wire, &events);
-    for (size_t i = 0; i < count; i++)
-        event_take(pawl, &events[i]);
-    /* After the events: what handlers submit that run on this thread leaves in the same turn. */
     submissions_run(pawl, submissions_take(pawl, &is_closing));
     while (pawl->failed_slot_count > 0) {
         uint32_t slot = pawl->failed_slots[--pawl->failed_slot_count];
@@ -311,8 +321,25 @@ static bool turn(struct pawl *pawl)
     stalled_run(pawl);
     if (client_deadline(pawl->core) <= handle_now_ms())
         (void)handle_step(pawl, (struct client_input){.kind = CLIENT_IN_TICK});
-    wire_flush(pawl->wire);
     return !is_closing;
+}
+
+uint64_t handle_deadline_ms(const struct pawl *pawl)
+{
+    return pawl->failed_slot_count > 0 ? 0 : client_deadline(pawl->core);
+}
+
+/* False: the handle is closing. */
+static bool turn(struct pawl *pawl)
+{
+    const struct wire_event *events;
+    size_t count = wire_take(pawl->wire, &events);
+    for (size_t i = 0; i < count; i++)
+        handle_event(pawl, &events[i]);
+    /* After the events: what handlers submit that run on this thread leaves in the same turn. */
+    const bool is_open = handle_work(pawl);
+    wire_flush(pawl->wire);
+    return is_open;
 }
 
 /* False: something was submitted meanwhile. */
@@ -327,7 +354,7 @@ static bool may_sleep(struct pawl *pawl)
 
 static int pause_ms(const struct pawl *pawl)
 {
-    uint64_t now_ms = handle_now_ms(), due_ms = client_deadline(pawl->core);
+    uint64_t now_ms = handle_now_ms(), due_ms = handle_deadline_ms(pawl);
     uint64_t pause = due_ms <= now_ms ? 0 : due_ms - now_ms;
     if (pawl->stalled.first != NULL && pause > STALLED_MS)
         pause = STALLED_MS;
@@ -347,7 +374,7 @@ static void sleep_until_due(struct pawl *pawl)
     }
 }
 
-static void end_everything(struct pawl *pawl)
+void handle_end(struct pawl *pawl)
 {
     while (pawl->calls.first != NULL) {
         struct call *call = pawl->calls.first;
@@ -361,7 +388,20 @@ static void end_everything(struct pawl *pawl)
     }
     if (pawl->leaving != NULL)
         pawl->hooks->left(pawl);
-    wire_flush(pawl->wire);
+}
+
+void handle_stop(struct pawl *pawl)
+{
+    if (pawl->loop == NULL)
+        wire_free(pawl->wire);
+    if (pawl->keys != NULL)
+        sodium_memzero(pawl->keys, sizeof *pawl->keys);
+    free(pawl->keys);
+    free(pawl->ids);
+    client_free(pawl->core);
+    if (pawl->wake_fd >= 0)
+        close(pawl->wake_fd);
+    answer_done(&pawl->answer);
 }
 
 void *handle_run(void *self)
@@ -369,7 +409,8 @@ void *handle_run(void *self)
     struct pawl *pawl = self;
     while (turn(pawl))
         sleep_until_due(pawl);
-    end_everything(pawl);
+    handle_end(pawl);
+    wire_flush(pawl->wire);
     return NULL;
 }
 

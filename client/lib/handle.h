@@ -4,6 +4,7 @@
  * 1. Only the library's thread touches wire, core and calls.
  * 2. A submission is made under the mutex; the thread is woken only when it sleeps.
  * 3. Outputs of a step are carried out before the next step; frames leave once in a turn.
+ * 4. A handle in a loop (loop.c) has no thread: the loop's thread takes that role.
  */
 #ifndef PAWL_CLIENT_HANDLE_H
 #define PAWL_CLIENT_HANDLE_H
@@ -30,6 +31,7 @@ struct call {
     struct client_request request;
     struct buffer body;
     uint32_t timeout_ms; /* 0: none */
+    bool keeps_body;     /* after the core has copied it */
     void (*answered)(struct pawl *pawl, struct call *call, struct pawl_answer *answer);
 };
 
@@ -44,16 +46,38 @@ struct worker_hooks {
 
 enum { CONNECTIONS_KEPT = 16 };
 
+/* The calls that were made through one struct pawl (scope.c). */
+struct scope {
+    struct pawl *root; /* the handle that pawl_open returned; may be this one */
+    struct id128 request_id;
+    pawl_answered answered;
+    void *user;
+    _Atomic uint32_t reference_count; /* the user, calls, `cancel`; of a root: scopes, its loop */
+    _Atomic uint32_t pending_count;
+    _Atomic uint32_t epoch; /* calls of an earlier one are cancelled */
+    _Atomic bool is_cancel_queued;
+    bool is_closed; /* under the mutex, or on the library's thread */
+    struct submission cancel;
+    LIST_OF(struct user_call) calls; /* that the core has; on the library's thread */
+};
+
 struct pawl {
     const bool *is_own; /* true; a page that the system empties in a forked child */
-    pthread_t thread;
-    const struct worker_hooks *hooks;
+    struct scope scope;
     char *namespace_name;
     uint32_t timeout_ms;
-    int wake_fd;
-    bool has_first_abi; /* opened with the pawl_options of the first release */
+    bool has_first_abi;    /* opened with the pawl_options of the first release */
+    pthread_mutex_t mutex; /* of a scope: held during its callbacks */
 
-    pthread_mutex_t mutex;
+    /* Only a root uses the rest. */
+    pthread_t thread;
+    const struct worker_hooks *hooks;
+    int wake_fd;
+    struct pawl_loop *loop; /* NULL: it has a thread */
+    LIST_LINK(struct pawl) loop_link, active_link;
+    bool is_active; /* it is in the loop's list of handles with submissions */
+
+    /* Under the mutex. */
     LIST_OF(struct submission) submitted;
     bool is_asleep;
     bool is_closing;
@@ -70,7 +94,7 @@ struct pawl {
     struct noise_key cluster; /* whom those must lead to */
     struct client_core *core;
     uint64_t now_ms; /* of the last step */
-    struct ids ids;
+    struct ids *ids;
     struct pawl_answer answer;          /* the one that is being given */
     struct pawl_worker *leaving;        /* its goodbye is not said yet; holds a reference */
     LIST_OF(struct call) calls;         /* that the core has */
@@ -90,6 +114,17 @@ enum pawl_error handle_step(struct pawl *pawl, struct client_input input);
 void handle_renew(struct pawl *pawl);
 /* The run of a call's submission. */
 void call_run(struct pawl *pawl, struct submission *submission);
+/* Answers a call that the core does not have. */
+void call_end(struct pawl *pawl, struct call *call, enum pawl_error error);
+void handle_event(struct pawl *pawl, const struct wire_event *event);
+/* Runs submissions and timers. Returns false if the handle is closing. */
+bool handle_work(struct pawl *pawl);
+/* Returns when handle_work is due without new input, on the clock of handle_now_ms. */
+uint64_t handle_deadline_ms(const struct pawl *pawl);
+/* Answers all calls with PAWL_E_CANCELLED, after handle_work has returned false. */
+void handle_end(struct pawl *pawl);
+/* Frees the core, the keys and the network, unless the network is a loop's. */
+void handle_stop(struct pawl *pawl);
 /* The library's thread, from its beginning until is_closing. */
 void *handle_run(void *pawl);
 /* It looks at its queue and at is_closing, even if it sleeps. */

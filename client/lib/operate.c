@@ -273,7 +273,7 @@ enum pawl_error pawl_join(struct pawl *pawl, const char *token, struct pawl_answ
 enum pawl_error pawl_change_members(struct pawl *pawl, const struct pawl_members *members,
                                     struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
-    struct pawl_members given;
+    struct pawl_members given = {.size = sizeof given};
     struct bytes names[MEMBERS_MAX];
     if (answer_out != NULL)
         *answer_out = NULL;
@@ -289,30 +289,31 @@ enum pawl_error pawl_change_members(struct pawl *pawl, const struct pawl_members
     return question_wait(pawl, &question, answer_out, diag);
 }
 
-static enum pawl_error ask_transfer(struct pawl *pawl, const char *node,
-                                    struct pawl_answer **answer_out, struct pawl_diag *diag)
+/* The next leader is asked again, and would hand over once more if it were not told to whom. */
+static bool transfer_to_successor(struct user_call *call, struct pawl_answer *answer)
 {
-    const struct msg_transfer message = {.node = bytes_string(node)};
-    const struct question question = {
-        .kind = REQUEST_TRANSFER, .message = &message, .timeout_ms = pawl->timeout_ms};
-    return question_wait(pawl, &question, answer_out, diag);
+    if (pawl_answer_error(answer) != PAWL_OK)
+        return false;
+    const char *successor = pawl_answer_text(answer, "successor");
+    const struct msg_transfer message = {.node = bytes_string(successor != NULL ? successor : "?")};
+    call->follow_up = NULL;
+    buffer_reset(&call->call.body);
+    codec_encode(&schema_transfer, &message, &call->call.body);
+    if (call->call.body.is_failed)
+        answer_set(answer, PAWL_E_NO_MEMORY, bytes_of(NULL, 0), bytes_of(NULL, 0), 0);
+    return !call->call.body.is_failed;
 }
 
-/* The next leader is asked again, and would hand over once more if it were not told to whom. */
 enum pawl_error pawl_transfer(struct pawl *pawl, const char *node, struct pawl_answer **answer_out,
                               struct pawl_diag *diag)
 {
-    struct pawl_answer *best = NULL;
-    if (answer_out != NULL)
-        *answer_out = NULL;
-    if (node != NULL && node[0] != '\0')
-        return ask_transfer(pawl, node, answer_out, diag);
-    enum pawl_error error = ask_transfer(pawl, "", &best, diag);
-    const char *successor = error == PAWL_OK ? pawl_answer_text(best, "successor") : NULL;
-    if (error == PAWL_OK)
-        error = ask_transfer(pawl, successor != NULL ? successor : "?", answer_out, diag);
-    pawl_answer_free(best);
-    return error;
+    const struct msg_transfer message = {.node = bytes_string(node)};
+    const struct question question = {.kind = REQUEST_TRANSFER,
+                                      .message = &message,
+                                      .timeout_ms = pawl->timeout_ms,
+                                      .follow_up =
+                                          message.node.size == 0 ? transfer_to_successor : NULL};
+    return question_wait(pawl, &question, answer_out, diag);
 }
 
 enum pawl_error pawl_drain(struct pawl *pawl, uint64_t node, bool is_over,

@@ -5,70 +5,43 @@
 
 #include "client/lib/options.h"
 
-struct user_call {
-    struct call call;
-    pawl_answered answered;
-    void *user;
-};
-
-static void user_call_free(struct user_call *call)
+static enum pawl_error user_call_fill(struct user_call *call, const struct pawl *pawl,
+                                      const struct question *question, struct pawl_diag *diag)
 {
-    buffer_done(&call->call.body);
-    free(call);
-}
-
-static void user_answered(struct pawl *pawl, struct call *call, struct pawl_answer *answer)
-{
-    (void)pawl;
-    struct user_call *mine = (struct user_call *)call;
-    if (mine->answered != NULL)
-        mine->answered(answer, mine->user);
-    user_call_free(mine);
-}
-
-static enum pawl_error request_id(const struct question *question, struct id128 *id_out,
-                                  struct pawl_diag *diag)
-{
-    if (question->request_id == NULL)
-        return PAWL_OK;
-    if (!id128_parse(bytes_string(question->request_id), id_out) || id128_is_none(*id_out))
-        return diag_fail(diag, PAWL_E_INVALID, "invalid request id \"%s\"; expected a UUID",
-                         question->request_id);
-    return PAWL_OK;
-}
-
-static enum pawl_error user_call_fill(struct user_call *call, const struct question *question,
-                                      struct pawl_diag *diag)
-{
-    TRY(request_id(question, &call->call.request.request, diag));
-    const struct schema *schema = request_rule((uint8_t)question->kind)->schema;
-    if (schema != NULL)
-        codec_encode(schema, question->message, &call->call.body);
+    const struct request_rule *rule = request_rule((uint8_t)question->kind);
+    if (rule->id == ID_TIMED)
+        call->call.request.request = pawl->scope.request_id;
+    TRY(request_id_parse(question->request_id, &call->call.request.request, diag));
+    if (rule->schema != NULL)
+        codec_encode(rule->schema, question->message, &call->call.body);
     if (call->call.body.is_failed)
-        return codec_explain(schema, question->message, diag);
+        return codec_explain(rule->schema, question->message, diag);
     return PAWL_OK;
 }
 
-static enum pawl_error ask(struct pawl *pawl, const struct question *question,
-                           pawl_answered answered, void *user, struct pawl_diag *diag)
+static enum pawl_error ask(struct pawl *pawl, const struct question *question, struct way way,
+                           struct pawl_diag *diag)
 {
     if (handle_enter(pawl) != PAWL_OK)
         return diag_fail(diag, PAWL_E_CLOSED, "the handle belongs to the parent process");
     struct user_call *call = calloc(1, sizeof *call);
     if (call == NULL)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a call");
-    call->call.submission.run = call_run;
-    call->call.answered = user_answered;
     call->call.request.kind = question->kind;
     call->call.request.is_patient = question->is_patient;
     call->call.timeout_ms = question->timeout_ms;
-    call->answered = answered;
-    call->user = user;
-    enum pawl_error error = user_call_fill(call, question, diag);
-    if (error == PAWL_OK && !handle_submit(pawl, &call->call.submission))
+    call->follow_up = question->follow_up;
+    call->follow_up_timeout_ms = question->follow_up_timeout_ms;
+    call->is_blocking = !way.is_async;
+    call->answered = way.answered;
+    call->user = way.user;
+    enum pawl_error error = user_call_fill(call, pawl, question, diag);
+    if (error == PAWL_OK && !scope_submit(pawl, call))
         error = diag_fail(diag, PAWL_E_CLOSED, "the handle is closing");
-    if (error != PAWL_OK)
-        user_call_free(call);
+    if (error != PAWL_OK) {
+        buffer_done(&call->call.body);
+        free(call);
+    }
     return error;
 }
 
@@ -104,12 +77,19 @@ enum pawl_error question_wait(struct pawl *pawl, const struct question *question
     struct waiter waiter = {.wants_answer = answer_out != NULL, .diag = diag};
     if (answer_out != NULL)
         *answer_out = NULL;
-    if (handle_enter(pawl) == PAWL_OK && handle_is_own_thread(pawl))
+    if (pawl->scope.answered != NULL)
+        return ask(pawl, question, async_way(pawl->scope.answered, pawl->scope.user), diag);
+    if (pawl->scope.root->loop != NULL)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a blocking call is not allowed on a handle in a loop; use a scope with a "
+                         "callback");
+    if (handle_enter(pawl) == PAWL_OK && handle_is_own_thread(pawl->scope.root))
         return diag_fail(diag, PAWL_E_INVALID,
                          "a blocking call is not allowed in a callback; use the _async variant");
     pthread_mutex_init(&waiter.mutex, NULL);
     pthread_cond_init(&waiter.changed, NULL);
-    enum pawl_error error = ask(pawl, question, waiter_answered, &waiter, diag);
+    enum pawl_error error =
+        ask(pawl, question, (struct way){.answered = waiter_answered, .user = &waiter}, diag);
     if (error == PAWL_OK) {
         pthread_mutex_lock(&waiter.mutex);
         while (!waiter.is_answered)
@@ -130,7 +110,7 @@ enum pawl_error question_ask(struct pawl *pawl, const struct question *question,
                              struct pawl_diag *diag)
 {
     if (way.is_async)
-        return ask(pawl, question, way.answered, way.user, diag);
+        return ask(pawl, question, way, diag);
     return question_wait(pawl, question, way.answer_out, diag);
 }
 

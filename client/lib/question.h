@@ -2,7 +2,7 @@
 #ifndef PAWL_CLIENT_QUESTION_H
 #define PAWL_CLIENT_QUESTION_H
 
-#include "client/lib/handle.h"
+#include "client/lib/scope.h"
 
 /* What a caller wants sent. */
 struct question {
@@ -10,7 +10,9 @@ struct question {
     const void *message;    /* of the kind's schema; NULL: it has no body */
     const char *request_id; /* text; NULL: drawn */
     uint32_t timeout_ms;
-    bool is_patient; /* as in struct client_request */
+    bool is_patient;          /* as in struct client_request */
+    call_follow_up follow_up; /* NULL: one request suffices */
+    uint32_t follow_up_timeout_ms;
 };
 
 /* Either of the two ways. */
@@ -25,7 +27,7 @@ struct way waiting_way(struct pawl_answer **answer_out);
 
 MUST_USE enum pawl_error question_ask(struct pawl *pawl, const struct question *question,
                                       struct way way, struct pawl_diag *diag);
-/* The same of who waits; answer_out may be NULL. */
+/* Blocks, unless `pawl` is a scope with a callback. answer_out may be NULL. */
 MUST_USE enum pawl_error question_wait(struct pawl *pawl, const struct question *question,
                                        struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* A page of what lists name. */

@@ -360,6 +360,14 @@ const char *pawl_task_idempotency_key(const struct pawl_task *task)
     return task->idempotency_key;
 }
 
+const char *pawl_task_traceparent(struct pawl_task *task)
+{
+    const struct msg_handout *handout = &task->handout;
+    if (task->traceparent[0] == '\0')
+        traceparent_of_step(handout->run, handout->step, handout->attempt, task->traceparent);
+    return task->traceparent;
+}
+
 uint64_t pawl_task_deadline_ms(const struct pawl_task *task)
 {
     return task->handout.deadline_ms;

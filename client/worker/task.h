@@ -3,6 +3,7 @@
 #define PAWL_CLIENT_TASK_H
 
 #include "client/worker/worker.h"
+#include "proto/messages/traceparent.h"
 
 enum { FENCE_TEXT_BYTES = 10 + 20 + 20 + 10 + 3 + 1 }; /* four numbers and what parts them */
 
@@ -21,6 +22,7 @@ struct pawl_task {
     struct msg_handout handout; /* views into texts */
     char run[37];
     char fence[FENCE_TEXT_BYTES];
+    char traceparent[TRACEPARENT_BYTES]; /* empty until it is requested */
     const char *type, *namespace_name, *workflow_id, *idempotency_key;
     struct buffer input_json;
     char texts[]; /* the strings, each with its NUL, then the input */

@@ -95,6 +95,9 @@ enum pawl_error pawl_worker_new(struct pawl *pawl, const struct pawl_worker_opti
     TRY(worker_options_check(&options, diag));
     if (handle_enter(pawl) != PAWL_OK)
         return diag_fail(diag, PAWL_E_CLOSED, "the handle belongs to the parent process");
+    if (pawl->scope.root != pawl || pawl->loop != NULL)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a worker needs a handle with its own thread, not a scope or a loop");
     struct pawl_worker *worker = calloc(1, sizeof *worker);
     if (worker == NULL)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a worker");

@@ -465,6 +465,25 @@ static void take_status(struct replica *replica, const struct msg_request *reque
                            status_answer(replica, &replica->turn_arena), 0);
 }
 
+/* Counts a request against the limits of its connection. Returns false if it does not fit. */
+static bool request_admit(struct replica *replica, struct client_connection *connection,
+                          struct origin origin)
+{
+    if (!origin.may_wait)
+        return ++connection->unanswered <= CONNECTION_REQUESTS_MAX;
+    return ++connection->waits <= CONNECTION_WAITS_MAX ||
+           reads_evict_result(&replica->partition, connection);
+}
+
+static enum pawl_error take_cancel(struct replica *replica, struct client_connection *connection,
+                                   struct bytes body)
+{
+    struct msg_cancel cancel;
+    TRY(codec_decode(&schema_cancel, body, &replica->turn_arena, &cancel, NULL));
+    reads_cancel(&replica->partition, connection, cancel.correlation);
+    return PAWL_OK;
+}
+
 static enum pawl_error take_request(struct replica *replica, struct client_connection *connection,
                                     struct bytes body)
 {
@@ -472,10 +491,9 @@ static enum pawl_error take_request(struct replica *replica, struct client_conne
     TRY(codec_decode(&schema_request, body, &replica->turn_arena, &request, NULL));
     const struct origin origin = {.connection = connection->number,
                                   .correlation = request.correlation,
-                                  .attachment = request.attachment};
-    connection->unanswered++;
-    if (connection->unanswered > CONNECTION_REQUESTS_MAX &&
-        !reads_evict_result(&replica->partition, connection))
+                                  .attachment = request.attachment,
+                                  .may_wait = request_may_wait((enum request_kind)request.kind)};
+    if (!request_admit(replica, connection, origin))
         answer_error(replica, origin, PAWL_E_BUSY);
     else if (is_refused(replica, connection, &request, origin))
         return PAWL_OK;
@@ -543,6 +561,8 @@ static enum pawl_error take_frame(struct replica *replica, struct client_connect
         return take_attach(replica, connection, body);
     case FRAME_REQUEST:
         return take_request(replica, connection, body);
+    case FRAME_CANCEL:
+        return take_cancel(replica, connection, body);
     case FRAME_HEARTBEAT:
         TRY(codec_decode(&schema_heartbeat, body, arena, &heartbeat, NULL));
         heartbeats_take(&replica->partition, &heartbeat, connection);

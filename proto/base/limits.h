@@ -102,6 +102,7 @@
 #define HELLO_MS_MAX             5000 /* a client's connection that says nothing is closed */
 #define CONNECTION_OUTPUT_MAX    ((size_t)16 << 20)
 #define CONNECTION_REQUESTS_MAX  1024   /* unanswered requests of one connection */
+#define CONNECTION_WAITS_MAX     16384  /* in addition, those that wait: request_may_wait */
 #define READS_WAITING_MAX        16384  /* reads that wait for a round or a snapshot */
 #define RESULTS_WAITING_MAX      262144 /* RESULTs that wait for the end of a run */
 #define MEMBERS_MAX              9

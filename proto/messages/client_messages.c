@@ -121,6 +121,8 @@ static const struct field attached_fields[] = {
     FIELD(struct msg_attached, monotonic_ms, 7, FIELD_U64,
           .meaning = "the leader's monotonic clock"),
     FIELD(struct msg_attached, detail, 8, FIELD_STRING, .meaning = "for people"),
+    FIELD(struct msg_attached, waits_max, 9, FIELD_U32,
+          .meaning = "waiting requests allowed in addition to others; absent: cannot cancel"),
 };
 const struct schema schema_attached = SCHEMA("attached", struct msg_attached, attached_fields);
 
@@ -134,10 +136,16 @@ static const struct field request_fields[] = {
     FIELD(struct msg_request, kind, 6, FIELD_U8, .is_required = true, .meaning = "which request"),
     FIELD(struct msg_request, body, 7, FIELD_BINARY, .meaning = "the message of that kind"),
     FIELD(struct msg_request, wait_ms, 8, FIELD_U32,
-          .meaning = "of a result: when the client has given up; absent: never"),
+          .meaning = "when the client gives up; absent: never (result), immediately (await)"),
 };
 SCHEMA_LOOPS(request)
 const struct schema schema_request = SCHEMA_LOOPED("request", struct msg_request, request);
+
+static const struct field cancel_fields[] = {
+    FIELD(struct msg_cancel, correlation, 1, FIELD_U64, .is_required = true,
+          .meaning = "of the waiting request"),
+};
+const struct schema schema_cancel = SCHEMA("cancel", struct msg_cancel, cancel_fields);
 
 static const struct field response_fields[] = {
     FIELD(struct msg_response, correlation, 1, FIELD_U64, .is_required = true,
@@ -552,47 +560,15 @@ static const struct field goodbye_fields[] = {
 const struct schema schema_goodbye = SCHEMA("goodbye", struct msg_goodbye, goodbye_fields);
 
 const struct schema *const client_schemas[] = {
-    &schema_fence,
-    &schema_hello,
-    &schema_workers,
-    &schema_incidents,
-    &schema_events,
-    &schema_member,
-    &schema_welcome,
-    &schema_leader,
-    &schema_attach,
-    &schema_attached,
-    &schema_request,
-    &schema_response,
-    &schema_start,
-    &schema_fault,
-    &schema_report,
-    &schema_deploy,
-    &schema_target,
-    &schema_list,
-    &schema_definition,
-    &schema_init,
-    &schema_join_at,
-    &schema_members,
-    &schema_transfer,
-    &schema_drain,
-    &schema_backup,
-    &schema_handout,
-    &schema_handouts,
-    &schema_withdrawn,
-    &schema_heartbeat,
-    &schema_goodbye,
-    &schema_control,
-    &schema_retention,
-    &schema_right,
-    &schema_credential,
-    &schema_revoke,
-    &schema_compact,
-    &schema_status,
-    &schema_publish,
-    &schema_schedule,
-    &schema_limit_act,
-    &schema_batch,
-    &schema_quota,
-    NULL,
+    &schema_fence,     &schema_hello,     &schema_workers,    &schema_incidents,
+    &schema_events,    &schema_member,    &schema_welcome,    &schema_leader,
+    &schema_attach,    &schema_attached,  &schema_request,    &schema_cancel,
+    &schema_response,  &schema_start,     &schema_fault,      &schema_report,
+    &schema_deploy,    &schema_target,    &schema_list,       &schema_definition,
+    &schema_init,      &schema_join_at,   &schema_members,    &schema_transfer,
+    &schema_drain,     &schema_backup,    &schema_handout,    &schema_handouts,
+    &schema_withdrawn, &schema_heartbeat, &schema_goodbye,    &schema_control,
+    &schema_retention, &schema_right,     &schema_credential, &schema_revoke,
+    &schema_compact,   &schema_status,    &schema_publish,    &schema_schedule,
+    &schema_limit_act, &schema_batch,     &schema_quota,      NULL,
 };

@@ -26,6 +26,7 @@ enum frame_type {
     FRAME_HEARTBEAT = 9,  /* client -> leader: the session lives; and the answer to it */
     FRAME_GOODBYE = 10,   /* worker -> leader: gone for good, leases end at once */
     FRAME_WITHDRAWN = 11, /* leader -> worker: hand-outs that ended without its report */
+    FRAME_CANCEL = 12,    /* client -> leader: a waiting request is no longer needed */
 
     FRAME_PEER_HELLO = 32, /* node -> node, first on every peer connection, both ways */
     FRAME_PEER_RAFT = 33,
@@ -123,6 +124,8 @@ struct msg_attached {
     struct list withdrawn; /* struct msg_fence: held by the session, and out no more */
     uint64_t monotonic_ms; /* of the leader, as of this answer */
     struct bytes detail;   /* for people, when it failed */
+    uint32_t waits_max;    /* waiting requests that the connection may have in addition to others;
+                              0: an older node, which does not accept FRAME_CANCEL either */
 };
 
 struct msg_request {
@@ -133,7 +136,13 @@ struct msg_request {
     struct id128 request;      /* mutating requests; kept over retries */
     uint8_t kind;              /* enum request_kind */
     struct bytes body;         /* binary: the encoded message of that kind */
-    uint32_t wait_ms;          /* RESULT: the client has given up after this time; 0: never */
+    uint32_t wait_ms;          /* RESULT, AWAIT: the client has given up after this time. 0: RESULT
+                                  waits without a limit, and AWAIT does not wait */
+};
+
+/* The node still responds to the request, with PAWL_E_CANCELLED if it was waiting. */
+struct msg_cancel {
+    uint64_t correlation;
 };
 
 struct msg_response {
@@ -455,7 +464,7 @@ extern const struct schema schema_fence, schema_hello, schema_member, schema_wel
     schema_limit_act, schema_batch, schema_credential, schema_revoke, schema_compact, schema_status,
     schema_members, schema_transfer, schema_drain, schema_backup, schema_handout, schema_handouts,
     schema_withdrawn, schema_workers, schema_incidents, schema_events, schema_heartbeat,
-    schema_goodbye, schema_quota;
+    schema_goodbye, schema_quota, schema_cancel;
 
 /* Every schema of client and peer messages, NULL at the end; for the reference page and for tests.
  */

@@ -35,6 +35,7 @@
     X(READ, LIST, 5, &schema_list, NONE, READ)            /* {instances[], next} */                \
     X(READ, HISTORY, 6, &schema_target, NONE, READ)       /* {events[], previous}, newest first */ \
     X(READ, RESULT, 7, &schema_target, NONE, READ)        /* when the instance has ended */        \
+    X(READ, AWAIT, 27, &schema_target, NONE, READ)        /* {run, status, output, ..} */          \
     X(READ, DEFINITION_LIST, 8, &schema_list, NONE, READ) /* {definitions[]} */                    \
     X(READ, DEFINITION_SHOW, 9, &schema_definition, NONE, READ) /* the definition */               \
     X(READ, BACKUP, 16, &schema_backup, NONE, ADMIN)            /* {data, place, isOver, index} */ \
@@ -84,6 +85,13 @@ struct request_rule {
     uint8_t verb;                /* enum verb */
     const struct schema *schema; /* NULL: it has no body */
 };
+
+/* Returns whether a node may keep such a request until something happens. These requests count
+ * against CONNECTION_WAITS_MAX, and FRAME_CANCEL ends them. */
+static inline bool request_may_wait(enum request_kind kind)
+{
+    return kind == REQUEST_RESULT || kind == REQUEST_AWAIT || kind == REQUEST_EVENTS;
+}
 
 /* Of any number from the wire; where there is no such request, its way is WAY_NONE. */
 const struct request_rule *request_rule(uint8_t kind);

@@ -56,6 +56,15 @@ static void say_request(struct rig *rig, struct bytes body)
         (unsigned long long)request.attachment);
 }
 
+static void say_cancel(struct rig *rig, struct bytes body)
+{
+    struct msg_cancel cancel;
+    assert_int_equal(codec_decode(&schema_cancel, body, &rig->arena, &cancel, NULL), PAWL_OK);
+    for (int token = 0; token < TOKENS; token++)
+        if (rig->correlation[token] == cancel.correlation)
+            say(rig, "cancel %d", token);
+}
+
 static void say_send(struct rig *rig, const struct client_output *output)
 {
     struct msg_hello hello;
@@ -82,6 +91,9 @@ static void say_send(struct rig *rig, const struct client_output *output)
         break;
     case FRAME_GOODBYE:
         say_goodbye(rig, output->body);
+        break;
+    case FRAME_CANCEL:
+        say_cancel(rig, output->body);
         break;
     case FRAME_WELCOME:
     case FRAME_LEADER:

@@ -807,6 +807,52 @@ static void test_result_that_never_fits_the_window_fails_as_busy(void **state)
     rig_close(&rig);
 }
 
+/* Like rig_attach, to a node that has a separate window for waits. */
+static void attach_with_waits(struct rig *rig, uint32_t waits_max)
+{
+    rig_attach(rig);
+    offer(rig, 1);
+    const struct msg_attached attached = {.term = 5, .attachment = 2, .waits_max = waits_max};
+    hear(rig, 1, FRAME_ATTACHED, &schema_attached, &attached);
+    buffer_reset(&rig->film);
+}
+
+static void test_cancelled_wait_is_released_on_the_node(void **state)
+{
+    (void)state;
+    enum { WAITS = 2 * CONNECTION_REQUESTS_MAX };
+    struct rig rig;
+    attach_with_waits(&rig, WAITS);
+    for (int token = 1; token < WAITS; token++)
+        ask(&rig, token, REQUEST_RESULT);
+    buffer_reset(&rig.film);
+    ask(&rig, 3000, REQUEST_RESULT);
+    ask(&rig, 3001, REQUEST_RESULT);
+    ask(&rig, 3002, REQUEST_SHOW);
+    expect(&rig, "1> request 3000 kind 7 attachment 2\n1> request 3002 kind 4 attachment 2\n");
+    rig_step(&rig, (struct client_input){.kind = CLIENT_IN_CANCEL, .token = 7});
+    expect(&rig, "1> cancel 7\nanswer 7 CANCELLED\n1> request 3001 kind 7 attachment 2\n");
+    rig_step(&rig, (struct client_input){.kind = CLIENT_IN_CANCEL, .token = 3002});
+    expect(&rig, "answer 3002 CANCELLED\n");
+    rig_close(&rig);
+}
+
+static void test_waits_abandoned_on_an_older_node_end_with_the_connection(void **state)
+{
+    (void)state;
+    struct rig rig;
+    rig_attach(&rig);
+    for (int token = 1; token <= 257; token++) {
+        ask(&rig, token, REQUEST_RESULT);
+        buffer_reset(&rig.film);
+        rig_step(&rig, (struct client_input){.kind = CLIENT_IN_CANCEL, .token = (uint64_t)token});
+        if (token == 1) /* its run has ended, so the node has released it */
+            hear_response(&rig, 1, 1, PAWL_OK);
+    }
+    expect(&rig, "answer 257 CANCELLED\nclose 1\n");
+    rig_close(&rig);
+}
+
 static void test_request_to_a_busy_node_is_sent_again(void **state)
 {
     (void)state;
@@ -864,6 +910,8 @@ int main(void)
         cmocka_unit_test(test_too_large_request_is_refused),
         cmocka_unit_test(test_result_carries_the_time_that_is_left),
         cmocka_unit_test(test_result_that_never_fits_the_window_fails_as_busy),
+        cmocka_unit_test(test_cancelled_wait_is_released_on_the_node),
+        cmocka_unit_test(test_waits_abandoned_on_an_older_node_end_with_the_connection),
         cmocka_unit_test(test_request_to_a_busy_node_is_sent_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -57,6 +57,7 @@ static const struct limit {
     {COUNT, STEP_LEASE_LOSSES_MAX, "Lost workers before a step fails"},
     {COUNT, CLIENT_CONNECTIONS_MAX, "Client connections to a node"},
     {COUNT, CONNECTION_REQUESTS_MAX, "Unanswered requests on one connection"},
+    {COUNT, CONNECTION_WAITS_MAX, "In addition, requests that wait for a result or for events"},
     {COUNT, MEMBERS_MAX, "Nodes in a cluster"},
     {COUNT, CREDENTIALS_MAX, "Credentials"},
     {COUNT, AUDIT_ROWS_MAX, "Audit records that are kept"},

@@ -104,6 +104,34 @@ static enum pawl_error query_result(struct query *query, struct id128 run,
     return fault_tell(query, *answer_out);
 }
 
+/* Returns PAWL_E_NOT_READY, and the answer too, while the run is open. */
+static enum pawl_error query_await(struct query *query, const struct query_run *run, bool is_told,
+                                   struct bytes *answer_out)
+{
+    const struct run_row *row = &run->row;
+    const struct ending ending = {
+        .status = row->status, .result = row->result, .values = row->values};
+    struct bytes result = {NULL, 0};
+    const enum pawl_error error = query_result(query, run->id, &ending, is_told, &result);
+    const bool is_open = error == PAWL_E_NOT_READY;
+    if (error != PAWL_OK && error != PAWL_E_WORKFLOW_FAILED && !is_open)
+        return error;
+    struct buffer *out = query->scratch;
+    const size_t begin = out->size;
+    pack_map(out, is_open ? 4 : 5);
+    pack_pair_string(out, "namespace", row->namespace_name);
+    pack_pair_string(out, "workflowId", row->workflow_id);
+    pack_pair_id(out, "run", run->id);
+    pack_text(out, "status");
+    pack_text(out, query_status(row));
+    if (!is_open) {
+        pack_text(out, error == PAWL_OK ? "output" : "fault");
+        pack_value(out, result);
+    }
+    TRY(query_answer_take(query, begin, answer_out));
+    return is_open ? PAWL_E_NOT_READY : PAWL_OK;
+}
+
 /* Namespaces separate: a run is not to be seen from another one. */
 static bool is_of_namespace(const struct msg_target *target, struct bytes namespace_name)
 {
@@ -153,6 +181,8 @@ static enum pawl_error target_query(struct query *query, enum request_kind kind,
         *run_out = run.id;
     if (kind == REQUEST_RESULT)
         return query_result(query, run.id, &ending, target.is_told, answer_out);
+    if (kind == REQUEST_AWAIT)
+        return query_await(query, &run, target.is_told, answer_out);
     if (kind == REQUEST_SHOW)
         return query_show(query, &run, answer_out);
     if (kind == REQUEST_WHY)
@@ -287,6 +317,7 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
     case REQUEST_SHOW:
     case REQUEST_HISTORY:
     case REQUEST_RESULT:
+    case REQUEST_AWAIT:
     case REQUEST_WHY:
         return target_query(&query, kind, body, answer_out, run_out);
     case REQUEST_LIST:

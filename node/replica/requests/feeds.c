@@ -137,13 +137,19 @@ bool feeds_wait(struct partition *partition, struct reading *reading, uint64_t i
 {
     struct feeds *feeds = &partition->feeds;
     const uint64_t now_us = partition->replica->now_us;
-    if (reading->following.until_us <= now_us)
+    if (reading->following.until_us <= now_us || reading->is_cancelled)
         return false;
+    reading->is_parked = true;
     reading->index = index;
     reading->following.wake_index = 0;
     LIST_APPEND(&feeds->waiting, reading, link);
     look_at(feeds, now_us + LOOK_US);
     return true;
+}
+
+void feeds_cancel(struct partition *partition, struct reading *reading)
+{
+    LIST_REMOVE(&partition->feeds.waiting, reading, link);
 }
 
 /* Whether he is to be answered now; else, when he is looked at again. */
@@ -168,6 +174,7 @@ static void look(struct partition *partition)
         next = reading->link.next;
         if (is_over(partition, reading, &look_us)) {
             LIST_REMOVE(&feeds->waiting, reading, link);
+            reading->is_parked = false;
             LIST_APPEND(&feeds->awake, reading, link);
         } else {
             look_at(feeds, look_us);

@@ -34,6 +34,8 @@ MUST_USE enum pawl_error feeds_take(struct partition *partition, struct reading 
 struct reading *feeds_ask(struct partition *partition);
 /* Nothing has happened for him as of index. False: his time is up. */
 bool feeds_wait(struct partition *partition, struct reading *reading, uint64_t index);
+/* Removes a reading for which feeds_wait has returned true. */
+void feeds_cancel(struct partition *partition, struct reading *reading);
 /* The next one that has waited for long enough, as of what is committed; NULL: there is none. */
 struct reading *feeds_wake(struct partition *partition);
 /* The query of the one that was asked is back. */

@@ -26,7 +26,7 @@ static const struct bytes none = {NULL, 0};
 enum pawl_error reads_init(struct partition *partition, uint64_t map_seed)
 {
     struct reads *reads = &partition->reads;
-    reads->watched_runs.seed = map_seed;
+    reads->watched_runs.seed = reads->cancellable.seed = map_seed;
     reads->closings = calloc(CLOSINGS_MAX, sizeof *reads->closings);
     return reads->closings != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
@@ -34,12 +34,25 @@ enum pawl_error reads_init(struct partition *partition, uint64_t map_seed)
 void reads_done(struct partition *partition)
 {
     id_map_done(&partition->reads.watched_runs);
+    id_map_done(&partition->reads.cancellable);
     free(partition->reads.closings);
+}
+
+static struct id128 cancel_key(uint64_t connection, uint64_t correlation)
+{
+    struct id128 key;
+    memcpy(key.byte, &connection, sizeof connection);
+    memcpy(key.byte + sizeof connection, &correlation, sizeof correlation);
+    return key;
 }
 
 static void reading_free(struct partition *partition, struct reading *reading)
 {
+    const struct origin *origin = &reading->origin;
     partition->reads.count--;
+    if (origin->may_wait)
+        id_map_remove(&partition->reads.cancellable,
+                      cancel_key(origin->connection, origin->correlation));
     if (reading->kind == REQUEST_EVENTS)
         feeds_end(partition, reading);
     job_free(reading->found);
@@ -95,6 +108,12 @@ void reads_take(struct partition *partition, const struct msg_request *request,
     partition->reads.count++;
     if (kind == REQUEST_EVENTS)
         feeds_begin(partition);
+    if (origin.may_wait &&
+        !id_map_put(&partition->reads.cancellable,
+                    cancel_key(origin.connection, origin.correlation), reading)) {
+        refuse(partition, reading, PAWL_E_NO_MEMORY);
+        return;
+    }
     if (NODE_MUTANT(READ_WITHOUT_ROUND))
         reading->round = 0;
     LIST_APPEND(&partition->reads.readings, reading, link);
@@ -240,6 +259,10 @@ static void watch(struct partition *partition, struct reading *reading, struct i
         reading_free(partition, reading);
         return;
     }
+    if (reading->is_cancelled) {
+        refuse(partition, reading, PAWL_E_CANCELLED);
+        return;
+    }
     struct reading_queue of_run = {.first = id_map_get(&partition->reads.watched_runs, run)};
     const bool is_full = partition->reads.watching_count >= RESULTS_WAITING_MAX;
     if (is_full || !id_map_put(&partition->reads.watched_runs, run, reading)) {
@@ -247,6 +270,7 @@ static void watch(struct partition *partition, struct reading *reading, struct i
         return;
     }
     reading->run = run;
+    reading->is_parked = true;
     LIST_PREPEND(&of_run, reading, link);
     LIST_PREPEND(&connection->watching, reading, watch);
     partition->reads.watching_count++;
@@ -273,6 +297,23 @@ static struct reading *take_watching(struct partition *partition,
     LIST_REMOVE(&connection->watching, reading, watch);
     partition->reads.watching_count--;
     return reading;
+}
+
+void reads_cancel(struct partition *partition, struct client_connection *connection,
+                  uint64_t correlation)
+{
+    struct reading *reading =
+        id_map_get(&partition->reads.cancellable, cancel_key(connection->number, correlation));
+    if (reading == NULL)
+        return;
+    reading->is_cancelled = true;
+    if (!reading->is_parked)
+        return;
+    if (reading->kind == REQUEST_EVENTS)
+        feeds_cancel(partition, reading);
+    else
+        take_watching(partition, connection, reading);
+    refuse(partition, reading, PAWL_E_CANCELLED);
 }
 
 void reads_connection_closed(struct partition *partition, struct client_connection *connection)
@@ -334,6 +375,18 @@ static bool wants_snapshot(enum request_kind kind)
            kind == REQUEST_BACKUP || kind == REQUEST_CONTROL || kind == REQUEST_QUOTAS;
 }
 
+static bool waits_for_end(const struct reading *reading)
+{
+    return reading->kind == REQUEST_RESULT ||
+           (reading->kind == REQUEST_AWAIT && reading->expires_us != UINT64_MAX);
+}
+
+/* An AWAIT that does not wait succeeds with the status of the open run. */
+static enum pawl_error error_of_query(const struct reading *reading, enum pawl_error error)
+{
+    return error == PAWL_E_NOT_READY && reading->kind == REQUEST_AWAIT ? PAWL_OK : error;
+}
+
 /* The bytes of the answer, as far as there was one at once. */
 static size_t answer_from_memory(struct partition *partition, struct reading *reading,
                                  uint64_t index)
@@ -344,10 +397,11 @@ static size_t answer_from_memory(struct partition *partition, struct reading *re
     reading->is_settled = error == PAWL_E_NOT_LOADED && is_run_settled(partition, &query.reader);
     if (error == PAWL_E_NOT_LOADED)
         go_to_snapshot(partition, reading, index);
-    else if (error == PAWL_E_NOT_READY && reading->kind == REQUEST_RESULT)
+    else if (error == PAWL_E_NOT_READY && waits_for_end(reading))
         watch(partition, reading, query.run);
     else
-        respond(partition, reading, error, bytes_string(query.diag.text), query.answer, index);
+        respond(partition, reading, error_of_query(reading, error), bytes_string(query.diag.text),
+                query.answer, index);
     return query.answer.size;
 }
 
@@ -412,7 +466,7 @@ void reads_queried(struct partition *partition, struct job *job)
         reads_go_on(partition);
         return;
     }
-    if (reading != NULL && is_open && reading->kind == REQUEST_RESULT) {
+    if (reading != NULL && is_open && waits_for_end(reading)) {
         reading->is_settled = false;
         if (may_have_closed(partition, job->query.run, job->query.index))
             go_to_snapshot(partition, reading, partition->window.applied_index);
@@ -423,8 +477,8 @@ void reads_queried(struct partition *partition, struct job *job)
     } else if (reading != NULL && job->error == PAWL_OK && reading->kind == REQUEST_WHY) {
         answer_why(partition, reading, job);
     } else if (reading != NULL) {
-        respond(partition, reading, job->error, bytes_string(job->diag.text), job->query.answer,
-                job->query.index);
+        respond(partition, reading, error_of_query(reading, job->error),
+                bytes_string(job->diag.text), job->query.answer, job->query.index);
     }
     job_free(job);
     reads_go_on(partition);
@@ -538,6 +592,7 @@ void reads_run_closed(struct partition *partition, struct id128 run, uint64_t in
         struct client_connection *connection =
             connection_find(partition->replica, r->origin.connection);
         LIST_REMOVE(&connection->watching, r, watch);
+        r->is_parked = false;
         reads->watching_count--;
     }
     while (closed != NULL) {

@@ -22,6 +22,8 @@ struct reading {
     uint64_t round;
     uint64_t index;             /* what must be applied, and seen by a query */
     bool is_settled;            /* the window has nothing that the query would see */
+    bool is_parked;             /* it watches its run, or waits for events */
+    bool is_cancelled;          /* before it was parked; it must not wait */
     struct id128 run;           /* RESULT: the run it waits for */
     uint64_t expires_us;        /* RESULT: its client has given up by then; UINT64_MAX: never */
     struct following following; /* EVENTS */
@@ -50,6 +52,9 @@ void reads_queried(struct partition *partition, struct job *job_take);
 /* Answers the waiting RESULT that the connection's client most likely has given up, so that a new
  * request fits. Returns false if none waits. */
 bool reads_evict_result(struct partition *partition, struct client_connection *connection);
+/* Ends the wait of a request. Does nothing if the request has been answered. */
+void reads_cancel(struct partition *partition, struct client_connection *connection,
+                  uint64_t correlation);
 void reads_connection_closed(struct partition *partition, struct client_connection *connection);
 void reads_fail_all(struct partition *partition, enum pawl_error error);
 

@@ -92,6 +92,7 @@ struct reads {
     } queries[QUERIES_AT_ONCE];
     size_t query_count;
     struct id_map watched_runs;   /* run -> the first RESULT that waits for its end */
+    struct id_map cancellable;    /* connection and correlation -> a reading that may wait */
     uint64_t sweep_us;            /* when to look for expired RESULTs next */
     size_t count, watching_count; /* watching ones are counted in both */
     struct closing {

@@ -35,7 +35,8 @@ static void reply(struct partition *partition, uint64_t connection, const struct
         .error = (uint32_t)error,
         .clock_ms = error == PAWL_OK ? timekeeper_now_us(partition) / 1000 : 0,
         .withdrawn = {.elements = withdrawn->at, .count = withdrawn->count},
-        .monotonic_ms = replica_now_ms(partition->replica)};
+        .monotonic_ms = replica_now_ms(partition->replica),
+        .waits_max = CONNECTION_WAITS_MAX - CONNECTION_REQUESTS_MAX};
     connection_send(partition->replica, connection, FRAME_ATTACHED, &schema_attached, &message);
 }
 

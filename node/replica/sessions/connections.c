@@ -89,7 +89,10 @@ void connection_respond_with(struct replica *replica, struct origin origin, stru
     struct client_connection *connection = connection_find(replica, origin.connection);
     if (connection == NULL)
         return; /* the client is gone */
-    connection->unanswered--;
+    if (origin.may_wait)
+        connection->waits--;
+    else
+        connection->unanswered--;
     if (frame.size > 0) /* else there was no memory for it */
         (void)replica->options.links.client_send(replica->options.links.self, origin.connection,
                                                  FRAME_RESPONSE, frame);

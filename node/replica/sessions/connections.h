@@ -28,6 +28,7 @@ struct client_connection {
     struct id128 drawn;                      /* the session's id as the client has drawn it */
     struct id128 session;                    /* as rows have it */
     uint32_t unanswered;
+    uint32_t waits;      /* unanswered requests that may wait; not included above */
     uint64_t passed_to;  /* the connection over which its frames go on; 0: they are for this node */
     bool awaits_welcome; /* passed on, and the other node has not answered yet */
     LIST_OF(struct reading) watching; /* reads.c: its RESULTs of runs that have not ended */

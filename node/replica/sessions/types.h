@@ -20,6 +20,7 @@ struct origin {
     uint64_t connection;  /* 0: nobody, an internal command */
     uint64_t correlation; /* of a timer: the number of its line (timers.h) */
     uint64_t attachment;  /* under which it came */
+    bool may_wait;        /* request_may_wait */
 };
 
 struct credentials {

@@ -208,6 +208,7 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_SHOW:
     case REQUEST_HISTORY:
     case REQUEST_RESULT:
+    case REQUEST_AWAIT:
     case REQUEST_WHY:
         return (union body){.target = {.run = run}};
     case REQUEST_LIST:

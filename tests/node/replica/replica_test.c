@@ -609,7 +609,7 @@ static void test_abandoned_results_do_not_block_their_connection(void **state)
     single_attach(single, 1, 1, 1);
     start(single, 1, 1, 1, 11);
     ask_result(single, 1, 10);
-    for (size_t i = 2; i < CONNECTION_REQUESTS_MAX; i++)
+    for (size_t i = 2; i < CONNECTION_WAITS_MAX; i++)
         ask_result(single, 1, 11);
     single->wait_ms = 60000;
     ask_result(single, 1, 12);
@@ -617,9 +617,11 @@ static void test_abandoned_results_do_not_block_their_connection(void **state)
     ask_result(single, 1, 11); /* evicts the one that expires first */
     assert_int_equal(single->answers[12].error, PAWL_E_BUSY);
     assert_false(single->answers[10].is_here);
-    start(single, 1, 1, 2, 12); /* evicts the oldest */
+    start(single, 1, 1, 2, 12); /* has a limit of its own */
     assert_true(single->answers[2].is_here);
     assert_int_equal(single->answers[2].error, PAWL_OK);
+    assert_false(single->answers[10].is_here);
+    ask_result(single, 1, 11); /* evicts the oldest */
     assert_int_equal(single->answers[10].error, PAWL_E_BUSY);
     assert_false(single->answers[11].is_here);
 }

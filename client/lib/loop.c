@@ -1,0 +1,225 @@
+#include "client/lib/loop.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "client/lib/scope.h"
+#include "proto/base/array.h"
+
+enum { WAIT_MS_MAX = 60000 }; /* a caller's timer may stop while the machine is suspended */
+
+struct route {
+    uint64_t connection;
+    struct pawl *pawl;
+};
+
+struct pawl_loop {
+    struct wire *wire;
+    LIST_OF(struct pawl) handles, active;
+    size_t active_count;
+    struct route *routes; /* sorted, because connection numbers increase */
+    size_t route_count, route_capacity;
+    uint64_t due_ms; /* no handle has an earlier deadline */
+};
+
+enum pawl_error pawl_loop_new(struct pawl_loop **loop_out, struct pawl_diag *diag)
+{
+    struct pawl_loop *loop = calloc(1, sizeof *loop);
+    if (loop == NULL)
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a loop");
+    const enum pawl_error error = wire_new(NULL, &loop->wire, diag);
+    if (error != PAWL_OK) {
+        free(loop);
+        return error;
+    }
+    loop->due_ms = UINT64_MAX;
+    *loop_out = loop;
+    return PAWL_OK;
+}
+
+/* ---- connections ---- */
+
+bool loop_route(struct pawl *pawl, uint64_t connection)
+{
+    struct pawl_loop *loop = pawl->loop;
+    assert(loop->route_count == 0 || loop->routes[loop->route_count - 1].connection < connection);
+    if (!ARRAY_RESERVE(&loop->routes, &loop->route_capacity, loop->route_count + 1))
+        return false;
+    loop->routes[loop->route_count++] = (struct route){connection, pawl};
+    return true;
+}
+
+static int route_compare(const void *key, const void *element)
+{
+    const uint64_t wanted = *(const uint64_t *)key;
+    const struct route *route = element;
+    return (wanted > route->connection) - (wanted < route->connection);
+}
+
+/* Returns the handle of an event, or NULL if the handle has closed. */
+static struct pawl *route_event(struct pawl_loop *loop, const struct wire_event *event)
+{
+    struct route *route = loop->route_count == 0
+                              ? NULL
+                              : bsearch(&event->connection, loop->routes, loop->route_count,
+                                        sizeof *loop->routes, route_compare);
+    if (route == NULL)
+        return NULL;
+    struct pawl *pawl = route->pawl;
+    if (event->kind == WIRE_CLOSED) {
+        loop->route_count--;
+        memmove(route, route + 1,
+                (size_t)(loop->routes + loop->route_count - route) * sizeof *route);
+    }
+    return pawl;
+}
+
+static void routes_close(struct pawl_loop *loop, const struct pawl *pawl)
+{
+    size_t kept_count = 0;
+    for (size_t i = 0; i < loop->route_count; i++) {
+        if (loop->routes[i].pawl == pawl)
+            wire_close(loop->wire, loop->routes[i].connection);
+        else
+            loop->routes[kept_count++] = loop->routes[i];
+    }
+    loop->route_count = kept_count;
+}
+
+/* ---- handles ---- */
+
+void loop_activate(struct pawl *pawl)
+{
+    if (pawl->is_active)
+        return;
+    pawl->is_active = true;
+    LIST_APPEND(&pawl->loop->active, pawl, active_link);
+    pawl->loop->active_count++;
+}
+
+static void deactivate(struct pawl_loop *loop, struct pawl *pawl)
+{
+    if (!pawl->is_active)
+        return;
+    pawl->is_active = false;
+    LIST_REMOVE(&loop->active, pawl, active_link);
+    loop->active_count--;
+}
+
+void loop_add(struct pawl *pawl)
+{
+    pawl->wire = pawl->loop->wire;
+    scope_hold(pawl);
+    LIST_APPEND(&pawl->loop->handles, pawl, loop_link);
+    loop_activate(pawl);
+}
+
+void loop_close(struct pawl *pawl)
+{
+    if (pawl->is_closing)
+        return;
+    pawl->is_closing = true;
+    loop_activate(pawl);
+}
+
+void loop_member_addresses(const struct pawl_loop *loop, const struct noise_key *cluster,
+                           struct buffer *out)
+{
+    for (const struct pawl *at = loop->handles.first; at != NULL && out->size == 0;
+         at = at->loop_link.next)
+        if (at->keys != NULL && memcmp(&at->cluster, cluster, sizeof *cluster) == 0)
+            client_member_addresses(at->core, out);
+}
+
+static void finish(struct pawl_loop *loop, struct pawl *pawl)
+{
+    handle_end(pawl);
+    routes_close(loop, pawl);
+    deactivate(loop, pawl);
+    LIST_REMOVE(&loop->handles, pawl, loop_link);
+    handle_stop(pawl);
+    scope_release(pawl);
+}
+
+/* ---- running ---- */
+
+static void deadline_note(struct pawl_loop *loop, uint64_t due_ms)
+{
+    if (due_ms < loop->due_ms)
+        loop->due_ms = due_ms;
+}
+
+static void activate_due(struct pawl_loop *loop)
+{
+    const uint64_t now_ms = handle_now_ms();
+    if (now_ms < loop->due_ms)
+        return;
+    loop->due_ms = UINT64_MAX;
+    for (struct pawl *pawl = loop->handles.first; pawl != NULL; pawl = pawl->loop_link.next) {
+        const uint64_t due_ms = handle_deadline_ms(pawl);
+        if (due_ms <= now_ms)
+            loop_activate(pawl);
+        else
+            deadline_note(loop, due_ms);
+    }
+}
+
+/* A handle that a callback activates again waits for the next call, so that the caller keeps
+ * control. */
+static void work(struct pawl_loop *loop)
+{
+    for (size_t left = loop->active_count; left > 0 && loop->active.first != NULL; left--) {
+        struct pawl *pawl = loop->active.first;
+        deactivate(loop, pawl);
+        if (handle_work(pawl))
+            deadline_note(loop, handle_deadline_ms(pawl));
+        else
+            finish(loop, pawl);
+    }
+}
+
+void pawl_loop_run(struct pawl_loop *loop)
+{
+    const struct wire_event *events;
+    const size_t count = wire_take(loop->wire, &events);
+    for (size_t i = 0; i < count; i++) {
+        struct pawl *pawl = route_event(loop, &events[i]);
+        if (pawl == NULL)
+            continue;
+        handle_event(pawl, &events[i]);
+        loop_activate(pawl);
+    }
+    activate_due(loop);
+    work(loop);
+    wire_flush(loop->wire);
+}
+
+int pawl_loop_prepare(struct pawl_loop *loop)
+{
+    if (loop->active.first != NULL || wire_fd(loop->wire) != wire_idle_fd(loop->wire))
+        return 0;
+    if (loop->due_ms == UINT64_MAX)
+        return -1;
+    const uint64_t now_ms = handle_now_ms();
+    const uint64_t wait_ms = loop->due_ms > now_ms ? loop->due_ms - now_ms : 0;
+    return wait_ms < WAIT_MS_MAX ? (int)wait_ms : WAIT_MS_MAX;
+}
+
+int pawl_loop_fd(const struct pawl_loop *loop)
+{
+    return wire_idle_fd(loop->wire);
+}
+
+void pawl_loop_free(struct pawl_loop *loop)
+{
+    if (loop == NULL)
+        return;
+    while (loop->handles.first != NULL) { /* a callback may open another handle */
+        for (struct pawl *pawl = loop->handles.first; pawl != NULL; pawl = pawl->loop_link.next)
+            loop_close(pawl);
+        work(loop);
+    }
+    wire_free(loop->wire);
+    free(loop->routes);
+    free(loop);
+}
