@@ -71,7 +71,8 @@ def check_can_fail():
 
 def main():
     build, source = (pathlib.Path(word).resolve() for word in sys.argv[1:3])
-    pages = [source / "README.md", *source.glob("[!.b]*/**/*.md")]
+    pages = [source / "README.md", *(page for page in source.glob("[!.b]*/**/*.md")
+                                     if "node_modules" not in page.parts)]
     code = "".join(path.read_text() for top in PRODUCT for pattern in ("*.[ch]", "*.def")
                    for path in (source / top).rglob(pattern))
     errors = broken_links(pages) + unlisted_pages(source) + check_installed(build)

@@ -1,0 +1,27 @@
+import js from '@eslint/js';
+import hooks from 'eslint-plugin-react-hooks';
+import { defineConfig } from 'eslint/config';
+import ts from 'typescript-eslint';
+
+const markup = "Users' text must stay text: render it as children.";
+
+export default defineConfig(
+  { ignores: ['dist', 'src/api/schema.d.ts', 'eslint.config.js'] },
+  js.configs.recommended,
+  ts.configs.recommendedTypeChecked,
+  hooks.configs['recommended-latest'],
+  {
+    languageOptions: { parserOptions: { projectService: true } },
+    rules: {
+      eqeqeq: ['error', 'always', { null: 'ignore' }],
+      'max-lines': ['error', 600],
+      'no-restricted-syntax': [
+        'error',
+        { selector: 'JSXAttribute[name.name="dangerouslySetInnerHTML"]', message: markup },
+        { selector: 'MemberExpression[property.name=/^(inner|outer)HTML$/]', message: markup },
+      ],
+    },
+  },
+  // Playwright's fixtures call a parameter named `use` and need a destructured first parameter.
+  { files: ['e2e/**'], rules: { 'react-hooks/rules-of-hooks': 'off', 'no-empty-pattern': 'off' } },
+);

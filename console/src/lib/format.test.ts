@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { formatBytes, formatDuration, formatRelative, taskName } from './format';
+
+test.each([
+  [0, '0ms'],
+  [999.7, '1s'],
+  [4240, '4.2s'],
+  [59_900, '1m'],
+  [200_000, '3m 20s'],
+  [3_601_000, '1h'],
+  [187_200_000, '2d 4h'],
+])('%d ms is %s', (ms, text) => expect(formatDuration(ms)).toBe(text));
+
+test('relative times point both ways', () => {
+  expect([-300_500, 200, 7_200_000].map((time) => formatRelative(time, 0))).toEqual([
+    '5m ago',
+    'now',
+    'in 2h',
+  ]);
+});
+
+test('sizes use binary units', () => {
+  expect([0, 1536, 2 ** 30].map(formatBytes)).toEqual(['0 B', '1.5 KiB', '1 GiB']);
+});
+
+test('a task name is unescaped', () => expect(taskName('/do/0/a~1b~01')).toBe('a/b~1'));

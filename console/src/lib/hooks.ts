@@ -1,0 +1,33 @@
+import { useEffect, useState } from 'react';
+import { useSearchParams } from 'react-router-dom';
+import { createStore, useStore } from './store';
+
+const clock = createStore(Date.now());
+setInterval(() => document.hidden || clock.set(Date.now()), 1000);
+
+/** Returns the current time, and renders again each second. */
+export function useNow(): number {
+  return Math.max(useStore(clock), Date.now());
+}
+
+/** Returns `value` once it has not changed for `delayMs`. */
+export function useDebounced<T>(value: T, delayMs: number): T {
+  const [settled, setSettled] = useState(value);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(value), delayMs);
+    return () => clearTimeout(timer);
+  }, [value, delayMs]);
+  return settled;
+}
+
+/** Keeps a piece of state in the URL, so that a link or a reload restores it. */
+export function useSearchParam(name: string, fallback = ''): [string, (value: string) => void] {
+  const [params, setParams] = useSearchParams();
+  const set = (value: string) => {
+    const next = new URLSearchParams(location.search);
+    if (value === fallback) next.delete(name);
+    else next.set(name, value);
+    setParams(next, { replace: true });
+  };
+  return [params.get(name) ?? fallback, set];
+}

@@ -1,0 +1,142 @@
+import { useMutation } from '@tanstack/react-query';
+import { Fragment, Suspense, useEffect, useSyncExternalStore } from 'react';
+import { Link, Outlet, useLocation, useParams } from 'react-router-dom';
+import { api } from '../api/client';
+import { isOutage, queryClient } from '../api/queries';
+import { capitalize } from '../lib/format';
+import { useStore, writePreference } from '../lib/store';
+import { Button, Icon, Loading, toast, type IconName } from '../ui';
+import { pageLink } from './links';
+import { NamespaceSwitch } from './namespaces';
+import { NamespaceContext, useSession } from './session';
+import { theme, toggleTheme } from './theme';
+import './shell.css';
+
+const NAVIGATION: Record<string, [page: string, label: string, icon: IconName][]> = {
+  Operate: [
+    ['', 'Overview', 'overview'],
+    ['workflows', 'Workflows', 'workflow'],
+    ['incidents', 'Incidents', 'alert'],
+    ['batches', 'Batches', 'layers'],
+    ['schedules', 'Schedules', 'clock'],
+    ['workers', 'Workers', 'worker'],
+    ['limits', 'Limits', 'gauge'],
+  ],
+  Design: [
+    ['definitions', 'Definitions', 'file'],
+    ['designer', 'Designer', 'edit'],
+  ],
+  Cluster: [
+    ['nodes', 'Nodes', 'server'],
+    ['credentials', 'Credentials', 'key'],
+    ['audit', 'Audit log', 'list'],
+  ],
+};
+
+/** The list that each detail page belongs to. */
+const LISTS: Record<string, string> = { workflow: 'workflows', definition: 'definitions' };
+
+function Navigation({ namespace, current }: { namespace: string; current: string }) {
+  return (
+    <nav className="sidebar" aria-label="Pages">
+      <Link className="brand" to={pageLink(namespace, '')} aria-label="pawl">
+        <img src="/favicon.svg" alt="" width={24} height={24} />
+        <span>pawl</span>
+      </Link>
+      {Object.entries(NAVIGATION).map(([group, pages]) => (
+        <Fragment key={group}>
+          <div className="sidebar-group">
+            <span>{group}</span>
+          </div>
+          {pages.map(([page, label, icon]) => (
+            <Link
+              key={page}
+              to={pageLink(namespace, page)}
+              title={label}
+              aria-current={page === current ? 'page' : undefined}
+            >
+              <Icon name={icon} />
+              <span>{label}</span>
+            </Link>
+          ))}
+        </Fragment>
+      ))}
+    </nav>
+  );
+}
+
+const cache = queryClient.getQueryCache();
+// The cache also notifies while other components render, when React must not be updated.
+const subscribe = (notify: () => void) => cache.subscribe(() => queueMicrotask(notify));
+
+function currentOutage(): string | undefined {
+  return cache
+    .findAll({ type: 'active' })
+    .map(({ state }) => state.error)
+    .find(isOutage)?.message;
+}
+
+function Outage() {
+  const message = useSyncExternalStore(subscribe, currentOutage);
+  return (
+    <div className="grow" role="status">
+      {message && (
+        <div className="outage tone-warning" title={message}>
+          <span className="spinner" />
+          <span className="truncate">Reconnecting. {capitalize(message)}</span>
+        </div>
+      )}
+    </div>
+  );
+}
+
+function Account() {
+  const { name, permissions } = useSession();
+  const isDark = useStore(theme) === 'dark';
+  const logout = useMutation({
+    mutationFn: () => api.delete('/v1/login', {}),
+    onSuccess: () => location.assign('/'),
+    onError: (error) => toast(`You are still logged in. ${error.message}`, 'danger'),
+  });
+  return (
+    <>
+      <span className="muted truncate account" title={`Permissions: ${permissions.join(', ')}`}>
+        {name}
+      </span>
+      <Button
+        variant="ghost"
+        icon={isDark ? 'sun' : 'moon'}
+        aria-label={`Use the ${isDark ? 'light' : 'dark'} theme`}
+        onClick={toggleTheme}
+      />
+      <Button variant="ghost" icon="logout" aria-label="Log out" onClick={() => logout.mutate()} />
+    </>
+  );
+}
+
+export function Shell() {
+  const { namespace = 'default' } = useParams();
+  const page = useLocation().pathname.split('/')[3] ?? '';
+  const section = LISTS[page] ?? page;
+  useEffect(() => writePreference('namespace', namespace), [namespace]);
+  return (
+    <NamespaceContext value={namespace}>
+      <div className="shell">
+        <a className="skip-link button" href="#content">
+          Skip to content
+        </a>
+        <Navigation namespace={namespace} current={section} />
+        <header className="topbar">
+          <NamespaceSwitch page={section} />
+          <Outage />
+          <Account />
+        </header>
+        <main id="content" key={`${namespace}/${page}`} tabIndex={-1}>
+          <Suspense fallback={<Loading />}>
+            <Outlet />
+          </Suspense>
+        </main>
+      </div>
+    </NamespaceContext>
+  );
+}

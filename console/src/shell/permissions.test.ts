@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { allows, namedNamespaces } from './permissions';
+
+const permissions = ['shop/read', 'team-*/control', 'bank/serve:a/read'];
+
+test.each([
+  ['read', 'shop', true],
+  ['read', 'shops', false],
+  ['control', 'shop', false],
+  ['control', 'team-a', true],
+  ['read', 'bank', false],
+  ['admin', 'shop', false],
+] as const)('%s in %s: %s', (verb, namespace, allowed) => {
+  expect(allows(permissions, verb, namespace)).toBe(allowed);
+});
+
+test('admin allows everything', () => expect(allows(['admin'], 'deploy', 'any')).toBe(true));
+
+test('wildcards name no namespace', () => {
+  expect(namedNamespaces([...permissions, 'admin'])).toEqual(['shop', 'bank']);
+});

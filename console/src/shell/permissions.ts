@@ -1,0 +1,24 @@
+export type Verb = 'read' | 'start' | 'signal' | 'control' | 'deploy' | 'admin';
+
+function parse(permission: string): { namespace: string; verb: string } {
+  const [, namespace = '', verb = ''] = /^(?:(.*?)\/)?([a-z]+)(?::.*)?$/s.exec(permission) ?? [];
+  return { namespace, verb };
+}
+
+function matches(pattern: string, name: string): boolean {
+  return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : pattern === name;
+}
+
+/** Mirrors the cluster's check, to disable what the cluster would reject. */
+export function allows(permissions: readonly string[], verb: Verb, namespace: string): boolean {
+  return permissions
+    .map(parse)
+    .some(
+      (own) => own.verb === 'admin' || (own.verb === verb && matches(own.namespace, namespace)),
+    );
+}
+
+/** Returns the namespaces that the permissions name without a wildcard. */
+export function namedNamespaces(permissions: readonly string[]): string[] {
+  return permissions.map((item) => parse(item).namespace).filter((name) => /[^*]$/.test(name));
+}

@@ -1,0 +1,13 @@
+export { Badge, type Tone } from './Badge';
+export { Button } from './Button';
+export { CodeBlock, CopyButton, JsonView } from './Code';
+export { Dialog } from './Dialog';
+export { Checkbox, Field, Input, Select, TextArea } from './Field';
+export { Icon, type IconName } from './Icon';
+export { Menu, type MenuItem } from './Menu';
+export { Card, Facts, Page, Stat, useTitle } from './Page';
+export { Empty, ErrorState, Loaded, Loading, Notice } from './States';
+export { Table, type Column } from './Table';
+export { Tabs } from './Tabs';
+export { Elapsed, Time } from './Time';
+export { toast, Toasts } from './Toast';
