@@ -515,12 +515,14 @@ static void put_off(struct world *world, uint32_t slot, uint64_t until_ms)
     sift_up(world, world->heap_count - 1);
 }
 
-/* The leader may have gone on when its request comes. */
-static void check_taking_over(struct world *world, const struct world_event *event)
+/* The leader may have gone on when its request comes. A node that was in a later term before the
+ * request is a candidate for another reason. */
+static void check_taking_over(struct world *world, const struct world_event *event,
+                              raft_term term_before)
 {
     const struct raft *raft = world->nodes[event->to].host.raft;
     if (event->message.kind == RAFT_MSG_TRANSFER && raft_role(raft) == RAFT_CANDIDATE &&
-        raft_current_term(raft) == event->message.term + 1 &&
+        raft_current_term(raft) > term_before &&
         raft_last_index(raft) != event->message.previous_index)
         world_fail(world, "a late request to take over was heeded", event->to + 1);
 }
@@ -533,8 +535,9 @@ static void deliver(struct world *world, uint32_t slot)
     if (event->incarnations[0] != world->nodes[from].incarnation ||
         event->incarnations[1] != world->nodes[event->to].incarnation)
         return;
+    const raft_term term_before = raft_current_term(world->nodes[event->to].host.raft);
     (void)step(world, event->to, &input, event->payloads);
-    check_taking_over(world, event);
+    check_taking_over(world, event, term_before);
 }
 
 /* It ends, and begins anew with the snapshot. The leader may have cut its log since it was made,
