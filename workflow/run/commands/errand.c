@@ -12,16 +12,25 @@
 #include "workflow/run/execute/family.h"
 #include "workflow/run/state/fault.h"
 
-/* A cancellation is final at every level above the child: a retry policy would repeat the work that
- * an operator has cancelled. */
+static const struct msg_fault cancelled = {.type =
+                                               BYTES_INITIAL("https://pawl.dev/errors/cancelled"),
+                                           .status = 499,
+                                           .title = BYTES_INITIAL("Cancelled"),
+                                           .detail = BYTES_INITIAL("the workflow was cancelled"),
+                                           .is_final = true};
+static const struct bytes terminated = BYTES_INITIAL("the workflow was terminated");
+
+/* These errors are final at every level above the child: a retry policy would repeat work that an
+ * operator has ended, or an at-most-once step that may have run. */
+static bool is_final_above(const struct problem *problem)
+{
+    return bytes_equal(problem->type, cancelled.type) ||
+           problem_is(problem->type, PROBLEM_OUTCOME_UNKNOWN) ||
+           (problem_is(problem->type, PROBLEM_RUNTIME) && bytes_equal(problem->detail, terminated));
+}
+
 static struct msg_fault fault_of(const struct errand *errand)
 {
-    static const struct msg_fault cancelled = {
-        .type = BYTES_INITIAL("https://pawl.dev/errors/cancelled"),
-        .status = 499,
-        .title = BYTES_INITIAL("Cancelled"),
-        .detail = BYTES_INITIAL("the workflow was cancelled"),
-        .is_final = true};
     struct problem problem;
     if (errand->status == RUN_FAULTED) {
         problem_unpack(errand->value, &problem);
@@ -29,14 +38,12 @@ static struct msg_fault fault_of(const struct errand *errand)
                                   .status = (uint32_t)problem.status,
                                   .title = problem.title,
                                   .detail = problem.detail,
-                                  .is_final = bytes_equal(problem.type, cancelled.type)};
+                                  .is_final = is_final_above(&problem)};
     }
     if (errand->status == RUN_CANCELLED)
         return cancelled;
     return (struct msg_fault){.type = problem_of(PROBLEM_RUNTIME).type,
-                              .detail = errand->value.size > 0
-                                            ? errand->value
-                                            : BYTES_LITERAL("the workflow was terminated"),
+                              .detail = errand->value.size > 0 ? errand->value : terminated,
                               .is_final = errand->status == RUN_TERMINATED};
 }
 
