@@ -497,7 +497,8 @@ enum pawl_error wf_child_is_needed(struct decide *decide, const struct run_row *
     return PAWL_OK;
 }
 
-/* PAWL_E_NOT_FOUND: it was deleted before. */
+/* Also one with nothing left to undo: its failed children find their ancestors through it
+ * (family.h). PAWL_E_NOT_FOUND: it was deleted before. */
 static enum pawl_error child_adopt(struct decide *decide, const struct run *run, uint32_t number)
 {
     struct undo_row undo;
@@ -510,8 +511,6 @@ static enum pawl_error child_adopt(struct decide *decide, const struct run *run,
     TRY(changes_get_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, undo.child),
                         &schema_request_row, &request));
     TRY(find_run(&decide->changes, request.run, &row));
-    if (!wf_child_is_counted_on(&row))
-        return PAWL_OK;
     row.parent.run = run->id;
     return wf_header_put(decide, request.run, &row, false);
 }
