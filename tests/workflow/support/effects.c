@@ -238,6 +238,9 @@ static struct effect *revert_follow(struct effects *ledger, const struct msg_han
         if (other != effect && bytes_equal(other->revert_key, key))
             violation_note(ledger, effect, "is compensated under the key of another compensation");
     effect->revert_key = key;
+    for (struct effect *other = ledger->effects; other != NULL; other = other->next)
+        other->may_be_replaced |=
+            other->run == effect->run && bytes_equal(other->duty.task, effect->duty.task);
     return effect;
 }
 
@@ -300,6 +303,14 @@ static bool is_command(const struct journal_event *event, const char *name)
     return event->kind == EV_CONTROLLED && bytes_equal(event->type, bytes_string(name));
 }
 
+static bool is_renewed_by_compensation(struct bytes pointer, struct bytes compensation)
+{
+    if (contains(compensation, "/" EFFECT_CONCURRENT_TASK))
+        return false;
+    return contains(compensation, "/" EFFECT_WIDE_TASK) ||
+           is_inside(pointer, parent_of(parent_of(parent_of(parent_of(compensation)))));
+}
+
 /* Notes which keys of the run may change or recur from now on. */
 static void keys_release(struct effects *ledger, const struct effect_run *run,
                          const struct journal_event *event)
@@ -309,9 +320,8 @@ static void keys_release(struct effects *ledger, const struct effect_run *run,
     for (struct effect *effect = ledger->effects; effect != NULL; effect = effect->next) {
         if (effect->run != run)
             continue;
-        if (event->kind == EV_COMPENSATION_STARTED) /* it is the first task of a `catch` */
-            effect->may_be_replaced |= is_inside(
-                effect->duty.task, parent_of(parent_of(parent_of(parent_of(event->task)))));
+        if (event->kind == EV_COMPENSATION_STARTED)
+            effect->may_be_replaced |= is_renewed_by_compensation(effect->duty.task, event->task);
         else if (is_command(event, "move"))
             effect->may_be_replaced |= is_moved_over(effect->duty.task, event->task);
         else if (is_retry)

@@ -6,7 +6,8 @@
  * 1. An effect is compensated at most once, under a key that no other compensation has.
  * 2. A cancelled run leaves no completed effect, and neither do its children. A fork that takes
  *    over compensations takes over that obligation. `skip` and `terminate` waive it.
- * 3. An attempt keeps its key: a task gets a new key only after a move or a compensation.
+ * 3. An attempt keeps its key: a task gets a new key only after a move or a compensation. A
+ *    compensation in another branch only counts if it has compensated that task.
  * 4. Redone work gets a new key: a completed key recurs only when a `try` runs again, and a key
  *    that was compensated or replaced never does.
  *
@@ -24,6 +25,10 @@
 #define EFFECT_COMPENSATION                                                                        \
     "compensate: { call: " EFFECT_REVERT                                                           \
     ", with: { effect: '${ $output.effect }', run: '${ $workflow.id }' } }"
+/* A `pawl.compensate` is the first task of a `catch`, unless its name has one of these prefixes.
+ * Then its scope is the whole definition. */
+#define EFFECT_WIDE_TASK       "wide"       /* outside any branch */
+#define EFFECT_CONCURRENT_TASK "concurrent" /* other branches may be running */
 
 /* Zero is an empty ledger. The lists have the newest element first. */
 struct effects {

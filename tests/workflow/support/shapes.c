@@ -11,7 +11,8 @@ enum { DEPTH_MAX = 3 };
 struct writer {
     uint64_t *random;
     struct buffer *text;
-    unsigned level, task_count, depth, loop_count;
+    unsigned level, task_count, depth, loop_count, fork_count;
+    bool compensates_widely;
 };
 
 static void list_write(struct writer *writer, unsigned count_min, unsigned count_max);
@@ -65,13 +66,16 @@ static void try_write(struct writer *writer)
 
 static void container_write(struct writer *writer)
 {
-    const unsigned kind = draw(writer, 10);
+    const bool needs_fork = writer->compensates_widely && writer->task_count == 1;
+    const unsigned kind = needs_fork ? 4 : draw(writer, 10);
     writer->depth++;
     if (kind < 4) {
         try_write(writer);
     } else if (kind < 7) {
         put(writer, "fork: { compete: %s, branches: ", draw(writer, 5) == 0 ? "true" : "false");
+        writer->fork_count++;
         list_write(writer, 2, 3);
+        writer->fork_count--;
         put(writer, " }");
     } else if (kind < 9) {
         put(writer, "do: ");
@@ -84,11 +88,24 @@ static void container_write(struct writer *writer)
     writer->depth--;
 }
 
+/* The step before the compensation gives the other branches time to make progress. */
+static void wide_compensation_write(struct writer *writer)
+{
+    put(writer, "do: [ { t%u: { ", writer->task_count++);
+    step_write(writer);
+    put(writer, " } }, { %s%u: { call: pawl.compensate, with: { scope: all } } } ]",
+        writer->fork_count > 0 ? EFFECT_CONCURRENT_TASK : EFFECT_WIDE_TASK, writer->task_count++);
+}
+
 static void task_write(struct writer *writer)
 {
     const unsigned kind = draw(writer, 20);
+    const bool is_wide = writer->compensates_widely;
     put(writer, "\n%*s{ t%u: { ", 2 + 2 * (int)writer->depth, "", writer->task_count++);
-    if (writer->depth + writer->level < DEPTH_MAX && draw(writer, 2 + writer->depth) == 0)
+    if (is_wide && writer->depth > 0 && draw(writer, 4) == 0)
+        wide_compensation_write(writer);
+    else if (writer->depth + writer->level < DEPTH_MAX &&
+             ((is_wide && writer->depth < 2) || draw(writer, 2 + writer->depth) == 0))
         container_write(writer);
     else if (kind < 5 && writer->level + 1 < SHAPE_LEVELS)
         put(writer, "run: { workflow: { namespace: test, name: level%u, version: latest } }",
@@ -111,9 +128,10 @@ static void list_write(struct writer *writer, unsigned count_min, unsigned count
     }
 }
 
-void shape_write(unsigned level, uint64_t *random, struct buffer *text)
+void shape_write(unsigned level, bool compensates_widely, uint64_t *random, struct buffer *text)
 {
-    struct writer writer = {.random = random, .text = text, .level = level};
+    struct writer writer = {
+        .random = random, .text = text, .level = level, .compensates_widely = compensates_widely};
     put(&writer, "document: { dsl: '1.0.3', namespace: test, name: level%u, version: '1.0.0'%s }\n",
         level, draw(&writer, 8) == 0 ? ", metadata: { pawl: { onFault: compensate } }" : "");
     put(&writer, "do:\n- all:\n    do: ");

@@ -7,7 +7,8 @@
 
 enum { SHAPE_LEVELS = 3 };
 
-/* Appends the definition `level<level>` of namespace `test`. It may run those of higher levels. */
-void shape_write(unsigned level, uint64_t *random, struct buffer *text);
+/* Appends the definition `level<level>` of namespace `test`. It may run those of higher levels.
+ * With `compensates_widely`, tasks in branches also compensate the work of other branches. */
+void shape_write(unsigned level, bool compensates_widely, uint64_t *random, struct buffer *text);
 
 #endif

@@ -19,7 +19,7 @@ struct control_probe {
     bool fails_again;    /* the only obstacle: the run would fail again at once with its data */
     struct bytes reason; /* of the rejection */
 };
-/* Tries a command on a failed run for a query, and changes nothing. Whatever cannot be decided
+/* Tries a command on a run for a query, and changes nothing. Whatever cannot be decided
  * immediately counts as accepted. `scratch` is restored to its size. */
 MUST_USE enum pawl_error wf_control_probe(struct engine *engine, const struct changes *rows,
                                           struct buffer *scratch, const struct msg_control *control,

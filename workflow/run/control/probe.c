@@ -7,7 +7,8 @@ static enum pawl_error probe_decide(struct decide *decide, struct command_contex
 {
     struct run run;
     TRY(wf_run_load(decide, decide->command->control.run, &run));
-    context->now_us = decide->begun_us = run.row.ended_us;
+    context->now_us = decide->begun_us =
+        run.row.ended_us != 0 ? run.row.ended_us : run.row.started_us;
     const enum pawl_error error = wf_control_carry_out(decide, &run);
     if (error != PAWL_E_CONFLICT)
         return error == PAWL_E_NO_MEMORY || error == PAWL_E_CORRUPT ? error : PAWL_OK;

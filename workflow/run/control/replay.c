@@ -369,6 +369,7 @@ static enum pawl_error record_begin(struct replay *replay, const struct journal_
         run->failed = (struct list){NULL, 0};
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         token->over = NULL;
+        token->ended_task = 0;
         token->may_have_run = false;
     }
     return PAWL_OK;

@@ -2,6 +2,7 @@
 
 #include "proto/base/array.h"
 #include "proto/messages/peer_messages.h"
+#include "workflow/definition/clauses/kind.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
@@ -113,7 +114,11 @@ enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct t
     place.output = output;
     if (spec->with != NULL)
         TRY(wf_render(decide, run, &place, spec->with, &undo.arguments));
-    TRY(wf_visit(decide, run, token, &undo.visit));
+    if (token->ended_task == task->index) /* another branch may have renewed its keys since */
+        undo.visit = token->ended_visit;
+    else
+        TRY(wf_visit(decide, run, token, &undo.visit));
+    token->ended_task = 0;
     TRY(wf_name_get(decide, run, task, &undo.name));
     TRY(same_visit_drop(decide, run, token, &undo));
     return undo_add(decide, run, &undo);
@@ -174,11 +179,45 @@ enum pawl_error wf_undo_capture_unknown(struct decide *decide, struct run *run, 
     return error;
 }
 
+/* The token compensates inside a `fork`, and its scope includes the other branches. */
+static bool is_concurrent(const struct run *run, const struct token *token)
+{
+    const struct undoing *undoing = &token->row.undoing;
+    for (uint32_t i = 0; i < token->frame_count; i++)
+        if (wf_run_task(run, &token->frames[i])->kind->has_branches &&
+            (!undoing->has_scope || token->frames[i].task >= undoing->scope))
+            return true;
+    return false;
+}
+
+/* A `try` that has captured it is still open, so its next attempt would repeat that visit. */
+static bool may_recur(const struct run *run, const struct pending_undo *pending)
+{
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        for (uint32_t i = 0; i < token->frame_count; i++) {
+            const struct task *task = wf_run_task(run, &token->frames[i]);
+            if (task->catch_spec != NULL && task->index < pending->task &&
+                pending->task <= task->last && token->frames[i].undo_mark < pending->number)
+                return true;
+        }
+    return false;
+}
+
+enum pawl_error wf_undo_key_renew(struct decide *decide, struct run *run, const struct token *token,
+                                  const struct pending_undo *pending)
+{
+    if (!is_concurrent(run, token) || !may_recur(run, pending) ||
+        !wf_visit_is_current(run, pending->task, pending->visit))
+        return PAWL_OK;
+    return wf_visit_renew(decide, run, pending->task);
+}
+
 /* Nodes of an earlier release count for all tasks together. */
 enum pawl_error wf_undo_keys_renew(struct decide *decide, struct run *run,
-                                   const struct undoing *undoing)
+                                   const struct token *token)
 {
-    if (undoing->count > 0)
+    const struct undoing *undoing = &token->row.undoing;
+    if (undoing->count > 0 || is_concurrent(run, token))
         return PAWL_OK;
     if (undoing->has_scope && undoing->scope != 0 && decide->context->level >= LEVEL_FORK)
         return wf_visit_renew(decide, run, undoing->scope);

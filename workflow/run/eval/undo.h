@@ -32,9 +32,15 @@ MUST_USE enum pawl_error wf_undo_put(struct decide *decide, const struct run *ru
                                      const struct undo_row *undo);
 MUST_USE enum pawl_error wf_undo_delete(struct decide *decide, struct run *run, uint32_t number);
 /* Gives the tasks in the scope of a compensation new idempotency keys, unless it has completed a
- * step and so did that before: work that is redone after a compensation is new work. */
+ * step and so did that before: work that is redone after a compensation is new work. It
+ * does nothing if the scope includes concurrent branches, whose attempts must keep their keys. */
 MUST_USE enum pawl_error wf_undo_keys_renew(struct decide *decide, struct run *run,
-                                            const struct undoing *undoing);
+                                            const struct token *token);
+/* Such a compensation calls this instead, before each step. Only the compensated task gets new
+ * keys, and only if a `try` can repeat it. */
+MUST_USE enum pawl_error wf_undo_key_renew(struct decide *decide, struct run *run,
+                                           const struct token *token,
+                                           const struct pending_undo *pending);
 /* Gives each compensation that a fork inherits a visit of its own. If the fork runs the step again,
  * it does so under another key, and both effects have to be compensated. */
 MUST_USE enum pawl_error wf_undos_detach(struct decide *decide, struct run *run);

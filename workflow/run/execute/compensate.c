@@ -32,11 +32,19 @@ static bool is_inside(const struct run *run, const struct undoing *undoing,
     return pending->task >= scope->index && pending->task <= scope->last;
 }
 
-/* Another token undoes it already. */
+static bool is_repeating(const struct token *token, const struct pending_undo *pending)
+{
+    const struct step_row *step = &token->row.awaited;
+    return step_is_awaited(step) && !step->is_undo && step->task == pending->task &&
+           bytes_equal(step->visit, pending->visit);
+}
+
+/* Another token undoes it already, or is running its step again under the same key. */
 static bool is_begun(const struct run *run, const struct pending_undo *pending)
 {
     const struct token *token = run->tokens;
-    while (token != NULL && token->row.undoing.undo != pending->number)
+    while (token != NULL && token->row.undoing.undo != pending->number &&
+           !is_repeating(token, pending))
         token = token->next;
     return token != NULL;
 }
@@ -58,6 +66,7 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
 {
     struct undo_row undo;
     TRY(wf_undo_get(decide, run, pending->number, &undo));
+    TRY(wf_undo_key_renew(decide, run, token, pending));
     struct step_row step = {.task = undo.task,
                             .pointer = undo.pointer,
                             .visit = undo.visit,
@@ -142,7 +151,7 @@ enum pawl_error wf_undo_completed(struct decide *decide, struct run *run, struct
     TRY(wf_journal(decide, run, &event));
     TRY(wf_undo_delete(decide, run, undoing->undo));
     undoing->undo = 0;
-    TRY(wf_undo_keys_renew(decide, run, undoing));
+    TRY(wf_undo_keys_renew(decide, run, token));
     undoing->count++;
     return undo_next(decide, run, token);
 }
@@ -151,7 +160,7 @@ enum pawl_error wf_undo_skip(struct decide *decide, struct run *run, struct toke
 {
     TRY(wf_undo_delete(decide, run, token->row.undoing.undo));
     token->row.undoing.undo = 0;
-    TRY(wf_undo_keys_renew(decide, run, &token->row.undoing));
+    TRY(wf_undo_keys_renew(decide, run, token));
     return undo_next(decide, run, token);
 }
 

@@ -58,7 +58,7 @@ enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run, struc
     token->row.state = 0;
     enum pawl_error error = is_step ? step_abandon(decide, run, token) : PAWL_OK;
     if (token->row.undoing.is_on) /* the interrupted compensation may have taken effect */
-        TRY(wf_undo_keys_renew(decide, run, &token->row.undoing));
+        TRY(wf_undo_keys_renew(decide, run, token));
     token->row.undoing = (struct undoing){.is_on = false};
     return error;
 }

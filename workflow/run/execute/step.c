@@ -66,6 +66,8 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
     }
     if (step->state != STEP_COMPLETED)
         TRY(over_keep(decide, token, step));
+    token->ended_task = step->is_undo ? 0 : step->task;
+    token->ended_visit = step->visit;
     token->row.awaited = (struct step_row){.state = 0};
     struct step_row over = *step;
     /* Else the definition does not say it, or nobody knows which of them it is of. */

@@ -34,6 +34,8 @@ struct token {
     uint32_t frame_count;
     struct move move;
     const struct step_row *over; /* the step it waited for, ended without a result; NULL: none */
+    uint32_t ended_task;         /* of the last step that ended in this decision; 0: none did */
+    struct bytes ended_visit;    /* under which that step was dispatched */
     bool may_have_run;           /* its step, which may run at most once: its run had failed */
     struct token *next;          /* of the run */
 };

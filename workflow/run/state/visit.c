@@ -76,6 +76,20 @@ static uint32_t undo_rounds(const struct run *run, uint32_t task)
     return rounds;
 }
 
+bool wf_visit_is_current(const struct run *run, uint32_t task, struct bytes visit)
+{
+    uint32_t rounds = 0;
+    bool is_count = false;
+    for (size_t i = 0; i < visit.size; i++) {
+        if (visit.data[i] == '@' || visit.data[i] == '-') /* inherited by a fork, or a child's id */
+            return false;
+        if (is_count)
+            rounds = rounds * 10 + (uint32_t)(visit.data[i] - '0');
+        is_count |= visit.data[i] == '+';
+    }
+    return rounds == undo_rounds(run, task);
+}
+
 enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, uint32_t task)
 {
     const struct list *scopes = &run->row.undo_scopes;

@@ -14,6 +14,8 @@ MUST_USE enum pawl_error wf_visit_around(struct decide *decide, const struct run
 /* "<run>/<name of the task>/<visit>", with "/undo" behind it for a compensation. */
 MUST_USE enum pawl_error wf_idempotency_key(struct arena *arena, struct id128 run,
                                             const struct step_row *step, struct bytes *key_out);
+/* Returns whether the task could still be dispatched under that visit, as far as renewals go. */
+bool wf_visit_is_current(const struct run *run, uint32_t task, struct bytes visit);
 /* Gives the task, and all tasks inside it, new idempotency keys for the rest of the run. */
 MUST_USE enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, uint32_t task);
 
