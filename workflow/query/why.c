@@ -7,9 +7,9 @@
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/problem.h"
+#include "workflow/query/advice.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
-#include "workflow/run/control/control.h"
 #include "workflow/run/eval/cache.h"
 
 /* How far back the journal is asked for what rows do not keep: errors, reasons, hours. What has led
@@ -48,6 +48,7 @@ struct search {
     struct query *query;
     const struct query_run *run;
     const struct definition *definition;
+    struct adviser adviser;
     struct wait *waits;
     struct clue *clues;
     size_t count;
@@ -231,8 +232,7 @@ static enum pawl_error token_tell(struct search *search, const struct token_row 
         return time_tell(search, token, WAIT_FOR_TIME);
     case TOKEN_RETRY:
         TRY(time_tell(search, token, WAIT_FOR_RETRY));
-        search->waits[search->count - 1].help = token->undoing.is_on ? HELP_SKIP : HELP_MOVE;
-        return PAWL_OK;
+        return advice_for_retry(&search->adviser, token, &search->waits[search->count - 1]);
     case TOKEN_ENTER:
     case TOKEN_LEAVE:
     case TOKEN_RESUME:
@@ -243,118 +243,6 @@ static enum pawl_error token_tell(struct search *search, const struct token_row 
         return PAWL_OK;
     }
     return PAWL_E_CORRUPT;
-}
-
-/* The task at which a run that has failed is, or before which; NULL: none. */
-static const struct task *task_at(const struct search *search, const struct token_row *place)
-{
-    const struct definition *definition = search->definition;
-    const uint32_t task =
-        place->task != 0 || place->frames.count == 0 ? place->task : token_row_top(place)->task;
-    return task < definition->task_count ? definition->tasks[task] : NULL;
-}
-
-/* Its step may run at most once, and nobody knows whether it has. */
-static enum pawl_error is_in_doubt(struct search *search, const struct token_row *place,
-                                   bool *is_so_out)
-{
-    struct step_row step;
-    *is_so_out = false;
-    if (!place->awaited.is_at_most_once || !step_was_out(&place->awaited))
-        return PAWL_OK;
-    TRY(changes_get_row(&search->query->rows, TABLE_STEP,
-                        key_run_number(search->query->arena, search->run->id, place->step),
-                        &schema_step_row, &step));
-    *is_so_out = step.state == STEP_ABANDONED;
-    return PAWL_OK;
-}
-
-/* By one that has its workflow id, or goes on with what it has done. */
-static enum pawl_error is_replaced(struct search *search, bool *is_so_out)
-{
-    const struct run_row *row = &search->run->row;
-    struct id128 newest;
-    const enum pawl_error error =
-        find_workflow(&search->query->rows, row->namespace_name, row->workflow_id, &newest);
-    *is_so_out = error == PAWL_OK && !id128_equal(newest, search->run->id);
-    *is_so_out |= !id128_is_none(row->heir);
-    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-}
-
-/* Where a run has failed it is at all its places; the one that failed is at the task of the error.
- */
-static enum pawl_error rescue_find(struct search *search, struct wait *wait)
-{
-    const struct list *places = &search->run->row.tokens;
-    const struct token_row *place = places->elements, *failed = place;
-    bool is_in_question = false;
-    for (size_t i = 0; i < places->count; i++) {
-        const struct task *task = task_at(search, &place[i]);
-        if (task == NULL)
-            return PAWL_E_CORRUPT;
-        if (bytes_equal(task->pointer, wait->task))
-            failed = &place[i];
-    }
-    TRY(is_replaced(search, &is_in_question));
-    if (places->count == 0 || is_in_question) {
-        wait->help = places->count > 0                          ? HELP_TAKEN
-                     : search->definition->compensates_on_fault ? HELP_START
-                                                                : HELP_NONE;
-        return PAWL_OK;
-    }
-    if (places->count > 1)
-        wait->place = task_at(search, failed)->pointer;
-    TRY(is_in_doubt(search, failed, &is_in_question));
-    if (is_in_question)
-        wait->help = HELP_NAMED;
-    else if (failed->state == TOKEN_STEP || failed->state == TOKEN_WAIT)
-        wait->help = HELP_SKIP;
-    else if (failed->state == TOKEN_RETRY)
-        wait->help = HELP_MOVE;
-    else if (task_at(search, failed) == search->definition->tasks[0])
-        wait->help = HELP_SET;
-    else if (bytes_equal(bytes_string(task_at(search, failed)->kind->key), BYTES_LITERAL("raise")))
-        wait->help = HELP_RAISE;
-    else
-        wait->help = HELP_DATA;
-    return PAWL_OK;
-}
-
-static enum pawl_error command_probe(struct search *search, enum control_act act, struct bytes task,
-                                     struct control_probe *probe_out)
-{
-    struct query *query = search->query;
-    const struct msg_control control = {.run = search->run->id, .act = (uint8_t)act, .task = task};
-    return wf_control_probe(query->engine, &query->rows, query->scratch, &control, probe_out);
-}
-
-/* The failed task suggests the advice, but another branch, a child or a parent can rule it out. */
-static enum pawl_error rescue_confirm(struct search *search, struct wait *wait)
-{
-    const struct bytes any = {NULL, 0};
-    const bool needs_data =
-        wait->help == HELP_SET || wait->help == HELP_DATA || wait->help == HELP_RAISE;
-    const bool has_skip = wait->help == HELP_SKIP || wait->help == HELP_NAMED;
-    struct control_probe retry, skip = {.is_rejected = true}, cancel;
-    if (!needs_data && !has_skip && wait->help != HELP_MOVE)
-        return PAWL_OK;
-    TRY(command_probe(search, CONTROL_RETRY, wait->help == HELP_NAMED ? wait->task : any, &retry));
-    TRY(command_probe(search, CONTROL_CANCEL, any, &cancel));
-    if (has_skip)
-        TRY(command_probe(search, CONTROL_SKIP, wait->place, &skip));
-    const bool is_retry_right = !retry.is_rejected || (needs_data && retry.fails_again);
-    if (is_retry_right && has_skip != skip.is_rejected && !cancel.is_rejected)
-        return PAWL_OK;
-    wait->accepted = (retry.is_rejected ? 0 : ACCEPTS_RETRY) |
-                     (skip.is_rejected ? 0 : ACCEPTS_SKIP) |
-                     (cancel.is_rejected ? 0 : ACCEPTS_CANCEL);
-    if (wait->help == HELP_NAMED && !retry.is_rejected) { /* a plain retry names the doubt */
-        TRY(command_probe(search, CONTROL_RETRY, any, &retry));
-        wait->accepted &= (uint8_t)~ACCEPTS_RETRY;
-    }
-    wait->obstacle = retry.reason;
-    wait->help = HELP_OTHER;
-    return PAWL_OK;
 }
 
 static enum pawl_error failure_tell(struct search *search)
@@ -368,8 +256,7 @@ static enum pawl_error failure_tell(struct search *search)
     wait->task = problem.instance;
     wait->detail = problem_reason(&problem);
     wait->since_us = row->ended_us;
-    TRY(rescue_find(search, wait));
-    return rescue_confirm(search, wait);
+    return advice_for_failure(&search->adviser, wait);
 }
 
 /* ---- from the journal ---- */
@@ -480,6 +367,7 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
     else
         TRY(wf_definition_get(query->engine, &query->rows, &run->row, &search.definition,
                               query->diag));
+    search.adviser = (struct adviser){.query = query, .run = run, .definition = search.definition};
     if (run->row.is_held)
         (void)wait_add(&search, WAIT_FOR_RESUME);
     if (run->row.status == RUN_FAULTED)

@@ -39,7 +39,7 @@ enum wait_help {
     HELP_OTHER, /* dry runs contradict those: only what `accepted` lists */
 };
 
-enum { ACCEPTS_RETRY = 1, ACCEPTS_SKIP = 2, ACCEPTS_CANCEL = 4 };
+enum { ACCEPTS_RETRY = 1, ACCEPTS_SKIP = 2, ACCEPTS_CANCEL = 4, ACCEPTS_MOVE = 8 };
 
 /* One thing that a run waits for. */
 struct wait {
@@ -53,11 +53,11 @@ struct wait {
     uint64_t due_us;         /* 0: no time moves it on */
     struct bytes by, detail; /* who has paused it; his reason, the error, which events or limit */
     uint32_t count;          /* WAIT_FOR_UNDO: steps to go */
-    uint8_t help;            /* enum wait_help; of WAIT_FOR_RETRY and WAIT_FOR_RESCUE */
+    uint8_t help;            /* enum wait_help; of WAIT_FOR_RESCUE */
     struct bytes place;      /* where it helps, if the run is at several places; CHILD: the workflow
                                 that an incident stops, which `detail` tells */
-    uint8_t accepted;        /* HELP_OTHER: ACCEPTS_... */
-    struct bytes obstacle;   /* HELP_OTHER: why retry is rejected */
+    uint8_t accepted;      /* HELP_OTHER and WAIT_FOR_RETRY: ACCEPTS_...; any help: ACCEPTS_MOVE */
+    struct bytes obstacle; /* HELP_OTHER: why retry is rejected */
 };
 
 struct why {

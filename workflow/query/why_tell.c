@@ -291,6 +291,12 @@ static void event_tell(struct teller *teller, const struct wait *wait)
     say_time(teller, until(teller, wait->due_us));
 }
 
+static void say_place(struct teller *teller, const struct wait *wait)
+{
+    if (wait->place.size > 0)
+        say(teller, " (--task %.*s)", (int)wait->place.size, (const char *)wait->place.data);
+}
+
 static void retry_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = "retry";
@@ -304,10 +310,16 @@ static void retry_tell(struct teller *teller, const struct wait *wait)
         say(teller, "; the last one failed: ");
         say_bytes(teller, wait->detail);
     }
-    if (wait->help == HELP_SKIP)
-        say(teller, "; retry starts it now, and skip continues without it");
-    if (wait->help == HELP_MOVE)
-        say(teller, "; retry starts it now, and move --input continues at another task");
+    const bool can_retry = (wait->accepted & ACCEPTS_RETRY) != 0;
+    if (can_retry)
+        say(teller, "; retry starts it now");
+    if ((wait->accepted & ACCEPTS_SKIP) != 0) {
+        say(teller, "%s skip", can_retry ? ", and" : ";");
+        say_place(teller, wait);
+        say(teller, " continues without it");
+    }
+    if ((wait->accepted & ACCEPTS_MOVE) != 0)
+        say(teller, "%s move --input continues at another task", can_retry ? ", and" : ";");
 }
 
 static void person_tell(struct teller *teller, const struct wait *wait)
@@ -353,12 +365,6 @@ static void undo_tell(struct teller *teller, const struct wait *wait)
     say(teller, "it is compensating in reverse order: %u remaining", wait->count);
 }
 
-static void say_place(struct teller *teller, const struct wait *wait)
-{
-    if (wait->place.size > 0)
-        say(teller, " (--task %.*s)", (int)wait->place.size, (const char *)wait->place.data);
-}
-
 static void accepted_tell(struct teller *teller, const struct wait *wait)
 {
     if ((wait->accepted & ACCEPTS_RETRY) != 0) {
@@ -380,6 +386,7 @@ static void accepted_tell(struct teller *teller, const struct wait *wait)
 /* Only what is not refused there. */
 static void rescue_tell(struct teller *teller, const struct wait *wait)
 {
+    const bool can_move = (wait->accepted & ACCEPTS_MOVE) != 0;
     switch ((enum wait_help)wait->help) {
     case HELP_NONE:
         return;
@@ -405,18 +412,20 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
             (int)wait->task.size, (const char *)wait->task.data);
         break;
     case HELP_MOVE:
-        say(teller, "; retry continues from there, move --input at another task");
+        say(teller, "; retry continues from there%s",
+            can_move ? ", move --input at another task" : "");
         break;
     case HELP_SET:
         say(teller, "; correct its data with set, then retry");
         break;
     case HELP_DATA:
-        say(teller, "; correct its data with set, then retry, or continue at another task with "
-                    "move --input");
+        say(teller, "; correct its data with set, then retry%s",
+            can_move ? ", or continue at another task with move --input" : "");
         break;
     case HELP_RAISE:
-        say(teller, "; move --input continues at another task");
-        break;
+        say(teller, "; %scancel runs its compensations",
+            can_move ? "move --input continues at another task, and " : "");
+        return;
     }
     say(teller, ", and cancel runs its compensations");
 }

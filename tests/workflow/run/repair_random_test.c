@@ -207,7 +207,7 @@ static bool control_send(struct scenario *scenario, struct msg_control control)
     return is_accepted;
 }
 
-static struct bytes task_choose(struct scenario *scenario, const struct run_row *row)
+static const struct definition *definition_of(struct scenario *scenario, const struct run_row *row)
 {
     const struct view view = world_view(&scenario->world);
     struct changes rows = {.view = &view, .arena = &scenario->world.lasting};
@@ -215,8 +215,14 @@ static struct bytes task_choose(struct scenario *scenario, const struct run_row 
     const enum pawl_error error =
         wf_definition_get(scenario->world.engine, &rows, row, &definition, NULL);
     assert(error == PAWL_OK);
+    return definition;
+}
+
+static struct bytes task_choose(struct scenario *scenario, const struct run_row *row)
+{
+    const struct definition *definition = definition_of(scenario, row);
     const uint64_t task = 1 + draw(scenario, definition->task_count - 1);
-    return arena_copy(rows.arena, definition->tasks[task]->pointer);
+    return arena_copy(&scenario->world.lasting, definition->tasks[task]->pointer);
 }
 
 /* Tries several runs and tasks, because most combinations are rejected. */
@@ -259,14 +265,14 @@ static void signal_send(struct scenario *scenario)
     buffer_done(&event);
 }
 
-/* Returns the first sentence of `why`. */
-static const char *why_ask(struct scenario *scenario, struct id128 run)
+/* Returns the reason of `why` at that position; empty if there are fewer. */
+static struct bytes why_ask(struct scenario *scenario, struct id128 run, size_t position)
 {
     struct world *world = &scenario->world;
     const struct view view = world_view(world);
     const struct msg_target target = {.namespace_name = test, .run = run};
     const struct workers_seen nobody = {.since_us = 0};
-    struct bytes found, answer, wait;
+    struct bytes found, answer, wait = {NULL, 0};
     struct value_head head;
     enum pawl_error error = wf_query(world->engine, &view, REQUEST_WHY,
                                      codec_encode_in(&world->lasting, &schema_target, &target),
@@ -275,12 +281,57 @@ static const char *why_ask(struct scenario *scenario, struct id128 run)
     error = wf_why_tell(found, &nobody, world->now_us, &world->lasting, &answer);
     assert(error == PAWL_OK);
     struct value_cursor waits = value_cursor_of(value_map_part(answer, BYTES_LITERAL("waits")));
-    if (value_next(&waits, &head) != PAWL_OK || value_take(&waits, &wait) != PAWL_OK)
-        return "";
-    return arena_string(&world->lasting, value_map_string(wait, BYTES_LITERAL("says")));
+    error = value_next(&waits, &head);
+    for (size_t i = 0; position < head.count && i <= position && error == PAWL_OK; i++)
+        error = value_take(&waits, &wait);
+    assert(error == PAWL_OK);
+    return wait;
 }
 
-/* The engine accepts each command that `why` recommends for a failed run. */
+static const char *message_of(struct scenario *scenario, struct bytes wait)
+{
+    return arena_string(&scenario->world.lasting, value_map_string(wait, BYTES_LITERAL("says")));
+}
+
+/* The data is the operator's to choose, so a run that would fail again with {} counts too. */
+static bool can_move(struct scenario *scenario, struct id128 run)
+{
+    const struct run_row row = header_of(scenario, run);
+    const struct definition *definition = definition_of(scenario, &row);
+    const uint32_t task_count = definition->task_count;
+    struct msg_control move = {
+        .run = run, .act = CONTROL_MOVE, .input = value_empty_map, .is_dry_run = true};
+    for (uint32_t i = 1; i < task_count; i++) {
+        definition = definition_of(scenario, &row); /* a decision may evict it */
+        move.task = arena_copy(&scenario->world.lasting, definition->tasks[i]->pointer);
+        if (control_send(scenario, move) ||
+            strstr(scenario->world.decision.diag.text, "would fail again") != NULL)
+            return true;
+    }
+    return false;
+}
+
+/* Checks the advice for each task that waits for a retry, and any advice to move. */
+static void waits_check(struct scenario *scenario, struct id128 run)
+{
+    const uint64_t index = scenario->world.index; /* recorded seeds do not count these decisions */
+    struct bytes wait;
+    for (size_t i = 0; (wait = why_ask(scenario, run, i)).size > 0; i++) {
+        const char *says = message_of(scenario, wait);
+        const char *option = strstr(says, "skip (--task ");
+        struct msg_control retry = {.run = run, .act = CONTROL_RETRY, .is_dry_run = true};
+        struct msg_control skip = {.run = run, .act = CONTROL_SKIP, .is_dry_run = true};
+        if (option != NULL)
+            skip.task = bytes_of(strchr(option, '/'), strcspn(strchr(option, '/'), ")"));
+        if ((strstr(says, "move --input") != NULL && !can_move(scenario, run)) ||
+            (strstr(says, "retry starts it now") != NULL && !control_send(scenario, retry)) ||
+            (strstr(says, "continues without it") != NULL && !control_send(scenario, skip)))
+            fail(scenario, "a recommended command is rejected", says);
+    }
+    scenario->world.index = index;
+}
+
+/* The engine accepts each command that `why` recommends for a run. */
 static void advice_check(struct scenario *scenario)
 {
     static const struct {
@@ -295,9 +346,12 @@ static void advice_check(struct scenario *scenario)
                   {", skip continues", CONTROL_SKIP},
                   {"cancel runs its compensations", CONTROL_CANCEL}};
     const struct id128 run = scenario->runs[draw(scenario, scenario->run_count)];
+    const uint64_t random = scenario->world.random;
+    waits_check(scenario, run);
+    scenario->world.random = random;
     if (header_of(scenario, run).status != RUN_FAULTED)
         return;
-    const char *says = why_ask(scenario, run);
+    const char *says = message_of(scenario, why_ask(scenario, run, 0));
     for (size_t i = 0; i < sizeof advice / sizeof advice[0]; i++) {
         const char *found = strstr(says, advice[i].words);
         struct msg_control control = {.run = run, .act = advice[i].act, .is_dry_run = true};
@@ -385,7 +439,7 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     assert(error == PAWL_OK);
     for (unsigned level = 0; level < SHAPE_LEVELS; level++) {
         struct buffer text = {0};
-        shape_write(level, &world->random, &text);
+        shape_write(level, seed % 7 == 1, &world->random, &text);
         if (scenario->is_shown)
             (void)fwrite(text.data, 1, text.size, stdout);
         (void)decide(scenario, (struct command){.kind = CMD_DEPLOY,

@@ -1,0 +1,188 @@
+#include "workflow/query/advice.h"
+
+#include "workflow/definition/clauses/kind.h"
+#include "workflow/definition/clauses/task.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/control/control.h"
+
+/* Each dry run loads the whole run. */
+enum { RETRIES_ADVISED_MAX = 4, MOVE_LEVELS_MAX = 4 };
+
+/* The task at which a run that has failed is, or before which; NULL: none. */
+static const struct task *task_at(const struct adviser *adviser, const struct token_row *place)
+{
+    const struct definition *definition = adviser->definition;
+    const uint32_t task =
+        place->task != 0 || place->frames.count == 0 ? place->task : token_row_top(place)->task;
+    return task < definition->task_count ? definition->tasks[task] : NULL;
+}
+
+/* Its step may run at most once, and nobody knows whether it has. */
+static enum pawl_error is_in_doubt(struct adviser *adviser, const struct token_row *place,
+                                   bool *is_so_out)
+{
+    struct step_row step;
+    *is_so_out = false;
+    if (!place->awaited.is_at_most_once || !step_was_out(&place->awaited))
+        return PAWL_OK;
+    TRY(changes_get_row(&adviser->query->rows, TABLE_STEP,
+                        key_run_number(adviser->query->arena, adviser->run->id, place->step),
+                        &schema_step_row, &step));
+    *is_so_out = step.state == STEP_ABANDONED;
+    return PAWL_OK;
+}
+
+/* By one that has its workflow id, or goes on with what it has done. */
+static enum pawl_error is_replaced(struct adviser *adviser, bool *is_so_out)
+{
+    const struct run_row *row = &adviser->run->row;
+    struct id128 newest;
+    const enum pawl_error error =
+        find_workflow(&adviser->query->rows, row->namespace_name, row->workflow_id, &newest);
+    *is_so_out = error == PAWL_OK && !id128_equal(newest, adviser->run->id);
+    *is_so_out |= !id128_is_none(row->heir);
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+/* Where a run has failed it is at all its places; the one that failed is at the task of the error.
+ */
+static enum pawl_error rescue_find(struct adviser *adviser, struct wait *wait,
+                                   const struct token_row **failed_out)
+{
+    const struct list *places = &adviser->run->row.tokens;
+    const struct token_row *place = places->elements, *failed = place;
+    bool is_in_question = false;
+    for (size_t i = 0; i < places->count; i++) {
+        const struct task *task = task_at(adviser, &place[i]);
+        if (task == NULL)
+            return PAWL_E_CORRUPT;
+        if (bytes_equal(task->pointer, wait->task))
+            failed = &place[i];
+    }
+    *failed_out = failed;
+    TRY(is_replaced(adviser, &is_in_question));
+    if (places->count == 0 || is_in_question) {
+        wait->help = places->count > 0                           ? HELP_TAKEN
+                     : adviser->definition->compensates_on_fault ? HELP_START
+                                                                 : HELP_NONE;
+        return PAWL_OK;
+    }
+    if (places->count > 1)
+        wait->place = task_at(adviser, failed)->pointer;
+    TRY(is_in_doubt(adviser, failed, &is_in_question));
+    if (is_in_question)
+        wait->help = HELP_NAMED;
+    else if (failed->state == TOKEN_STEP || failed->state == TOKEN_WAIT)
+        wait->help = HELP_SKIP;
+    else if (failed->state == TOKEN_RETRY)
+        wait->help = HELP_MOVE;
+    else if (task_at(adviser, failed) == adviser->definition->tasks[0])
+        wait->help = HELP_SET;
+    else if (bytes_equal(bytes_string(task_at(adviser, failed)->kind->key), BYTES_LITERAL("raise")))
+        wait->help = HELP_RAISE;
+    else
+        wait->help = HELP_DATA;
+    return PAWL_OK;
+}
+
+static enum pawl_error command_probe(struct adviser *adviser, enum control_act act,
+                                     struct bytes task, struct control_probe *probe_out)
+{
+    struct query *query = adviser->query;
+    const struct msg_control control = {.run = adviser->run->id,
+                                        .act = (uint8_t)act,
+                                        .task = task,
+                                        .input = act == CONTROL_MOVE ? value_empty_map
+                                                                     : bytes_of(NULL, 0)};
+    return wf_control_probe(query->engine, &query->rows, query->scratch, &control, probe_out);
+}
+
+/* The failed task suggests the advice, but another branch, a child or a parent can rule it out. */
+static enum pawl_error rescue_confirm(struct adviser *adviser, struct wait *wait)
+{
+    const struct bytes any = {NULL, 0};
+    const bool needs_data =
+        wait->help == HELP_SET || wait->help == HELP_DATA || wait->help == HELP_RAISE;
+    const bool has_skip = wait->help == HELP_SKIP || wait->help == HELP_NAMED;
+    struct control_probe retry, skip = {.is_rejected = true}, cancel;
+    if (!needs_data && !has_skip && wait->help != HELP_MOVE)
+        return PAWL_OK;
+    TRY(command_probe(adviser, CONTROL_RETRY, wait->help == HELP_NAMED ? wait->task : any, &retry));
+    TRY(command_probe(adviser, CONTROL_CANCEL, any, &cancel));
+    if (has_skip)
+        TRY(command_probe(adviser, CONTROL_SKIP, wait->place, &skip));
+    const bool is_retry_right = !retry.is_rejected || (needs_data && retry.fails_again);
+    if (is_retry_right && has_skip != skip.is_rejected && !cancel.is_rejected)
+        return PAWL_OK;
+    wait->accepted = (retry.is_rejected ? 0 : ACCEPTS_RETRY) |
+                     (skip.is_rejected ? 0 : ACCEPTS_SKIP) |
+                     (cancel.is_rejected ? 0 : ACCEPTS_CANCEL);
+    if (wait->help == HELP_NAMED && !retry.is_rejected) { /* a plain retry names the doubt */
+        TRY(command_probe(adviser, CONTROL_RETRY, any, &retry));
+        wait->accepted &= (uint8_t)~ACCEPTS_RETRY;
+    }
+    wait->obstacle = retry.reason;
+    wait->help = HELP_OTHER;
+    return PAWL_OK;
+}
+
+/* The operator chooses the input, so a run that would fail again with the probe's counts too. */
+static enum pawl_error move_probe(struct adviser *adviser, uint32_t target, struct wait *wait)
+{
+    struct control_probe move;
+    if (target == 0 || (wait->accepted & ACCEPTS_MOVE) != 0)
+        return PAWL_OK;
+    TRY(command_probe(adviser, CONTROL_MOVE, adviser->definition->tasks[target]->pointer, &move));
+    if (!move.is_rejected || move.fails_again)
+        wait->accepted |= ACCEPTS_MOVE;
+    return PAWL_OK;
+}
+
+/* Sets ACCEPTS_MOVE if the run can move to the task, to one around it, or to a successor. */
+static enum pawl_error move_confirm(struct adviser *adviser, const struct task *task,
+                                    struct wait *wait)
+{
+    for (int level = 0; level < MOVE_LEVELS_MAX && task != NULL && task->index != 0; level++) {
+        TRY(move_probe(adviser, task->next, wait));
+        TRY(move_probe(adviser, task->index, wait));
+        task = adviser->definition->tasks[task->owner];
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error advice_for_failure(struct adviser *adviser, struct wait *wait)
+{
+    const struct token_row *failed;
+    TRY(rescue_find(adviser, wait, &failed));
+    TRY(rescue_confirm(adviser, wait));
+    if (wait->help != HELP_MOVE && wait->help != HELP_DATA && wait->help != HELP_RAISE)
+        return PAWL_OK;
+    return move_confirm(adviser, task_at(adviser, failed), wait);
+}
+
+/* A command names a compensation by the task that it reverses. */
+static struct bytes compensated_pointer(const struct adviser *adviser, uint32_t number)
+{
+    const struct pending_undo *undos = adviser->run->row.undos.elements;
+    for (size_t i = 0; i < adviser->run->row.undos.count; i++)
+        if (undos[i].number == number && undos[i].task < adviser->definition->task_count)
+            return adviser->definition->tasks[undos[i].task]->pointer;
+    return bytes_of(NULL, 0);
+}
+
+enum pawl_error advice_for_retry(struct adviser *adviser, const struct token_row *token,
+                                 struct wait *wait)
+{
+    struct control_probe retry, skip;
+    if (adviser->retry_count++ >= RETRIES_ADVISED_MAX)
+        return PAWL_OK;
+    TRY(command_probe(adviser, CONTROL_RETRY, bytes_of(NULL, 0), &retry));
+    wait->accepted = retry.is_rejected ? 0 : ACCEPTS_RETRY;
+    if (!token->undoing.is_on)
+        return move_confirm(adviser, task_at(adviser, token), wait);
+    if (adviser->run->row.tokens.count > 1)
+        wait->place = compensated_pointer(adviser, token->undoing.undo);
+    TRY(command_probe(adviser, CONTROL_SKIP, wait->place, &skip));
+    wait->accepted |= skip.is_rejected ? 0 : ACCEPTS_SKIP;
+    return PAWL_OK;
+}

@@ -1,0 +1,21 @@
+/* Chooses the commands that `why` recommends. Dry runs confirm that the engine accepts them. */
+#ifndef PAWL_WORKFLOW_QUERY_ADVICE_H
+#define PAWL_WORKFLOW_QUERY_ADVICE_H
+
+#include "workflow/query/scan/answer.h"
+#include "workflow/query/why.h"
+
+struct adviser {
+    struct query *query;
+    const struct query_run *run;
+    const struct definition *definition;
+    size_t retry_count; /* of calls to advice_for_retry */
+};
+
+/* Fills in the advice for a failed run. `wait->task` is the task of its error. */
+MUST_USE enum pawl_error advice_for_failure(struct adviser *adviser, struct wait *wait);
+/* Fills in the advice for a token that waits for its next attempt. Only the first few get any. */
+MUST_USE enum pawl_error advice_for_retry(struct adviser *adviser, const struct token_row *token,
+                                          struct wait *wait);
+
+#endif
