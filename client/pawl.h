@@ -661,6 +661,10 @@ enum pawl_error pawl_change_members(struct pawl *pawl, const struct pawl_members
  * detail says why, and nothing has changed. Again is harmless. */
 enum pawl_error pawl_transfer(struct pawl *pawl, const char *node, struct pawl_answer **answer_out,
                               struct pawl_diag *diag);
+/* Lets requests and background work run again that are blocked because they crashed a node. If the
+ * defect remains, they crash a node again. Answer: unblocked, their number. */
+enum pawl_error pawl_unblock(struct pawl *pawl, struct pawl_answer **answer_out,
+                             struct pawl_diag *diag);
 /* Let the node that is asked, whose id this is, lead no more while another one can, until that is
  * over or the node is restarted. Answer, when another one leads: name, node, drained.
  * PAWL_E_CONFLICT: it is drained, and leads on until another one can take over. */

@@ -316,6 +316,13 @@ enum pawl_error pawl_transfer(struct pawl *pawl, const char *node, struct pawl_a
     return question_wait(pawl, &question, answer_out, diag);
 }
 
+enum pawl_error pawl_unblock(struct pawl *pawl, struct pawl_answer **answer_out,
+                             struct pawl_diag *diag)
+{
+    const struct question question = {.kind = REQUEST_UNBLOCK, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
 enum pawl_error pawl_drain(struct pawl *pawl, uint64_t node, bool is_over,
                            struct pawl_answer **answer_out, struct pawl_diag *diag)
 {

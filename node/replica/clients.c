@@ -7,6 +7,7 @@
 #include "node/replica/admin/status.h"
 #include "node/replica/admin/surveys.h"
 #include "node/replica/admin/transfer.h"
+#include "node/replica/admin/unblock.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/maintenance/backups.h"
@@ -364,6 +365,8 @@ static void take_of_cluster(struct partition *partition, const struct msg_reques
     commands_propose(partition);
     if (request->kind == REQUEST_MEMBERS)
         changes_take(partition, request, origin);
+    else if (request->kind == REQUEST_UNBLOCK)
+        unblock_take(partition, origin);
     else
         transfer_take(partition, request, origin);
 }

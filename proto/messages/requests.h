@@ -69,7 +69,8 @@
 /* The leader takes them: who belongs to the cluster, and who leads it. */
 #define REQUESTS_OF_CLUSTER(X)                                                                     \
     X(OF_CLUSTER, MEMBERS, 13, &schema_members, TIMED, ADMIN)  /* {members[], votersWanted} */     \
-    X(OF_CLUSTER, TRANSFER, 17, &schema_transfer, NONE, ADMIN) /* {leader, node, term} */
+    X(OF_CLUSTER, TRANSFER, 17, &schema_transfer, NONE, ADMIN) /* {leader, node, term} */          \
+    X(OF_CLUSTER, UNBLOCK, 33, NULL, NONE, ADMIN)              /* {unblocked} */
 
 #define REQUESTS(X) REQUESTS_DECIDED(X) REQUESTS_READ(X) REQUESTS_OF_NODE(X) REQUESTS_OF_CLUSTER(X)
 

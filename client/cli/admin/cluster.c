@@ -392,6 +392,16 @@ enum exit_code cluster_transfer(const struct arguments *arguments)
     return ask(arguments, call_transfer);
 }
 
+static enum pawl_error call_unblock(struct session *session)
+{
+    return pawl_unblock(session->pawl, &session->answer, &session->diag);
+}
+
+enum exit_code cluster_unblock(const struct arguments *arguments)
+{
+    return ask(arguments, call_unblock);
+}
+
 /* The member with this name or id as a status tells of it. */
 static bool find_member(struct bytes status, const char *name, struct bytes *member_out)
 {

@@ -115,7 +115,31 @@ uint64_t engine_work_fingerprint(const struct engine_work *work)
     return work->fingerprint;
 }
 
+bool engine_work_is_background(const struct engine_work *work)
+{
+    if (work->command == NULL)
+        return work->is_background;
+    const enum command_kind kind = work->command->kind;
+    if (kind == CMD_TIMER_FIRE || kind == CMD_DISPATCH || kind == CMD_LEASE_LOST)
+        return id128_is_none(work->run);
+    return kind == CMD_BATCH_STEP || kind == CMD_FORGET || kind == CMD_RETAIN_ENDED ||
+           kind == CMD_CENSUS;
+}
+
+/* Unblocked background work waits until the operator has the answer. Otherwise it could crash the
+ * leader first, and the repeated request would unblock it for the next leader too. */
+uint64_t suspect_crash_end_us(const struct suspect *suspect, uint64_t unblocked_us)
+{
+    const uint64_t second_us = 1000000;
+    if (suspect->kind == SUSPECT_LASTING)
+        return suspect->at_us < unblocked_us ? unblocked_us + second_us : UINT64_MAX;
+    return suspect->at_us < unblocked_us ? 0 : suspect->at_us + 3600 * second_us;
+}
+
 /* ---- records ---- */
+
+/* The kind takes the place of the cause's terminator, which no reader looks at. */
+enum { KIND_OFFSET = SUSPECT_RECORD_BYTES - 1 };
 
 static void cause_copy(struct suspect *suspect, const uint8_t *cause)
 {
@@ -129,6 +153,7 @@ struct suspect suspect_of(const struct engine_work *work, const char *cause)
 {
     struct suspect suspect = {
         .fingerprint = engine_work_fingerprint(work), .at_us = work->at_us, .run = work->run};
+    suspect.kind = engine_work_is_background(work) ? SUSPECT_LASTING : SUSPECT_EXPIRING;
     cause_copy(&suspect, (const uint8_t *)cause);
     return suspect;
 }
@@ -139,12 +164,14 @@ void suspect_encode(const struct suspect *suspect, uint8_t record_out[SUSPECT_RE
     be64_put(record_out + 8, suspect->at_us);
     memcpy(record_out + 16, suspect->run.byte, sizeof suspect->run.byte);
     memcpy(record_out + 32, suspect->cause, sizeof suspect->cause);
+    record_out[KIND_OFFSET] = suspect->kind;
 }
 
 struct suspect suspect_decode(const uint8_t record[SUSPECT_RECORD_BYTES])
 {
     struct suspect suspect = {.fingerprint = be64_get(record), .at_us = be64_get(record + 8)};
     memcpy(suspect.run.byte, record + 16, sizeof suspect.run.byte);
+    suspect.kind = record[KIND_OFFSET];
     cause_copy(&suspect, record + 32);
     return suspect;
 }

@@ -16,13 +16,19 @@ struct engine_work {
     uint64_t fingerprint; /* of any other work */
     uint64_t at_us;       /* cluster time */
     struct id128 run;     /* the run (or batch) that the engine is working on, if any */
+    bool is_background;   /* other work: the node starts it by itself, again and again */
 };
 
 enum { SUSPECT_CAUSE_BYTES = 160, SUSPECT_RECORD_BYTES = 32 + SUSPECT_CAUSE_BYTES };
 
-#define SUSPECT_CRASH_US ((uint64_t)3600 * 1000000) /* for which a crash blocks its work */
+enum suspect_kind {
+    SUSPECT_EXPIRING, /* a crash blocks the work for an hour */
+    SUSPECT_LASTING,  /* background work, which would crash every hour: until it is unblocked */
+    SUSPECT_UNBLOCK,  /* no work: an operator has unblocked everything before at_us */
+};
 
 struct suspect {
+    uint8_t kind; /* enum suspect_kind */
     uint64_t fingerprint;
     uint64_t at_us;
     struct id128 run;
@@ -30,6 +36,10 @@ struct suspect {
 };
 
 uint64_t engine_work_fingerprint(const struct engine_work *work);
+/* Returns true if no client sends the work and no quarantine of a run would stop it. */
+bool engine_work_is_background(const struct engine_work *work);
+/* Returns until when a crash blocks its work. `unblocked_us` is the time of the last unblock. */
+uint64_t suspect_crash_end_us(const struct suspect *suspect, uint64_t unblocked_us);
 /* A long cause is truncated. */
 struct suspect suspect_of(const struct engine_work *work, const char *cause);
 /* Crash notes on disk and messages between nodes are sequences of these records. */

@@ -73,8 +73,10 @@ enum pawl_error computing_want(struct partition *partition, struct waiting *wait
     if (computing->job == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(computations_add(&computing->job->computations, wanted));
-    computing->job->work = (struct engine_work){
-        .fingerprint = engine_work_fingerprint(work), .at_us = work->at_us, .run = work->run};
+    computing->job->work = (struct engine_work){.fingerprint = engine_work_fingerprint(work),
+                                                .at_us = work->at_us,
+                                                .run = work->run,
+                                                .is_background = engine_work_is_background(work)};
     computing->is_out = true;
     computing->count++;
     partition_submit(partition, computing->job);

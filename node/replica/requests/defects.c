@@ -16,9 +16,20 @@ static void report(const struct partition *partition, enum defect_event event,
         port->report(port->self, event, suspect);
 }
 
-static uint64_t expiry_us(const struct known_suspect *known)
+static uint64_t expiry_us(const struct defects *defects, const struct known_suspect *known)
 {
-    return known->suspect.at_us + (known->is_crash ? SUSPECT_CRASH_US : SUSPECT_ASSERTION_US);
+    if (known->is_crash)
+        return suspect_crash_end_us(&known->suspect, defects->unblocked_us);
+    return known->suspect.at_us < defects->unblocked_us
+               ? 0
+               : known->suspect.at_us + SUSPECT_ASSERTION_US;
+}
+
+static bool expires_before(const struct defects *defects, const struct known_suspect *a,
+                           const struct known_suspect *b)
+{
+    const uint64_t a_us = expiry_us(defects, a), b_us = expiry_us(defects, b);
+    return a_us != b_us ? a_us < b_us : a->suspect.at_us < b->suspect.at_us;
 }
 
 static void known_remove(struct defects *defects, size_t at)
@@ -39,9 +50,9 @@ static bool known_add(struct partition *partition, const struct known_suspect *k
     for (size_t i = 0; i < defects->count; i++)
         if (defects->known[i].is_crash == has_no_crash_room &&
             (first == SIZE_MAX ||
-             expiry_us(&defects->known[i]) < expiry_us(&defects->known[first])))
+             expires_before(defects, &defects->known[i], &defects->known[first])))
             first = i;
-    if (has_no_crash_room && expiry_us(known) <= expiry_us(&defects->known[first]))
+    if (has_no_crash_room && !expires_before(defects, &defects->known[first], known))
         return false;
     if (has_no_crash_room || defects->count == SUSPECTS_MAX)
         known_remove(defects, first);
@@ -71,15 +82,53 @@ void defects_remember(struct partition *partition, const struct suspect *suspect
     (void)known_add(partition, &(struct known_suspect){.suspect = *suspect});
 }
 
+static void unblock_learn(struct partition *partition, const struct suspect *unblock)
+{
+    if (unblock->at_us <= partition->defects.unblocked_us)
+        return;
+    partition->defects.unblocked_us = unblock->at_us;
+    partition->defects.must_send_unblock = true;
+    report(partition, DEFECT_UNBLOCKED, unblock);
+}
+
+static void crash_learn(struct partition *partition, const struct suspect *suspect)
+{
+    struct defects *defects = &partition->defects;
+    const struct known_suspect crash = {*suspect, .is_crash = true};
+    const size_t at = known_position(defects, suspect);
+    if (suspect->at_us < defects->unblocked_us)
+        defects->must_send_unblock = true;
+    else if (at < defects->count && suspect->kind == SUSPECT_LASTING)
+        defects->known[at].suspect.kind = SUSPECT_LASTING; /* an older node drops the kind */
+    else if (at == defects->count && expiry_us(defects, &crash) > timekeeper_now_us(partition) &&
+             known_add(partition, &crash))
+        report(partition, DEFECT_CRASHED, suspect);
+}
+
 void defects_learn(struct partition *partition, struct bytes records)
 {
     for (size_t at = 0; at + SUSPECT_RECORD_BYTES <= records.size; at += SUSPECT_RECORD_BYTES) {
-        const struct known_suspect crash = {suspect_decode(records.data + at), .is_crash = true};
-        if (expiry_us(&crash) > timekeeper_now_us(partition) &&
-            known_position(&partition->defects, &crash.suspect) == partition->defects.count &&
-            known_add(partition, &crash))
-            report(partition, DEFECT_CRASHED, &crash.suspect);
+        const struct suspect suspect = suspect_decode(records.data + at);
+        if (suspect.kind == SUSPECT_UNBLOCK)
+            unblock_learn(partition, &suspect);
+        else
+            crash_learn(partition, &suspect);
     }
+}
+
+size_t defects_unblock(struct partition *partition)
+{
+    const struct defects *defects = &partition->defects;
+    struct suspect unblock = {.kind = SUSPECT_UNBLOCK, .at_us = timekeeper_now_us(partition)};
+    size_t count = 0;
+    for (size_t i = 0; i < defects->count; i++) {
+        const uint64_t at_us = defects->known[i].suspect.at_us;
+        count += at_us >= defects->unblocked_us;
+        if (at_us >= unblock.at_us) /* the clock of the crashed leader was ahead */
+            unblock.at_us = at_us + 1;
+    }
+    unblock_learn(partition, &unblock);
+    return count;
 }
 
 void defects_quarantined(struct partition *partition, const struct suspect *suspect)
@@ -105,7 +154,7 @@ static bool is_match(const struct partition *partition, const struct known_suspe
 {
     return known->suspect.fingerprint == fingerprint &&
            known->obsolete_term != partition->role.term &&
-           expiry_us(known) > timekeeper_now_us(partition);
+           expiry_us(&partition->defects, known) > timekeeper_now_us(partition);
 }
 
 const struct suspect *defects_find(const struct partition *partition, uint64_t fingerprint,
@@ -138,10 +187,17 @@ enum pawl_error defects_explain(const struct partition *partition, const struct 
     const struct defects *defects = &partition->defects;
     const size_t at = known_position(defects, suspect);
     const uint64_t now_us = timekeeper_now_us(partition);
-    const uint64_t until_us = at < defects->count ? expiry_us(&defects->known[at]) : now_us;
+    const uint64_t until_us =
+        at < defects->count ? expiry_us(defects, &defects->known[at]) : now_us;
+    if (until_us == UINT64_MAX)
+        return diag_fail(diag, PAWL_E_INTERNAL,
+                         "background work hit a defect in pawl (%s); it is blocked until pawl "
+                         "cluster unblock; please report the defect",
+                         suspect->cause);
     return diag_fail(diag, PAWL_E_INTERNAL,
                      "the request hit a defect in pawl (%s); it was not applied, and identical "
-                     "requests are rejected for %llu s; please report the defect",
+                     "requests are rejected for %llu s or until pawl cluster unblock; please "
+                     "report the defect",
                      suspect->cause,
                      (unsigned long long)(until_us > now_us ? until_us - now_us : 0) / 1000000);
 }
@@ -186,8 +242,9 @@ static enum pawl_error batches_exclude(const struct partition *partition, struct
 
 void defects_submit_scan(struct partition *partition, struct job *job_take)
 {
-    job_take->work =
-        (struct engine_work){.fingerprint = job_take->kind, .at_us = timekeeper_now_us(partition)};
+    job_take->work = (struct engine_work){.fingerprint = job_take->kind,
+                                          .at_us = timekeeper_now_us(partition),
+                                          .is_background = true};
     if (defects_find(partition, job_take->work.fingerprint, &job_take->work.run) != NULL)
         job_take->error = PAWL_E_INTERNAL;
     else if (job_take->kind == JOB_BATCHES && partition->defects.count > 0)
@@ -215,8 +272,12 @@ bool defects_take_single_dispatch(struct partition *partition)
 static void crashes_send(const struct partition *partition)
 {
     const struct replica_options *options = &partition->replica->options;
-    uint8_t records[SUSPECTS_MAX][SUSPECT_RECORD_BYTES];
+    const struct suspect unblock = {.kind = SUSPECT_UNBLOCK,
+                                    .at_us = partition->defects.unblocked_us};
+    uint8_t records[SUSPECTS_MAX][SUSPECT_RECORD_BYTES]; /* crashes leave one place free */
     size_t count = 0;
+    if (partition->defects.must_send_unblock)
+        suspect_encode(&unblock, records[count++]);
     for (size_t i = 0; i < partition->defects.count; i++)
         if (partition->defects.known[i].is_crash)
             suspect_encode(&partition->defects.known[i].suspect, records[count++]);
@@ -232,11 +293,13 @@ static void crashes_send(const struct partition *partition)
 void defects_due(struct partition *partition)
 {
     struct defects *defects = &partition->defects;
-    if (defects->count == 0 || defects->due_us > partition->replica->now_us)
+    if ((defects->count == 0 && !defects->must_send_unblock) ||
+        defects->due_us > partition->replica->now_us)
         return;
     defects->due_us = partition->replica->now_us + REPEAT_US;
     for (size_t i = defects->count; i-- > 0;)
-        if (expiry_us(&defects->known[i]) <= timekeeper_now_us(partition))
+        if (expiry_us(defects, &defects->known[i]) <= timekeeper_now_us(partition))
             known_remove(defects, i);
     crashes_send(partition);
+    defects->must_send_unblock = false;
 }

@@ -2,8 +2,10 @@
  *
  * 1. A failed assertion makes its work a suspect on this node for ten seconds, so that a timer or a
  *    scan does not run into it continuously.
- * 2. A crash makes its work a suspect on all nodes for an hour. The crashed node reads its crash
- *    notes when it starts, and every node repeats the crashes that it knows to its peers.
+ * 2. A crash makes its work a suspect on all nodes: a request for an hour, background work until
+ *    an operator unblocks it. The crashed node reads its crash notes when it starts, and every node
+ *    repeats the crashes that it knows to its peers. A peer answers an unblocked crash with the
+ *    time of the unblock.
  * 3. A suspect that names a run leads to the quarantine of that run (attempt.h), which is
  *    replicated and lasts until an operator lifts it.
  */
@@ -21,6 +23,8 @@ void defects_contained(struct partition *partition, const struct suspect *suspec
 void defects_remember(struct partition *partition, const struct suspect *suspect);
 /* Adds crashes, from this node's notes or from a peer: a sequence of suspect records. */
 void defects_learn(struct partition *partition, struct bytes records);
+/* Ends all suspects from before now, on every node. Returns how many there were. */
+size_t defects_unblock(struct partition *partition);
 /* Counts and reports a quarantine. */
 void defects_quarantined(struct partition *partition, const struct suspect *suspect);
 /* Ignores the suspect for the rest of this term. */

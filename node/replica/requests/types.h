@@ -45,6 +45,8 @@ struct defects {
     size_t count;
     uint32_t single_dispatch_count; /* this many more dispatches handle one run each */
     uint64_t due_us;                /* of the next expiry check and message to the peers */
+    uint64_t unblocked_us;          /* cluster time of the last unblock that this node knows */
+    bool must_send_unblock;         /* a peer may not know it */
     uint64_t assertion_count, quarantine_count;
     struct known_suspect known[SUSPECTS_MAX];
 };

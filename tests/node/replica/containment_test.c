@@ -131,6 +131,17 @@ static void test_command_fails_alone_until_its_suspect_expires(void **state)
     assert_int_equal(start(fixture, "bad", "bad"), PAWL_OK);
 }
 
+static void test_operator_unblocks_a_command(void **state)
+{
+    struct fixture *fixture = *state;
+    deploy(fixture, "bad", POISON);
+    provoke(fixture, "task", "poison", start_poisoned);
+    repair();
+    start_poisoned(fixture);
+    assert_int_equal(ask(fixture, CLIENT, REQUEST_UNBLOCK, NULL), PAWL_OK);
+    assert_int_equal(start(fixture, "bad", "bad"), PAWL_OK);
+}
+
 static void test_heavy_expression_fails_its_command(void **state)
 {
     struct fixture *fixture = *state;
@@ -450,6 +461,21 @@ static void test_retention_deletes_the_other_runs(void **state)
     assert_int_equal(status_of(fixture, "last"), 0);
 }
 
+static void test_crashed_background_work_waits_for_an_operator(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct msg_retention rule = {.keep_s = 60};
+    assert_int_equal(ask(fixture, CLIENT, REQUEST_RETENTION_SET, &rule), PAWL_OK);
+    launch(fixture, "bad", POISON);
+    provoke(fixture, "forget", "bad", expire_runs);
+    pass_seconds(fixture, 3 * 3600); /* reaching the defect again would fail the test */
+    repair();
+    assert_int_equal(status_of(fixture, "bad"), RUN_COMPLETED);
+    assert_int_equal(ask(fixture, CLIENT, REQUEST_UNBLOCK, NULL), PAWL_OK);
+    expire_runs(fixture);
+    assert_int_equal(status_of(fixture, "bad"), 0);
+}
+
 /* ---- the guard and the list of suspects ---- */
 
 static void fail_unplanted(void *user)
@@ -496,6 +522,32 @@ static void test_newest_crashes_are_kept_and_sent_to_the_peers(void **state)
     single_end(&single);
 }
 
+static void test_late_note_of_an_unblocked_crash_is_answered(void **state)
+{
+    struct single single;
+    uint8_t record[SUSPECT_RECORD_BYTES];
+    (void)state;
+    single_begin_with_followers(&single);
+    struct partition *partition = &single.replica->partition;
+    struct suspect crash = {.kind = SUSPECT_LASTING,
+                            .fingerprint = 1,
+                            .at_us = replica_status(single.replica).clock_us};
+    single_sleep(&single, 1000);
+    assert_int_equal(defects_unblock(partition), 0);
+    single_sleep(&single, 200000);
+    single.crash_bytes_sent = 0;
+    suspect_encode(&crash, record);
+    replica_learn_crashes(single.replica, bytes_of(record, sizeof record));
+    assert_null(defects_find(partition, 1, NULL));
+    single_sleep(&single, 200000);
+    assert_int_equal(single.crash_bytes_sent, sizeof record);
+    crash.at_us = replica_status(single.replica).clock_us; /* the defect has remained */
+    suspect_encode(&crash, record);
+    replica_learn_crashes(single.replica, bytes_of(record, sizeof record));
+    assert_non_null(defects_find(partition, 1, NULL));
+    single_end(&single);
+}
+
 #define TEST(name, test, setup)                                                                    \
     {                                                                                              \
         name, test, setup, teardown, NULL                                                          \
@@ -507,6 +559,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         BOTH(test_command_fails_alone_until_its_suspect_expires),
+        BOTH(test_operator_unblocks_a_command),
         BOTH(test_heavy_expression_fails_its_command),
         BOTH(test_query_fails_alone_on_the_loop_and_on_the_reader),
         BOTH(test_timer_quarantines_its_run_until_retry),
@@ -524,6 +577,9 @@ int main(void)
         BOTH(test_batch_counts_one_run_as_refused_and_continues),
         BOTH(test_batch_that_cannot_be_scanned_does_not_block_others),
         BOTH(test_retention_deletes_the_other_runs),
+        cmocka_unit_test_setup_teardown(test_crashed_background_work_waits_for_an_operator,
+                                        setup_crash, teardown),
+        cmocka_unit_test(test_late_note_of_an_unblocked_crash_is_answered),
         cmocka_unit_test(test_test_build_aborts_on_an_unplanted_assertion),
         cmocka_unit_test(test_newest_crashes_are_kept_and_sent_to_the_peers),
     };

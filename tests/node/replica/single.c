@@ -473,7 +473,8 @@ void single_request(struct single *single, uint64_t connection, uint64_t attachm
                     const struct schema *schema, const void *body)
 {
     struct buffer encoded = {0};
-    codec_encode(schema, body, &encoded);
+    if (schema != NULL)
+        codec_encode(schema, body, &encoded);
     assert(!encoded.is_failed);
     const struct msg_request message = {.correlation = correlation,
                                         .term = replica_status(single->replica).term,

@@ -19,6 +19,7 @@ DEFINITIONS = {
     'at-resume': '{ work: { call: a.work } }, { poison: { set: { ok: true } } }',
     'works': '{ work: { call: a.work } }',
     'heavy': "{ heavy: { set: '${ last(range(100001)) }' } }",
+    'scheduled': '{ poison: { set: { ok: true } } }',
 }
 BOTH_KINDS = pytest.mark.parametrize('action', ['assert', 'segv'])
 
@@ -41,6 +42,8 @@ class Supervised:
         for name in names:
             head = f"{{ dsl: '1.0.3', namespace: default, name: {name}, version: '1.0.0' }}"
             text = f'document: {head}\ndo: [ {DEFINITIONS[name]} ]\n'
+            if name == 'scheduled':
+                text += 'schedule: { every: PT1S }\n'
             self.test.pawl_ok('def', 'deploy', self.test.write(f'{name}.yaml', text))
 
     def plant(self, site, action, text):
@@ -113,6 +116,26 @@ def case_a_command_fails_alone(test, action, count):
     nodes.cluster.leader().kill()
     nodes.pawl_fails('wf', 'start', 'at-start', '--id', 'bad')
     assert nodes.deaths[deaths:] == [-signal.SIGKILL]
+    nodes.repair()
+    nodes.pawl_ok('cluster', 'unblock')
+    nodes.wait_until('all nodes to know', lambda: max(nodes.metric('defects_crashes')) == 0)
+    nodes.pawl_ok('wf', 'start', 'at-start', '--id', 'bad')
+
+
+def case_a_schedule_is_blocked_until_an_operator_unblocks_it(test):
+    nodes = Supervised(test, 1)
+    nodes.deploy('good')
+    nodes.plant('task', 'segv', 'poison')
+    nodes.deploy('scheduled')
+    node = nodes.cluster.nodes[0]
+    nodes.wait_until('the crash', lambda: 'blocked until pawl cluster unblock' in node.log())
+    nodes.check_serves('segv')
+    nodes.repair()
+    assert 'unblocked: 1' in nodes.pawl_ok('cluster', 'unblock')
+    node.kill()
+    nodes.wait_until('a scheduled run',
+                     lambda: nodes.pawl_ok('wf', 'count', 'definition = scheduled').strip() != '0')
+    assert not os.path.exists(node.path('crashes'))
 
 
 @pytest.mark.parametrize(('action', 'count'), [('assert', 1), ('segv', 3)])

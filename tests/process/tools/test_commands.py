@@ -59,6 +59,7 @@ def _nodes(story, cluster):
     story(f'cluster remove {spare.name}', 'votersWanted: 3')
     story('node status', 'commitIndex', at=first)
     story('cluster transfer n2', 'leader')
+    story('cluster unblock', 'unblocked: 0')
     story('node drain n1', 'drained: true')
     story('node resume n1', 'drained: false')
     story('node compact n3', 'storeBytes')
