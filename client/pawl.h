@@ -840,6 +840,57 @@ struct pawl_problem {
 enum pawl_error pawl_task_fail_as(struct pawl_task *task, const struct pawl_problem *problem,
                                   struct pawl_diag *diag);
 
+/* Remote workers. These calls relay the requests of a worker that has no connection of its own, as
+ * pawl gateway does; docs/guides/http-workers.md states the rules that such a worker must follow.
+ * The leader finds its session by the handle's credential and namespace and by the worker ID, a
+ * UUID, so any handle can relay any request. Below cluster version 8, they return PAWL_E_VERSION
+ * or PAWL_E_UNSUPPORTED. */
+struct pawl_remote_poll {
+    size_t size;
+    const char *worker_id;
+    uint64_t sequence; /* higher than that of any earlier poll */
+    const char *const *types;
+    size_t type_count;
+    const struct pawl_fence *held; /* received, and not yet acknowledged as reported */
+    size_t held_count;
+    uint32_t slots;   /* total concurrency; 0: the worker takes no new steps */
+    uint32_t wait_ms; /* capped at half the lease; the handle's timeout applies after it */
+    const char *program, *version, *host; /* for operators; each may be NULL */
+    uint32_t pid;
+};
+/* Renews the lease and waits for steps. Answer: steps[], revoked[], leaseMs. PAWL_E_STALE: the
+ * leader has seen this or a newer poll. PAWL_E_CONFLICT: the worker has left. */
+enum pawl_error pawl_remote_poll(struct pawl *pawl, const struct pawl_remote_poll *poll,
+                                 struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+enum pawl_step_outcome {
+    PAWL_STEP_COMPLETED = 1,
+    PAWL_STEP_FAILED = 2,
+    PAWL_STEP_RETURNED = 3,    /* it has not started, and will not */
+    PAWL_STEP_HANDED_OVER = 4, /* as by pawl_task_hand_over */
+};
+struct pawl_remote_report {
+    size_t size; /* the same in all elements of an array */
+    const char *run;
+    uint32_t step;
+    enum pawl_step_outcome outcome;
+    struct pawl_fence fence;
+    const void *output_msgpack;         /* COMPLETED; the step fails if this cannot be stored */
+    size_t output_bytes;                /* 0: null */
+    const struct pawl_problem *problem; /* FAILED; may be NULL */
+};
+/* Sends up to 256 reports, and is safe to repeat. Answer: results[] in the same order, each with
+ * fence, code, detail and retryable. */
+enum pawl_error pawl_remote_report(struct pawl *pawl, const char *worker_id,
+                                   const struct pawl_remote_report *reports, size_t count,
+                                   struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+/* Ends the session without spending an attempt. `started` lists the steps that may have started and
+ * whose reports are not acknowledged: they are handed over, and all others are returned. */
+enum pawl_error pawl_remote_leave(struct pawl *pawl, const char *worker_id, uint64_t sequence,
+                                  const struct pawl_fence *started, size_t started_count,
+                                  struct pawl_answer **answer_out, struct pawl_diag *diag);
+
 #ifdef __cplusplus
 }
 #endif

@@ -3,10 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/lib/options.h"
+#include "client/lib/report.h"
 #include "client/worker/task.h"
-#include "proto/base/limits.h"
-#include "proto/base/utf8.h"
 #include "proto/text/json.h"
 
 static void report_answered(struct pawl *pawl, struct call *call, struct pawl_answer *answer);
@@ -36,31 +34,6 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
     task->handout.namespace_name = bytes_string(task->namespace_name);
     task->handout.workflow_id = bytes_string(task->workflow_id);
     task->handout.idempotency_key = bytes_string(task->idempotency_key);
-}
-
-static char *decimal_put(char *at, uint64_t number)
-{
-    char digits[20];
-    size_t count = 0;
-    do
-        digits[count++] = (char)('0' + number % 10);
-    while ((number /= 10) > 0);
-    while (count > 0)
-        *at++ = digits[--count];
-    return at;
-}
-
-/* partition-term-index-ordinal. */
-static void fence_format(const struct msg_fence *fence, char text_out[FENCE_TEXT_BYTES])
-{
-    const uint64_t numbers[] = {fence->partition, fence->term, fence->index, fence->ordinal};
-    char *at = text_out;
-    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
-        if (i > 0)
-            *at++ = '-';
-        at = decimal_put(at, numbers[i]);
-    }
-    *at = '\0';
 }
 
 struct pawl_task *task_new(struct pawl_worker *worker, const struct handler *handler,
@@ -211,36 +184,15 @@ enum pawl_error pawl_task_complete_json(struct pawl_task *task, const char *outp
     return error;
 }
 
-/* What a program says is text in a report: repaired, and cut to its limit. */
-static struct bytes words(const char *text, size_t bytes_max, struct buffer *storage)
-{
-    const struct bytes given = bytes_string(text);
-    if (given.size <= bytes_max && utf8_is_valid(given))
-        return given;
-    utf8_keep_first(given, bytes_max, storage);
-    return buffer_bytes(storage);
-}
-
 enum pawl_error pawl_task_fail_as(struct pawl_task *task, const struct pawl_problem *given,
                                   struct pawl_diag *diag)
 {
-    enum { TYPE_BYTES_MAX = 512, TITLE_BYTES_MAX = 1024 };
-    struct buffer type = {0}, title = {0}, detail = {0};
+    struct arena texts = {0};
     struct msg_report report = report_of(task, REPORT_FAILED);
-    struct pawl_problem problem = {.size = sizeof problem};
-    TRY(options_take(&problem, sizeof problem, given, diag));
-    report.fault = (struct msg_fault){
-        .type = words(problem.type != NULL ? problem.type : "runtime", TYPE_BYTES_MAX, &type),
-        .status = problem.status,
-        .title = words(problem.title, TITLE_BYTES_MAX, &title),
-        .detail = words(problem.detail, FAULT_TEXT_BYTES_MAX, &detail),
-        .is_final = problem.is_final,
-        .retry_after_ms = problem.retry_after_ms,
-    };
-    enum pawl_error error = task_end(task, &report, diag);
-    buffer_done(&type);
-    buffer_done(&title);
-    buffer_done(&detail);
+    enum pawl_error error = report_fault_read(given, &texts, &report.fault, diag);
+    if (error == PAWL_OK)
+        error = task_end(task, &report, diag);
+    arena_done(&texts);
     return error;
 }
 

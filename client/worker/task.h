@@ -3,9 +3,8 @@
 #define PAWL_CLIENT_TASK_H
 
 #include "client/worker/worker.h"
+#include "proto/messages/fence_text.h"
 #include "proto/messages/traceparent.h"
-
-enum { FENCE_TEXT_BYTES = 10 + 20 + 20 + 10 + 3 + 1 }; /* four numbers and what parts them */
 
 struct pawl_task {
     struct call report; /* once it has ended */

@@ -9,11 +9,13 @@
 #include "node/replica/admin/transfer.h"
 #include "node/replica/admin/unblock.h"
 #include "node/replica/base/partition.h"
+#include "node/replica/command_decode.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/maintenance/backups.h"
 #include "node/replica/maintenance/compacting.h"
 #include "node/replica/membership/configuration.h"
 #include "node/replica/membership/members.h"
+#include "node/replica/remote/remote_requests.h"
 #include "node/replica/requests/commands.h"
 #include "node/replica/requests/leases.h"
 #include "node/replica/requests/reads.h"
@@ -23,11 +25,13 @@
 #include "node/replica/sessions/heartbeats.h"
 #include "node/replica/sessions/passing.h"
 #include "node/replica/sessions/registry.h"
+#include "node/replica/sessions/remote.h"
 #include "node/replica/sessions/sessions.h"
 
 static void close_connection(struct replica *replica, struct client_connection *connection)
 {
     reads_connection_closed(&replica->partition, connection);
+    remote_cancel(&replica->partition, connection, 0);
     client_connection_free(replica, connection);
 }
 
@@ -227,59 +231,6 @@ static enum pawl_error greet(struct replica *replica, struct client_connection *
     return PAWL_OK;
 }
 
-static enum pawl_error command_decode(struct replica *replica, const struct msg_request *request,
-                                      const struct client_connection *connection,
-                                      struct command *out)
-{
-    struct arena *arena = &replica->turn_arena;
-    *out = (struct command){.request = request->request,
-                            .session = connection->session,
-                            .verb = request_rule(request->kind)->verb};
-    switch ((enum request_kind)request->kind) {
-    case REQUEST_START:
-        out->kind = CMD_START;
-        return codec_decode(&schema_start, request->body, arena, &out->start, NULL);
-    case REQUEST_REPORT:
-        out->kind = CMD_STEP_REPORT;
-        return codec_decode(&schema_report, request->body, arena, &out->report, NULL);
-    case REQUEST_DEPLOY:
-        out->kind = CMD_DEPLOY;
-        return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
-    case REQUEST_CONTROL:
-        out->kind = CMD_CONTROL;
-        return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
-    case REQUEST_CREDENTIAL:
-        out->kind = CMD_CREDENTIAL;
-        return codec_decode(&schema_credential, request->body, arena, &out->credential, NULL);
-    case REQUEST_REVOKE:
-        out->kind = CMD_REVOKE;
-        return codec_decode(&schema_revoke, request->body, arena, &out->revoke, NULL);
-    case REQUEST_SCHEDULE:
-        out->kind = CMD_SCHEDULE;
-        return codec_decode(&schema_schedule, request->body, arena, &out->schedule, NULL);
-    case REQUEST_LIMIT:
-        out->kind = CMD_LIMIT;
-        return codec_decode(&schema_limit_act, request->body, arena, &out->limit, NULL);
-    case REQUEST_BATCH:
-        out->kind = CMD_BATCH;
-        return codec_decode(&schema_batch, request->body, arena, &out->batch, NULL);
-    case REQUEST_QUOTA:
-        out->kind = CMD_QUOTA;
-        return codec_decode(&schema_quota, request->body, arena, &out->quota, NULL);
-    case REQUEST_RETENTION_SET:
-        out->kind = CMD_RETAIN;
-        return codec_decode(&schema_retention, request->body, arena, &out->retention, NULL);
-    case REQUEST_PUBLISH:
-        out->kind = CMD_PUBLISH;
-        return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
-        REQUESTS_READ(REQUEST_CASE)
-        REQUESTS_OF_NODE(REQUEST_CASE)
-        REQUESTS_OF_CLUSTER(REQUEST_CASE)
-        break;
-    }
-    return PAWL_E_UNSUPPORTED;
-}
-
 static void answer_error(struct replica *replica, struct origin origin, enum pawl_error error)
 {
     const struct bytes none = {NULL, 0};
@@ -300,33 +251,6 @@ static void answer_unformed(struct replica *replica, struct origin origin)
     connection_respond(replica, origin, error, bytes_string(diag.text), (struct bytes){NULL, 0}, 0);
 }
 
-/* From which level on all nodes know what it writes (proto/messages/peer_messages.h): one of them
- * may lead next. */
-static uint32_t level_of(const struct command *command)
-{
-    if (command->kind == CMD_CONTROL && command->control.act == CONTROL_GIVE_UP)
-        return LEVEL_INCIDENTS;
-    if (command->kind == CMD_CONTROL && command->control.act == CONTROL_MIGRATE)
-        return LEVEL_MIGRATION;
-    if (command->kind == CMD_CONTROL && command->control.seen.size > 0)
-        return LEVEL_ARCHIVE; /* earlier releases would delete whatever has happened */
-    if (command->kind == CMD_CONTROL && command->control.act == CONTROL_FORK)
-        return LEVEL_PAST;
-    if (command->kind == CMD_CONTROL)
-        return command->control.act == CONTROL_DELETE ? 2 : 1;
-    if (command->kind == CMD_PUBLISH)
-        return LEVEL_LISTEN;
-    if (command->kind == CMD_SCHEDULE)
-        return LEVEL_SCHEDULES;
-    if (command->kind == CMD_LIMIT)
-        return LEVEL_LIMITS;
-    if (command->kind == CMD_BATCH)
-        return LEVEL_BATCHES;
-    if (command->kind == CMD_QUOTA)
-        return LEVEL_QUOTAS;
-    return command->kind == CMD_RETAIN ? 2 : 0;
-}
-
 static void take_command(struct replica *replica, const struct msg_request *request,
                          const struct client_connection *connection, struct origin origin)
 {
@@ -339,7 +263,7 @@ static void take_command(struct replica *replica, const struct msg_request *requ
         answer_unformed(replica, origin);
     else if (error != PAWL_OK)
         answer_error(replica, origin, error);
-    else if (replica->partition.members.latest.is.level < level_of(&command))
+    else if (replica->partition.members.latest.is.level < command_level(&command))
         connection_respond(replica, origin, PAWL_E_VERSION,
                            BYTES_LITERAL("not all nodes run this release yet; upgrade them first"),
                            (struct bytes){NULL, 0}, 0);
@@ -484,6 +408,7 @@ static enum pawl_error take_cancel(struct replica *replica, struct client_connec
     struct msg_cancel cancel;
     TRY(codec_decode(&schema_cancel, body, &replica->turn_arena, &cancel, NULL));
     reads_cancel(&replica->partition, connection, cancel.correlation);
+    remote_cancel(&replica->partition, connection, cancel.correlation);
     return PAWL_OK;
 }
 
@@ -519,6 +444,8 @@ static enum pawl_error take_request(struct replica *replica, struct client_conne
         take_of_cluster(&replica->partition, &request, origin);
     else if (request_rule(request.kind)->way == WAY_READ)
         take_read(&replica->partition, connection, &request, origin);
+    else if (request_rule(request.kind)->way == WAY_REMOTE)
+        remote_requests_take(&replica->partition, connection, &request, origin);
     else
         take_command(replica, &request, connection, origin);
     return PAWL_OK;

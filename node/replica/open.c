@@ -24,6 +24,8 @@
 #include "node/replica/membership/configuration.h"
 #include "node/replica/membership/members.h"
 #include "node/replica/membership/timekeeper.h"
+#include "node/replica/remote/leaves.h"
+#include "node/replica/remote/remote_requests.h"
 #include "node/replica/requests/commands.h"
 #include "node/replica/requests/leases.h"
 #include "node/replica/requests/outcomes.h"
@@ -194,6 +196,7 @@ static enum pawl_error partition_open(struct replica *replica,
     filling_init(partition);
     TRY(credentials_init(partition, map_seed, restored));
     sessions_init(partition, map_seed);
+    leaves_init(partition, map_seed);
     commands_init(partition, map_seed);
     timers_init(partition, map_seed);
     tally_init(partition, map_seed);
@@ -245,6 +248,7 @@ void replica_free(struct replica *replica)
     outcomes_done(partition);
     reads_fail_all(partition, PAWL_E_UNKNOWN_OUTCOME);
     commands_fail_all(partition, PAWL_E_NOT_LEADER);
+    remote_requests_end(partition);
     if (partition->dispatch != NULL)
         leases_end(partition);
     leases_done(partition);

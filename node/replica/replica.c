@@ -28,6 +28,8 @@
 #include "node/replica/maintenance/scrubbing.h"
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/timekeeper.h"
+#include "node/replica/remote/polls.h"
+#include "node/replica/remote/remote_requests.h"
 #include "node/replica/requests/commands.h"
 #include "node/replica/requests/computing.h"
 #include "node/replica/requests/defects.h"
@@ -68,6 +70,7 @@ static void leave_leadership(struct partition *partition)
     transfer_end_leading(partition);
     reads_fail_all(partition, PAWL_E_UNKNOWN_OUTCOME);
     commands_fail_all(partition, PAWL_E_NOT_LEADER);
+    remote_requests_end(partition);
     credentials_end_leading(partition);
     leases_end(partition);
 }
@@ -281,6 +284,7 @@ static void release_answers(struct partition *partition)
     heartbeats_answer(partition);
     attaching_go_on(partition);
     handouts_resend(partition);
+    remote_requests_answer(partition);
 }
 
 /* While rows are loaded, memory keeps more of them: all that one decision may read must fit
@@ -309,11 +313,13 @@ void replica_turn(struct replica *replica, const struct replica_input *inputs, s
     take_from_clients(replica, inputs, input_count);
     surveys_due(partition);
     leases_due(partition);
+    remote_requests_due(partition);
     forks_due(partition);
     commands_due(partition);
     forgetting_due(partition);
     batches_due(partition);
     commands_propose(partition);
+    polls_confirm(partition);
     reads_follow(partition);
     consensus_read_round(partition);
     release_answers(partition);
@@ -335,13 +341,14 @@ void replica_learn_crashes(struct replica *replica, struct bytes records)
 uint64_t replica_deadline_us(const struct replica *replica)
 {
     const struct partition *partition = &replica->partition;
-    const uint64_t due_us[] = {consensus_deadline_us(partition),  commands_deadline_us(partition),
-                               leases_deadline_us(partition),     flush_deadline_us(partition),
-                               flows_deadline_us(partition),      scrubbing_deadline_us(partition),
-                               comparing_deadline_us(partition),  filling_deadline_us(partition),
-                               forgetting_deadline_us(partition), surveys_deadline_us(partition),
-                               feeds_deadline_us(partition),      batches_deadline_us(partition),
-                               backlog_deadline_us(partition)};
+    const uint64_t due_us[] = {
+        consensus_deadline_us(partition),  commands_deadline_us(partition),
+        leases_deadline_us(partition),     flush_deadline_us(partition),
+        flows_deadline_us(partition),      scrubbing_deadline_us(partition),
+        comparing_deadline_us(partition),  filling_deadline_us(partition),
+        forgetting_deadline_us(partition), surveys_deadline_us(partition),
+        feeds_deadline_us(partition),      batches_deadline_us(partition),
+        backlog_deadline_us(partition),    remote_requests_deadline_us(partition)};
     const bool is_due = reads_are_due(partition) || window_is_remembering(partition);
     uint64_t deadline_us = is_due ? 0 : UINT64_MAX;
     for (size_t i = 0; i < sizeof due_us / sizeof due_us[0]; i++)

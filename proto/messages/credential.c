@@ -31,3 +31,11 @@ struct id128 cluster_session(struct id128 cluster, struct id128 session)
                              cluster.byte, sizeof cluster.byte);
     return renamed;
 }
+
+struct id128 namespace_session(struct bytes namespace_name, struct id128 worker)
+{
+    struct id128 session;
+    (void)crypto_generichash(session.byte, sizeof session.byte, namespace_name.data,
+                             namespace_name.size, worker.byte, sizeof worker.byte);
+    return session;
+}

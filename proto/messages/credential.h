@@ -36,5 +36,7 @@ struct id128 credential_session(const uint8_t key[KEY_BYTES], struct id128 drawn
 /* ... and what that one is called in a cluster that was made of another one's rows: none of those
  * that were open there. */
 struct id128 cluster_session(struct id128 cluster, struct id128 session);
+/* A remote worker's ID, made specific to its namespace. */
+struct id128 namespace_session(struct bytes namespace_name, struct id128 worker);
 
 #endif

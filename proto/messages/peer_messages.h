@@ -49,7 +49,8 @@ enum {
     LEVEL_WIDER_INPUT = 7, /* more syntax in definitions and queries; higher size limits */
     LEVEL_SERIAL_BACKFILL = 7,
     LEVEL_QUARANTINE = 7,
-    RELEASE_LEVEL = 7,
+    LEVEL_REMOTE_WORKERS = 8,
+    RELEASE_LEVEL = 8,
 };
 
 struct msg_peer_hello {

@@ -1,4 +1,4 @@
-#include "proto/messages/client_messages.h"
+#include "proto/messages/remote_messages.h"
 
 #define RULE(way_, name, number, schema_, id_, verb_)                                              \
     [number] = {.way = WAY_##way_, .id = ID_##id_, .verb = VERB_##verb_, .schema = (schema_)},

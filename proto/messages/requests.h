@@ -72,7 +72,15 @@
     X(OF_CLUSTER, TRANSFER, 17, &schema_transfer, NONE, ADMIN) /* {leader, node, term} */          \
     X(OF_CLUSTER, UNBLOCK, 33, NULL, NONE, ADMIN)              /* {unblocked} */
 
-#define REQUESTS(X) REQUESTS_DECIDED(X) REQUESTS_READ(X) REQUESTS_OF_NODE(X) REQUESTS_OF_CLUSTER(X)
+/* The leader handles them for a remote worker's session, whichever connection carries them. */
+#define REQUESTS_REMOTE(X)                                                                         \
+    X(REMOTE, POLL, 90, &schema_poll, NONE, SERVE)       /* {steps[], revoked[], leaseMs} */       \
+    X(REMOTE, REPORTS, 91, &schema_reports, NONE, SERVE) /* {results[]} */                         \
+    X(REMOTE, LEAVE, 92, &schema_leave, NONE, SERVE)     /* {} */
+
+#define REQUESTS(X)                                                                                \
+    REQUESTS_DECIDED(X)                                                                            \
+    REQUESTS_READ(X) REQUESTS_OF_NODE(X) REQUESTS_OF_CLUSTER(X) REQUESTS_REMOTE(X)
 
 #define REQUEST_KIND(way, name, number, schema, id, verb) REQUEST_##name = (number),
 enum request_kind { REQUESTS(REQUEST_KIND) };
@@ -81,7 +89,14 @@ enum request_kind { REQUESTS(REQUEST_KIND) };
 #define REQUEST_CASE(way, name, number, schema, id, verb) case REQUEST_##name:
 
 struct request_rule {
-    enum request_way { WAY_NONE, WAY_DECIDED, WAY_READ, WAY_OF_NODE, WAY_OF_CLUSTER } way;
+    enum request_way {
+        WAY_NONE,
+        WAY_DECIDED,
+        WAY_READ,
+        WAY_OF_NODE,
+        WAY_OF_CLUSTER,
+        WAY_REMOTE
+    } way;
     enum request_id { ID_NONE, ID_TIMED, ID_RANDOM } id;
     uint8_t verb;                /* enum verb */
     const struct schema *schema; /* NULL: it has no body */
@@ -91,7 +106,8 @@ struct request_rule {
  * against CONNECTION_WAITS_MAX, and FRAME_CANCEL ends them. */
 static inline bool request_may_wait(enum request_kind kind)
 {
-    return kind == REQUEST_RESULT || kind == REQUEST_AWAIT || kind == REQUEST_EVENTS;
+    return kind == REQUEST_RESULT || kind == REQUEST_AWAIT || kind == REQUEST_EVENTS ||
+           kind == REQUEST_POLL;
 }
 
 /* Of any number from the wire; where there is no such request, its way is WAY_NONE. */

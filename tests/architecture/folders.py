@@ -18,7 +18,7 @@ ORDER = {
     "workflow/run": "decision state eval throttle events execute control commands",
     "workflow/query": "scan .",
     "node/store": ". memory lmdb",
-    "node/replica": "base membership io sessions consensus maintenance requests admin .",
+    "node/replica": "base membership io sessions consensus maintenance requests remote admin .",
     "node": "storage daemon offline .",
     "client": "core lib worker .",
     "client/cli": "workflow definition admin .",

@@ -8,8 +8,10 @@
 #include "proto/base/limits.h"
 #include "proto/messages/client_messages.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/messages/remote_messages.h"
 
-static const struct schema *const *const catalogues[] = {client_schemas, peer_schemas};
+static const struct schema *const *const catalogues[] = {client_schemas, peer_schemas,
+                                                         remote_schemas};
 
 typedef void schema_check(const struct schema *schema);
 

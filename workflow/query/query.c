@@ -347,6 +347,7 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
         REQUESTS_DECIDED(REQUEST_CASE)
         REQUESTS_OF_NODE(REQUEST_CASE)
         REQUESTS_OF_CLUSTER(REQUEST_CASE)
+        REQUESTS_REMOTE(REQUEST_CASE)
         break;
     }
     return diag_fail(diag, PAWL_E_INVALID, "the engine does not answer this kind of request");

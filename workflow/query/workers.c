@@ -34,8 +34,11 @@ void worker_pack(const struct worker_seen *worker, struct buffer *out)
 {
     const struct bytes *types = worker->types.elements;
     const uint32_t free_now = worker->places > worker->taken ? worker->places - worker->taken : 0;
-    pack_map(out, 12);
+    const bool is_remote = !id128_is_none(worker->worker_id);
+    pack_map(out, is_remote ? 13 : 12);
     pack_pair_id(out, "worker", worker->session);
+    if (is_remote)
+        pack_pair_id(out, "workerId", worker->worker_id);
     pack_pair_string(out, "program", worker->program);
     pack_pair_string(out, "version", worker->version);
     pack_pair_string(out, "host", worker->host);

@@ -7,6 +7,7 @@
 
 struct worker_seen {
     struct id128 session;
+    struct id128 worker_id;              /* of a remote worker; otherwise none */
     struct bytes program, version, host; /* in its own words, like pid; each may be empty */
     uint32_t pid;
     struct bytes namespace_name;

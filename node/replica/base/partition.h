@@ -11,6 +11,7 @@
 #include "node/replica/io/types.h"
 #include "node/replica/maintenance/types.h"
 #include "node/replica/membership/types.h"
+#include "node/replica/remote/types.h"
 #include "node/replica/replica.h"
 #include "node/replica/requests/types.h"
 #include "node/replica/sessions/types.h"
@@ -60,6 +61,7 @@ struct partition {
     struct handouts handouts;
     struct withdrawn withdrawn;
     struct leases leases;
+    struct remote remote;
 
     /* What is asked and decided */
     struct loads loads;
@@ -73,6 +75,9 @@ struct partition {
     struct outcomes outcomes;
     struct reads reads;
     struct feeds feeds;
+    struct polls polls;
+    struct reports reports;
+    struct leaves leaves;
 
     struct tally tally;
 };

@@ -148,6 +148,15 @@ static void respond(struct partition *partition, struct origin origin, enum pawl
                        (struct bytes){NULL, 0}, 0);
 }
 
+void commands_answer(struct partition *partition, struct origin origin, enum pawl_error error,
+                     const char *detail)
+{
+    struct decision decision = {.answer = error == PAWL_OK ? value_empty_map : value_null};
+    decision.rejection = diag_fail(&decision.diag, error, "%s", detail);
+    if (!answer_quietly(partition, origin, &decision))
+        respond(partition, origin, PAWL_E_NO_MEMORY, NULL);
+}
+
 static bool is_new_work(const struct command *command)
 {
     return command->kind == CMD_START || command->kind == CMD_DEPLOY ||
@@ -378,7 +387,8 @@ bool commands_take_now(struct partition *partition, const struct command *comman
 }
 
 /* Decide what waited. What came under an attachment that is not its session's newest any more is
- * never decided: the session has asked again, and counts on the answer to that. */
+ * never decided: the session has asked again, and counts on the answer to that. A remote worker's
+ * reports belong to no attachment. */
 static void decide_waiting(struct partition *partition)
 {
     struct waiting *waiting;
@@ -388,7 +398,7 @@ static void decide_waiting(struct partition *partition)
          is_first = false) {
         struct attempt attempt = {.computed = computing_results(partition, waiting)};
         const struct command *command = &waiting->command;
-        if (waiting->origin.connection != 0 &&
+        if (waiting->origin.connection != 0 && waiting->origin.part == NULL &&
             !session_is_newest(partition, command->session, waiting->origin.attachment)) {
             respond(partition, waiting->origin, PAWL_E_NOT_ATTACHED, NULL);
             wait_remove(partition, waiting);

@@ -24,6 +24,10 @@ void commands_take(struct partition *partition, const struct command *command,
 /* Of nobody, and at once or not at all: true when it is an entry. Else rows that it needs are on
  * their way, or there is too much to do, and it may be tried again soon. */
 bool commands_take_now(struct partition *partition, const struct command *command);
+/* Responds like a command that changed nothing: once everything decided so far is committed and a
+ * read round is confirmed. */
+void commands_answer(struct partition *partition, struct origin origin, enum pawl_error error,
+                     const char *detail);
 /* What waited and can go on, timers, and steps that wait for a worker. */
 void commands_due(struct partition *partition);
 /* The batch becomes entries of the log. */

@@ -12,6 +12,7 @@
 #include "node/replica/sessions/handouts.h"
 #include "node/replica/sessions/heartbeats.h"
 #include "node/replica/sessions/registry.h"
+#include "node/replica/sessions/remote.h"
 #include "node/replica/sessions/sessions.h"
 #include "node/replica/sessions/withdrawn.h"
 
@@ -31,6 +32,7 @@ static void end_session(struct partition *partition, struct client_session *sess
     attaching_forget(partition, session);
     withdrawn_forget(partition, session);
     registry_forget(partition, session);
+    remote_forget(partition, session);
     session_free(partition, session);
 }
 
@@ -101,9 +103,11 @@ void leases_activate(struct partition *partition)
     if (!is_ready || !recall_handouts(partition))
         return;
     role_activate(partition);
-    const uint64_t expires_us = partition->replica->now_us + sessions_grace_us(partition);
-    for (struct client_session *s = partition->sessions.all.first; s != NULL; s = s->link.next)
-        session_expire_at(partition, s, expires_us);
+    for (struct client_session *s = partition->sessions.all.first; s != NULL; s = s->link.next) {
+        const uint64_t grace_us =
+            remote_is_session_id(s->id) ? remote_grace_us(partition) : sessions_grace_us(partition);
+        session_expire_at(partition, s, partition->replica->now_us + grace_us);
+    }
 }
 
 /* ---- sessions that go ---- */
@@ -141,10 +145,15 @@ static bool take_back(struct partition *partition, const struct client_session *
         if (handout_key_parse(rows[i].key, &id, &fences[fence_count]))
             fence_count++;
     for (size_t i = 0; i < fence_count; i++) {
-        const bool is_unbegun = session->begun != NULL && !fences_have(session->begun, &fences[i]);
+        const bool has_left = session->begun != NULL;
+        const bool is_unbegun = has_left ? !fences_have(session->begun, &fences[i])
+                                         : remote_was_never_sent(partition, session, &fences[i]);
         const struct command command = {
             .kind = CMD_LEASE_LOST,
-            .lease = {.session = session->id, .fence = fences[i], .is_unbegun = is_unbegun}};
+            .lease = {.session = session->id,
+                      .fence = fences[i],
+                      .is_unbegun = is_unbegun,
+                      .is_handed_over = has_left && remote_is_session_id(session->id)}};
         commands_take(partition, &command, (struct origin){0});
     }
     return fence_count == 0;

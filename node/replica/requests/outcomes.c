@@ -153,9 +153,8 @@ static void leave(struct partition *partition, struct outcome *outcome)
         withdrawn_tell(partition, &outcome->withdrawn[i]);
     for (size_t i = 0; i < outcome->handout_count; i++) {
         const struct outgoing *handout = &outcome->handouts[i];
-        if (handout->bytes > 0)
-            handouts_send(partition, handout->session, handout->attachment,
-                          frame_take(&at, handout->bytes));
+        handouts_send(partition, handout->session, handout->attachment,
+                      frame_take(&at, handout->bytes));
     }
     for (size_t i = 0; i < outcome->closed_count; i++)
         reads_run_closed(partition, outcome->closed[i], outcome->index);

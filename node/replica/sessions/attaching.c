@@ -202,13 +202,13 @@ void attaching_take(struct partition *partition, const struct msg_attach *attach
         return;
     }
     struct client_session *session = session_find(partition, attach->session);
-    if (session == NULL && partition->sessions.count < SESSIONS_MAX)
+    if (session == NULL && partition->sessions.count - partition->remote.count < SESSIONS_MAX)
         session = session_new(partition, attach->session);
     if (session == NULL) {
         refuse(partition, connection->number, attach, PAWL_E_BUSY);
         return;
     }
-    if (session->is_lost || attach->attachment <= session->attachment) {
+    if (session->is_lost || session->remote != NULL || attach->attachment <= session->attachment) {
         refuse(partition, connection->number, attach, PAWL_E_STALE);
         return;
     }

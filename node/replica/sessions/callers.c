@@ -3,6 +3,7 @@
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/sessions/credentials.h"
+#include "node/replica/sessions/remote.h"
 #include "node/replica/sessions/sessions.h"
 
 static struct right everything[] = {{.verb = VERB_ADMIN}}; /* nobody changes it */
@@ -32,6 +33,11 @@ const struct credential_row *caller_committed(const struct partition *partition,
         return &somebody_here;
     const struct credential_row *found = credentials_find(partition, connection->caller.key, true);
     return found != NULL ? found : &nobody;
+}
+
+bool caller_is_known(const struct partition *partition, const struct caller *caller)
+{
+    return caller->is_local || credentials_find(partition, caller->key, false) != NULL;
 }
 
 struct bytes caller_key(const struct client_connection *connection)
@@ -98,4 +104,8 @@ void callers_suspend(struct partition *partition)
             caller_credential(partition, c)->name.size == 0 && !NODE_MUTANT(REVOKED_WORKS_ON))
             session_suspend(partition, session);
     }
+    for (struct remote_worker *w = partition->remote.all.first; w != NULL; w = w->link.next)
+        if (w->session->is_attached && !caller_is_known(partition, &w->caller) &&
+            !NODE_MUTANT(REVOKED_WORKS_ON))
+            session_suspend(partition, w->session);
 }

@@ -20,6 +20,8 @@ const struct credential_row *caller_credential(const struct partition *partition
 /* The same of what is committed: a new leader will not say otherwise. */
 const struct credential_row *caller_committed(const struct partition *partition,
                                               const struct client_connection *connection);
+/* Whether the caller is local or has a credential, counting the leader's own decisions. */
+bool caller_is_known(const struct partition *partition, const struct caller *caller);
 /* Its open key; empty: somebody on this node. */
 struct bytes caller_key(const struct client_connection *connection);
 /* What the session that a client has drawn is called in rows. */

@@ -84,8 +84,21 @@ size_t connection_encode_response(struct origin origin, enum pawl_error error, s
                                        index, out);
 }
 
+static void part_store(struct reply_part *part, struct bytes frame)
+{
+    struct msg_response response = {.error = PAWL_E_UNKNOWN_OUTCOME};
+    if (codec_decode(&schema_response, frame, &part->group->arena, &response, NULL) == PAWL_OK)
+        part->detail = arena_copy(&part->group->arena, response.detail);
+    part->error = pawl_error_from_wire(response.error);
+    part->group->pending_count--;
+}
+
 void connection_respond_with(struct replica *replica, struct origin origin, struct bytes frame)
 {
+    if (origin.part != NULL) {
+        part_store(origin.part, frame);
+        return;
+    }
     struct client_connection *connection = connection_find(replica, origin.connection);
     if (connection == NULL)
         return; /* the client is gone */

@@ -7,6 +7,7 @@
 #include "node/replica/io/loads.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/remote.h"
 
 /* ---- sending ---- */
 
@@ -42,6 +43,8 @@ size_t handouts_encode(const struct partition *partition, const struct decision_
 {
     const struct client_session *session = session_find(partition, handout->session);
     *attachment_out = session != NULL ? session->attachment : 0;
+    if (session != NULL && session->remote != NULL)
+        return 0; /* its poll reads the rows */
     return encode_handout(partition, *attachment_out, &handout->handout,
                           timekeeper_now_us(partition) / 1000, out);
 }
@@ -66,7 +69,11 @@ void handouts_send(struct partition *partition, struct id128 id, uint64_t attach
     const struct client_session *session = session_find(partition, id);
     if (session == NULL || !session->is_attached)
         return; /* it attaches and is found not to hold it, or it loses the lease */
-    if (session->attachment == attachment)
+    if (session->remote != NULL)
+        remote_wake(partition, session->remote);
+    else if (frame.size == 0)
+        return;
+    else if (session->attachment == attachment)
         (void)links->client_send(links->self, session->connection, FRAME_HANDOUTS, frame);
     else
         send_anew(partition, session, frame);
@@ -81,8 +88,8 @@ bool handouts_recorded(struct partition *partition, const struct client_session 
     struct memory_reader reader = {.memory = partition->memory, .level = level, .arena = arena};
     const struct view view = memory_view(&reader);
     const size_t row_max = SESSION_CREDIT_MAX;
-    struct row *rows = arena_array(arena, row_max, sizeof *rows);
-    struct msg_fence *fences = arena_array(arena, row_max, sizeof *fences);
+    struct row *rows = arena_room(arena, row_max * sizeof *rows);
+    struct msg_fence *fences = arena_room(arena, row_max * sizeof *fences);
     struct id128 id, after = session->id;
     size_t row_count = 0, count = 0;
     for (int i = 15; i >= 0 && ++after.byte[i] == 0; i--)

@@ -23,10 +23,10 @@ struct resend {
 };
 
 /* Append the frame of a hand-out to out, as it is for its session's attachment of now; its bytes,
- * or 0 when no receiver would take it. */
+ * or 0 when no receiver would take it or the worker is remote. */
 size_t handouts_encode(const struct partition *partition, const struct decision_handout *handout,
                        struct buffer *out, uint64_t *attachment_out);
-/* Send that frame, if the session is attached. */
+/* Send that frame, if the session is attached, or wake a remote worker's poll. */
 void handouts_send(struct partition *partition, struct id128 session, uint64_t attachment,
                    struct bytes frame);
 /* What is recorded for the session, in order and in the scratch arena: as it is committed, or as it

@@ -182,6 +182,7 @@ static enum pawl_error worker_read(const struct partition *partition,
     TRY(card_read(session, arena, &card));
     *worker_out = (struct worker_seen){
         .session = session->id,
+        .worker_id = session->remote != NULL ? card.session : (struct id128){{0}},
         .program = card.program,
         .version = card.version,
         .host = card.host,
@@ -239,9 +240,12 @@ static bool is_meant(const struct worker_seen *worker, const struct msg_workers 
 {
     const struct bytes name = wanted->worker;
     char session[37], place[WORKER_TEXT_BYTES_MAX + 1];
+    struct id128 id;
     if (wanted->namespace_name.size > 0 &&
         !bytes_equal(wanted->namespace_name, worker->namespace_name))
         return false;
+    if (id128_parse(name, &id) && !id128_is_none(id) && id128_equal(id, worker->worker_id))
+        return true;
     id128_format(worker->session, session);
     snprintf(place, sizeof place, "%.*s:%u", (int)worker->host.size,
              worker->host.size > 0 ? (const char *)worker->host.data : "", worker->pid);

@@ -15,12 +15,25 @@
 #include "proto/messages/rows.h"
 #include "workflow/engine.h"
 
+/* Collects the responses to the commands of one request. */
+struct reply_group {
+    struct arena arena; /* of the details */
+    size_t pending_count;
+};
+
+struct reply_part {
+    struct reply_group *group;
+    enum pawl_error error;
+    struct bytes detail;
+};
+
 /* Who waits for an answer. */
 struct origin {
-    uint64_t connection;  /* 0: nobody, an internal command */
-    uint64_t correlation; /* of a timer: the number of its line (timers.h) */
-    uint64_t attachment;  /* under which it came */
-    bool may_wait;        /* request_may_wait */
+    uint64_t connection;     /* 0: nobody, an internal command */
+    uint64_t correlation;    /* of a timer: the number of its line (timers.h) */
+    uint64_t attachment;     /* under which it came */
+    struct reply_part *part; /* receives the response instead of the connection; may be NULL */
+    bool may_wait;           /* request_may_wait */
 };
 
 struct credentials {
@@ -36,6 +49,13 @@ struct sessions {
     struct id_map map;
     size_t count, lost_count;
     uint64_t due_us; /* none expires before */
+};
+
+struct remote {
+    LIST_OF(struct remote_worker) all;
+    LIST_OF(struct remote_worker) awake;
+    size_t count;
+    uint64_t due_us; /* no worker is due before */
 };
 
 struct registry {

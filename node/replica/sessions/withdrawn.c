@@ -5,6 +5,7 @@
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/remote.h"
 #include "proto/base/array.h"
 
 /* False: no memory. */
@@ -43,12 +44,28 @@ void withdrawn_keep(struct partition *partition, const struct decision_release *
         dispatch_let_go(partition->dispatch, session->id); /* without memory nobody would later */
 }
 
+/* While a poll is open, it lists everything that the worker can be running. */
+static void tell_remote(struct partition *partition, struct remote_worker *worker,
+                        const struct msg_fence *fence)
+{
+    if (worker->poll.state == POLL_NONE)
+        return;
+    if (remote_is_running(worker, fence))
+        remote_wake(partition, worker);
+    else
+        withdrawn_reported(partition, worker->session->id, fence);
+}
+
 void withdrawn_tell(struct partition *partition, const struct decision_release *release)
 {
     const struct client_session *session = session_find(partition, release->session);
     struct msg_fence fence = release->fence;
     if (session == NULL || !session->is_attached)
         return; /* it is told when it attaches */
+    if (session->remote != NULL) {
+        tell_remote(partition, session->remote, &fence);
+        return;
+    }
     const struct msg_withdrawn message = {.partition = partition->number,
                                           .term = partition->role.term,
                                           .attachment = session->attachment,

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/replica/base/mutant.h"
+#include "proto/messages/remote_messages.h"
 #include "tests/node/replica/single.h"
 
 static const char definition[] =
@@ -141,6 +142,9 @@ union body {
     struct msg_compact compact;
     struct msg_transfer transfer;
     struct msg_publish publish;
+    struct msg_poll poll;
+    struct msg_reports reports;
+    struct msg_leave leave;
 };
 
 /* {"type": "a"} */
@@ -228,6 +232,12 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.events = {.namespace_name = space}};
     case REQUEST_DEFINITION_SHOW:
         return (union body){.definition = {.namespace_name = space, .name = one}};
+    case REQUEST_POLL:
+        return (union body){.poll = {.worker = {space, run}}};
+    case REQUEST_REPORTS:
+        return (union body){.reports = {.worker = {space, run}}};
+    case REQUEST_LEAVE:
+        return (union body){.leave = {.worker = {space, run}}};
     case REQUEST_CREDENTIAL_LIST:
     case REQUEST_AUDIT:
     case REQUEST_BACKUP:

@@ -80,7 +80,8 @@ struct command {
         struct {
             struct id128 session;
             struct msg_fence fence;
-            bool is_unbegun; /* the session said so when it left: nothing is spent */
+            bool is_unbegun;     /* the session said so when it left: nothing is spent */
+            bool is_handed_over; /* it may have started, but its worker left in order */
         } lease;
         struct bytes type; /* by dispatch's name */
         uint64_t jump_us;  /* how far */

@@ -138,8 +138,8 @@ static enum pawl_error run_lost(struct decide *decide, struct run *run, uint32_t
         return PAWL_OK; /* it is out under another fence, which is not lost */
     TRY(wf_run_define(decide, run));
     TRY(wf_verdict_end(decide, run, &step));
-    if (decide->command->lease.is_unbegun) {
-        TRY(wf_step_returned(decide, run, token, &step, false));
+    if (decide->command->lease.is_unbegun || decide->command->lease.is_handed_over) {
+        TRY(wf_step_returned(decide, run, token, &step, !decide->command->lease.is_unbegun));
         return wf_run_finish(decide, run);
     }
     TRY(wf_step_lost(decide, run, token, &step));

@@ -1,0 +1,81 @@
+#include "node/replica/command_decode.h"
+
+#include "node/replica/base/partition.h"
+
+enum pawl_error command_decode(struct replica *replica, const struct msg_request *request,
+                               const struct client_connection *connection, struct command *out)
+{
+    struct arena *arena = &replica->turn_arena;
+    *out = (struct command){.request = request->request,
+                            .session = connection->session,
+                            .verb = request_rule(request->kind)->verb};
+    switch ((enum request_kind)request->kind) {
+    case REQUEST_START:
+        out->kind = CMD_START;
+        return codec_decode(&schema_start, request->body, arena, &out->start, NULL);
+    case REQUEST_REPORT:
+        out->kind = CMD_STEP_REPORT;
+        return codec_decode(&schema_report, request->body, arena, &out->report, NULL);
+    case REQUEST_DEPLOY:
+        out->kind = CMD_DEPLOY;
+        return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
+    case REQUEST_CONTROL:
+        out->kind = CMD_CONTROL;
+        return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
+    case REQUEST_CREDENTIAL:
+        out->kind = CMD_CREDENTIAL;
+        return codec_decode(&schema_credential, request->body, arena, &out->credential, NULL);
+    case REQUEST_REVOKE:
+        out->kind = CMD_REVOKE;
+        return codec_decode(&schema_revoke, request->body, arena, &out->revoke, NULL);
+    case REQUEST_SCHEDULE:
+        out->kind = CMD_SCHEDULE;
+        return codec_decode(&schema_schedule, request->body, arena, &out->schedule, NULL);
+    case REQUEST_LIMIT:
+        out->kind = CMD_LIMIT;
+        return codec_decode(&schema_limit_act, request->body, arena, &out->limit, NULL);
+    case REQUEST_BATCH:
+        out->kind = CMD_BATCH;
+        return codec_decode(&schema_batch, request->body, arena, &out->batch, NULL);
+    case REQUEST_QUOTA:
+        out->kind = CMD_QUOTA;
+        return codec_decode(&schema_quota, request->body, arena, &out->quota, NULL);
+    case REQUEST_RETENTION_SET:
+        out->kind = CMD_RETAIN;
+        return codec_decode(&schema_retention, request->body, arena, &out->retention, NULL);
+    case REQUEST_PUBLISH:
+        out->kind = CMD_PUBLISH;
+        return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
+        REQUESTS_READ(REQUEST_CASE)
+        REQUESTS_OF_NODE(REQUEST_CASE)
+        REQUESTS_OF_CLUSTER(REQUEST_CASE)
+        REQUESTS_REMOTE(REQUEST_CASE)
+        break;
+    }
+    return PAWL_E_UNSUPPORTED;
+}
+
+uint32_t command_level(const struct command *command)
+{
+    if (command->kind == CMD_CONTROL && command->control.act == CONTROL_GIVE_UP)
+        return LEVEL_INCIDENTS;
+    if (command->kind == CMD_CONTROL && command->control.act == CONTROL_MIGRATE)
+        return LEVEL_MIGRATION;
+    if (command->kind == CMD_CONTROL && command->control.seen.size > 0)
+        return LEVEL_ARCHIVE; /* earlier releases would delete whatever has happened */
+    if (command->kind == CMD_CONTROL && command->control.act == CONTROL_FORK)
+        return LEVEL_PAST;
+    if (command->kind == CMD_CONTROL)
+        return command->control.act == CONTROL_DELETE ? 2 : 1;
+    if (command->kind == CMD_PUBLISH)
+        return LEVEL_LISTEN;
+    if (command->kind == CMD_SCHEDULE)
+        return LEVEL_SCHEDULES;
+    if (command->kind == CMD_LIMIT)
+        return LEVEL_LIMITS;
+    if (command->kind == CMD_BATCH)
+        return LEVEL_BATCHES;
+    if (command->kind == CMD_QUOTA)
+        return LEVEL_QUOTAS;
+    return command->kind == CMD_RETAIN ? 2 : 0;
+}

@@ -1,0 +1,42 @@
+/* Requests of remote workers, which a gateway relays. The leader finds the session by the caller's
+ * credential, the namespace and the worker ID, so any connection can carry any of them. */
+#ifndef PAWL_PROTO_REMOTE_MESSAGES_H
+#define PAWL_PROTO_REMOTE_MESSAGES_H
+
+#include "proto/messages/client_messages.h"
+
+enum { REMOTE_REPORTS_MAX = 256 }; /* in one request */
+
+struct msg_remote_worker {
+    struct bytes namespace_name; /* empty: "default" */
+    struct id128 id;
+};
+
+struct msg_poll {
+    struct msg_remote_worker worker;
+    uint64_t sequence;
+    struct list types; /* struct bytes */
+    uint32_t slots;
+    struct list held; /* struct msg_fence */
+    uint32_t wait_ms;
+    struct bytes program, version, host;
+    uint32_t pid;
+};
+
+struct msg_reports {
+    struct msg_remote_worker worker;
+    struct list reports; /* struct msg_report */
+};
+
+struct msg_leave {
+    struct msg_remote_worker worker;
+    uint64_t sequence;
+    struct list started; /* struct msg_fence */
+};
+
+extern const struct schema schema_poll, schema_reports, schema_leave;
+
+/* Every schema of this file, ending with NULL; for tests. */
+extern const struct schema *const remote_schemas[];
+
+#endif
