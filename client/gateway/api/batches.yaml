@@ -1,0 +1,157 @@
+paths:
+  /v1/namespaces/{namespace}/batches:
+    post:
+      operationId: startBatch
+      tags: [batches]
+      summary: Apply an operation to all workflows that match a query
+      description: >-
+        The cluster applies the operation to each matching workflow once, in the background.
+        Workflows that start later are not included. To preview a batch, count its workflows.
+      x-permission: control
+      parameters:
+        - $ref: '#/components/parameters/Namespace'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/BatchRequest'}}}
+      responses:
+        '201': &batch
+          description: The batch.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Batch'}}}
+        default: &problem {$ref: '#/components/responses/Problem'}
+    get:
+      operationId: listBatches
+      tags: [batches]
+      summary: List the newest 1,000 batches
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/NamespaceOrAll'
+      responses:
+        '200':
+          description: The batches.
+          content: {application/json: {schema: {$ref: '#/components/schemas/BatchList'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/batches/{batchId}:
+    parameters: &path
+      - $ref: '#/components/parameters/Namespace'
+      - name: batchId
+        in: path
+        required: true
+        description: The ID of the batch.
+        schema: {$ref: '#/components/schemas/Uuid'}
+    get:
+      operationId: getBatch
+      tags: [batches]
+      summary: Get a batch's progress and the reasons for rejections
+      x-permission: read
+      responses: &responses {'200': *batch, default: *problem}
+  /v1/namespaces/{namespace}/batches/{batchId}/pause:
+    parameters: *path
+    post: &change
+      operationId: pauseBatch
+      tags: [batches]
+      summary: Pause a batch
+      x-permission: control
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses: *responses
+  /v1/namespaces/{namespace}/batches/{batchId}/resume:
+    parameters: *path
+    post: {<<: *change, operationId: resumeBatch, summary: Resume a paused batch}
+  /v1/namespaces/{namespace}/batches/{batchId}/stop:
+    parameters: *path
+    post: {<<: *change, operationId: stopBatch, summary: Stop a batch; changes already made remain}
+components:
+  schemas:
+    BatchOperation:
+      type: string
+      enum: [cancel, terminate, pause, resume, retry, migrate, signal, delete]
+    BatchRequest:
+      type: object
+      additionalProperties: false
+      description: '`migrate` requires `version`, and `signal` requires `event`.'
+      required: [operation, query]
+      properties:
+        operation: {$ref: '#/components/schemas/BatchOperation'}
+        query: {type: string, minLength: 1, maxLength: 4096, description: A search query.}
+        rate:
+          type: string
+          pattern: '^[1-9][0-9]{0,6}/[smh]$'
+          description: 'The maximum workflows per second, minute or hour (default: `100/s`).'
+        version: {type: string, minLength: 1, description: The target version of `migrate`.}
+        taskMap: {$ref: '#/components/schemas/TaskMap'}
+        input: {description: 'With `migrate`, the input of a task that has to start again.'}
+        event: {$ref: '#/components/schemas/CloudEvent'}
+        reason: {type: string, maxLength: 1024, description: The reason to record in the histories.}
+        actor: {type: string, maxLength: 128, description: The user on whose behalf you act.}
+      example: {operation: retry, query: status = failed and ended > 2h ago, rate: 10/s}
+    Batch:
+      type: object
+      required: [batchId, namespace, operation, query, version, rate, actor, reason, state,
+                 startedAt, finishedAt, applied, skipped, rejected, rejections, nextAt]
+      properties:
+        batchId: {type: string, x-from: batch}
+        namespace: {type: string}
+        operation: {$ref: '#/components/schemas/BatchOperation', x-from: verb}
+        query: {type: string}
+        version: {type: string, description: 'The target version of `migrate`, otherwise empty.'}
+        rate: {type: string}
+        actor: {type: string, x-from: by}
+        reason: {type: string}
+        state:
+          type: string
+          enum: [running, paused, stopped, completed]
+          x-values: {done: completed}
+        startedAt: {type: string, format: date-time, x-from: begunAt}
+        finishedAt: {type: string, format: date-time, nullable: true, x-from: endedAt}
+        applied: {type: integer, format: int64, description: Workflows changed., x-from: done}
+        skipped:
+          type: integer
+          format: int64
+          description: Workflows that no longer matched, or that finish with their parent.
+          x-from: passed
+        rejected: {type: integer, format: int64, x-from: refused}
+        rejections:
+          type: array
+          items: {$ref: '#/components/schemas/BatchRejection'}
+          x-from: refusals
+        nextAt: {type: string, format: date-time, nullable: true, description: When it continues.}
+        remaining:
+          type: integer
+          format: int64
+          description: Workflows not yet processed. Only `getBatch` returns it.
+          x-from: left
+        remainingCapped:
+          type: boolean
+          description: '`remaining` is a lower bound.'
+          x-from: leftAreMore
+      example: &example
+        batchId: 019b5a41-2f60-7a31-9d2b-5a0c6d1f7e42
+        namespace: shop
+        operation: retry
+        query: status = failed
+        version: ''
+        rate: 10/s
+        actor: operator
+        reason: ''
+        state: completed
+        startedAt: '2026-12-01T09:00:00.000Z'
+        finishedAt: '2026-12-01T09:00:04.000Z'
+        applied: 40
+        skipped: 0
+        rejected: 0
+        rejections: []
+        nextAt: null
+    BatchRejection:
+      type: object
+      required: [reason, count, run]
+      properties:
+        reason: {type: string}
+        count: {type: integer, format: int64}
+        run: {type: string, description: The first run that was rejected for this reason.}
+    BatchList:
+      type: object
+      required: [batches]
+      properties:
+        batches: {type: array, items: {$ref: '#/components/schemas/Batch'}}
+      example: {batches: [*example]}

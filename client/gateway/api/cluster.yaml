@@ -1,0 +1,286 @@
+paths:
+  /v1/cluster:
+    get:
+      operationId: getCluster
+      tags: [cluster]
+      summary: Get cluster health and the node that is safe to restart
+      description: Works without a leader.
+      responses:
+        '200':
+          description: The health report.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Cluster'}}}
+        default: &problem {$ref: '#/components/responses/Problem'}
+  /v1/cluster/members:
+    post:
+      operationId: changeMembers
+      tags: [cluster]
+      summary: Remove nodes or change the number of voters
+      description: A change that would lose the quorum is rejected. Repeating it is harmless.
+      x-permission: admin
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/MembersRequest'}}}
+      responses:
+        '200':
+          description: The new membership.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Membership'}}}
+        default: *problem
+  /v1/cluster/transfer:
+    post:
+      operationId: transferLeadership
+      tags: [cluster]
+      summary: Transfer leadership to another node
+      x-permission: admin
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/TransferRequest'}}}
+      responses:
+        '200':
+          description: The new leader.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Leadership'}}}
+        default: *problem
+  /v1/nodes/{node}:
+    parameters: &node
+      - name: node
+        in: path
+        required: true
+        description: The name or ID of the node.
+        schema: {type: string, minLength: 1, maxLength: 128}
+        example: n1
+    get:
+      operationId: getNode
+      tags: [cluster]
+      summary: Get the status of one node
+      responses:
+        '200':
+          description: The status, as the node reports it.
+          content: {application/json: {schema: {$ref: '#/components/schemas/NodeStatus'}}}
+        default: *problem
+  /v1/nodes/{node}/drain:
+    parameters: *node
+    post: &drain
+      operationId: drainNode
+      tags: [cluster]
+      summary: Keep a node from being the leader, before maintenance
+      x-permission: admin
+      responses:
+        '200':
+          description: The drain state, which lasts until the node restarts.
+          content: {application/json: {schema: {$ref: '#/components/schemas/NodeDrain'}}}
+        default: *problem
+  /v1/nodes/{node}/resume:
+    parameters: *node
+    post: {<<: *drain, operationId: resumeNode, summary: Allow a drained node to be the leader}
+  /v1/nodes/{node}/defragment:
+    parameters: *node
+    post:
+      operationId: defragmentNode
+      tags: [cluster]
+      summary: Defragment a node's store to free disk space
+      x-permission: admin
+      responses:
+        '202':
+          description: The work has started. The node's status shows when it is finished.
+          content: {application/json: {schema: {$ref: '#/components/schemas/NodeStore'}}}
+        default: *problem
+  /v1/backup:
+    get:
+      operationId: getBackup
+      tags: [cluster]
+      summary: Download a backup of the cluster
+      description: >-
+        Streams the file that `pawl backup create` writes. If the backup fails part way, the
+        connection is closed before the last chunk. Check the file with `pawl backup inspect`.
+      x-permission: admin
+      responses:
+        '200':
+          description: The backup file.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        default: *problem
+components:
+  schemas:
+    Cluster:
+      type: object
+      required: [clusterId, formed, targetVoters, leader, failureTolerance, restartNext,
+                 stepsWaiting, stepsRunning, openIncidents, problems, nodes]
+      properties:
+        clusterId: &clusterId {type: string, x-from: cluster}
+        formed: &formed {type: boolean, description: All initial voters have joined.}
+        targetVoters: &targetVoters
+          type: integer
+          description: The configured number of voters.
+          x-from: votersWanted
+        leader: {type: string, nullable: true, description: The name of the leader.}
+        failureTolerance:
+          type: integer
+          description: How many more voters can fail.
+          x-from: survives
+        restartNext: {type: string, nullable: true, description: The node that is safe to restart.}
+        <<: &work
+          stepsWaiting: &count {type: integer, format: int64}
+          stepsRunning: {<<: *count, x-from: stepsOut}
+          openIncidents: {<<: *count, x-from: incidentsWaiting}
+        problems: {type: array, items: {type: string}, description: Empty if it is healthy.}
+        nodes: {type: array, items: {$ref: '#/components/schemas/ClusterNode'}}
+      example:
+        clusterId: &id 8b97aeaf-fb86-4fb3-852c-bdc005f1c09e
+        formed: true
+        targetVoters: 1
+        leader: n1
+        failureTolerance: 0
+        restartNext: null
+        stepsWaiting: 4
+        stepsRunning: 20
+        openIncidents: 0
+        problems: []
+        nodes:
+          - {nodeId: '1', name: n1, role: leader, up: true, lag: 0, version: 0.2.0,
+             peerAddress: '10.0.0.1:4771', clientAddress: '10.0.0.1:4770'}
+    NodeRole:
+      type: string
+      description: A voter that is up has its Raft role. Other members have their membership role.
+      enum: [leader, follower, candidate, pre-candidate, stopped, voter, learner, joining, leaving]
+      x-values: {arriving: joining}
+    ClusterNode:
+      type: object
+      description: A node that is down has only the required fields.
+      required: [nodeId, name, role, up, peerAddress, clientAddress]
+      properties:
+        <<:
+          - &identity
+            nodeId: {type: string, x-from: node}
+            name: {type: string}
+          - &counters
+            stepsCompleted: {<<: *count, description: &since As the leader since the node started.}
+            workflowsStarted: {<<: *count, description: *since}
+            workflowsFinished: {<<: *count, description: *since, x-from: workflowsEnded}
+        role: &role {$ref: '#/components/schemas/NodeRole'}
+        up: {type: boolean}
+        lag: {<<: *count, description: Committed entries that it is missing., x-from: behind}
+        version: {type: string}
+        freeBytes: &freeBytes {<<: *count, description: Free disk space; 0 until it is measured.}
+        peerAddress: {type: string}
+        clientAddress: {type: string}
+    Member:
+      type: object
+      required: [nodeId, name, role]
+      properties:
+        <<: *identity
+        role: *role
+        peerAddress: {type: string}
+        clientAddress: {type: string}
+        matchIndex: {type: string, description: 'On the leader, the last replicated log index.'}
+        lastContactMs:
+          <<: *count
+          description: On the leader, the time since the member last responded.
+          x-from: lastHeardMs
+    MembersRequest:
+      type: object
+      additionalProperties: false
+      minProperties: 1
+      properties:
+        remove:
+          type: array
+          minItems: 1
+          maxItems: 9
+          description: The names of the nodes to remove permanently.
+          items: {type: string, minLength: 1, maxLength: 128}
+        voters: {type: integer, minimum: 1, maximum: 9, description: An odd number of voters.}
+      example: {remove: [n4, n5], voters: 3}
+    Membership:
+      type: object
+      required: [targetVoters, members]
+      properties:
+        targetVoters: *targetVoters
+        members: &members {type: array, items: {$ref: '#/components/schemas/Member'}}
+      example: {targetVoters: 1, members: &one [{nodeId: '1', name: n1, role: voter}]}
+    TransferRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        node:
+          type: string
+          minLength: 1
+          maxLength: 128
+          description: 'The name or ID of the new leader (default: the most current follower).'
+      example: {node: n2}
+    Leadership:
+      type: object
+      required: [leader, nodeId, term]
+      properties:
+        leader: {type: string, description: The name of the leader.}
+        nodeId: {type: string, x-from: node}
+        term: *count
+      example: {leader: n2, nodeId: '2', term: 5}
+    NodeDrain:
+      type: object
+      required: [nodeId, name, drained]
+      properties:
+        <<: *identity
+        drained: {type: boolean}
+      example: {nodeId: '2', name: n2, drained: true}
+    NodeStore:
+      type: object
+      required: [nodeId, name, storeBytes, storeUsedBytes]
+      properties:
+        <<: *identity
+        storeBytes: &storeBytes {<<: *count, description: The size of the store file.}
+        storeUsedBytes: &storeUsedBytes {<<: *count, description: The part that is in use.}
+      example: {nodeId: '2', name: n2, storeBytes: 8388608, storeUsedBytes: 1048576}
+    NodeStatus:
+      type: object
+      description: The node's metrics endpoint has further counters.
+      required: [clusterId, nodeId, name, role, term, lastIndex, commitIndex, members]
+      x-dropped: [clockUs, resultsWaiting, decisions, refusals, logSyncs, flushes, loads]
+      properties:
+        <<: [*identity, *work, *counters]
+        clusterId: *clusterId
+        clusterKey: {type: string, description: The public key of the cluster.}
+        version: {type: string}
+        role: *role
+        term: *count
+        leaderId: {type: string, description: The node ID of the leader; `0` if there is none.,
+                   x-from: leader}
+        active: {type: boolean, description: The node is the leader and processes requests.}
+        formed: *formed
+        targetVoters: *targetVoters
+        members: *members
+        lastIndex: {type: string}
+        commitIndex: {type: string}
+        syncedIndex: {type: string, description: The log is on disk up to this index.}
+        flushedIndex: {type: string, description: The store is on disk up to this index.}
+        compactedIndex:
+          type: string
+          description: The log is compacted up to this index.
+          x-from: cutIndex
+        comparedIndex: {type: string, description: The stores last matched at this index.}
+        scrubs: {<<: *count, description: The number of completed scrubs.}
+        sessions: {<<: *count, description: The number of worker sessions.}
+        stuckTimers: {<<: *count, description: Timers that could not fire., x-from: timersStuck}
+        uptimeMs: *count
+        memoryBytes: *count
+        freeBytes: *freeBytes
+        storeBytes: *storeBytes
+        storeUsedBytes: *storeUsedBytes
+        defragmenting: {type: boolean, x-from: compacting}
+        outOfSpace: {type: boolean}
+        drained: {type: boolean}
+        recovering:
+          type: boolean
+          description: The node lost data and is non-voting until it has caught up.
+          x-from: voteWithheld
+        clockOffsetMs: {<<: *count, description: The offset from other nodes., x-from: clockOffMs}
+        clockSkewed: {type: boolean, x-from: clockOff}
+        waitingFor: {type: string, description: Why the node has no leader.}
+        stoppedReason: {type: string, x-from: stoppedBecause}
+        quarantineReason: {type: string, x-from: quarantinedBecause}
+        ineligibleReason:
+          type: string
+          description: Why the node cannot be the leader.
+          x-from: unfitToLead
+        divergence:
+          type: string
+          description: How the node's data differs from that of another node.
+          x-from: rowsDisputed
+      example:
+        {clusterId: *id, nodeId: '1', name: n1, role: leader, term: 2, lastIndex: '48113',
+         commitIndex: '48113', members: *one}

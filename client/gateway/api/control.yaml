@@ -1,0 +1,316 @@
+# Each operation has a twin under /runs/{run}, which reuses it through an anchor.
+paths:
+  /v1/namespaces/{namespace}/workflows/{workflowId}/cancel:
+    parameters: &workflow
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/WorkflowId'
+    post: &cancel
+      operationId: cancelWorkflow
+      summary: Cancel a workflow and run its compensations
+      <<: &control
+        tags: [control]
+        x-permission: control
+        parameters:
+          - $ref: '#/components/parameters/IdempotencyKey'
+        requestBody:
+          content: {application/json: {schema: {$ref: '#/components/schemas/ControlRequest'}}}
+        responses:
+          '200':
+            description: The state of the run after the operation.
+            content: {application/json: {schema: {$ref: '#/components/schemas/ControlResult'}}}
+          default: &problem {$ref: '#/components/responses/Problem'}
+  /v1/namespaces/{namespace}/workflows/{workflowId}/terminate:
+    parameters: *workflow
+    post: &terminate
+      <<: *control
+      operationId: terminateWorkflow
+      summary: Stop a workflow immediately, without compensation
+  /v1/namespaces/{namespace}/workflows/{workflowId}/pause:
+    parameters: *workflow
+    post: &pause
+      <<: *control
+      operationId: pauseWorkflow
+      summary: Pause a workflow
+      description: Running steps and child workflows continue. No new task or step starts.
+  /v1/namespaces/{namespace}/workflows/{workflowId}/resume:
+    parameters: *workflow
+    post: &resume
+      <<: *control
+      operationId: resumeWorkflow
+      summary: Resume a paused workflow
+      description: Also lifts the quarantine of a run.
+  /v1/namespaces/{namespace}/workflows/{workflowId}/retry:
+    parameters: *workflow
+    post: &retry
+      <<: *control
+      operationId: retryWorkflow
+      summary: Retry a failed or blocked workflow now
+      description: Completed steps stay completed. Also lifts the quarantine of a run.
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/RetryRequest'}}}
+  /v1/namespaces/{namespace}/workflows/{workflowId}/skip:
+    parameters: *workflow
+    post: &skip
+      <<: *control
+      operationId: skipWorkflowTask
+      summary: Skip the step, wait or compensation that blocks a workflow
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/SkipRequest'}}}
+  /v1/namespaces/{namespace}/workflows/{workflowId}/give-up:
+    parameters: *workflow
+    post: &giveUp
+      <<: *control
+      operationId: giveUpWorkflow
+      summary: Resolve a workflow's incident as a failure
+      description: A `try` fails with its error. Any other incident terminates the workflow.
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/GiveUpRequest'}}}
+  /v1/namespaces/{namespace}/workflows/{workflowId}/set:
+    parameters: *workflow
+    post: &set
+      <<: *control
+      operationId: setWorkflowData
+      summary: Change a workflow's variables or its current task's input
+      description: An object is merged into the current object by key. Other values replace it.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/SetRequest'}}}
+  /v1/namespaces/{namespace}/workflows/{workflowId}/move:
+    parameters: *workflow
+    post: &move
+      <<: *control
+      operationId: moveWorkflow
+      summary: Continue a workflow at another task
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/MoveRequest'}}}
+  /v1/namespaces/{namespace}/workflows/{workflowId}/migrate:
+    parameters: *workflow
+    post: &migrate
+      <<: *control
+      operationId: migrateWorkflow
+      summary: Migrate a workflow to another version of its definition
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/MigrateRequest'}}}
+  /v1/namespaces/{namespace}/workflows/{workflowId}/fork:
+    parameters: *workflow
+    post: &fork
+      <<: *control
+      operationId: forkWorkflow
+      summary: Start a new run from a step of an existing one
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/ForkRequest'}}}
+      responses:
+        '200':
+          description: The new run.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ForkResult'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/runs/{run}/cancel:
+    parameters: &run
+      - $ref: '#/components/parameters/NamespaceOrAll'
+      - $ref: '#/components/parameters/Run'
+    post: {<<: *cancel, operationId: cancelRun}
+  /v1/namespaces/{namespace}/runs/{run}/terminate:
+    parameters: *run
+    post: {<<: *terminate, operationId: terminateRun}
+  /v1/namespaces/{namespace}/runs/{run}/pause:
+    parameters: *run
+    post: {<<: *pause, operationId: pauseRun}
+  /v1/namespaces/{namespace}/runs/{run}/resume:
+    parameters: *run
+    post: {<<: *resume, operationId: resumeRun}
+  /v1/namespaces/{namespace}/runs/{run}/retry:
+    parameters: *run
+    post: {<<: *retry, operationId: retryRun}
+  /v1/namespaces/{namespace}/runs/{run}/skip:
+    parameters: *run
+    post: {<<: *skip, operationId: skipRunTask}
+  /v1/namespaces/{namespace}/runs/{run}/give-up:
+    parameters: *run
+    post: {<<: *giveUp, operationId: giveUpRun}
+  /v1/namespaces/{namespace}/runs/{run}/set:
+    parameters: *run
+    post: {<<: *set, operationId: setRunData}
+  /v1/namespaces/{namespace}/runs/{run}/move:
+    parameters: *run
+    post: {<<: *move, operationId: moveRun}
+  /v1/namespaces/{namespace}/runs/{run}/migrate:
+    parameters: *run
+    post: {<<: *migrate, operationId: migrateRun}
+  /v1/namespaces/{namespace}/runs/{run}/fork:
+    parameters: *run
+    post: {<<: *fork, operationId: forkRun}
+components:
+  schemas:
+    ControlRequest:
+      type: object
+      additionalProperties: false
+      properties: &common
+        reason: {type: string, maxLength: 1024, description: The reason to record in the history.}
+        actor:
+          type: string
+          maxLength: 128
+          description: The user on whose behalf you act, recorded after your credential's name.
+        dryRun: {type: boolean, description: Return the result without changing anything.}
+      example: {reason: customer request}
+    RetryRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        task: &task
+          type: string
+          maxLength: 1024
+          description: The name or path of the task, if the workflow is at several tasks.
+        incident: &incident
+          type: integer
+          minimum: 1
+          maximum: 2147483647
+          description: Apply the operation only to the incident with this number.
+        <<: *common
+      example: {reason: the bank is back}
+    SkipRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        output: {description: 'The output to use for the skipped step (default: null).'}
+        task: *task
+        incident: *incident
+        <<: *common
+      example: {output: {paid: true}, reason: paid by phone}
+    GiveUpRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        incident: *incident
+        <<: *common
+      example: {reason: the account is closed}
+    SetRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        variables: {description: The change to `$context`.}
+        input: {description: The change to the input of the current task.}
+        task: *task
+        <<: *common
+      example: {input: {amount: 20}, dryRun: true}
+    MoveRequest:
+      type: object
+      additionalProperties: false
+      required: [task]
+      properties:
+        task: {<<: *task, minLength: 1, description: The name or path of the target task.}
+        input: {description: The input of the target task.}
+        <<: *common
+      example: {task: charge, dryRun: true}
+    MigrateRequest:
+      type: object
+      additionalProperties: false
+      required: [version]
+      properties:
+        version: {type: string, minLength: 1, description: The target version.}
+        taskMap: {$ref: '#/components/schemas/TaskMap'}
+        input: {description: 'The input of the current task, if it has to start again.'}
+        <<: *common
+      example: {version: 1.1.0, taskMap: {charge: pay}}
+    ForkRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        task: {<<: *task, description: 'The step to continue from: a name, a path or a number.'}
+        workflowId:
+          type: string
+          minLength: 1
+          maxLength: 128
+          description: 'The workflow ID of the new run (default: the same ID).'
+        version: {type: string, minLength: 1, description: 'Default: the same version.'}
+        taskMap: {$ref: '#/components/schemas/TaskMap'}
+        input: {description: The new input of the step.}
+        <<: *common
+      example: {task: charge, workflowId: order-17b}
+    TaskMap:
+      type: object
+      description: Maps a task to its name or path in the target version.
+      additionalProperties: {type: string}
+    ControlResult:
+      type: object
+      required: [workflowId, run, status, pendingCompensations, timeoutAt]
+      properties:
+        workflowId: {type: string}
+        run: {type: string}
+        status: {$ref: '#/components/schemas/WorkflowStatus'}
+        pendingCompensations:
+          type: integer
+          description: The number of compensations that run before the workflow finishes.
+          x-from: toUndo
+        timeoutAt:
+          type: string
+          format: date-time
+          nullable: true
+          description: When the first timeout expires. Timeouts continue during a pause.
+          x-from: limitAt
+        affectedChildren:
+          type: integer
+          description: The number of child workflows that are stopped as well.
+          x-from: children
+        awaitedChildren:
+          type: array
+          description: After a pause, the child workflows that keep running.
+          items: {$ref: '#/components/schemas/ChildWorkflow'}
+        version: {type: string, description: The version after a migration.}
+        variables: {$ref: '#/components/schemas/ValueChange'}
+        input: {$ref: '#/components/schemas/ValueChange'}
+        tasks:
+          type: array
+          description: In a dry run of a migration, the counterpart of each affected task.
+          items: {$ref: '#/components/schemas/TaskMigration'}
+      example:
+        workflowId: order-17
+        run: &id 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42
+        status: paused
+        pendingCompensations: 0
+        timeoutAt: null
+    ChildWorkflow:
+      type: object
+      required: [namespace, workflowId]
+      properties: {namespace: {type: string}, workflowId: {type: string}}
+    ValueChange:
+      type: object
+      description: The change that a dry run would make.
+      required: [before, after]
+      properties:
+        before: {description: The current value.}
+        after: {description: The new value.}
+    TaskMigration:
+      type: object
+      required: [before, after, effect]
+      properties:
+        before: {type: string, description: The path in the current version.}
+        after: {type: string, description: The path in the target version.}
+        effect:
+          type: string
+          enum: [continues, starts, compensable]
+          x-from: how
+          x-values: {goes on: continues, begins: starts, can be undone: compensable}
+    ForkResult:
+      type: object
+      required: [workflowId, run, status, version, sourceRun, task, compensatedBy]
+      properties:
+        workflowId: {type: string}
+        run: {type: string}
+        status: {$ref: '#/components/schemas/WorkflowStatus'}
+        version: {type: string}
+        sourceRun: {type: string, description: The run whose history was copied., x-from: from}
+        task: {type: string, description: The task at which the new run continues.}
+        compensatedBy:
+          type: string
+          description: The run that compensates the copied steps if it is cancelled.
+          x-from: undoneBy
+      example:
+        workflowId: order-17b
+        run: &forked 019b5a40-11f0-7a02-8c44-0d9e3b7a6c15
+        status: running
+        version: 1.0.0
+        sourceRun: *id
+        task: /do/0/charge
+        compensatedBy: *forked

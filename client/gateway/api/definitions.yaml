@@ -1,0 +1,152 @@
+paths:
+  /v1/namespaces/{namespace}/definitions:
+    post:
+      operationId: deployDefinition
+      tags: [definitions]
+      summary: Deploy a definition
+      description: >-
+        The body is the definition as YAML or JSON, and its `document.namespace` must equal the
+        namespace in the path. A version is immutable, so repeating a deployment is harmless. If
+        the definition is invalid, the problem lists its `findings`. The gateway does not fetch
+        catalog functions; deploy a definition that calls them with `pawl def deploy`.
+      x-permission: deploy
+      parameters:
+        - $ref: '#/components/parameters/Namespace'
+      requestBody:
+        required: true
+        content:
+          application/yaml:
+            schema: {type: string}
+            example: &source |
+              document: {dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0'}
+              do:
+                - charge: {call: payment.charge, with: {amount: '${ .total }'}}
+          application/json:
+            x-raw: true
+            schema: {type: object, additionalProperties: {}}
+            example: &document
+              document: {dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0'}
+              do:
+                - charge: {call: payment.charge, with: {amount: '${ .total }'}}
+      responses:
+        '200':
+          description: The same version was already deployed.
+          content: &deployment
+            application/json: {schema: {$ref: '#/components/schemas/Deployment'}}
+        '201': {description: The version was deployed., content: *deployment}
+        default: &problem {$ref: '#/components/responses/Problem'}
+    get:
+      operationId: listDefinitions
+      tags: [definitions]
+      summary: List definition versions
+      description: The list is ordered by namespace, name and the text of the version.
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/NamespaceOrAll'
+        - name: name
+          in: query
+          description: List only the versions of this definition.
+          schema: {type: string, maxLength: 128}
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
+      responses:
+        '200':
+          description: A page of versions.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DefinitionList'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/definitions/{name}:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/DefinitionName'
+    get:
+      operationId: getDefinition
+      tags: [definitions]
+      summary: Get the latest release of a definition
+      x-permission: read
+      responses: &definition
+        '200':
+          description: The definition.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Definition'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/definitions/{name}/versions/{version}:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/DefinitionName'
+      - name: version
+        in: path
+        required: true
+        description: The version.
+        schema: {type: string, minLength: 1, maxLength: 128}
+        example: 1.0.0
+    get:
+      operationId: getDefinitionVersion
+      tags: [definitions]
+      summary: Get one version of a definition
+      x-permission: read
+      responses: *definition
+components:
+  parameters:
+    DefinitionName:
+      name: name
+      in: path
+      required: true
+      description: The name of the definition.
+      schema: {type: string, minLength: 1, maxLength: 128}
+      example: order
+  schemas:
+    Deployment:
+      type: object
+      required: [namespace, name, version, existing, warnings]
+      properties:
+        namespace: {type: string}
+        name: {type: string}
+        version: {type: string}
+        existing: {type: boolean, description: The same version was already deployed.}
+        warnings: {type: array, items: {$ref: '#/components/schemas/DefinitionWarning'}}
+      example: {namespace: shop, name: order, version: 1.0.0, existing: false, warnings: []}
+    DefinitionWarning:
+      type: object
+      description: Something that is valid but probably unintended.
+      required: [message, line, column]
+      properties: &finding
+        message: {type: string, x-from: text}
+        line: {type: integer, description: 'From 1, or 0 if there is no source position.'}
+        column: {type: integer, description: 'From 1, or 0 if there is no source position.'}
+    DefinitionFinding:
+      type: object
+      description: An error or a warning in the text of a definition.
+      required: [severity, message, line, column]
+      properties:
+        severity: {type: string, enum: [error, warning]}
+        <<: *finding
+    DefinitionSummary:
+      type: object
+      required: [namespace, name, version, deployedAt]
+      properties: &summary
+        namespace: {type: string}
+        name: {type: string}
+        version: {type: string}
+        deployedAt: {type: string, format: date-time}
+    DefinitionList:
+      type: object
+      required: [definitions, next]
+      properties:
+        definitions: {type: array, items: {$ref: '#/components/schemas/DefinitionSummary'}}
+        next: {type: string, nullable: true, description: The cursor of the next page.}
+      example:
+        definitions:
+          - &order
+            {namespace: shop, name: order, version: 1.0.0, deployedAt: '2026-12-01T09:00:00.000Z'}
+        next: null
+    Definition:
+      type: object
+      required: [namespace, name, version, deployedAt, definition]
+      properties:
+        <<: *summary
+        definition: {type: object, additionalProperties: {}, description: The parsed definition.}
+        source:
+          type: string
+          description: >-
+            The text as it was deployed, with its comments. Absent if the cluster did not store
+            source text at that time.
+      example: {<<: *order, definition: *document, source: *source}

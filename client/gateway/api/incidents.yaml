@@ -1,0 +1,151 @@
+paths:
+  /v1/namespaces/{namespace}/incidents:
+    get:
+      operationId: listIncidentCauses
+      tags: [incidents]
+      summary: List open incidents, grouped by cause
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/NamespaceOrAll'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
+      responses:
+        '200':
+          description: A page of causes.
+          content: {application/json: {schema: {$ref: '#/components/schemas/IncidentCauseList'}}}
+        default: &problem {$ref: '#/components/responses/Problem'}
+  /v1/namespaces/{namespace}/incidents/{cause}:
+    get:
+      operationId: listIncidents
+      tags: [incidents]
+      summary: List the open incidents of one cause
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/NamespaceOrAll'
+        - &cause
+          name: cause
+          in: path
+          required: true
+          description: The ID of the cause.
+          schema: {type: string, pattern: '^[0-9a-f]{16}$'}
+          example: 3f2a9c01d4e5b677
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
+      responses:
+        '200':
+          description: A page of incidents.
+          content: {application/json: {schema: {$ref: '#/components/schemas/IncidentList'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/incidents/{cause}/resolve:
+    post:
+      operationId: resolveIncidents
+      tags: [incidents]
+      summary: Resolve the incidents of one cause
+      description: >-
+        Resolves up to 1,000 incidents, each separately; continue with `after` while `next` is not
+        null. Under one `Idempotency-Key`, each run is resolved once, even if it has stopped again
+        since. The operation also requires `read`. To resolve the incident of one workflow, use its
+        `retry`, `skip` or `give-up` operation.
+      x-permission: control
+      parameters:
+        - $ref: '#/components/parameters/Namespace'
+        - *cause
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/After'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/ResolveRequest'}}}
+      responses:
+        '200':
+          description: Each incident of the page was resolved or rejected.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ResolveResult'}}}
+        default: *problem
+components:
+  schemas:
+    IncidentKind:
+      type: string
+      description: Such as `fault`, `compensation-exhausted`, `run-too-large` or `quarantine`.
+      x-values: {instance-too-large: run-too-large}
+    Incident:
+      type: object
+      required: [cause, namespace, kind, definition, task, detail, raisedAt, workflowId, run,
+                 incident]
+      properties: &incident
+        cause: {type: string, description: 'Shared by incidents of one kind, definition and task.'}
+        namespace: {type: string}
+        kind: {$ref: '#/components/schemas/IncidentKind'}
+        definition: {type: string}
+        task: {type: string}
+        detail: {type: string}
+        raisedAt: {type: string, format: date-time}
+        workflowId: {type: string}
+        run: {type: string}
+        incident: {type: integer, description: The number of the incident in its run.}
+    IncidentList:
+      type: object
+      required: [incidents, next]
+      properties:
+        incidents: {type: array, items: {$ref: '#/components/schemas/Incident'}}
+        next: &next {type: string, nullable: true, description: The cursor of the next page.}
+      example:
+        incidents:
+          - &example
+            cause: 3f2a9c01d4e5b677
+            namespace: shop
+            kind: fault
+            definition: order
+            task: /do/0/pay
+            detail: the bank is unreachable
+            raisedAt: '2026-12-01T09:00:00.000Z'
+            workflowId: order-17
+            run: 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42
+            incident: 1
+        next: null
+    IncidentCause:
+      type: object
+      description: A cause, with one of its incidents as an example.
+      required: [cause, namespace, kind, definition, task, detail, raisedAt, workflowId, run,
+                 incident, count, countCapped]
+      properties:
+        <<: *incident
+        count: {type: integer, description: The number of open incidents.}
+        countCapped: {type: boolean, description: '`count` is a lower bound.', x-from: areMore}
+    IncidentCauseList:
+      type: object
+      required: [causes, next]
+      properties:
+        causes:
+          type: array
+          items: {$ref: '#/components/schemas/IncidentCause'}
+          x-from: incidents
+        next: *next
+      example:
+        causes: [{<<: *example, count: 12, countCapped: false}]
+        next: null
+    ResolveRequest:
+      type: object
+      additionalProperties: false
+      required: [resolution]
+      properties:
+        resolution: {type: string, enum: [retry, skip, give-up]}
+        output: {description: 'With `skip`, the output to use for the skipped step.'}
+        reason: {type: string, maxLength: 1024, description: The reason to record in the history.}
+        actor: {type: string, maxLength: 128, description: The user on whose behalf you act.}
+      example: {resolution: retry, reason: the bank is back}
+    ResolveResult:
+      type: object
+      required: [resolved, rejections, next]
+      properties:
+        resolved: {type: integer, description: The number of resolved incidents.}
+        rejections: {type: array, items: {$ref: '#/components/schemas/IncidentRejection'}}
+        next: *next
+      example: {resolved: 12, rejections: [], next: null}
+    IncidentRejection:
+      type: object
+      required: [workflowId, run, incident, code, detail]
+      properties:
+        workflowId: {type: string}
+        run: {type: string}
+        incident: {type: integer}
+        code: {type: string, description: 'The error code, as in a problem.'}
+        detail: {type: string}

@@ -1,0 +1,170 @@
+paths:
+  /v1/quotas:
+    get:
+      operationId: listQuotas
+      tags: [namespaces]
+      summary: List the quotas of all namespaces
+      x-permission: '*/read'
+      responses:
+        '200':
+          description: The quotas and their usage.
+          content: {application/json: {schema: {$ref: '#/components/schemas/QuotaList'}}}
+        default: &problem {$ref: '#/components/responses/Problem'}
+  /v1/namespaces/{namespace}/quota:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    get:
+      operationId: getQuota
+      tags: [namespaces]
+      summary: Get the quota and usage of a namespace
+      x-permission: read
+      responses: &quota
+        '200':
+          description: The quota and its usage.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Quota'}}}
+        default: *problem
+    put:
+      operationId: setQuota
+      tags: [namespaces]
+      summary: Replace the quota of a namespace
+      x-permission: admin
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/QuotaRequest'}}}
+      responses: *quota
+    delete:
+      operationId: deleteQuota
+      tags: [namespaces]
+      summary: Remove the quota of a namespace
+      x-permission: admin
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: The quota was removed.}
+        default: *problem
+  /v1/namespaces/{namespace}/retention:
+    get:
+      operationId: getRetention
+      tags: [namespaces]
+      summary: List retention rules
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/NamespaceOrAll'
+      responses: &retention
+        '200':
+          description: The rules. Without a rule, finished workflows are kept forever.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Retention'}}}
+        default: *problem
+    put:
+      operationId: setRetention
+      tags: [namespaces]
+      summary: Set how long finished workflows are kept
+      x-permission: control
+      parameters: &rule
+        - $ref: '#/components/parameters/Namespace'
+        - name: definition
+          in: query
+          description: "The definition of the rule (default: the namespace's own rule)."
+          schema: {type: string, minLength: 1, maxLength: 128}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/RetentionRequest'}}}
+      responses: *retention
+    delete:
+      operationId: deleteRetention
+      tags: [namespaces]
+      summary: Remove a retention rule
+      x-permission: control
+      parameters: *rule
+      responses: *retention
+components:
+  schemas:
+    QuotaRequest:
+      type: object
+      description: An omitted setting is unlimited.
+      additionalProperties: false
+      minProperties: 1
+      properties:
+        maxOpen: &positive {type: integer, format: int64, minimum: 1, description: Open workflows.}
+        maxStoredBytes: {<<: *positive, description: 'State, data and histories of all workflows.'}
+        maxPayloadBytes: {<<: *positive, description: 'One input, step output, signal or event.'}
+        maxStarts: {<<: *positive, maximum: 1000000, description: Starts in `startWindowMs`.}
+        startWindowMs: {<<: *positive, maximum: 86400000, description: 'Default: 1000.'}
+        startBurst: {<<: *positive, description: 'Simultaneous starts (default: `maxStarts`).'}
+      example: {maxOpen: 1000, maxStarts: 100, maxPayloadBytes: 65536}
+    Quota:
+      type: object
+      description: A null maximum is unlimited.
+      required: [namespace, open, storedBytes, usageComplete, missed, maxOpen, maxStoredBytes,
+                 maxPayloadBytes, maxStarts, startWindowMs, startBurst]
+      properties:
+        namespace: {type: string}
+        open: {type: integer, format: int64, description: The number of open workflows.}
+        storedBytes: {type: integer, format: int64}
+        usageComplete:
+          type: boolean
+          description: False while workflows from before the quota are being counted.
+          x-from: isCounted
+        missed:
+          type: integer
+          format: int64
+          description: The children, scheduled starts and events that the quota dropped.
+        maxOpen: &max {type: integer, format: int64, nullable: true, x-from: openMax}
+        maxStoredBytes: {<<: *max, x-from: storedBytesMax}
+        maxPayloadBytes: {<<: *max, x-from: payloadBytesMax}
+        maxStarts: {<<: *max, x-from: startsMax}
+        startWindowMs: {<<: *max, x-from: startsMs}
+        startBurst: {<<: *max, x-from: burst}
+      example: &example
+        {namespace: shop, open: 12, storedBytes: 48000, usageComplete: true, missed: 0,
+         maxOpen: 1000, maxStoredBytes: null, maxPayloadBytes: 65536, maxStarts: 100,
+         startWindowMs: 1000, startBurst: 100}
+    QuotaList:
+      type: object
+      required: [quotas, hasMore]
+      properties:
+        quotas: {type: array, items: {$ref: '#/components/schemas/Quota'}}
+        hasMore: &hasMore {type: boolean, description: The list is incomplete., x-from: areMore}
+      example: {quotas: [*example], hasMore: false}
+    RetentionRequest:
+      type: object
+      additionalProperties: false
+      required: [keepMs]
+      properties:
+        keepMs:
+          type: integer
+          format: int64
+          nullable: true
+          minimum: 10000
+          description: The retention period, rounded up to whole seconds. Null means forever.
+      example: {keepMs: 2592000000}
+    RetentionRule:
+      type: object
+      required: [definition, keepMs]
+      properties:
+        namespace: {type: string, description: Present in the list of all namespaces.}
+        definition:
+          type: string
+          nullable: true
+          description: Null for the rule of all definitions that have none of their own.
+        keepMs:
+          type: integer
+          format: int64
+          nullable: true
+          description: Null means forever.
+          x-from: keepSeconds
+          x-convert: seconds
+    Retention:
+      type: object
+      required: [namespace, rules, applied]
+      properties:
+        namespace: {type: string, nullable: true, description: Null for all namespaces.}
+        rules: {type: array, items: {$ref: '#/components/schemas/RetentionRule'}}
+        applied:
+          type: boolean
+          description: The rules also cover the workflows that finished before the last change.
+          x-from: inForce
+        hasMore: *hasMore
+      example: {namespace: shop, rules: [{definition: null, keepMs: 2592000000}], applied: true}

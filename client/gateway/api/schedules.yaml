@@ -1,0 +1,122 @@
+paths:
+  /v1/namespaces/{namespace}/schedules:
+    get:
+      operationId: listSchedules
+      tags: [schedules]
+      summary: List schedules and their next start times
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/NamespaceOrAll'
+      responses:
+        '200':
+          description: Up to 1,000 schedules.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ScheduleList'}}}
+        default: &problem {$ref: '#/components/responses/Problem'}
+  /v1/namespaces/{namespace}/schedules/{name}/pause:
+    post: &change
+      operationId: pauseSchedule
+      tags: [schedules]
+      summary: Pause the schedule of a definition
+      x-permission: control
+      parameters:
+        - $ref: '#/components/parameters/Namespace'
+        - $ref: '#/components/parameters/DefinitionName'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        '200':
+          description: The schedule.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Schedule'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/schedules/{name}/resume:
+    post:
+      <<: *change
+      operationId: resumeSchedule
+      summary: Resume a schedule; missed starts are not made up
+  /v1/namespaces/{namespace}/schedules/{name}/trigger:
+    post:
+      <<: *change
+      operationId: triggerSchedule
+      summary: Start a scheduled workflow now, in addition to its schedule
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/TriggerRequest'}}}
+  /v1/namespaces/{namespace}/schedules/{name}/backfill:
+    post:
+      <<: *change
+      operationId: backfillSchedule
+      summary: Start the workflows scheduled between two timestamps
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/BackfillRequest'}}}
+components:
+  schemas:
+    TriggerRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        respectOverlap:
+          type: boolean
+          description: 'Start nothing if the schedule has `overlap: skip` and a run is open.'
+      example: {respectOverlap: true}
+    BackfillRequest:
+      type: object
+      additionalProperties: false
+      required: [from, until]
+      properties:
+        from: {type: string, format: date-time, description: The start of the range.}
+        until: {type: string, format: date-time, description: 'The end of the range, exclusive.'}
+      example: {from: '2026-11-01T00:00:00Z', until: '2026-11-03T00:00:00Z'}
+    Schedule:
+      type: object
+      required: [namespace, definition, version, kind, expression, timeZone, paused, nextAt,
+                 lastRun, started, missed, backfilledTo]
+      properties:
+        namespace: {type: string}
+        definition: {type: string}
+        version: {type: string}
+        kind: {type: string, enum: [every, cron, after, 'on']}
+        expression:
+          type: string
+          description: The interval, the cron expression or the event types.
+          x-from: when
+        timeZone: {type: string}
+        paused: {type: boolean, x-from: isPaused}
+        nextAt:
+          type: string
+          format: date-time
+          nullable: true
+          description: Null if the next start depends on an event or on the open run.
+        lastRun: {type: string, nullable: true}
+        started: {type: integer, format: int64, description: The number of started workflows.}
+        missed: {type: integer, format: int64, description: The number of missed starts.}
+        backfilledTo:
+          type: string
+          format: date-time
+          nullable: true
+          description: The progress of the running backfill.
+        workflowId: {type: string, description: The workflow that a trigger started.}
+        run: {type: string, description: The run that a trigger started.}
+        overlappingRuns:
+          type: array
+          description: 'The open runs that a trigger overlaps despite `overlap: skip`.'
+          items: {type: string}
+          x-from: overlaps
+      example: &example
+        namespace: shop
+        definition: report
+        version: 1.0.0
+        kind: cron
+        expression: 0 6 * * *
+        timeZone: UTC
+        paused: false
+        nextAt: '2026-12-02T06:00:00.000Z'
+        lastRun: null
+        started: 0
+        missed: 0
+        backfilledTo: null
+    ScheduleList:
+      type: object
+      required: [schedules, hasMore]
+      properties:
+        schedules: {type: array, items: {$ref: '#/components/schemas/Schedule'}}
+        hasMore: {type: boolean, description: The list is incomplete., x-from: areMore}
+      example: {schedules: [*example], hasMore: false}

@@ -1,0 +1,463 @@
+# Each operation on one workflow has a twin under /runs/{run}, which reuses it through an anchor.
+paths:
+  /v1/namespaces/{namespace}/workflows:
+    post:
+      operationId: startWorkflow
+      tags: [workflows]
+      summary: Start a workflow
+      description: With the `Prefer` header, the request also waits for the result.
+      x-permission: start
+      parameters:
+        - $ref: '#/components/parameters/Namespace'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/Prefer'
+        - name: traceparent
+          in: header
+          description: A W3C trace context, which workers receive with each step.
+          schema: {type: string}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/StartRequest'}}}
+      responses:
+        '200':
+          description: The workflow completed during the wait, or it already existed.
+          content: &started
+            application/json: {schema: {$ref: '#/components/schemas/StartedWorkflow'}}
+        '201': {description: The workflow was started., content: *started}
+        '202': {description: The workflow is still open after the wait., content: *started}
+        '424': &failed
+          description: >-
+            The workflow failed, or was cancelled or terminated. The code is `WORKFLOW_FAILED`, and
+            `error` is the workflow's error.
+          content: &problemContent
+            application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
+        default: &problem {$ref: '#/components/responses/Problem'}
+    get:
+      operationId: listWorkflows
+      tags: [workflows]
+      summary: Search workflows
+      description: >-
+        Lists runs, newest first. A page of a query that scans can be short or empty; continue
+        until `next` is null.
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/NamespaceOrAll'
+        - &query
+          name: q
+          in: query
+          description: A search query, with the syntax of `pawl wf ls`.
+          schema: {type: string, maxLength: 4096}
+          example: status = failed and started > 2h ago
+        - &definition
+          name: definition
+          in: query
+          description: Include only workflows of this definition.
+          schema: {type: string, maxLength: 128}
+        - &status
+          name: status
+          in: query
+          description: Include only workflows with this status. `failed` equals `faulted`.
+          schema:
+            type: string
+            enum: [running, waiting, paused, completed, faulted, failed, cancelled, terminated]
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
+      responses:
+        '200':
+          description: A page of runs.
+          content: {application/json: {schema: {$ref: '#/components/schemas/WorkflowList'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/workflow-count:
+    get:
+      operationId: countWorkflows
+      tags: [workflows]
+      summary: Count workflows
+      description: >-
+        One request examines up to a million runs. If `next` is not null, repeat the request with
+        `after` and add the counts.
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/NamespaceOrAll'
+        - *query
+        - *definition
+        - *status
+        - $ref: '#/components/parameters/After'
+      responses:
+        '200':
+          description: The count.
+          content: {application/json: {schema: {$ref: '#/components/schemas/WorkflowCount'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/workflows/{workflowId}:
+    parameters: &workflow
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/WorkflowId'
+    get: &get
+      operationId: getWorkflow
+      tags: [workflows]
+      summary: Get a workflow's state, data, steps and incidents
+      x-permission: read
+      responses:
+        '200':
+          description: The run.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Workflow'}}}
+        default: *problem
+    delete: &delete
+      operationId: deleteWorkflow
+      tags: [control]
+      summary: Delete a finished workflow and its history
+      x-permission: control
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - name: unchangedSince
+          in: query
+          description: >-
+            The `next` cursor of the newest history page. The deletion is rejected if the run has
+            later history events. Use it to archive a run before you delete it.
+          schema: {type: string, minLength: 1, maxLength: 128}
+        - name: reason
+          in: query
+          description: The reason for the deletion.
+          schema: {type: string, maxLength: 1024}
+        - name: dryRun
+          in: query
+          description: Check the request without changing anything.
+          schema: {type: boolean}
+      responses:
+        '200':
+          description: The run was deleted.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ControlResult'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/workflows/{workflowId}/result:
+    parameters: *workflow
+    get: &result
+      operationId: getWorkflowResult
+      tags: [workflows]
+      summary: Get or wait for a workflow's result
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/Prefer'
+        - name: waitThroughIncidents
+          in: query
+          description: Treat a run with an open incident as open, instead of responding with 409.
+          schema: {type: boolean}
+      responses:
+        '200':
+          description: The workflow completed.
+          content: &resultContent
+            application/json: {schema: {$ref: '#/components/schemas/WorkflowResult'}}
+        '202': {description: The workflow is still open., content: *resultContent}
+        '409':
+          description: An incident blocks the workflow. The code is `INCIDENT_OPEN`.
+          content: *problemContent
+        '424': *failed
+        default: *problem
+  /v1/namespaces/{namespace}/workflows/{workflowId}/history:
+    parameters: *workflow
+    get: &history
+      operationId: getWorkflowHistory
+      tags: [workflows]
+      summary: Get a workflow's history events
+      description: >-
+        Returns the newest page of the requested range, with up to 10,000 history events in
+        chronological order. Cursors belong to one run, so request further pages by run ID.
+      x-permission: read
+      parameters:
+        - name: before
+          in: query
+          description: The `previous` cursor of a page. Returns earlier history events.
+          schema: {type: string, maxLength: 128}
+        - name: after
+          in: query
+          description: The `next` cursor of a page. Returns only later history events.
+          schema: {type: string, maxLength: 128}
+      responses:
+        '200':
+          description: A page of the history.
+          content: {application/json: {schema: {$ref: '#/components/schemas/History'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/workflows/{workflowId}/why:
+    parameters: *workflow
+    get: &why
+      operationId: explainWorkflow
+      tags: [workflows]
+      summary: Explain what a workflow is waiting for
+      x-permission: read
+      responses:
+        '200':
+          description: The explanation.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Explanation'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/runs/{run}:
+    parameters: &run
+      - $ref: '#/components/parameters/NamespaceOrAll'
+      - $ref: '#/components/parameters/Run'
+    get: {<<: *get, operationId: getRun}
+    delete: {<<: *delete, operationId: deleteRun}
+  /v1/namespaces/{namespace}/runs/{run}/result:
+    parameters: *run
+    get: {<<: *result, operationId: getRunResult}
+  /v1/namespaces/{namespace}/runs/{run}/history:
+    parameters: *run
+    get: {<<: *history, operationId: getRunHistory}
+  /v1/namespaces/{namespace}/runs/{run}/why:
+    parameters: *run
+    get: {<<: *why, operationId: explainRun}
+components:
+  schemas:
+    StartRequest:
+      type: object
+      additionalProperties: false
+      required: [definition]
+      properties:
+        definition: {type: string, minLength: 1, description: The name of the definition.}
+        version: {type: string, minLength: 1, description: 'Default: the latest release.'}
+        workflowId: {type: string, minLength: 1, maxLength: 128, description: 'Default: generated.'}
+        input: {description: 'Any JSON value (default: null).'}
+        attributes: {$ref: '#/components/schemas/Attributes'}
+        priority:
+          type: integer
+          minimum: 1
+          maximum: 5
+          description: "The priority of the steps; 1 is first (default: the definition's, or 3)."
+        onConflict:
+          type: string
+          enum: [fail, use-existing, terminate]
+          description: 'The action if a workflow with this ID is open (default: `fail`).'
+        onReuse:
+          type: string
+          enum: [allow, allow-if-failed, reject]
+          description: 'The policy if a workflow with this ID has finished (default: `allow`).'
+      example: {definition: order, workflowId: order-17, input: {total: 20}}
+    WorkflowResult:
+      type: object
+      required: [namespace, workflowId, run, status]
+      properties: &resultProperties
+        namespace: {type: string}
+        workflowId: {type: string}
+        run: {type: string}
+        status: {$ref: '#/components/schemas/WorkflowStatus'}
+        output: {description: 'The output, once the workflow has completed.'}
+      example:
+        <<: &ids {namespace: shop, workflowId: order-17, run: 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42}
+        status: completed
+        output: {paid: true}
+    StartedWorkflow:
+      type: object
+      description: If the run failed immediately, its status is `faulted` and it has an `error`.
+      required: [namespace, workflowId, run, status, existing]
+      properties:
+        <<: *resultProperties
+        existing: {type: boolean, description: '`use-existing` found an open workflow.'}
+        error: {$ref: '#/components/schemas/WorkflowError', x-from: fault}
+      example: {<<: *ids, status: running, existing: false}
+    WorkflowSummary:
+      type: object
+      required: [namespace, workflowId, run, definition, version, status, startedAt, finishedAt]
+      properties: &summary
+        namespace: {type: string}
+        workflowId: {type: string}
+        run: {type: string}
+        definition: {type: string}
+        version: {type: string}
+        status: {$ref: '#/components/schemas/WorkflowStatus'}
+        startedAt: {type: string, format: date-time}
+        finishedAt:
+          type: string
+          format: date-time
+          nullable: true
+          description: Null while the run is open.
+          x-from: endedAt
+        attributes: {$ref: '#/components/schemas/Attributes'}
+    WorkflowList:
+      type: object
+      required: [workflows, next, fullScan]
+      properties:
+        workflows:
+          type: array
+          items: {$ref: '#/components/schemas/WorkflowSummary'}
+          x-from: instances
+        <<: &search
+          next: {type: string, nullable: true, description: The cursor from which to continue.}
+          fullScan: {type: boolean, description: No index supports the query., x-from: scans}
+          warning: {type: string, description: A probable mistake in the query., x-from: note}
+      example:
+        workflows:
+          - &order
+            <<: *ids
+            definition: order
+            version: 1.0.0
+            status: running
+            startedAt: &time '2026-12-01T09:00:00.000Z'
+            finishedAt: null
+        next: null
+        fullScan: false
+    WorkflowCount:
+      type: object
+      required: [count, next, fullScan]
+      properties:
+        count: {type: integer, format: int64}
+        <<: *search
+      example: {count: 42, next: null, fullScan: false}
+    Workflow:
+      type: object
+      description: >-
+        One run. Tasks are named by their path in the definition, such as `/do/0/charge`. Each
+        list has at most 200 items.
+      required: [namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
+                 position, dueAt, input, steps, compensations, incidents]
+      properties:
+        <<: *summary
+        parentRun: {type: string, description: The run that started this child., x-from: parent}
+        priority: {type: integer}
+        position: &position
+          type: string
+          description: The current task, or the task that failed. Empty after any other finish.
+        dueAt: &dueAt
+          type: string
+          format: date-time
+          nullable: true
+          description: When the current wait ends or the next attempt starts.
+          x-from: due
+        positions:
+          type: array
+          description: The position of each branch, if the run has several.
+          items: {$ref: '#/components/schemas/Position'}
+        input: {description: The input of the workflow.}
+        output: {description: 'The output, once the run has completed.'}
+        error: {$ref: '#/components/schemas/WorkflowError', x-from: fault}
+        variables: {description: 'The value of `$context`, while the run is open or has failed.'}
+        variablesOmitted: &omitted {type: boolean, description: The value did not fit.}
+        pendingEvents:
+          type: array
+          description: The delivered events that no task has consumed.
+          items: {$ref: '#/components/schemas/PendingEvent'}
+        steps:
+          type: array
+          description: The newest steps, in order.
+          items: {$ref: '#/components/schemas/WorkflowStep'}
+        compensations:
+          type: array
+          description: The compensations that a cancellation would run.
+          items: {$ref: '#/components/schemas/Compensation'}
+        incidents: {type: array, items: {$ref: '#/components/schemas/WorkflowIncident'}}
+        omitted: {$ref: '#/components/schemas/OmittedCounts'}
+      example:
+        <<: *order
+        position: /do/0/charge
+        dueAt: null
+        input: {total: 20}
+        steps:
+          - {step: 1, type: payment.charge, task: /do/0/charge, state: ready, attempt: 1,
+             compensation: false, input: {amount: 20}}
+        compensations: []
+        incidents: []
+    Position:
+      type: object
+      required: [position, dueAt]
+      properties: {position: *position, dueAt: *dueAt}
+    PendingEvent:
+      type: object
+      required: [type, id]
+      properties: {type: {type: string}, id: {type: string}}
+    WorkflowStep:
+      type: object
+      required: [step, type, task, state, attempt, compensation]
+      properties:
+        step: {type: integer, description: The number of the step in its run.}
+        type: {type: string}
+        task: {type: string}
+        state:
+          type: string
+          description: '`ready` waits for a worker. `paused` waits until the run is resumed.'
+          enum: [ready, running, paused, completed, failed, abandoned]
+          x-values: {out: running, held: paused}
+        attempt: {type: integer}
+        compensation: {type: boolean, description: It compensates an earlier step., x-from: undo}
+        input: {description: The arguments of an open step.}
+        inputOmitted: *omitted
+        sessionId: {type: string, description: The worker of the last dispatch., x-from: session}
+        childWorkflowId:
+          type: string
+          description: The child workflow that performs the step.
+          x-from: workflow
+        fence: {type: string, description: The fence of the last dispatch., x-convert: fence}
+    Compensation:
+      type: object
+      required: [task, type, capturedAt]
+      properties:
+        task: {type: string}
+        type: {type: string}
+        input: {description: The arguments of the compensation step.}
+        inputOmitted: *omitted
+        capturedAt: {type: string, format: date-time}
+    WorkflowIncident:
+      type: object
+      required: [kind, task, detail, raisedAt]
+      properties:
+        kind: {$ref: '#/components/schemas/IncidentKind'}
+        task: {type: string}
+        detail: {type: string}
+        raisedAt: {type: string, format: date-time}
+        resolvedAt: {type: string, format: date-time, description: Absent while it is open.}
+    OmittedCounts:
+      type: object
+      description: The number of items beyond those listed.
+      properties:
+        steps: {type: integer}
+        compensations: {type: integer}
+        incidents: {type: integer}
+    Explanation:
+      type: object
+      required: [namespace, workflowId, run, status, waits]
+      properties:
+        namespace: {type: string}
+        workflowId: {type: string}
+        run: {type: string}
+        status: {$ref: '#/components/schemas/WorkflowStatus'}
+        waits:
+          type: array
+          description: Empty if the run has finished without failing.
+          items: {$ref: '#/components/schemas/Wait'}
+      example:
+        <<: *ids
+        status: running
+        waits:
+          - {reason: no-worker, message: no worker serves 'payment.charge' in namespace shop,
+             task: /do/0/charge, type: payment.charge, step: 1, since: *time, workers: []}
+    Wait:
+      type: object
+      description: One thing that a run is waiting for.
+      required: [reason, message]
+      properties:
+        reason:
+          type: string
+          enum: [no-worker, workers-busy, workers-drained, workers-disconnected, dispatching,
+                 step-running, limit, timer, event, retry, incident, paused, yielding,
+                 child-workflow, compensation, failed]
+          x-from: because
+          x-values:
+            nobody-serves: no-worker
+            places-taken: workers-busy
+            workers-away: workers-disconnected
+            free: dispatching
+            worker-has-it: step-running
+            time: timer
+            turn: yielding
+            workflow: child-workflow
+        message: {type: string, description: The reason as a sentence., x-from: says}
+        task: {type: string}
+        type: {type: string, description: The step type.}
+        step: {type: integer}
+        attempt: {type: integer}
+        incident: {type: integer, description: The number of the incident in its run.}
+        since: {type: string, format: date-time}
+        dueAt: {type: string, format: date-time, x-from: due}
+        actor: {type: string, description: The operator who paused the run., x-from: by}
+        detail:
+          type: string
+          description: The last error, the reason for a pause, or the expected event types.
+        pendingCompensations: {type: integer, x-from: toUndo}
+        workers:
+          type: array
+          description: Up to 20 workers that serve the step type.
+          items: {$ref: '#/components/schemas/Worker'}
