@@ -1,0 +1,115 @@
+import { memo, type CSSProperties } from 'react';
+import { Icon } from '../ui/Icon';
+import { compensationOf, describeTask } from './describe';
+import type { Task } from './graph';
+import { KindIcon } from './KindIcon';
+import { portOffset, type Box } from './layout';
+import type { Heat, Mark, TaskState } from './overlay';
+
+interface TaskCardProps {
+  box: Box;
+  state?: TaskState;
+  visits?: number;
+  marks?: readonly Mark[];
+  heat?: Heat;
+  shares?: Readonly<Record<string, number>>;
+  isSelected: boolean;
+  isTabStop: boolean;
+  isEditable: boolean;
+  drag?: 'moved' | 'target';
+}
+
+const STATE_ICONS = {
+  visited: 'check',
+  current: 'play',
+  failed: 'close',
+  compensated: 'undo',
+} as const;
+
+/** The handle from which a transition is drawn. The inspector offers the same by keyboard. */
+function Port({ task, caseIndex }: { task: Task; caseIndex?: number }) {
+  const addsCase = task.kind === 'switch' && caseIndex === undefined;
+  return (
+    <span
+      className="diagram-port"
+      data-port={caseIndex ?? ''}
+      draggable
+      style={{ top: portOffset(caseIndex) }}
+      title={addsCase ? 'Drag to a task to add a case' : 'Drag to the task that comes next'}
+    />
+  );
+}
+
+export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
+  const { box, state, visits = 0, marks = [], heat, shares, isEditable } = props;
+  const { task } = box;
+  const description = describeTask(task);
+  const compensation = compensationOf(task);
+  const severity = marks.some((mark) => mark.severity === 'error') ? 'error' : marks[0]?.severity;
+  const messages = marks.map((mark) => `${mark.severity}: ${mark.message}`);
+  const style = { left: box.x, top: box.y, width: box.width, '--heat': heat?.value };
+  return (
+    <div
+      className={task.lists.length > 0 ? 'diagram-task container' : 'diagram-task'}
+      style={style as CSSProperties}
+      role="button"
+      tabIndex={props.isTabStop ? 0 : -1}
+      aria-pressed={props.isSelected}
+      title={[task.name, description, ...messages].join('\n')}
+      draggable={isEditable}
+      data-task={task.pointer}
+      data-state={state}
+      data-severity={severity}
+      data-drag={props.drag}
+    >
+      <div className="diagram-head">
+        <KindIcon kind={task.kind} />
+        <div className="grow">
+          <div className="diagram-name">
+            <strong className="truncate">{task.name}</strong>
+            {'if' in task.body && <span className="diagram-flag">if</span>}
+            {'timeout' in task.body && <Icon name="clock" size={12} />}
+          </div>
+          <div className="diagram-detail truncate">{description}</div>
+        </div>
+      </div>
+      {task.cases.map(({ name, when }, index) => {
+        const share = shares && Object.hasOwn(shares, name) ? shares[name] : shares && 0;
+        return (
+          <div key={index} className="diagram-row">
+            <span className="diagram-case truncate">{name}</span>
+            <span className="diagram-detail truncate grow">{when ?? 'otherwise'}</span>
+            {share !== undefined && <strong>{Math.round(share * 100)}%</strong>}
+          </div>
+        );
+      })}
+      {compensation !== undefined && (
+        <div className="diagram-row diagram-compensation">
+          <Icon name="undo" size={12} />
+          <span className="visually-hidden">compensated by</span>
+          <span className="diagram-detail truncate">{compensation}</span>
+        </div>
+      )}
+      <div className="diagram-badges">
+        {heat && <span className="diagram-badge">{heat.label}</span>}
+        {severity && (
+          <span className={`diagram-badge tone-${severity === 'error' ? 'danger' : 'warning'}`}>
+            <Icon name="alert" size={11} />
+            {marks.length}
+            <span className="visually-hidden">{messages.join('. ')}</span>
+          </span>
+        )}
+        {state && (
+          <span className="diagram-badge diagram-state">
+            <Icon name={STATE_ICONS[state]} size={11} />
+            <span className={state === 'visited' ? 'visually-hidden' : undefined}>{state}</span>
+            {visits > 1 && `${visits}×`}
+          </span>
+        )}
+      </div>
+      {isEditable && task.list.role !== 'branches' && task.kind !== 'raise' && <Port task={task} />}
+      {isEditable &&
+        task.cases.map((_, index) => <Port key={index} task={task} caseIndex={index} />)}
+    </div>
+  );
+});

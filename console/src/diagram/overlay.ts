@@ -1,0 +1,105 @@
+// Applies what is known about a run, or about many runs, to the tasks and transitions of a graph.
+import {
+  lineage,
+  nearestTask,
+  type Graph,
+  type Task,
+  type TaskList,
+  type Transition,
+} from './graph';
+
+export interface Mark {
+  severity: 'error' | 'warning';
+  message: string;
+}
+
+export interface Heat {
+  /** From 0 to 1. */
+  value: number;
+  label: string;
+}
+
+/** Tasks are named by their pointers, as in the history: `/do/0/order/try/1/pay`. */
+export interface Overlay {
+  /** The tasks in the order in which they ran. Containers and transitions follow from it. */
+  path?: readonly string[];
+  current?: readonly string[];
+  failed?: readonly string[];
+  compensated?: readonly string[];
+  marks?: Readonly<Record<string, readonly Mark[]>>;
+  heat?: Readonly<Record<string, Heat>>;
+  /** For each switch, the share of each case from 0 to 1. */
+  shares?: Readonly<Record<string, Readonly<Record<string, number>>>>;
+}
+
+export type TaskState = 'visited' | 'compensated' | 'failed' | 'current';
+
+export interface Progress {
+  states: Map<Task, TaskState>;
+  visits: Map<Task, number>;
+  taken: Set<Transition>;
+}
+
+/** Finds the transitions from a task to an accepted target, passing only tasks that `if` can skip. */
+function route(from: Task, accepts: (to: Transition['to']) => boolean): Transition[] {
+  const candidates = from.transitions.filter(({ cause }) => cause !== 'skipped');
+  const direct = candidates.filter(({ to }) => accepts(to));
+  if (direct.length > 0) return direct;
+  for (const first of candidates) {
+    const chain = [first];
+    for (let last: Transition | undefined = first; last && typeof last.to === 'object';) {
+      last = last.to.transitions.find(({ cause }) => cause === 'skipped');
+      if (last) chain.push(last);
+      if (last && accepts(last.to)) return chain;
+    }
+  }
+  return [];
+}
+
+export function traceProgress(graph: Graph, overlay: Overlay): Progress {
+  const progress: Progress = { states: new Map(), visits: new Map(), taken: new Set() };
+  const { states, visits, taken } = progress;
+  const tasksAt = (pointers: readonly string[] = []) =>
+    pointers.flatMap((pointer) => nearestTask(graph, pointer) ?? []);
+  const take = (transitions: Transition[]) => transitions.forEach((each) => taken.add(each));
+  const leaves = (to: Transition['to']) => to === 'exit' || to === 'end';
+
+  const latest = new Map<TaskList, Task>();
+  const visit = (reached: Task) => {
+    for (const task of lineage(reached)) {
+      const before = latest.get(task.list);
+      if (before && before !== task) take(route(before, (to) => to === task));
+      if (before === reached) take(task.transitions.filter(({ to }) => to === task));
+      latest.set(task.list, task);
+      states.set(task, 'visited');
+    }
+  };
+  for (const pointer of overlay.path ?? []) {
+    const task = nearestTask(graph, pointer);
+    if (!task) continue;
+    visit(task);
+    if (task.pointer === pointer) visits.set(task, (visits.get(task) ?? 0) + 1);
+  }
+  const [current, failed] = [tasksAt(overlay.current), tasksAt(overlay.failed)];
+  for (const task of [...failed, ...current]) if (!states.has(task)) visit(task);
+
+  // The run has left each list, unless it is still in the list or failed there.
+  const unfinished = new Set([...current.flatMap(lineage), ...failed]);
+  for (const list of [...graph.lists].reverse()) {
+    const entered = list.role === 'branches' ? list.tasks : [latest.get(list)];
+    for (const task of entered) {
+      if (!task || !states.has(task)) continue;
+      const isHandled =
+        list.role === 'try' &&
+        list.owner?.lists.some((other) => other !== list && latest.has(other));
+      const ends = task.transitions.length > 0 && task.transitions.every(({ to }) => to === 'end');
+      if (!unfinished.has(task) && !isHandled) take(route(task, leaves));
+      if ((unfinished.has(task) || ends) && !isHandled && list.owner) unfinished.add(list.owner);
+    }
+  }
+
+  for (const task of failed) states.set(task, 'failed');
+  for (const task of tasksAt(overlay.compensated)) states.set(task, 'compensated');
+  for (const task of current) states.set(task, failed.includes(task) ? 'failed' : 'current');
+  return progress;
+}
