@@ -184,6 +184,7 @@ struct pending_undo {
     uint32_t task;      /* of the run's version now */
     struct bytes visit; /* of the task, as in its row */
     bool is_inherited;  /* the run's heir undoes it */
+    bool was_started;   /* not stored: in this decision, or in the history that a fork replays */
 };
 
 /* The run that has started another one with a step, if it waits for its end. */

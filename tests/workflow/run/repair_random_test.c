@@ -7,8 +7,10 @@
  * With a mutant, the test succeeds if a seed detects it. */
 #include <assert.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "tests/workflow/support/effects.h"
 #include "tests/workflow/support/shapes.h"
@@ -512,6 +514,16 @@ static bool mutant_choose(const char *name)
     return false;
 }
 
+static char seed_line[40]; /* of the current seed */
+
+static void abort_report(int number)
+{
+    const ssize_t written = write(STDOUT_FILENO, seed_line, strlen(seed_line));
+    (void)written;
+    (void)signal(number, SIG_DFL);
+    (void)raise(number);
+}
+
 int main(int argc, char **argv)
 {
     static struct scenario scenario;
@@ -531,7 +543,9 @@ int main(int argc, char **argv)
             return 2;
     }
     (void)setvbuf(stdout, NULL, _IOLBF, 0);
+    (void)signal(SIGABRT, abort_report);
     for (uint64_t seed = first; seed < first + count; seed++) {
+        (void)snprintf(seed_line, sizeof seed_line, "seed %" PRIu64 ": aborted\n", seed);
         if (scenario_run(&scenario, seed))
             continue;
         printf("seed %" PRIu64 ": %s\n", seed, scenario.ledger.violation);

@@ -95,6 +95,19 @@ static enum pawl_error pending_check(struct decide *decide, const struct run *ru
     return PAWL_OK;
 }
 
+/* It may have taken effect under a key of the other run, and the new run would use its own. */
+static enum pawl_error interrupted_check(struct decide *decide, const struct run *run)
+{
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (run->undos[i].was_started)
+            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                             "the compensation of '%.*s' was interrupted before that step, and a "
+                             "fork would repeat it under another key; no workflow was started; "
+                             "choose an earlier step, or use retry or move",
+                             TEXT_OF(run->definition->tasks[run->undos[i].task]->pointer));
+    return PAWL_OK;
+}
+
 static enum pawl_error undone_check(struct decide *decide, const struct run *run,
                                     const struct past *past, const struct run_row *old)
 {
@@ -107,6 +120,7 @@ static enum pawl_error undone_check(struct decide *decide, const struct run *run
                              "another branch was compensating when '%.*s' started; no workflow was "
                              "started; choose a step before or after the branches",
                              TEXT_OF(past->task));
+    TRY(interrupted_check(decide, run));
     if (past->last_index != old->last_index || past->last_ordinal != old->last_ordinal)
         return diag_fail(diag, PAWL_E_BUSY, "the run has changed meanwhile; try again");
     if (is_undoing(old))

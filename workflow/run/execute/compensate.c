@@ -32,19 +32,22 @@ static bool is_inside(const struct run *run, const struct undoing *undoing,
     return pending->task >= scope->index && pending->task <= scope->last;
 }
 
-static bool is_repeating(const struct token *token, const struct pending_undo *pending)
+static bool is_repeating(const struct run *run, const struct token *token,
+                         const struct pending_undo *pending)
 {
     const struct step_row *step = &token->row.awaited;
-    return step_is_awaited(step) && !step->is_undo && step->task == pending->task &&
-           bytes_equal(step->visit, pending->visit);
+    if (!step_is_awaited(step) || step->is_undo || step->task != pending->task)
+        return false;
+    return step->is_child ? wf_undo_of_child(run, step->session) == pending->number
+                          : bytes_equal(step->visit, pending->visit);
 }
 
-/* Another token undoes it already, or is running its step again under the same key. */
+/* Another token undoes it already, or is running its step again with the same key or child. */
 static bool is_begun(const struct run *run, const struct pending_undo *pending)
 {
     const struct token *token = run->tokens;
     while (token != NULL && token->row.undoing.undo != pending->number &&
-           !is_repeating(token, pending))
+           !is_repeating(run, token, pending))
         token = token->next;
     return token != NULL;
 }
@@ -67,6 +70,7 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
     struct undo_row undo;
     TRY(wf_undo_get(decide, run, pending->number, &undo));
     TRY(wf_undo_key_renew(decide, run, token, pending));
+    run->undos[pending - run->undos].was_started = true;
     struct step_row step = {.task = undo.task,
                             .pointer = undo.pointer,
                             .visit = undo.visit,

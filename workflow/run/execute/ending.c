@@ -57,7 +57,9 @@ enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run, struc
     bool is_step = token->row.state == TOKEN_STEP && token->row.step != 0;
     token->row.state = 0;
     enum pawl_error error = is_step ? step_abandon(decide, run, token) : PAWL_OK;
-    if (token->row.undoing.is_on) /* the interrupted compensation may have taken effect */
+    /* The interrupted compensation may have taken effect. A terminated run needs no keys, and in
+     * quarantine it has no definition. */
+    if (token->row.undoing.is_on && !run->is_terminated)
         TRY(wf_undo_keys_renew(decide, run, token));
     token->row.undoing = (struct undoing){.is_on = false};
     return error;
