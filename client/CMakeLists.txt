@@ -42,6 +42,7 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/pawl.pc DESTINATION ${CMAKE_INSTALL_LI
 
 add_subdirectory(shell)
 add_subdirectory(exec)
+add_subdirectory(admin)
 add_subdirectory(authoring)
 add_subdirectory(cli)
 add_subdirectory(connect)

@@ -2,7 +2,7 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 
 pawl_room(cli
   FOLDERS workflow definition admin .
-  ROOMS authoring exec shell client trial tasks definition expression proto
+  ROOMS admin authoring exec shell client trial tasks definition expression proto
   LIBRARIES Threads::Threads PkgConfig::ZSTD)
 set_source_files_properties(version.c PROPERTIES COMPILE_DEFINITIONS
   PAWL_VERSION="${PROJECT_VERSION}")

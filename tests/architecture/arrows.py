@@ -61,11 +61,12 @@ ARROWS = {
     "client": (["proto", "wire"], ["sodium"]),
     "client/shell": (["proto", "wire", "client", "workflow/time"], ["sodium"]),
     "client/exec": (["proto", "client", "client/shell"], []),
+    "client/admin": (["proto", "client"], ["sodium"]),
     "client/authoring": (["proto", "workflow/time", "workflow/definition", "workflow/expression",
                           "workflow/tasks", "workflow/trial"], []),
     "client/cli": (["proto", "wire", "client", "client/shell", "client/exec", "workflow/time",
                     "workflow/definition", "workflow/expression", "workflow/tasks",
-                    "workflow/trial", "client/authoring"], ["sodium", "zstd"]),
+                    "workflow/trial", "client/admin", "client/authoring"], ["sodium", "zstd"]),
     "client/connect": (["proto", "client", "client/shell", "client/exec", "workflow/expression"],
                        ["curl", "sodium"]),
 }

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "client/cli/admin/report.h"
+#include "client/admin/report.h"
 #include "proto/text/json.h"
 
 enum { NODES_MAX = 5, TEXT_BYTES = 4096 };

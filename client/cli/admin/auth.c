@@ -21,8 +21,7 @@ static enum pawl_credential_kind kind_of(const struct arguments *arguments)
     const unsigned chosen = option_choice(arguments, OPTION_KIND);
     if (arguments->values[OPTION_KIND] != NULL)
         return (enum pawl_credential_kind)(PAWL_CREDENTIAL_PERSON + chosen);
-    return strstr(arguments->values[OPTION_CAN], "serve") != NULL ? PAWL_CREDENTIAL_WORKER
-                                                                  : PAWL_CREDENTIAL_PERSON;
+    return credential_default_kind(arguments->values[OPTION_CAN]);
 }
 
 static void created_print(const struct session *session, const char *path)
@@ -153,57 +152,16 @@ enum exit_code auth_whoami(const struct arguments *arguments)
     return with_session(arguments, whoami);
 }
 
-/* The rights in the answer, as they are given to --can. */
-static void can_take(struct bytes answer, struct buffer *out)
-{
-    struct bytes can, right;
-    struct value_head head;
-    if (!value_map_get(answer, BYTES_LITERAL("can"), &can))
-        return;
-    struct value_cursor cursor = value_cursor_of(can);
-    if (value_next(&cursor, &head) != PAWL_OK)
-        return;
-    for (uint32_t i = 0; i < head.count && value_take(&cursor, &right) == PAWL_OK; i++) {
-        struct bytes text = {NULL, 0};
-        (void)value_string(right, &text);
-        buffer_append(out, ",", i > 0);
-        buffer_append(out, text.data, text.size);
-    }
-    buffer_append(out, "", 1);
-}
-
-static enum pawl_error is_allowed(struct session *session, struct arena *arena,
-                                  bool *is_allowed_out)
-{
-    const struct bytes space = bytes_string(pawl_namespace(session->pawl));
-    struct list rights, wanted;
-    struct buffer can = {0};
-    can_take(session_value(session), &can);
-    enum pawl_error error = can.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
-    if (error == PAWL_OK)
-        error = rights_parse((const char *)can.data, space, arena, &rights, &session->diag);
-    if (error == PAWL_OK)
-        error = rights_parse(session->arguments->words[0], space, arena, &wanted, &session->diag);
-    buffer_done(&can);
-    TRY(error);
-    const struct right *right = wanted.elements;
-    *is_allowed_out = true;
-    for (size_t i = 0; i < wanted.count; i++)
-        *is_allowed_out &=
-            rights_allow(&rights, (enum verb)right[i].verb, right[i].namespace_name, right[i].type);
-    return PAWL_OK;
-}
-
 static enum exit_code can_i(struct session *session)
 {
-    struct arena arena = {0};
-    bool is_so = false;
     enum pawl_error error = pawl_whoami(session->pawl, &session->answer, &session->diag);
-    if (error == PAWL_OK)
-        error = is_allowed(session, &arena, &is_so);
-    arena_done(&arena);
     if (error != PAWL_OK)
         return session_fail(session, error, NULL);
+    error = credential_require(session_value(session), session->arguments->words[0],
+                               pawl_namespace(session->pawl), &session->diag);
+    if (error != PAWL_OK && error != PAWL_E_FORBIDDEN)
+        return session_fail(session, error, NULL);
+    const bool is_so = error == PAWL_OK;
     if (wants_json(session->arguments))
         printf("{\"allowed\":%s}\n", is_so ? "true" : "false");
     else

@@ -3,10 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/admin/members.h"
+#include "client/admin/report.h"
 #include "client/cli/admin/cluster.h"
 #include "client/cli/admin/commands.h"
 #include "client/cli/admin/credential.h"
-#include "client/cli/admin/report.h"
 #include "client/shell/session.h"
 #include "proto/base/limits.h"
 #include "proto/value/value.h"
@@ -67,15 +68,6 @@ struct look {
     struct pawl_answer *answer; /* its own; NULL: it did not answer */
 };
 
-static int64_t node_of(struct bytes status)
-{
-    struct bytes value;
-    int64_t node = 0;
-    if (value_map_get(status, BYTES_LITERAL("node"), &value))
-        (void)value_integer(value, &node);
-    return node;
-}
-
 static struct bytes value_of(const struct pawl_answer *answer)
 {
     size_t size;
@@ -103,24 +95,11 @@ static void *look_at(void *user)
     if (open_at(look->arguments, look->address, ASK_MS, &pawl, NULL) == PAWL_OK)
         (void)pawl_status(pawl, &look->answer, NULL);
     pawl_close(pawl);
-    if (look->answer != NULL && node_of(value_of(look->answer)) != look->node) {
+    if (look->answer != NULL && member_node_id(value_of(look->answer)) != look->node) {
         pawl_answer_free(look->answer); /* another node answered for it */
         look->answer = NULL;
     }
     return NULL;
-}
-
-struct statuses {
-    struct bytes at[2 * MEMBERS_MAX];
-    size_t count;
-};
-
-static bool has_told(const struct statuses *statuses, int64_t node)
-{
-    for (size_t i = 0; i < statuses->count; i++)
-        if (node_of(statuses->at[i]) == node)
-            return true;
-    return false;
 }
 
 /* Ask every member that the first status names and none is of; their number. */
@@ -140,8 +119,8 @@ static size_t look_at_others(const struct arguments *arguments, const struct sta
             break;
         const struct bytes address = value_map_string(member, BYTES_LITERAL("clientAddress"));
         struct look *look = &looks[count];
-        *look = (struct look){.arguments = arguments, .node = node_of(member)};
-        if (has_told(statuses, look->node) || address.size >= sizeof look->address)
+        *look = (struct look){.arguments = arguments, .node = member_node_id(member)};
+        if (statuses_find(statuses, look->node).size > 0 || address.size >= sizeof look->address)
             continue;
         memcpy(look->address, address.data, address.size);
         look->is_started = pthread_create(&look->thread, NULL, look_at, look) == 0;
@@ -179,22 +158,6 @@ static void report_print(struct bytes report)
     nodes_print(report);
 }
 
-/* Earlier releases speak for themselves alone. */
-static void statuses_take(struct bytes answer, struct statuses *statuses)
-{
-    struct bytes all;
-    struct value_head head;
-    *statuses = (struct statuses){.at = {answer}, .count = 1};
-    if (!value_map_get(answer, BYTES_LITERAL("statuses"), &all))
-        return;
-    struct value_cursor cursor = value_cursor_of(all);
-    if (value_next(&cursor, &head) != PAWL_OK)
-        return;
-    for (uint32_t i = 0; i < head.count && i < MEMBERS_MAX; i++)
-        if (value_take(&cursor, &statuses->at[i]) == PAWL_OK)
-            statuses->count = i + 1;
-}
-
 static void report_make(const struct arguments *arguments, struct statuses *statuses,
                         struct buffer *report)
 {
@@ -216,7 +179,7 @@ enum pawl_error cluster_look(struct session *session, struct buffer *report)
     struct statuses statuses;
     struct bytes members;
     TRY(pawl_cluster_status(session->pawl, &session->answer, &session->diag));
-    statuses_take(session_value(session), &statuses);
+    statuses_split(session_value(session), &statuses);
     if (value_map_get(statuses.at[0], BYTES_LITERAL("members"), &members))
         report_make(session->arguments, &statuses, report);
     return PAWL_OK;
@@ -237,7 +200,7 @@ static void report_json_print(struct bytes report, struct bytes answer)
     struct buffer map = {0};
     if (value_next(&pairs, &head) != PAWL_OK)
         return;
-    statuses_take(answer, &statuses);
+    statuses_split(answer, &statuses);
     pack_map(&map, head.count + key_count);
     buffer_append(&map, pairs.at, (size_t)(pairs.end - pairs.at));
     for (uint32_t i = 0; i < key_count; i++) {
@@ -402,26 +365,6 @@ enum exit_code cluster_unblock(const struct arguments *arguments)
     return ask(arguments, call_unblock);
 }
 
-/* The member with this name or id as a status tells of it. */
-static bool find_member(struct bytes status, const char *name, struct bytes *member_out)
-{
-    struct bytes members;
-    struct value_head head;
-    char id[24];
-    if (!value_map_get(status, BYTES_LITERAL("members"), &members))
-        return false;
-    struct value_cursor cursor = value_cursor_of(members);
-    if (value_next(&cursor, &head) != PAWL_OK)
-        return false;
-    for (uint32_t i = 0; i < head.count && value_take(&cursor, member_out) == PAWL_OK; i++) {
-        snprintf(id, sizeof id, "%lld", (long long)node_of(*member_out));
-        if (strcmp(id, name) == 0 ||
-            bytes_equal(value_map_string(*member_out, BYTES_LITERAL("name")), bytes_string(name)))
-            return true;
-    }
-    return false;
-}
-
 /* What one node is asked for, whoever leads. */
 typedef enum pawl_error (*node_request)(struct pawl *pawl, uint64_t node,
                                         struct pawl_answer **answer_out, struct pawl_diag *diag);
@@ -449,11 +392,11 @@ static enum pawl_error ask_node(struct session *session, node_request request)
     struct bytes member;
     char address[NAME_BYTES_MAX + 1];
     TRY(pawl_status(session->pawl, &session->answer, &session->diag));
-    if (!find_member(session_value(session), name, &member))
+    if (!member_find(session_value(session), name, &member))
         return diag_fail(&session->diag, PAWL_E_NOT_FOUND,
                          "the cluster has no member %s; pawl cluster status lists the members",
                          name);
-    const uint64_t node = (uint64_t)node_of(member);
+    const uint64_t node = (uint64_t)member_node_id(member);
     const struct bytes told = value_map_string(member, BYTES_LITERAL("clientAddress"));
     snprintf(address, sizeof address, "%.*s", (int)told.size, (const char *)told.data);
     pawl_answer_free(session->answer);

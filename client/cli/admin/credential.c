@@ -6,48 +6,19 @@
 #include "client/shell/context_files.h"
 #include "proto/value/value.h"
 
-static void key_draw(struct new_credential *credential)
-{
-    randombytes_buf(credential->line.secret, sizeof credential->line.secret);
-    (void)crypto_scalarmult_base(credential->open, credential->line.secret);
-}
-
-/* The client addresses of all members, as a line has them. */
-static void nodes_take(struct bytes members, char out[CONNECTION_NODES_BYTES])
-{
-    struct value_cursor cursor = value_cursor_of(members);
-    struct value_head head;
-    struct bytes member;
-    size_t size = 0;
-    out[0] = '\0';
-    if (value_next(&cursor, &head) != PAWL_OK)
-        return;
-    for (uint32_t i = 0; i < head.count && value_take(&cursor, &member) == PAWL_OK; i++) {
-        const struct bytes address = value_map_string(member, BYTES_LITERAL("clientAddress"));
-        if (address.size > 0 && size + address.size + 2 < CONNECTION_NODES_BYTES)
-            size += (size_t)snprintf(out + size, CONNECTION_NODES_BYTES - size, "%s%.*s",
-                                     size > 0 ? "," : "", (int)address.size,
-                                     (const char *)address.data);
-    }
-}
-
-static enum pawl_error cluster_look(struct session *session, struct connection_line *line)
+static enum pawl_error cluster_look(struct session *session, struct connection_line *line,
+                                    bool *is_early_out)
 {
     struct pawl_answer *answer = NULL;
-    struct bytes members = {NULL, 0};
     size_t size;
+    *is_early_out = false;
     TRY(pawl_status(session->pawl, &answer, &session->diag));
     const void *data = pawl_answer_msgpack(answer, &size);
-    const struct bytes status = bytes_of(data, size);
-    const struct bytes key = value_map_string(status, BYTES_LITERAL("clusterKey"));
-    const bool is_member =
-        value_map_get(status, BYTES_LITERAL("members"), &members) && key_parse(key, line->cluster);
-    if (is_member)
-        nodes_take(members, line->nodes);
+    const enum pawl_error error =
+        credential_locate_cluster(bytes_of(data, size), line, &session->diag);
     pawl_answer_free(answer);
-    return is_member ? PAWL_OK
-                     : diag_fail(&session->diag, PAWL_E_NOT_BOOTSTRAPPED, "%s",
-                                 pawl_error_text(PAWL_E_NOT_BOOTSTRAPPED));
+    *is_early_out = error == PAWL_E_NO_LEADER;
+    return error;
 }
 
 /* A node that has just joined hears soon who the members are. What is made before would lead
@@ -55,34 +26,20 @@ static enum pawl_error cluster_look(struct session *session, struct connection_l
 static enum pawl_error cluster_ask(struct session *session, struct connection_line *line)
 {
     enum { LOOK_MS = 20, PATIENCE_MS = 10 * 1000 };
-    for (uint32_t waited_ms = 0; waited_ms < PATIENCE_MS; waited_ms += LOOK_MS) {
-        TRY(cluster_look(session, line));
-        if (line->nodes[0] != '\0')
-            return PAWL_OK;
+    for (uint32_t waited_ms = 0;; waited_ms += LOOK_MS) {
+        bool is_early;
+        const enum pawl_error error = cluster_look(session, line, &is_early);
+        if (!is_early || waited_ms >= PATIENCE_MS)
+            return error;
         pause_ms(LOOK_MS);
     }
-    return diag_fail(&session->diag, PAWL_E_NO_LEADER,
-                     "this node has joined but has not received the member list yet; nothing was "
-                     "created; retry, or use another node");
 }
 
 enum pawl_error credential_draw(struct session *session, const char *name, const char *kind,
                                 struct new_credential *credential_out)
 {
-    const char *namespace_name = pawl_namespace(session->pawl);
-    *credential_out = (struct new_credential){.name = ""};
-    if (sodium_init() < 0)
-        return diag_fail(&session->diag, PAWL_E_INTERNAL,
-                         "cannot initialize the random number generator");
-    key_draw(credential_out);
-    if (name != NULL)
-        snprintf(credential_out->name, sizeof credential_out->name, "%s", name);
-    else
-        snprintf(credential_out->name, sizeof credential_out->name, "%s-%08x", kind,
-                 (unsigned)randombytes_random());
-    if (strcmp(namespace_name, "default") != 0 && strchr(namespace_name, '*') == NULL)
-        snprintf(credential_out->line.namespace_name, sizeof credential_out->line.namespace_name,
-                 "%s", namespace_name);
+    TRY(credential_generate(name, kind, pawl_namespace(session->pawl), credential_out,
+                            &session->diag));
     return cluster_ask(session, &credential_out->line);
 }
 

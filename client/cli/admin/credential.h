@@ -4,14 +4,8 @@
 #ifndef PAWL_CLI_CREDENTIAL_H
 #define PAWL_CLI_CREDENTIAL_H
 
-#include "client/lib/connection_line.h"
+#include "client/admin/credentials.h"
 #include "client/shell/session.h"
-
-struct new_credential {
-    char name[NAME_BYTES_MAX + 1];
-    struct connection_line line; /* where the cluster is, its key, and the secret half */
-    uint8_t open[KEY_BYTES];
-};
 
 /* name NULL: one is drawn that begins with `kind`. Asks the cluster for its key and addresses. */
 MUST_USE enum pawl_error credential_draw(struct session *session, const char *name,

@@ -5,20 +5,7 @@
 
 #include "client/cli/admin/commands.h"
 #include "client/cli/admin/credential.h"
-#include "proto/messages/join_token.h"
 #include "proto/value/value.h"
-
-enum { LIFE_MS = 3600 * 1000 };
-
-static enum pawl_error line_make(const struct new_credential *drawn, struct buffer *out)
-{
-    struct join_token token = {.addresses = bytes_string(drawn->line.nodes)};
-    memcpy(token.cluster, drawn->line.cluster, sizeof token.cluster);
-    memcpy(token.secret, drawn->line.secret, sizeof token.secret);
-    join_token_write(&token, out);
-    sodium_memzero(&token, sizeof token);
-    return out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
-}
 
 /* The line alone on standard output, so that it can be handed on. */
 static void created_print(const struct session *session, struct bytes line)
@@ -59,11 +46,11 @@ static enum exit_code create(struct session *session)
         .kind = PAWL_CREDENTIAL_TOKEN,
         .key = drawn.open,
         .can = "join",
-        .life_ms = credential_life_ms(arguments, node_count > 0 ? 0 : LIFE_MS),
+        .life_ms = credential_life_ms(arguments, node_count > 0 ? 0 : JOIN_TOKEN_LIFE_MS),
         .nodes = (const char *const *)(arguments->words + 1),
         .node_count = node_count};
     if (error == PAWL_OK)
-        error = line_make(&drawn, &line);
+        error = credential_join_token(&drawn, &line);
     if (error == PAWL_OK)
         error =
             pawl_credential_create(session->pawl, &credential, &session->answer, &session->diag);

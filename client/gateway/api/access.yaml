@@ -169,8 +169,8 @@ components:
           items: {type: string, minLength: 1}
         namespace:
           type: string
-          minLength: 1
           maxLength: 63
+          pattern: '^([A-Za-z0-9][A-Za-z0-9-]*[*]?|[*])$'
           description: 'The namespace of permissions that name none (default: `default`).'
         kind:
           type: string

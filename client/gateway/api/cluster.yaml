@@ -4,7 +4,7 @@ paths:
       operationId: getCluster
       tags: [cluster]
       summary: Get cluster health and the node that is safe to restart
-      description: Works without a leader.
+      description: One node collects the statuses of all members. It needs no leader.
       responses:
         '200':
           description: The health report.

@@ -1,4 +1,4 @@
-#include "client/cli/admin/report.h"
+#include "client/admin/report.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,0 +1,3 @@
+pawl_room(admin
+  ROOMS client proto
+  LIBRARIES PkgConfig::SODIUM)
