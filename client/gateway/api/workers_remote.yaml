@@ -1,0 +1,230 @@
+paths:
+  /v1/namespaces/{namespace}/workers/{workerId}/poll:
+    post:
+      operationId: pollSteps
+      tags: [workers]
+      summary: Wait for steps and renew the worker's lease
+      description: >-
+        A worker has one poll open at all times, through any gateway. The poll returns the steps
+        that are assigned to the worker and missing from `held`. A poll whose `sequence` is not
+        higher than all earlier ones, or that a newer poll replaces, fails with 409 `STALE`.
+      x-permission: serve
+      parameters: &parameters
+        - $ref: '#/components/parameters/Namespace'
+        - name: workerId
+          in: path
+          required: true
+          description: A random UUID that the worker generates each time its process starts.
+          schema: {$ref: '#/components/schemas/Uuid'}
+          example: 3f0b8c52-6a1d-4c7e-9b44-0d5e2a7f1c98
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/PollRequest'}}}
+      responses:
+        '200':
+          description: New steps and revocations. Both lists can be empty.
+          content: {application/json: {schema: {$ref: '#/components/schemas/PollResponse'}}}
+        default: &problem {$ref: '#/components/responses/Problem'}
+  /v1/namespaces/{namespace}/workers/{workerId}/reports:
+    post:
+      operationId: reportSteps
+      tags: [workers]
+      summary: Report the outcomes of steps
+      description: >-
+        The request is safe to repeat, and several can run concurrently. An output that is too large
+        or cannot be stored fails its step, and does not affect the other reports.
+      x-permission: serve
+      parameters: *parameters
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/ReportsRequest'}, x-raw: true}
+      responses:
+        '200':
+          description: One result for each report, in the same order.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ReportsResponse'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/workers/{workerId}/leave:
+    post:
+      operationId: leaveWorker
+      tags: [workers]
+      summary: End the worker's session
+      description: >-
+        The worker's steps are dispatched again without spending an attempt. After sending this
+        request, the worker must not start a step or use its ID again. The request is safe to
+        repeat.
+      x-permission: serve
+      parameters: *parameters
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/LeaveRequest'}}}
+      responses:
+        '204': {description: The worker has left.}
+        default: *problem
+components:
+  schemas:
+    PollRequest:
+      type: object
+      additionalProperties: false
+      required: [sequence, types, slots]
+      properties:
+        sequence: &sequence
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 9007199254740991
+          description: Increases with every poll and leave request, retries included.
+        types:
+          type: array
+          maxItems: 64
+          items: {type: string, minLength: 1, maxLength: 128}
+          description: The step types that the worker serves.
+        slots:
+          type: integer
+          minimum: 0
+          maximum: 4096
+          description: >-
+            The worker's total concurrency, running steps included. With 0, no further step is
+            assigned.
+        held:
+          type: array
+          maxItems: 8192
+          items: {type: string}
+          description: The fences that the worker has received and whose reports have no result yet.
+        waitMs:
+          type: integer
+          minimum: 0
+          maximum: 2147483647
+          description: 'The longest time to wait for a step (default and cap: half the lease).'
+        program: {type: string, maxLength: 128, description: The name shown to operators.}
+        version: {type: string, maxLength: 128, description: The version of the program.}
+        host: {type: string, maxLength: 128, description: The host on which the worker runs.}
+        pid: {type: integer, minimum: 0, maximum: 2147483647, description: Its process ID.}
+      example: {sequence: 17, types: [payment.charge], slots: 16, held: [0-2-17-0], waitMs: 5000}
+    PollResponse:
+      type: object
+      required: [steps, revoked, leaseMs]
+      properties:
+        steps: {type: array, items: {$ref: '#/components/schemas/AssignedStep'}}
+        revoked:
+          type: array
+          items: {type: string}
+          description: The held fences that have ended. Cancel their handlers.
+        leaseMs:
+          type: integer
+          description: A step may start until this long after the worker sent the poll.
+      example:
+        steps:
+          - {fence: 0-2-21-0, run: &run 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42, step: 1, attempt: 1,
+             type: payment.charge, namespace: shop, workflowId: order-17,
+             idempotencyKey: 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42/do/0/charge, input: {amount: 42},
+             deadline: null, timeoutMs: null, atMostOnce: false,
+             traceparent: 00-019b5a3e7c007d319d2b5a0c6d1f7e42-0000000100000001-01}
+        revoked: []
+        leaseMs: 10000
+    AssignedStep:
+      type: object
+      required: [fence, run, step, attempt, type, namespace, workflowId, idempotencyKey, input,
+                 deadline, timeoutMs, atMostOnce, traceparent]
+      properties:
+        fence: {type: string, description: Identifies this assignment of the step.}
+        run: {type: string, description: The run ID.}
+        step: {type: integer, format: int64, description: The number of the step in its run.}
+        attempt: {type: integer, description: Starts at 1.}
+        type: {type: string, description: The step type.}
+        namespace: {type: string}
+        workflowId: {type: string}
+        idempotencyKey: {type: string, description: The same in all attempts of the step.}
+        input: {description: The arguments of the step., nullable: true}
+        deadline:
+          type: string
+          format: date-time
+          nullable: true
+          description: When the attempt times out, by the cluster clock.
+        timeoutMs:
+          type: integer
+          format: int64
+          nullable: true
+          description: The time that was left until the deadline when the response was sent.
+        atMostOnce: {type: boolean, description: The step is never started a second time.}
+        traceparent: {type: string, description: The W3C trace context of the attempt.}
+    ReportsRequest:
+      type: object
+      additionalProperties: false
+      required: [reports]
+      properties:
+        reports: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/StepReport'}}
+      example:
+        reports:
+          - {fence: 0-2-21-0, run: *run, step: 1, outcome: completed, output: {receipt: r-81}}
+    StepReport:
+      type: object
+      additionalProperties: false
+      required: [fence, run, step, outcome]
+      properties:
+        fence: {type: string, description: As in the step.}
+        run: {type: string, description: As in the step.}
+        step:
+          {type: integer, format: int64, minimum: 0, maximum: 4294967295,
+           description: As in the step.}
+        outcome:
+          type: string
+          enum: [completed, failed, returned, handed-over]
+          description: >-
+            `returned`: the step has not started. `handed-over`: it may have started, and the worker
+            is stopping. Neither spends an attempt.
+        output: {description: 'The result of a completed step (default: null).', nullable: true}
+        error: {$ref: '#/components/schemas/StepError'}
+    StepError:
+      type: object
+      description: The error of a failed step. Texts that are too long are truncated.
+      additionalProperties: false
+      properties:
+        type:
+          type: string
+          description: >-
+            A URI, or the last segment of a standard one, such as `communication` (default:
+            `runtime`).
+        title: {type: string}
+        detail: {type: string}
+        status:
+          {type: integer, minimum: 0, maximum: 2147483647, description: An HTTP-like status code.}
+        retryable:
+          type: boolean
+          description: 'Whether the retry policy may run the step again (default: true).'
+        retryAfterMs:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The minimum delay before the next attempt.
+    ReportsResponse:
+      type: object
+      required: [results]
+      properties:
+        results: {type: array, items: {$ref: '#/components/schemas/ReportResult'}}
+      example:
+        results: [{fence: 0-2-21-0, code: OK, detail: '', retryable: false}]
+    ReportResult:
+      type: object
+      required: [fence, code, detail, retryable]
+      properties:
+        fence: {type: string}
+        code:
+          type: string
+          description: '`OK`, `STALE` if the assignment had ended, or another error code.'
+        detail: {type: string, description: The reason for a code other than `OK`.}
+        retryable:
+          type: boolean
+          description: If true, send the report again. If false, remove the fence from `held`.
+    LeaveRequest:
+      type: object
+      additionalProperties: false
+      required: [sequence, started]
+      properties:
+        sequence: *sequence
+        started:
+          type: array
+          maxItems: 8192
+          items: {type: string}
+          description: The steps that may have started and whose reports have no result, by fence.
+      example: {sequence: 18, started: []}
