@@ -48,7 +48,7 @@ void replica_check_turn(const struct replica *replica)
     assert(partition->role.kind == RAFT_LEADER || partition->outcomes.decided.first == NULL);
     assert(partition->role.kind == RAFT_LEADER || partition->commands.waiting.count == 0);
     assert(partition->role.kind == RAFT_LEADER || partition->reads.count == 0);
-    assert(partition->reads.watching_count <= partition->reads.count);
+    assert(partition->result_waits.count <= partition->reads.count);
     assert(partition->cache.last_index == raft_last_index(partition->raft) ||
            partition->cache.last_index + 1 == partition->cache.first_index);
     assert(partition->cache.first_index <= partition->window.flushed_index + 1);

@@ -54,7 +54,7 @@ struct replica_status replica_status(const struct replica *replica)
                                    .disputed = bytes_string(partition->comparing.dispute),
                                    .session_count = partition->sessions.count,
                                    .waiting_count = partition->commands.waiting.count,
-                                   .result_count = partition->reads.watching_count,
+                                   .result_count = partition->result_waits.count,
                                    .stuck_count = partition->timers.stuck_count,
                                    .decision_count = partition->commands.decision_count,
                                    .rejection_count = partition->commands.rejection_count,

@@ -73,6 +73,7 @@ struct partition {
     struct backlog backlog;
     struct batches batches;
     struct outcomes outcomes;
+    struct result_waits result_waits;
     struct reads reads;
     struct feeds feeds;
     struct polls polls;

@@ -14,6 +14,7 @@
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/defects.h"
 #include "node/replica/requests/loop_query.h"
+#include "node/replica/requests/result_waits.h"
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/registry.h"
@@ -25,17 +26,14 @@ static const struct bytes none = {NULL, 0};
 
 enum pawl_error reads_init(struct partition *partition, uint64_t map_seed)
 {
-    struct reads *reads = &partition->reads;
-    reads->watched_runs.seed = reads->cancellable.seed = map_seed;
-    reads->closings = calloc(CLOSINGS_MAX, sizeof *reads->closings);
-    return reads->closings != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    partition->reads.cancellable.seed = map_seed;
+    return result_waits_init(partition, map_seed);
 }
 
 void reads_done(struct partition *partition)
 {
-    id_map_done(&partition->reads.watched_runs);
     id_map_done(&partition->reads.cancellable);
-    free(partition->reads.closings);
+    result_waits_done(partition);
 }
 
 static struct id128 cancel_key(uint64_t connection, uint64_t correlation)
@@ -86,7 +84,7 @@ void reads_take(struct partition *partition, const struct msg_request *request,
     const bool is_full =
         kind == REQUEST_EVENTS
             ? feed_count >= FEEDS_MAX
-            : reads->count - reads->watching_count - feed_count >= READS_WAITING_MAX;
+            : reads->count - partition->result_waits.count - feed_count >= READS_WAITING_MAX;
     struct reading *reading = is_full ? NULL : malloc(sizeof *reading + body.size);
     if (reading == NULL) {
         connection_respond(partition->replica, origin, is_full ? PAWL_E_BUSY : PAWL_E_NO_MEMORY,
@@ -250,7 +248,6 @@ static struct reading *take_query(struct partition *partition, uint64_t token)
 
 /* ---- RESULT of a run that still runs waits for its end ---- */
 
-/* Among those of its run and those of its connection. */
 static void watch(struct partition *partition, struct reading *reading, struct id128 run)
 {
     struct client_connection *connection =
@@ -259,44 +256,11 @@ static void watch(struct partition *partition, struct reading *reading, struct i
         reading_free(partition, reading);
         return;
     }
-    if (reading->is_cancelled) {
-        refuse(partition, reading, PAWL_E_CANCELLED);
-        return;
-    }
-    struct reading_queue of_run = {.first = id_map_get(&partition->reads.watched_runs, run)};
-    const bool is_full = partition->reads.watching_count >= RESULTS_WAITING_MAX;
-    if (is_full || !id_map_put(&partition->reads.watched_runs, run, reading)) {
-        refuse(partition, reading, is_full ? PAWL_E_BUSY : PAWL_E_NO_MEMORY);
-        return;
-    }
-    reading->run = run;
-    reading->is_parked = true;
-    LIST_PREPEND(&of_run, reading, link);
-    LIST_PREPEND(&connection->watching, reading, watch);
-    partition->reads.watching_count++;
-}
-
-/* Only the first of them is known. */
-static void leave_run(struct partition *partition, struct reading *reading)
-{
-    struct reading_queue of_run = {.first =
-                                       id_map_get(&partition->reads.watched_runs, reading->run)};
-    LIST_REMOVE(&of_run, reading, link);
-    if (of_run.first == NULL) {
-        id_map_remove(&partition->reads.watched_runs, reading->run);
-    } else {
-        bool is_put = id_map_put(&partition->reads.watched_runs, reading->run, of_run.first);
-        assert(is_put); /* it replaces */
-    }
-}
-
-static struct reading *take_watching(struct partition *partition,
-                                     struct client_connection *connection, struct reading *reading)
-{
-    leave_run(partition, reading);
-    LIST_REMOVE(&connection->watching, reading, watch);
-    partition->reads.watching_count--;
-    return reading;
+    const enum pawl_error error = reading->is_cancelled
+                                      ? PAWL_E_CANCELLED
+                                      : result_waits_add(partition, connection, reading, run);
+    if (error != PAWL_OK)
+        refuse(partition, reading, error);
 }
 
 void reads_cancel(struct partition *partition, struct client_connection *connection,
@@ -312,14 +276,15 @@ void reads_cancel(struct partition *partition, struct client_connection *connect
     if (reading->kind == REQUEST_EVENTS)
         feeds_cancel(partition, reading);
     else
-        take_watching(partition, connection, reading);
+        result_waits_remove(partition, connection, reading);
     refuse(partition, reading, PAWL_E_CANCELLED);
 }
 
 void reads_connection_closed(struct partition *partition, struct client_connection *connection)
 {
     while (connection->watching.first != NULL)
-        reading_free(partition, take_watching(partition, connection, connection->watching.first));
+        reading_free(partition,
+                     result_waits_remove(partition, connection, connection->watching.first));
 }
 
 /* A client sends fewer requests than its connection allows, so the excess consists of requests that
@@ -333,7 +298,7 @@ bool reads_evict_result(struct partition *partition, struct client_connection *c
         if (at->expires_us <= first->expires_us)
             first = at;
     const bool is_expired = first->expires_us <= partition->replica->now_us;
-    refuse(partition, take_watching(partition, connection, first),
+    refuse(partition, result_waits_remove(partition, connection, first),
            is_expired ? PAWL_E_TIMEOUT : PAWL_E_BUSY);
     return true;
 }
@@ -350,7 +315,7 @@ static void expire_results(struct partition *partition)
         for (struct reading *at = c->watching.first; at != NULL; at = next) {
             next = at->watch.next;
             if (at->expires_us <= now_us)
-                refuse(partition, take_watching(partition, c, at), PAWL_E_TIMEOUT);
+                refuse(partition, result_waits_remove(partition, c, at), PAWL_E_TIMEOUT);
         }
 }
 
@@ -405,22 +370,6 @@ static size_t answer_from_memory(struct partition *partition, struct reading *re
     return query.answer.size;
 }
 
-/* Whether the run may have ended after `index`: its end was seen since, or more ends than are
- * remembered. */
-static bool may_have_closed(const struct partition *partition, struct id128 run, uint64_t index)
-{
-    const struct reads *reads = &partition->reads;
-    const size_t kept = reads->closing_count < CLOSINGS_MAX ? reads->closing_count : CLOSINGS_MAX;
-    for (size_t i = 1; i <= kept; i++) {
-        const struct closing *closing = &reads->closings[(reads->closing_count - i) % CLOSINGS_MAX];
-        if (closing->index <= index)
-            return false;
-        if (id128_equal(closing->run, run))
-            return true;
-    }
-    return reads->closing_count > CLOSINGS_MAX;
-}
-
 /* Rows have said what the run waits for; who could do it is known here. */
 static void answer_why(struct partition *partition, struct reading *reading, const struct job *job)
 {
@@ -468,7 +417,7 @@ void reads_queried(struct partition *partition, struct job *job)
     }
     if (reading != NULL && is_open && waits_for_end(reading)) {
         reading->is_settled = false;
-        if (may_have_closed(partition, job->query.run, job->query.index))
+        if (result_waits_may_have_closed(partition, job->query.run, job->query.index))
             go_to_snapshot(partition, reading, partition->window.applied_index);
         else
             watch(partition, reading, job->query.run);
@@ -544,7 +493,7 @@ static void take_events(struct partition *partition, struct reading *reading)
 void reads_follow(struct partition *partition)
 {
     struct reading *reading;
-    if (partition->reads.watching_count > 0 &&
+    if (partition->result_waits.count > 0 &&
         partition->replica->now_us >= partition->reads.sweep_us)
         expire_results(partition);
     while ((reading = feeds_wake(partition)) != NULL) {
@@ -584,17 +533,7 @@ void reads_answer(struct partition *partition)
 void reads_run_closed(struct partition *partition, struct id128 run, uint64_t index)
 {
     struct reads *reads = &partition->reads;
-    reads->closings[reads->closing_count++ % CLOSINGS_MAX] =
-        (struct closing){.run = run, .index = index};
-    struct reading *closed = id_map_get(&reads->watched_runs, run);
-    id_map_remove(&reads->watched_runs, run);
-    for (struct reading *r = closed; r != NULL; r = r->link.next) {
-        struct client_connection *connection =
-            connection_find(partition->replica, r->origin.connection);
-        LIST_REMOVE(&connection->watching, r, watch);
-        r->is_parked = false;
-        reads->watching_count--;
-    }
+    struct reading *closed = result_waits_close(partition, run, index);
     while (closed != NULL) {
         struct reading *reading = closed;
         closed = reading->link.next;
@@ -629,5 +568,5 @@ void reads_fail_all(struct partition *partition, enum pawl_error error)
     for (struct client_connection *c = partition->replica->connections.all.first; c != NULL;
          c = c->link.next)
         while (c->watching.first != NULL)
-            refuse(partition, take_watching(partition, c, c->watching.first), error);
+            refuse(partition, result_waits_remove(partition, c, c->watching.first), error);
 }

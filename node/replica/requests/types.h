@@ -80,7 +80,7 @@ struct reading_queue {
 };
 
 /* No more queries than this are with the reader, and hold a window of their own, at once. */
-enum { QUERIES_AT_ONCE = 4, CLOSINGS_MAX = 4096 };
+enum { QUERIES_AT_ONCE = 4 };
 
 struct reads {
     struct reading_queue readings;  /* for their round, oldest first */
@@ -93,14 +93,18 @@ struct reads {
                                 */
     } queries[QUERIES_AT_ONCE];
     size_t query_count;
-    struct id_map watched_runs;   /* run -> the first RESULT that waits for its end */
-    struct id_map cancellable;    /* connection and correlation -> a reading that may wait */
-    uint64_t sweep_us;            /* when to look for expired RESULTs next */
-    size_t count, watching_count; /* watching ones are counted in both */
+    struct id_map cancellable; /* connection and correlation -> a reading that may wait */
+    uint64_t sweep_us;         /* when to look for expired RESULTs next */
+    size_t count;              /* including those that wait */
+};
+
+struct result_waits {
+    struct id_map by_run; /* run -> the first reading that waits for its end */
+    size_t count;
     struct closing {
         struct id128 run;
         uint64_t index;
-    } * closings;         /* the last CLOSINGS_MAX runs that ended while this node led; a ring */
+    } * closings;         /* the last runs that ended while this node led; a ring */
     size_t closing_count; /* ever */
 };
 

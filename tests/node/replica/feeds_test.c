@@ -106,6 +106,23 @@ static void test_follower_is_told_of_what_was_on_its_way(void **state)
     assert_true(single->answers[1].is_here);
 }
 
+static void test_cancelled_follower_is_released(void **state)
+{
+    struct single *single = *state;
+    follow(single, 1, "workflow-started", WAIT_MS);
+    single->holds_queries = true;
+    follow(single, 2, "workflow-started", WAIT_MS); /* does not wait yet */
+    for (uint64_t correlation = 1; correlation <= 3; correlation++)
+        single_frame(single, FOLLOWER, FRAME_CANCEL, &schema_cancel,
+                     &(struct msg_cancel){correlation});
+    single->holds_queries = false;
+    single_sleep(single, SOON_US);
+    assert_int_equal(single->answers[1].error, PAWL_E_CANCELLED);
+    assert_true(single->answers[2].is_here);
+    start(single, BYTES_LITERAL("shop"), 11);
+    assert_false(is_asked_for(single));
+}
+
 static void test_follower_is_answered_when_his_time_is_up(void **state)
 {
     struct single *single = *state;
@@ -160,6 +177,7 @@ int main(void)
             test_follower_is_told_when_something_happens_that_he_follows, begin, end),
         cmocka_unit_test_setup_teardown(test_follower_costs_nothing_while_others_work, begin, end),
         cmocka_unit_test_setup_teardown(test_follower_is_told_of_what_was_on_its_way, begin, end),
+        cmocka_unit_test_setup_teardown(test_cancelled_follower_is_released, begin, end),
         cmocka_unit_test_setup_teardown(test_follower_is_answered_when_his_time_is_up, begin, end),
         cmocka_unit_test_setup_teardown(test_followers_leave_room_for_other_reads, begin, end),
         cmocka_unit_test_setup_teardown(test_follower_who_leaves_is_forgotten, begin, end),
