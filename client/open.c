@@ -76,7 +76,7 @@ static enum pawl_error mark_make(struct pawl *pawl, struct pawl_diag *diag)
     return PAWL_OK;
 }
 
-/* The addresses of a long-running program may all be outdated, but its other handles know better. */
+/* A long-running program's addresses may all be outdated; its other handles have newer ones. */
 static enum pawl_error loop_join(struct pawl *pawl, const struct pawl_options *options,
                                  const char *fallback_nodes, struct pawl_diag *diag)
 {

@@ -8,7 +8,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "client/lib/loop.h"
 #include "client/pawl.h"
 
 enum {
@@ -54,7 +53,7 @@ bool handle_submit(struct pawl *pawl, struct submission *submission)
     if (was_asleep)
         handle_wake(pawl);
     else if (is_taken && pawl->loop != NULL)
-        loop_activate(pawl);
+        pawl->loop_hooks->submitted(pawl);
     return is_taken;
 }
 
@@ -129,7 +128,7 @@ static void stalled_run(struct pawl *pawl)
 static void dial(struct pawl *pawl, const struct client_output *output)
 {
     uint64_t connection = wire_dial(pawl->wire, output->address, output->slot, DIAL_MS, pawl->keys);
-    if (connection != 0 && pawl->loop != NULL && !loop_route(pawl, connection)) {
+    if (connection != 0 && pawl->loop != NULL && !pawl->loop_hooks->dialled(pawl, connection)) {
         wire_close(pawl->wire, connection);
         connection = 0;
     }

@@ -44,6 +44,13 @@ struct worker_hooks {
     void (*left)(struct pawl *pawl); /* the goodbye of `leaving` is said, or never will be */
 };
 
+/* What a handle tells its loop. */
+struct loop_hooks {
+    void (*submitted)(struct pawl *pawl); /* handle_work is due */
+    /* The events of a new connection belong to the handle. Returns false if memory is exhausted. */
+    bool (*dialled)(struct pawl *pawl, uint64_t connection);
+};
+
 enum { CONNECTIONS_KEPT = 16 };
 
 /* The calls that were made through one struct pawl (scope.c). */
@@ -74,6 +81,7 @@ struct pawl {
     const struct worker_hooks *hooks;
     int wake_fd;
     struct pawl_loop *loop; /* NULL: it has a thread */
+    const struct loop_hooks *loop_hooks;
     LIST_LINK(struct pawl) loop_link, active_link;
     bool is_active; /* it is in the loop's list of handles with submissions */
 

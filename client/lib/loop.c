@@ -39,7 +39,7 @@ enum pawl_error pawl_loop_new(struct pawl_loop **loop_out, struct pawl_diag *dia
 
 /* ---- connections ---- */
 
-bool loop_route(struct pawl *pawl, uint64_t connection)
+static bool route_add(struct pawl *pawl, uint64_t connection)
 {
     struct pawl_loop *loop = pawl->loop;
     assert(loop->route_count == 0 || loop->routes[loop->route_count - 1].connection < connection);
@@ -88,7 +88,7 @@ static void routes_close(struct pawl_loop *loop, const struct pawl *pawl)
 
 /* ---- handles ---- */
 
-void loop_activate(struct pawl *pawl)
+static void loop_activate(struct pawl *pawl)
 {
     if (pawl->is_active)
         return;
@@ -108,6 +108,8 @@ static void deactivate(struct pawl_loop *loop, struct pawl *pawl)
 
 void loop_add(struct pawl *pawl)
 {
+    static const struct loop_hooks hooks = {.submitted = loop_activate, .dialled = route_add};
+    pawl->loop_hooks = &hooks;
     pawl->wire = pawl->loop->wire;
     scope_hold(pawl);
     LIST_APPEND(&pawl->loop->handles, pawl, loop_link);

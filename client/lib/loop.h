@@ -6,12 +6,8 @@
 
 /* Adds a handle to pawl->loop, which holds a reference to it until the handle has closed. */
 void loop_add(struct pawl *pawl);
-/* Schedules handle_work for the next pawl_loop_run. */
-void loop_activate(struct pawl *pawl);
 /* Starts closing a handle, unless it is closing already. */
 void loop_close(struct pawl *pawl);
-/* Delivers the events of a new connection to a handle. Returns false if memory is exhausted. */
-MUST_USE bool loop_route(struct pawl *pawl, uint64_t connection);
 /* Appends the member addresses that another handle of the loop has learnt for this cluster. */
 void loop_member_addresses(const struct pawl_loop *loop, const struct noise_key *cluster,
                            struct buffer *out);

@@ -11,7 +11,7 @@
 #include "client/lib/handle.h"
 
 /* For a function that needs several requests. Runs on the library's thread with each answer.
- * Returns true if it has turned the call into the next request, and false if the answer is final. */
+ * Returns true if it has turned the call into the next request, false if the answer is final. */
 typedef bool (*call_follow_up)(struct user_call *call, struct pawl_answer *answer);
 
 struct user_call {
@@ -26,7 +26,7 @@ struct user_call {
     void *user;
 };
 
-/* Submits a call whose request, body and callback are set. After success the library frees the call.
+/* Submits a call whose request, body and callback are set. After success the library frees it.
  * Returns false if the root is closing. */
 MUST_USE bool scope_submit(struct pawl *scope, struct user_call *call);
 /* Implements pawl_close for a scope that is not a root. */
