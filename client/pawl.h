@@ -97,9 +97,9 @@ PAWL_MUST_USE enum pawl_error pawl_connection_public(const char *connection, cha
  *         pawl_loop_run(loop);
  *     }
  *
- * Only one thread at a time may use a loop and its handles. A blocking call on such a handle returns
- * PAWL_E_INVALID, and so does pawl_worker_new. pawl_close of such a handle does not block and is
- * allowed in a callback; pawl_loop_run then answers its pending calls with PAWL_E_CANCELLED. */
+ * Only one thread at a time may use a loop and its handles. A blocking call on such a handle
+ * returns PAWL_E_INVALID, and so does pawl_worker_new. pawl_close of such a handle does not block
+ * and is allowed in a callback; pawl_loop_run then cancels its pending calls. */
 PAWL_MUST_USE enum pawl_error pawl_loop_new(struct pawl_loop **loop_out, struct pawl_diag *diag);
 /* Answers all pending calls with PAWL_E_CANCELLED. Handles that are still open return PAWL_E_CLOSED
  * from then on, and must still be closed. Not allowed in a callback. Accepts NULL. */
@@ -262,7 +262,8 @@ PAWL_MUST_USE enum pawl_error pawl_why_async(struct pawl *pawl, const struct paw
  *   events     in their order: event (what: "step-completed"), time; and what there is to say of
  *              task, type, by, step, attempt, detail, value, due, session and the fence of a
  *              hand-out: term, index, ordinal. What a person has asked for (pawl_control) is
- *              "asked-for", with the act as its type; so is the reason of a batch's "signal"
+ *              "asked-for", with the act as its type; so is the reason of a batch's "signal".
+ *              workflow-started has the traceparent of the start, if it had one
  *   previous   give it as pawl_target.before, with the run, to get the page before; null: this page
  *              has the first event that was asked for
  *   next       give it as pawl_target.after, with the run, to get what came after this page; with
@@ -404,7 +405,8 @@ struct pawl_events {
  * with it:
  *   events       each as in a history, with id (no other event ever has it; as pawl_target.after it
  *                stands for what came after it), namespace, workflowId, run and definition;
- *                valueOmitted, true when the answer has no room for its value
+ *                valueOmitted, true when the answer has no room for its value. workflow-started and
+ *                the closing event also have version and attributes, and the latter has startedAt
  *   next         give it as pawl_events.after to go on, now or at any later time
  *   areMore      true: the next page is there already
  *   missingUpTo  workflows were deleted that had events behind your place, up to this index of the
@@ -596,9 +598,9 @@ struct pawl_list {
 };
 
 /* Workflows, the newest first, of the handle's namespace or of all. Answer: instances, each with
- * namespace, workflowId, run, definition, version, status, startedAt and endedAt as above; next
- * (null: there are no more); scans: nothing but looking through all of them answers this query;
- * note: what is probably wrong with it, if anything is.
+ * namespace, workflowId, run, definition, version, status, startedAt, endedAt and attributes as
+ * above; next (null: there are no more); scans: nothing but looking through all of them answers
+ * this query; note: what is probably wrong with it, if anything is.
  * list NULL: the first page of all. */
 enum pawl_error pawl_list(struct pawl *pawl, const struct pawl_list *list,
                           struct pawl_answer **answer_out, struct pawl_diag *diag);
@@ -613,7 +615,9 @@ enum pawl_error pawl_count(struct pawl *pawl, const struct pawl_list *list,
  * next. */
 enum pawl_error pawl_definition_list(struct pawl *pawl, const struct pawl_list *list,
                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
-/* One definition; version NULL: the newest release. */
+/* One definition; version NULL: the newest release. Answer: namespace, name, version, deployedAt;
+ * definition, the parsed document; source, the text that first deployed this version, or null if an
+ * earlier release deployed it. */
 enum pawl_error pawl_definition_show(struct pawl *pawl, const char *name, const char *version,
                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Deploy a definition, YAML or JSON text. Answer: namespace, name, version, existing, warnings,
@@ -796,8 +800,8 @@ struct pawl_fence pawl_task_fence(const struct pawl_task *task);
 const char *pawl_task_fence_text(const struct pawl_task *task); /* "partition-term-index-ordinal" */
 /* The same over all attempts of the step. */
 const char *pawl_task_idempotency_key(const struct pawl_task *task);
-/* The W3C trace context of this attempt. The trace id is the run id. One thread at a time. */
-const char *pawl_task_traceparent(struct pawl_task *task);
+/* The W3C trace context of this attempt. The trace id is the run id. */
+const char *pawl_task_traceparent(const struct pawl_task *task);
 /* Milliseconds since 1970 UTC, cluster clock; 0: none. */
 uint64_t pawl_task_deadline_ms(const struct pawl_task *task);
 /* The cluster goes on without it (see pawl_withdrawn). For handlers that take long: look now and

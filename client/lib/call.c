@@ -2,6 +2,7 @@
 #include "client/lib/options.h"
 #include "client/lib/published.h"
 #include "client/lib/question.h"
+#include "proto/messages/traceparent.h"
 #include "proto/text/json.h"
 
 /* start */
@@ -46,6 +47,7 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
             .on_reuse = (uint8_t)start.on_reuse,
             .priority = (uint8_t)start.priority,
             .attributes = buffer_bytes(&attributes),
+            .traceparent = traceparent_valid(bytes_string(start.traceparent)),
         };
         const struct question question = {.kind = REQUEST_START,
                                           .message = &message,

@@ -215,7 +215,7 @@ enum pawl_error pawl_definition_show(struct pawl *pawl, const char *name, const 
 enum pawl_error pawl_deploy(struct pawl *pawl, const char *source, struct pawl_answer **answer_out,
                             struct pawl_diag *diag)
 {
-    const struct msg_deploy message = {.source = bytes_string(source)};
+    const struct msg_deploy message = {.source = bytes_string(source), .keeps_source = true};
     const struct question question = {
         .kind = REQUEST_DEPLOY, .message = &message, .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);

@@ -135,13 +135,17 @@ static const struct command *command_named(const struct command *table,
     return NULL;
 }
 
-static enum option name_find(const char *name, size_t length)
+/* If two options share a name, the command's own is preferred. command may be NULL. */
+static enum option name_find(const char *name, size_t length, const struct command *command)
 {
-    for (size_t i = 0; i < OPTION_COUNT; i++)
-        if (strlen(option_rows[i].name) == length &&
-            strncmp(option_rows[i].name, name, length) == 0)
-            return (enum option)i;
-    return OPTION_COUNT;
+    enum option found = OPTION_COUNT;
+    for (enum option option = 0; option < OPTION_COUNT; option++)
+        if (strlen(option_rows[option].name) == length &&
+            strncmp(option_rows[option].name, name, length) == 0 &&
+            (found == OPTION_COUNT ||
+             (command != NULL && options_contain(command->options, option))))
+            found = option;
+    return found;
 }
 
 /* The option of a text that begins with a hyphen; value_out: what stands behind '=', or behind the
@@ -153,7 +157,7 @@ static enum option option_find(const char *text, const struct command *command,
     const char *name = text + (is_long ? 2 : 1);
     const size_t length = is_long ? strcspn(name, "=") : 1;
     const enum option option =
-        is_long ? name_find(name, length) : option_of_letter(name[0], command);
+        is_long ? name_find(name, length, command) : option_of_letter(name[0], command);
     if (option != OPTION_COUNT)
         *value_out = name[length] == '\0' ? NULL : name + length + (is_long ? 1 : 0);
     return option;

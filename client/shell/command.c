@@ -65,6 +65,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_SECRETS] = {"secrets", 0, KIND_TEXT, 0, "DIR"},
     [OPTION_ALLOW] = {"allow", 0, KIND_TEXT, 0, "DESTINATION,..."},
     [OPTION_SOURCE] = {"source", 0, KIND_TEXT, 0, "URI"},
+    [OPTION_SOURCE_TEXT] = {"source", 0, KIND_FLAG, 0, NULL},
     [OPTION_SUBJECT] = {"subject", 0, KIND_TEXT, 0, "TEXT"},
     [OPTION_QUERY] = {"query", 0, KIND_TEXT, 0, "QUERY"},
     [OPTION_RATE] = {"rate", 0, KIND_TEXT, 0, "N/s|N/m|N/h"},

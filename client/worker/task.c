@@ -52,6 +52,7 @@ struct pawl_task *task_new(struct pawl_worker *worker, const struct handler *han
     texts_copy(task, handout);
     id128_format(handout->run, task->run);
     fence_format(fence, task->fence);
+    traceparent_of_step(handout->run, handout->step, handout->attempt, task->traceparent);
     task->report.submission.run = call_run;
     task->report.answered = report_answered;
     task->report.request.kind = REQUEST_REPORT;
@@ -312,11 +313,8 @@ const char *pawl_task_idempotency_key(const struct pawl_task *task)
     return task->idempotency_key;
 }
 
-const char *pawl_task_traceparent(struct pawl_task *task)
+const char *pawl_task_traceparent(const struct pawl_task *task)
 {
-    const struct msg_handout *handout = &task->handout;
-    if (task->traceparent[0] == '\0')
-        traceparent_of_step(handout->run, handout->step, handout->attempt, task->traceparent);
     return task->traceparent;
 }
 

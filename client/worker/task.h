@@ -21,7 +21,7 @@ struct pawl_task {
     struct msg_handout handout; /* views into texts */
     char run[37];
     char fence[FENCE_TEXT_BYTES];
-    char traceparent[TRACEPARENT_BYTES]; /* empty until it is requested */
+    char traceparent[TRACEPARENT_BYTES];
     const char *type, *namespace_name, *workflow_id, *idempotency_key;
     struct buffer input_json;
     char texts[]; /* the strings, each with its NUL, then the input */

@@ -178,6 +178,8 @@ static const struct field start_fields[] = {
           .meaning = "a map of texts, numbers and truths by which it is found; empty: none"),
     FIELD(struct msg_start, priority, 9, FIELD_U8,
           .meaning = "1 (first) to 5; 0: as its definition says"),
+    FIELD(struct msg_start, traceparent, 10, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "W3C trace context of the caller"),
 };
 SCHEMA_LOOPS(start)
 const struct schema schema_start = SCHEMA_LOOPED("start", struct msg_start, start);
@@ -215,6 +217,7 @@ const struct schema schema_report = SCHEMA_LOOPED("report", struct msg_report, r
 static const struct field deploy_fields[] = {
     FIELD(struct msg_deploy, source, 1, FIELD_STRING, .is_required = true,
           .max = DEFINITION_BYTES_MAX, .meaning = "YAML or JSON"),
+    FIELD(struct msg_deploy, keeps_source, 2, FIELD_BOOL, .meaning = "store the text too"),
 };
 const struct schema schema_deploy = SCHEMA("deploy", struct msg_deploy, deploy_fields);
 

@@ -173,6 +173,7 @@ struct msg_start {
     uint8_t priority;
     struct bytes
         attributes; /* value: what the run is found by, beside its definition's; or empty */
+    struct bytes traceparent; /* of the caller; empty: none */
 };
 
 enum report_outcome {
@@ -202,6 +203,7 @@ struct msg_report {
 
 struct msg_deploy {
     struct bytes source; /* YAML or JSON text */
+    bool keeps_source;   /* users of older clients do not expect their comments to be stored */
 };
 
 struct msg_target {

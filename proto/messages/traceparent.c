@@ -1,15 +1,25 @@
 #include "proto/messages/traceparent.h"
 
-#include <stdio.h>
-
 enum { LENGTH = TRACEPARENT_BYTES - 1, TRACE_AT = 3, PARENT_AT = 36, FLAGS_AT = 53 };
 
+static void hex_put(char *out, const uint8_t *bytes, size_t count)
+{
+    static const char digits[] = "0123456789abcdef";
+    for (size_t i = 0; i < count; i++) {
+        out[2 * i] = digits[bytes[i] >> 4];
+        out[2 * i + 1] = digits[bytes[i] & 15];
+    }
+}
+
+/* Runs for every step, so it avoids snprintf. */
 void traceparent_of_step(struct id128 run, uint32_t step, uint32_t attempt,
                          char out[TRACEPARENT_BYTES])
 {
-    snprintf(out, TRACEPARENT_BYTES, "00-%016llx%016llx-%08x%08x-01",
-             (unsigned long long)be64_get(run.byte), (unsigned long long)be64_get(run.byte + 8),
-             step, attempt);
+    uint8_t parent[8];
+    be64_put(parent, (uint64_t)step << 32 | attempt);
+    memcpy(out, "00-00000000000000000000000000000000-0000000000000000-01", TRACEPARENT_BYTES);
+    hex_put(out + TRACE_AT, run.byte, sizeof run.byte);
+    hex_put(out + PARENT_AT, parent, sizeof parent);
 }
 
 static bool is_blank(uint8_t byte)

@@ -26,6 +26,10 @@ pawl_test(client_cli_test SOURCES cli_test.c ROOMS cli client LIBRARIES support_
   $<TARGET_FILE:pawl_command> TIMEOUT 120)
 add_dependencies(client_cli_test pawl_command)
 
+# Needs a cluster, so tests/process/engine/test_library.py runs it.
+add_executable(client_live_cases live_cases.c)
+target_link_libraries(client_live_cases PRIVATE pawl_client cmocka)
+
 add_executable(client_shared_test shared_test.c)
 target_include_directories(client_shared_test PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(client_shared_test PRIVATE pawl_shared)

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "client/lib/access.h"
+#include "client/pawl.h"
 
 #define KEYS                                                                                       \
     "?cluster=AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8"                                         \
@@ -179,9 +180,31 @@ static int teardown(void **state)
     return chdir("/") != 0 || system(command) != 0;
 }
 
+static void test_public_connection_needs_and_shows_no_secret(void **state)
+{
+    (void)state;
+#define KEY_TEXT "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8"
+    static const char without[] = "pawl://a:1,b:2/shop?cluster=" KEY_TEXT;
+    char path[] = "/tmp/pawl-public.XXXXXX", out[PAWL_CONNECTION_BYTES];
+    const int fd = mkstemp(path);
+    assert_int_equal(fchmod(fd, 0644), 0);
+    dprintf(fd, "%s", without);
+    assert_int_equal(pawl_connection_public(path, out, sizeof out, NULL), PAWL_OK);
+    assert_string_equal(out, without);
+    assert_int_equal(pawl_connection_public(without, out, sizeof without - 1, NULL), PAWL_E_LIMIT);
+    dprintf(fd, "&secret=%s", KEY_TEXT);
+    assert_int_equal(pawl_connection_public(path, out, sizeof out, NULL), PAWL_E_INVALID);
+    assert_int_equal(fchmod(fd, 0600), 0);
+    assert_int_equal(pawl_connection_public(path, out, sizeof out, NULL), PAWL_OK);
+    assert_string_equal(out, without);
+    close(fd);
+    unlink(path);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_public_connection_needs_and_shows_no_secret),
         cmocka_unit_test(test_access_given_is_a_line_or_a_private_file),
         cmocka_unit_test(test_access_connection_string_may_be_quoted_and_is_never_printed),
         cmocka_unit_test(test_access_inaccessible_local_socket_is_not_called_missing),

@@ -5,6 +5,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from cluster import SUPPORT
 from releases import FORMAT_4, RELEASES
 from stranger import HELLO, LEADER, STATUS, WELCOME, Gone, Stranger
 
@@ -42,6 +43,29 @@ def test_released_library_talks_to_todays_cluster(test, release, tmp_path):
     old = release.programs()
     test.cluster(1).form()
     _assert_workflow_ran(_run(test, old.compile(SOURCE, tmp_path), old, 'run'))
+
+
+@pytest.mark.parametrize('release', RELEASES, ids=str)
+def test_todays_library_talks_to_a_released_cluster(test, today, release, tmp_path):
+    program = today.compile(SOURCE.with_name('await.c'), tmp_path)
+    release.programs().use(test)
+    test.cluster(1).form()
+    test.pawl_path = test.options.pawl
+    test.pawl_ok('def', 'deploy', Path(SUPPORT, 'hold.yaml'))
+    source = test.pawl('def', 'show', 'hold', '--source', namespace='shop')
+    assert (source.out, 'did not store' in source.err) == ('', True)
+
+    def awaited(wait_ms):
+        done = _run(test, program, today, 'one', str(wait_ms))
+        assert done.returncode == 0, done
+        return json.loads(done.stdout)
+
+    test.pawl_ok('wf', 'start', 'hold', '--id', 'one', '-i', '{}', namespace='shop')
+    assert [awaited(0)['status'], awaited(200)['status']] == ['running', 'running']
+    test.spawn(
+        'worker', test.words('run', '--type', 'payment.charge', '--', 'echo', 7, namespace='shop')
+    )
+    assert awaited(600_000)['output'] == 7
 
 
 @pytest.mark.parametrize('has_options', [True, False])

@@ -159,7 +159,7 @@ enum pawl_error query_definition_show(struct query *query, const struct msg_defi
     TRY(error);
     struct buffer *out = query->scratch;
     size_t begin = out->size;
-    pack_map(out, 5);
+    pack_map(out, 6);
     pack_pair_string(out, "namespace", namespace_name);
     pack_pair_string(out, "name", wanted->name);
     pack_pair_string(out, "version", version);
@@ -167,5 +167,10 @@ enum pawl_error query_definition_show(struct query *query, const struct msg_defi
     time_pack(row.deployed_us, out);
     pack_text(out, "definition");
     pack_value(out, row.value);
+    pack_text(out, "source");
+    if (row.source.size > 0)
+        pack_string(out, row.source);
+    else
+        pack_null(out);
     return query_answer_take(query, begin, answer_out);
 }

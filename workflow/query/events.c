@@ -19,6 +19,7 @@
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/time/time.h"
 
 /* Of one page; past any of these it ends with the entry at hand. */
 enum {
@@ -197,6 +198,36 @@ static void run_pack(struct buffer *out, const struct query_run *run)
     pack_pair_string(out, "definition", run->row.definition);
 }
 
+static bool is_closing(uint8_t kind)
+{
+    return kind == EV_WORKFLOW_COMPLETED || kind == EV_WORKFLOW_FAULTED ||
+           kind == EV_WORKFLOW_TERMINATED || kind == EV_WORKFLOW_CANCELLED;
+}
+
+/* Packs what the first and the closing event report about their run, so that a reader can aggregate
+ * runs without keeping state or asking for each. */
+static enum pawl_error summary_pairs(struct query *query, const struct query_run *run, uint8_t kind,
+                                     struct bytes *pairs_out, uint32_t *count_out)
+{
+    const bool is_start = kind == EV_WORKFLOW_STARTED;
+    *pairs_out = bytes_of(NULL, 0);
+    *count_out = 0;
+    if (run == NULL || (!is_start && !is_closing(kind)))
+        return PAWL_OK;
+    const struct past_version *past = run->row.past_versions.elements;
+    const bool is_migrated_since = is_start && run->row.past_versions.count > 0;
+    struct buffer *out = query->scratch;
+    const size_t begin = out->size;
+    pack_pair_string(out, "version", is_migrated_since ? past[0].version : run->row.version);
+    if (!is_start) {
+        pack_text(out, "startedAt");
+        time_pack(run->row.started_us, out);
+    }
+    TRY(query_attributes_pack(query, run));
+    *count_out = 1u + !is_start + run->row.has_attributes;
+    return query_answer_take(query, begin, pairs_out);
+}
+
 /* What stands behind the place of each event of this entry in its id: the cluster that has decided
  * it, "" if that was the first of all. */
 static void origin_format(const struct feed *feed, uint64_t index, char text_out[38])
@@ -219,8 +250,8 @@ static enum pawl_error event_add(struct feed *feed, const char *id, const struct
                                  uint64_t time_us, struct journal_event event)
 {
     struct query *query = feed->query;
-    struct bytes pairs, packed;
-    uint32_t pair_count;
+    struct bytes pairs, summary, packed;
+    uint32_t pair_count, summary_count;
     const bool has_value = event.value_number != 0 || event.value.size > 0;
     const bool is_omitted = has_value && feed->bytes > VALUE_ROOM_BYTES;
     if (is_omitted)
@@ -228,13 +259,15 @@ static enum pawl_error event_add(struct feed *feed, const char *id, const struct
     else if (run != NULL)
         TRY(query_event_shown(query, run, &event));
     TRY(query_event_pairs(query, &event, &pairs, &pair_count));
+    TRY(summary_pairs(query, run, event.kind, &summary, &summary_count));
     const size_t begin = query->scratch->size;
-    pack_map(query->scratch, 3 + (run != NULL ? 4 : 0) + is_omitted + pair_count);
+    pack_map(query->scratch, 3 + (run != NULL ? 4 : 0) + is_omitted + summary_count + pair_count);
     pack_text(query->scratch, "id");
     pack_text(query->scratch, id);
     query_event_begin(query->scratch, &event, time_us);
     if (run != NULL)
         run_pack(query->scratch, run);
+    buffer_append(query->scratch, summary.data, summary.size);
     if (is_omitted) {
         pack_text(query->scratch, "valueOmitted");
         pack_bool(query->scratch, true);

@@ -56,9 +56,9 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
     page->count++;
     if (page->limit == UINT32_MAX)
         return PAWL_OK;
-    pack_map(query->scratch, 8);
+    pack_map(query->scratch, 8u + run.row.has_attributes);
     query_head_pack(query->scratch, &run);
-    return PAWL_OK;
+    return query_attributes_pack(query, &run);
 }
 
 static enum pawl_error page_fill(struct query *query, struct page *page)

@@ -292,17 +292,6 @@ static void omitted_pack(struct buffer *out, const struct omitted omitted[3], ui
     }
 }
 
-static enum pawl_error attributes_pack(struct query *query, const struct query_run *run)
-{
-    struct bytes attributes;
-    if (!run->row.has_attributes)
-        return PAWL_OK;
-    TRY(changes_get(&query->rows, TABLE_ATTRIBUTES, key_run(query->arena, run->id), &attributes));
-    pack_text(query->scratch, "attributes");
-    pack_value(query->scratch, attributes);
-    return PAWL_OK;
-}
-
 static enum pawl_error variables_pack(struct query *query, const struct query_run *run)
 {
     struct bytes variables;
@@ -363,7 +352,7 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     parent_pack(out, &run->row);
     if (run->row.priority != 0)
         pack_pair_unsigned(out, "priority", run->row.priority);
-    TRY(attributes_pack(query, run));
+    TRY(query_attributes_pack(query, run));
     TRY(positions_pack(out, run, definition));
     pack_text(out, "input");
     pack_value(out, input);

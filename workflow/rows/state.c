@@ -290,6 +290,7 @@ static const struct field definition_row_fields[] = {
     FIELD(struct definition_row, deployed_us, 2, FIELD_U64),
     FIELD(struct definition_row, has_format_4_rules, 3, FIELD_BOOL),
     FIELD(struct definition_row, has_ecma_patterns, 4, FIELD_BOOL),
+    FIELD(struct definition_row, source, 5, FIELD_BINARY),
 };
 const struct schema schema_definition_row =
     SCHEMA("definition-row", struct definition_row, definition_row_fields);

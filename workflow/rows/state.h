@@ -311,6 +311,7 @@ struct definition_row {
     uint64_t deployed_us;
     bool has_format_4_rules; /* imported: it catches errors as it did in store format 4 */
     bool has_ecma_patterns;  /* in its schemas: it was deployed at LEVEL_WIDER_INPUT or later */
+    struct bytes source;     /* the deployed text; empty: not stored. Stays the last field */
 };
 
 /* How long runs are kept after their end. */
@@ -447,7 +448,7 @@ struct journal_event {
     struct id128 session;
     uint32_t value_number; /* output, fault or input: a value that lives as long as the run */
     struct bytes value;    /* any other */
-    struct bytes detail;
+    struct bytes detail;   /* of EV_WORKFLOW_STARTED: the caller's traceparent */
     uint64_t due_us;
 };
 

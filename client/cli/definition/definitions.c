@@ -1,5 +1,6 @@
 /* pawl def ... */
 #include <stdio.h>
+#include <unistd.h>
 
 #include "client/cli/definition/commands.h"
 #include "client/cli/definition/functions.h"
@@ -184,6 +185,32 @@ enum exit_code definition_ls(const struct arguments *arguments)
     return session_list(arguments, pawl_definition_list, list_print);
 }
 
+static void shown_print(struct bytes answer)
+{
+    static const char *const apart[] = {"source", NULL};
+    struct buffer rest = {0};
+    map_without(answer, apart, &rest);
+    map_print(buffer_bytes(&rest));
+    buffer_done(&rest);
+}
+
+/* A file or pipe gets the exact bytes, and a terminal no control characters. */
+static void source_print(struct bytes answer)
+{
+    struct bytes rest = value_map_string(answer, BYTES_LITERAL("source"));
+    if (!isatty(STDOUT_FILENO)) {
+        fwrite(rest.data, 1, rest.size, stdout);
+        return;
+    }
+    while (rest.size > 0) {
+        const uint8_t *end = memchr(rest.data, '\n', rest.size);
+        const size_t size = end != NULL ? (size_t)(end - rest.data) : rest.size;
+        text_print(stdout, bytes_of(rest.data, size - (size > 0 && rest.data[size - 1] == '\r')));
+        putchar('\n');
+        rest = bytes_of(rest.data + size + (end != NULL), rest.size - size - (end != NULL));
+    }
+}
+
 enum exit_code definition_show(const struct arguments *arguments)
 {
     struct session session;
@@ -197,7 +224,12 @@ enum exit_code definition_show(const struct arguments *arguments)
         *at = '\0';
     enum pawl_error error = pawl_definition_show(session.pawl, name, at != NULL ? at + 1 : NULL,
                                                  &session.answer, &session.diag);
-    code = session_answered(&session, error, map_print);
+    const bool wants_source = arguments->values[OPTION_SOURCE_TEXT] != NULL;
+    if (error == PAWL_OK && wants_source && pawl_answer_text(session.answer, "source") == NULL)
+        error = diag_fail(&session.diag, PAWL_E_NOT_FOUND,
+                          "an earlier release of pawl deployed this version and did not store its "
+                          "text; omit --source to see the parsed definition");
+    code = session_answered(&session, error, wants_source ? source_print : shown_print);
     session_close(&session);
     return code;
 }

@@ -241,7 +241,7 @@ enum pawl_error request_read(struct call *call, struct bytes arguments, struct r
 
 enum pawl_error request_sign(struct call *call, struct request *request)
 {
-    char text[800], run[33];
+    char text[800];
     size_t size = 0;
     request->own_count = request->header_count;
     for (const char *at = pawl_task_idempotency_key(call->task); *at != '\0'; at++) {
@@ -250,14 +250,8 @@ enum pawl_error request_sign(struct call *call, struct request *request)
                                  (unsigned char)*at);
     }
     TRY(request_header(call, request, BYTES_LITERAL("Idempotency-Key"), bytes_string(text), true));
-    size = 0;
-    for (const char *at = pawl_task_run(call->task); *at != '\0'; at++)
-        if (*at != '-' && size < sizeof run - 1)
-            run[size++] = *at;
-    run[size] = '\0';
-    snprintf(text, sizeof text, "00-%s-%08x%08x-01", run, pawl_task_step(call->task),
-             pawl_task_attempt(call->task)); /* W3C Trace Context */
-    return request_header(call, request, BYTES_LITERAL("traceparent"), bytes_string(text), true);
+    return request_header(call, request, BYTES_LITERAL("traceparent"),
+                          bytes_string(pawl_task_traceparent(call->task)), true);
 }
 
 const char *request_place(struct call *call, const struct request *request)

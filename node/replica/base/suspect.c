@@ -52,13 +52,20 @@ static uint64_t hash_message(uint64_t hash, const struct schema *schema, const v
     return hash;
 }
 
+/* A retry may have another trace context. */
+static uint64_t hash_start(uint64_t hash, struct msg_start start)
+{
+    start.traceparent = bytes_of(NULL, 0);
+    return hash_message(hash, &schema_start, &start);
+}
+
 /* Internal commands leave out what differs when another leader finds the same work. */
 static uint64_t command_fingerprint(const struct command *command)
 {
     const uint64_t hash = hash_number(HASH_BEGIN, command->kind);
     switch (command->kind) {
     case CMD_START:
-        return hash_message(hash, &schema_start, &command->start);
+        return hash_start(hash, command->start);
     case CMD_DEPLOY:
         return hash_message(hash, &schema_deploy, &command->deploy);
     case CMD_CONTROL:

@@ -164,7 +164,8 @@ static void test_large_definition_is_compiled_beside_the_loop_and_once_for_all(v
     struct single *single = *state;
     struct buffer text = {.limit = 0};
     large_write(&text);
-    ask(single, 0, REQUEST_DEPLOY, &schema_deploy, &(struct msg_deploy){buffer_bytes(&text)});
+    ask(single, 0, REQUEST_DEPLOY, &schema_deploy,
+        &(struct msg_deploy){.source = buffer_bytes(&text)});
     buffer_done(&text);
     assert_false(single->answers[0].is_here);
     release(single);

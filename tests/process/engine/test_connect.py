@@ -500,7 +500,8 @@ case "$*" in *slow*) exec sleep 600 ;; esac
         'lifetime': {'cleanup': 'always'}}}}}])
     test.check('a container is run', told == 'A is b\n' and asked() == [
         'run -i --name one --pull=never --rm -e PAWL_TYPE -e PAWL_NAMESPACE -e PAWL_WORKFLOW_ID '
-        '-e PAWL_RUN -e PAWL_ATTEMPT -e PAWL_FENCE -e PAWL_IDEMPOTENCY_KEY -e A -p 8080:80 '
+        '-e PAWL_RUN -e PAWL_ATTEMPT -e PAWL_FENCE -e PAWL_IDEMPOTENCY_KEY '
+        '-e PAWL_TRACEPARENT -e TRACEPARENT -e A -p 8080:80 '
         '-v /a:/b --entrypoint sh alpine -c echo "$@" sh x'],
                asked())
     late = shop.error_in_the_middle({'run': {'container': {'image': 'slow'}}},

@@ -21,6 +21,17 @@ void query_head_pack(struct buffer *out, const struct query_run *run)
         pack_null(out);
 }
 
+enum pawl_error query_attributes_pack(struct query *query, const struct query_run *run)
+{
+    struct bytes attributes;
+    if (!run->row.has_attributes)
+        return PAWL_OK;
+    TRY(changes_get(&query->rows, TABLE_ATTRIBUTES, key_run(query->arena, run->id), &attributes));
+    pack_text(query->scratch, "attributes");
+    pack_value(query->scratch, attributes);
+    return PAWL_OK;
+}
+
 enum pawl_error query_answer_take(struct query *query, size_t begin, struct bytes *answer_out)
 {
     if (query->scratch->is_failed)

@@ -28,6 +28,8 @@ MUST_USE enum pawl_error query_value(struct query *query, struct id128 run,
 /* namespace, workflowId, run, definition, version, status, startedAt and endedAt (null while it
  * runs): 8 pairs. */
 void query_head_pack(struct buffer *out, const struct query_run *run);
+/* Packs the pair `attributes` into the scratch buffer if the run has any. */
+MUST_USE enum pawl_error query_attributes_pack(struct query *query, const struct query_run *run);
 /* How many rows have keys that begin with prefix, up to max. */
 MUST_USE enum pawl_error query_count(struct query *query, enum row_table table, struct bytes prefix,
                                      uint32_t max, uint32_t *count_out);

@@ -39,11 +39,12 @@ enum pawl_error query_event_shown(struct query *query, const struct query_run *r
 static uint32_t optional_pack(struct buffer *out, const struct journal_event *event)
 {
     uint32_t pairs = 0;
+    const char *detail = event->kind == EV_WORKFLOW_STARTED ? "traceparent" : "detail";
     const struct {
         const char *key;
         struct bytes text;
     } texts[] = {
-        {"task", event->task}, {"type", event->type}, {"by", event->by}, {"detail", event->detail}};
+        {"task", event->task}, {"type", event->type}, {"by", event->by}, {detail, event->detail}};
     for (size_t i = 0; i < 4; i++) {
         if (texts[i].text.size == 0)
             continue;

@@ -104,6 +104,8 @@ static enum pawl_error definition_put(struct decide *decide, const struct defini
     struct definition_row row = {.value = definition->value,
                                  .deployed_us = decide->context->now_us,
                                  .has_ecma_patterns = decide->context->level >= LEVEL_WIDER_INPUT};
+    if (decide->command->deploy.keeps_source)
+        row.source = decide->command->deploy.source;
     TRY(changes_put_row(&decide->changes, TABLE_DEFINITION,
                         key_definition(decide->arena, definition->namespace_name, definition->name,
                                        definition->version),

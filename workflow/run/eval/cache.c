@@ -9,9 +9,10 @@
 
 struct cached {
     struct definition *definition;
-    uint8_t *row; /* that it was compiled from */
+    uint8_t *row; /* that it was compiled from, without the source text at its end */
     size_t row_bytes;
     uint64_t used; /* when, by the engine's count */
+    size_t full_row_bytes;
 };
 
 struct engine {
@@ -106,17 +107,32 @@ static struct cached *cached_find(const struct engine *engine, struct bytes row)
 {
     for (size_t i = 0; i < engine->cached_count; i++) {
         struct cached *cached = &engine->cached[i];
-        if (bytes_equal(bytes_of(cached->row, cached->row_bytes), row))
+        if (cached->full_row_bytes == row.size &&
+            memcmp(cached->row, row.data, cached->row_bytes) == 0)
             return cached;
     }
     return NULL;
 }
 
+/* Every decision compares its definition's row, so comments must not add to that cost. */
+static struct bytes row_without_source(struct bytes row)
+{
+    struct arena arena = {0};
+    struct definition_row decoded;
+    if (codec_decode(&schema_definition_row, row, &arena, &decoded, NULL) == PAWL_OK &&
+        decoded.source.size > 0 && decoded.source.data + decoded.source.size == row.data + row.size)
+        row.size -= decoded.source.size;
+    arena_done(&arena);
+    return row;
+}
+
 /* NULL: no memory; the definition is gone. */
-static struct cached *cache_add(struct engine *engine, struct bytes row,
+static struct cached *cache_add(struct engine *engine, struct bytes full_row,
                                 struct definition *definition_take)
 {
-    struct cached cached = {definition_take, malloc(row.size + 1), row.size, ++engine->uses};
+    const struct bytes row = row_without_source(full_row);
+    struct cached cached = {definition_take, malloc(row.size + 1), row.size, ++engine->uses,
+                            full_row.size};
     if (cached.row == NULL ||
         !ARRAY_RESERVE(&engine->cached, &engine->cached_capacity, engine->cached_count + 1)) {
         cached_free(&cached);

@@ -2,6 +2,7 @@
  * tasks. */
 #include "workflow/run/execute/start.h"
 #include "proto/base/utf8.h"
+#include "proto/messages/traceparent.h"
 #include "workflow/definition/read/version.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"
@@ -292,6 +293,8 @@ enum pawl_error wf_run_enter(struct decide *decide, struct run *run)
     TRY(wf_priority_give(decide, run, input, start_of(decide)->priority));
     struct journal_event event = {
         .kind = EV_WORKFLOW_STARTED, .value_number = run->row.input, .value = input};
+    if (start_of(decide)->traceparent.size > 0)
+        event.detail = traceparent_valid(start_of(decide)->traceparent);
     TRY(wf_journal(decide, run, &event));
     wf_token_enter(run->tokens, 0, run->row.input);
     return PAWL_OK;
