@@ -1,0 +1,123 @@
+import {
+  Caller,
+  type ReadOptions,
+  type RequestOptions,
+  WAIT_S,
+  type WriteOptions,
+} from './caller.js';
+import { type ConnectionOptions, resolveConnection } from './connection.js';
+import { invalid } from './errors.js';
+import { Feed, type FeedOptions } from './feed.js';
+import type { Schemas } from './types.js';
+import { type EventOptions, WorkflowHandle } from './workflow.js';
+
+export interface ClientOptions extends ConnectionOptions {
+  /** The time for one call, including its retries. Default: 30,000. */
+  timeoutMs?: number;
+}
+
+export interface StartOptions
+  extends Omit<Schemas['StartRequest'], 'definition' | 'workflowId'>, WriteOptions {
+  /** The workflow ID. Default: generated. */
+  id?: string | undefined;
+  /** The caller's W3C trace context. */
+  traceparent?: string | undefined;
+}
+
+/** Starts, inspects and repairs the workflows of one namespace. */
+export class Client {
+  readonly #caller: Caller;
+
+  constructor(options: ClientOptions = {}) {
+    const { timeoutMs = 30_000 } = options;
+    if (!(timeoutMs > 0)) throw invalid('timeoutMs must be positive');
+    this.#caller = new Caller(resolveConnection(options), timeoutMs);
+  }
+
+  /** Deploys the YAML or JSON text of a definition. */
+  deploy(source: string, options: ReadOptions = {}): Promise<Schemas['Deployment']> {
+    const headers = { 'Content-Type': 'application/yaml' };
+    return this.#caller.call('POST', 'definitions', { ...options, text: source, headers });
+  }
+
+  /** Starts a workflow. The promise resolves once the start is durable. */
+  async start<Output = unknown>(
+    definition: string,
+    options: StartOptions = {},
+  ): Promise<WorkflowHandle<Output>> {
+    const { workflowId, run } = await this.#start(definition, options, 0);
+    return this.workflow(workflowId, run);
+  }
+
+  /** Starts a workflow and waits for its output, in one request if it finishes soon. */
+  async execute<Output = unknown>(definition: string, options: StartOptions = {}): Promise<Output> {
+    const { workflowId, run, status, output } = await this.#start(definition, options, WAIT_S);
+    if (status === 'completed') return output as Output;
+    return this.workflow<Output>(workflowId, run).result({ signal: options.signal });
+  }
+
+  /** Returns a handle of the newest run with this ID, or of the given run. */
+  workflow<Output = unknown>(id: string, run?: string): WorkflowHandle<Output> {
+    return new WorkflowHandle(this.#caller, id, run);
+  }
+
+  /** Publishes an event to all workflows that listen for it. */
+  publish(
+    type: string,
+    data?: unknown,
+    options: EventOptions & { ttlMs?: number } = {},
+  ): Promise<Schemas['EventReceipt']> {
+    const { signal, idempotencyKey, ttlMs, ...attributes } = options;
+    const body = { ...attributes, type, data };
+    return this.#caller.call('POST', 'events', { signal, idempotencyKey, query: { ttlMs }, body });
+  }
+
+  /** Yields the runs that match a query, newest first. */
+  async *search(
+    query = '',
+    { signal, pageSize: limit }: ReadOptions & { pageSize?: number } = {},
+  ): AsyncGenerator<Schemas['WorkflowSummary'], void> {
+    let after: string | undefined;
+    do {
+      const page: Schemas['WorkflowList'] = await this.#caller.call('GET', 'workflows', {
+        signal,
+        query: { q: query, limit, after },
+      });
+      yield* page.workflows;
+      after = page.next ?? undefined;
+    } while (after !== undefined);
+  }
+
+  /** Returns the event feed of the namespace. */
+  events(options: FeedOptions = {}): Feed {
+    return new Feed(this.#caller, options);
+  }
+
+  /**
+   * Calls any route of the HTTP API, with retries and failover. `path` is percent-encoded, and
+   * relative to the namespace unless it starts with a slash.
+   */
+  request<Response = unknown>(
+    method: 'GET' | 'POST' | 'PUT' | 'DELETE',
+    path: string,
+    options: RequestOptions = {},
+  ): Promise<Response> {
+    return this.#caller.call(method, path, options);
+  }
+
+  /** Closes the connections. Idle connections do not keep a process alive, so this is optional. */
+  close(): void {
+    this.#caller.gateways.close();
+  }
+
+  #start(
+    definition: string,
+    options: StartOptions,
+    waitS: number,
+  ): Promise<Schemas['StartedWorkflow']> {
+    const { signal, idempotencyKey, traceparent, id, ...members } = options;
+    const body = { definition, workflowId: id, ...members };
+    const headers: Record<string, string> = traceparent ? { traceparent } : {};
+    return this.#caller.call('POST', 'workflows', { signal, idempotencyKey, headers, body, waitS });
+  }
+}

@@ -1,0 +1,104 @@
+/** An RFC 9457 problem object, such as the error that ended a workflow. */
+export interface Problem {
+  type?: string;
+  status?: number;
+  title?: string;
+  detail?: string;
+  /** The path of the task that failed. */
+  instance?: string;
+  [member: string]: unknown;
+}
+
+/** `none`: the call changed nothing. `unknown`: the call may have taken effect. */
+export type Outcome = 'none' | 'unknown';
+
+export interface PawlErrorDetails {
+  code: string;
+  outcome?: Outcome;
+  retryable?: boolean;
+  retryAfterMs?: number | undefined;
+  response?: Problem | undefined;
+  cause?: unknown;
+}
+
+/** A call that failed. */
+export class PawlError extends Error {
+  override name = 'PawlError';
+  /** One of pawl's error codes, such as `NOT_FOUND`. */
+  readonly code: string;
+  readonly retryable: boolean;
+  readonly retryAfterMs: number | undefined;
+  /** The gateway's error response, if it sent one. */
+  readonly response: Problem | undefined;
+  outcome: Outcome;
+  /** Repeat a call whose outcome is unknown with this key; it takes effect at most once. */
+  idempotencyKey: string | undefined;
+
+  constructor(message: string, details: PawlErrorDetails) {
+    super(`${details.code}: ${message}`, details.cause ? { cause: details.cause } : {});
+    this.code = details.code;
+    this.outcome = details.outcome ?? 'none';
+    this.retryable = details.retryable ?? false;
+    this.retryAfterMs = details.retryAfterMs;
+    this.response = details.response;
+  }
+}
+
+/** The workflow faulted, or was cancelled or terminated. */
+export class WorkflowFailedError extends PawlError {
+  override name = 'WorkflowFailedError';
+  /** The error that ended the workflow. */
+  readonly problem: Problem;
+
+  constructor(message: string, details: PawlErrorDetails) {
+    super(message, details);
+    this.problem = (details.response?.error as Problem | null | undefined) ?? {};
+  }
+}
+
+export interface StepErrorOptions {
+  /** A URI, or the last segment of a standard type such as `communication`. Default: `runtime`. */
+  type?: string;
+  /** An HTTP-style status code. Default: that of the type. */
+  status?: number;
+  title?: string;
+  /** False prevents another attempt, whatever the retry policy specifies. Default: true. */
+  retryable?: boolean;
+  /** The minimum delay before the next attempt. */
+  retryAfterMs?: number;
+  cause?: unknown;
+}
+
+/** Thrown by a handler to fail its step with an error that a `catch` can match. */
+export class StepError extends Error {
+  override name = 'StepError';
+  readonly type: string;
+  readonly status: number | undefined;
+  readonly title: string | undefined;
+  readonly retryable: boolean;
+  readonly retryAfterMs: number | undefined;
+
+  constructor(detail: string, options: StepErrorOptions = {}) {
+    super(detail, options.cause ? { cause: options.cause } : {});
+    this.type = options.type ?? 'runtime';
+    this.status = options.status;
+    this.title = options.title;
+    this.retryable = options.retryable ?? true;
+    this.retryAfterMs = options.retryAfterMs;
+  }
+}
+
+export function invalid(message: string, cause?: unknown): PawlError {
+  return new PawlError(message, { code: 'INVALID', cause });
+}
+
+export function messageOf(error: unknown): string {
+  if (error instanceof AggregateError && !error.message) {
+    return error.errors.map(messageOf).join('; ');
+  }
+  try {
+    return error instanceof Error ? error.message : String(error);
+  } catch {
+    return 'a value without a string form';
+  }
+}

@@ -1,0 +1,106 @@
+/** What a handler receives, and how its result or exception becomes a report. */
+import { messageOf, StepError } from './errors.js';
+import { stringify } from './json.js';
+
+export const REPORT_BYTES_MAX = 4 << 20;
+const ERROR_TEXT_BYTES_MAX = 8192;
+
+/** One attempt at a step of a workflow. */
+export interface Step<Input = unknown> {
+  /** The task's `with`, or its input. An integer beyond 2^53 is a `bigint`. */
+  readonly input: Input;
+  readonly type: string;
+  readonly namespace: string;
+  readonly workflowId: string;
+  readonly run: string;
+  /** Starts at 1. */
+  readonly attempt: number;
+  /** The same for all attempts of this step, and unique to it. */
+  readonly idempotencyKey: string;
+  /** `partition-term-index-ordinal`; the last three parts increase with every dispatch. */
+  readonly fence: string;
+  /** When the enclosing timeouts expire, by the cluster clock. */
+  readonly deadline: Date | undefined;
+  /** The W3C trace context of this attempt. */
+  readonly traceparent: string | undefined;
+  /** Aborted when the step is revoked, or when the worker's drain times out. */
+  readonly signal: AbortSignal;
+}
+
+export type Handler<Input = unknown, Output = unknown> = (
+  step: Step<Input>,
+) => Output | Promise<Output>;
+
+interface Issue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
+
+type Verdict<Value> =
+  { readonly value: Value; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
+
+/** A validator that implements Standard Schema, as those of Zod, Valibot and ArkType do. */
+export interface Schema<Value> {
+  readonly '~standard': {
+    readonly validate: (value: unknown) => Verdict<Value> | Promise<Verdict<Value>>;
+  };
+}
+
+/** Returns the validated input, or throws a `validation` error that is not retried. */
+export async function validate<Value>(schema: Schema<Value>, input: unknown): Promise<Value> {
+  const verdict = await schema['~standard'].validate(input);
+  if (!verdict.issues) return verdict.value;
+  const lines = verdict.issues.map(({ path = [], message }) => {
+    const keys = path.map((part) => String(typeof part === 'object' ? part.key : part));
+    return `${['input', ...keys].join('.')}: ${message}`;
+  });
+  throw new StepError(lines.join('; '), { type: 'validation', status: 400, retryable: false });
+}
+
+/** How a step ended. `members` is JSON text to append to its report. */
+export interface Ending {
+  outcome: 'completed' | 'failed' | 'returned' | 'handed-over' | 'revoked';
+  members: string;
+}
+
+/** Returns valid Unicode without NUL that fits into an error. */
+function errorText(text: string | undefined): string | undefined {
+  if (!text) return undefined;
+  const bytes = Buffer.from(text.replaceAll('\0', '\uFFFD'));
+  if (bytes.length <= ERROR_TEXT_BYTES_MAX) return bytes.toString();
+  return `${bytes.toString('utf8', 0, ERROR_TEXT_BYTES_MAX - 6).replace(/\uFFFD$/, '')}...`;
+}
+
+export function failed(thrown: unknown): Ending {
+  const title = thrown instanceof Error ? thrown.name : 'Error';
+  const error =
+    thrown instanceof StepError ? thrown : new StepError(messageOf(thrown), { status: 500, title });
+  const problem = {
+    type: errorText(error.type),
+    status: error.status,
+    title: errorText(error.title),
+    detail: errorText(error.message),
+    retryable: error.retryable,
+    retryAfterMs: error.retryAfterMs && Math.ceil(error.retryAfterMs),
+  };
+  return { outcome: 'failed', members: `,"error":${JSON.stringify(problem)}` };
+}
+
+/** A failure that another attempt would repeat. */
+export function failedFinally(detail: string): Ending {
+  return failed(new StepError(detail, { retryable: false }));
+}
+
+export function completed(output: unknown): Ending {
+  let text: string;
+  try {
+    text = stringify(output);
+  } catch (error) {
+    return failedFinally(`the handler's result cannot be serialised: ${messageOf(error)}`);
+  }
+  const size = Buffer.byteLength(text);
+  if (size > REPORT_BYTES_MAX) {
+    return failedFinally(`the handler's result is too large: ${size} bytes of JSON`);
+  }
+  return { outcome: 'completed', members: `,"output":${text}` };
+}

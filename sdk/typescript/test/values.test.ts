@@ -1,0 +1,56 @@
+import { describe, expect, test, vi } from 'vitest';
+
+import { Client, parseJson, stringifyJson, Worker } from '../dist/index.js';
+
+describe('JSON', () => {
+  test.each([
+    '9007199254740993',
+    '[-9223372036854775808,9223372036854775807,9007199254740991,0.1234567890123456]',
+    '{"a":"x 9007199254740993 \\" 9007199254740993","b":9007199254740993,"__proto__":1}',
+  ])('%s survives', (text) => {
+    expect(stringifyJson(parseJson(text))).toBe(text);
+  });
+
+  test('only unsafe integers become bigints', () => {
+    const text = '[9007199254740991, 9007199254740992, 1234567890123456789.5, 1e30]';
+    const types = (parseJson(text) as unknown[]).map((value) => typeof value);
+    expect(types).toEqual(['number', 'bigint', 'number', 'number']);
+  });
+
+  const cycle: unknown[] = [];
+  cycle.push(cycle);
+  test.each([
+    [NaN, 'NaN'],
+    [2n ** 63n, '64 bits'],
+    [new Map([[1, 2]]), 'Map'],
+    [Promise.resolve(), 'Promise'],
+    [() => 1, 'function'],
+    ['\ud800', 'surrogate'],
+    [{ '\udc00': 1 }, 'surrogate'],
+    [cycle, 'circular'],
+  ])('rejects value %#', (value, reason) => {
+    expect(() => stringifyJson({ value })).toThrow(reason);
+  });
+
+  test('writes undefined and dates as JSON.stringify does', () => {
+    expect(stringifyJson(undefined)).toBe('null');
+    expect(stringifyJson({ a: undefined, b: new Date(0) })).toBe(
+      '{"b":"1970-01-01T00:00:00.000Z"}',
+    );
+  });
+});
+
+test('mistakes in the options are named, and no secret is repeated', async () => {
+  vi.stubEnv('PAWL_URL', '');
+  vi.stubEnv('PAWL_TOKEN', '');
+  const url = 'http://127.0.0.1:1';
+  expect(() => new Client()).toThrow('PAWL_URL');
+  expect(() => new Client({ url })).toThrow('PAWL_TOKEN');
+  expect(() => new Client({ url: 'localhost:80', token: 't' })).toThrow('http://HOST:PORT');
+  expect(() => new Client({ url: 'pawl://a:1?secret=hush', token: 't' })).toThrow(/^(?!.*hush)/);
+  expect(() => new Client({ url, token: 'a\nb' })).toThrow('invalid characters');
+  expect(() => new Client({ url, token: 't' }).workflow('')).toThrow('empty');
+  expect(() => new Worker({ concurrency: 0 })).toThrow('concurrency');
+  await expect(new Worker().run()).rejects.toThrow('no handler');
+  vi.unstubAllEnvs();
+});
