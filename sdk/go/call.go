@@ -1,0 +1,132 @@
+package pawl
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+)
+
+const (
+	attemptTimeout = 10 * time.Second
+	// A shorter attempt would only turn an error without effect into an unknown outcome.
+	attemptTimeoutMin = 2 * time.Second
+	longPoll          = 20 * time.Second
+)
+
+// CallOption changes one call.
+type CallOption func(*call)
+
+// IdempotencyKey makes all calls with this key take effect at most once in 24 hours. Without it,
+// each call generates a key for its own retries.
+func IdempotencyKey(key string) CallOption {
+	return func(c *call) { c.key = key }
+}
+
+// Traceparent passes the caller's W3C trace context to a workflow that starts.
+func Traceparent(traceparent string) CallOption {
+	return func(c *call) { c.traceparent = traceparent }
+}
+
+// call is a request that is tried on the gateways in turn, under one idempotency key.
+type call struct {
+	method, path     string
+	query            url.Values
+	body             any
+	yaml             []byte // a body that is not JSON
+	key, traceparent string
+	wait             time.Duration
+	persistent       bool // retry without a deadline
+}
+
+// queryOf builds a query from names and values, omitting empty values.
+func queryOf(pairs ...string) url.Values {
+	query := url.Values{}
+	for i := 0; i < len(pairs); i += 2 {
+		if pairs[i+1] != "" {
+			query.Set(pairs[i], pairs[i+1])
+		}
+	}
+	return query
+}
+
+func (c *call) attempt() (attempt, error) {
+	a := attempt{method: c.method, path: c.path, header: http.Header{}}
+	if !isPrintable(c.key) || !isPrintable(c.traceparent) {
+		return a, invalid("an idempotency key or a traceparent must be printable ASCII")
+	}
+	if c.method != http.MethodGet {
+		c.key = firstOf(c.key, newUUID())
+		a.header["Idempotency-Key"] = []string{c.key}
+	}
+	if c.traceparent != "" {
+		a.header["Traceparent"] = []string{c.traceparent}
+	}
+	if c.wait > 0 {
+		a.header["Prefer"] = []string{"wait=" + strconv.Itoa(int(c.wait/time.Second))}
+	}
+	if len(c.query) > 0 {
+		a.path += "?" + c.query.Encode()
+	}
+	if c.yaml != nil {
+		a.body, a.header["Content-Type"] = c.yaml, []string{"application/yaml"}
+	} else if c.body != nil {
+		var err error
+		if a.body, err = json.Marshal(c.body); err != nil {
+			return a, invalid("the request cannot be serialised: " + err.Error())
+		}
+	}
+	return a, nil
+}
+
+// do makes a call and returns its response.
+func do[Response any](ctx context.Context, c *Client, r call, opts ...CallOption) (*Response, error) {
+	response := new(Response)
+	if err := c.do(ctx, r, response, opts); err != nil {
+		return nil, err
+	}
+	return response, nil
+}
+
+func (c *Client) do(ctx context.Context, request call, out any, opts []CallOption) error {
+	for _, option := range opts {
+		option(&request)
+	}
+	a, err := request.attempt()
+	if err != nil {
+		return err
+	}
+	deadline, outcome := time.Now().Add(c.timeout), OutcomeNone
+	for failures := 1; ; failures++ {
+		if request.persistent {
+			deadline = time.Now().Add(time.Hour)
+		}
+		a.timeout = shorter(attemptTimeout, time.Until(deadline)) + request.wait
+		failure := c.gateways.send(ctx, a, out)
+		if failure == nil {
+			return nil
+		}
+		if request.method != http.MethodGet && failure.Outcome == OutcomeUnknown {
+			outcome = OutcomeUnknown
+		}
+		pause := c.gateways.backoff(failures)
+		if failure.RetryAfter > pause {
+			pause = failure.RetryAfter
+		}
+		hasTime := time.Until(deadline)-pause > shorter(c.timeout/2, attemptTimeoutMin)
+		if failure.Retryable && failure.Code != "QUOTA" && hasTime {
+			if sleep(ctx, pause); ctx.Err() == nil {
+				continue
+			}
+			failure.cause = ctx.Err()
+		}
+		// A response that names a run shows that the start took effect.
+		if failure.Response == nil || failure.Response.Run == "" {
+			failure.Outcome = outcome
+		}
+		failure.IdempotencyKey = request.key
+		return failure
+	}
+}

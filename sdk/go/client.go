@@ -1,0 +1,143 @@
+package pawl
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strconv"
+	"time"
+
+	"pawl.example/pawl/api"
+)
+
+// ClientOptions configures a [Client]. The zero value reads the environment.
+type ClientOptions struct {
+	Connection
+	// Timeout bounds one call, including its retries. The default is 30 seconds.
+	Timeout time.Duration
+}
+
+// Client starts, inspects and repairs the workflows of one namespace. It is safe for concurrent
+// use. A failed call returns an [*Error].
+type Client struct {
+	gateways *gateways
+	timeout  time.Duration
+}
+
+// NewClient validates the options. It does not contact a gateway.
+func NewClient(options ClientOptions) (*Client, error) {
+	gateways, err := options.open()
+	if err != nil {
+		return nil, err
+	}
+	if options.Timeout <= 0 {
+		options.Timeout = 30 * time.Second
+	}
+	return &Client{gateways: gateways, timeout: options.Timeout}, nil
+}
+
+// Close closes the idle connections.
+func (c *Client) Close() { c.gateways.transport.CloseIdleConnections() }
+
+// Deploy deploys the YAML or JSON text of a definition.
+func (c *Client) Deploy(ctx context.Context, source []byte) (*api.Deployment, error) {
+	request := call{method: http.MethodPost, path: "definitions", yaml: append([]byte{}, source...)}
+	return do[api.Deployment](ctx, c, request)
+}
+
+// Start starts a workflow, and returns once the start is durable.
+func (c *Client) Start(ctx context.Context, r api.StartRequest, opts ...CallOption) (*Workflow, error) {
+	request := call{method: http.MethodPost, path: "workflows", body: &r}
+	started, err := do[api.StartedWorkflow](ctx, c, request, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return &Workflow{ID: started.WorkflowID, Run: started.Run, client: c}, nil
+}
+
+// Execute starts a workflow and waits for its output, in one request if it finishes soon.
+func Execute[Output any](
+	ctx context.Context, c *Client, r api.StartRequest, opts ...CallOption,
+) (output Output, err error) {
+	request := call{method: http.MethodPost, path: "workflows", body: &r, wait: longPoll}
+	started, err := do[api.StartedWorkflow](ctx, c, request, opts...)
+	if err != nil {
+		return output, err
+	}
+	if started.Status == api.WorkflowStatusCompleted {
+		return outputOf[Output](started.Output)
+	}
+	return Result[Output](ctx, &Workflow{ID: started.WorkflowID, Run: started.Run, client: c})
+}
+
+func outputOf[Output any](data json.RawMessage) (output Output, err error) {
+	if len(data) == 0 {
+		return output, nil
+	}
+	if err := decode(data, &output); err != nil {
+		return output, fmt.Errorf("pawl: the workflow completed with an unexpected output: %w", err)
+	}
+	return output, nil
+}
+
+// Workflow returns a handle of the newest run with this ID. It does not contact a gateway.
+func (c *Client) Workflow(id string) *Workflow { return &Workflow{ID: id, client: c} }
+
+// Publish sends an event to all workflows that listen for it. The event is kept for later
+// listeners for ttl, or for an hour if ttl is zero.
+func (c *Client) Publish(
+	ctx context.Context, event api.CloudEvent, ttl time.Duration, opts ...CallOption,
+) (*api.EventReceipt, error) {
+	request := call{method: http.MethodPost, path: "events", body: &event}
+	if ttl != 0 {
+		request.query = queryOf("ttlMs", strconv.FormatInt(ttl.Milliseconds(), 10))
+	}
+	return do[api.EventReceipt](ctx, c, request, opts...)
+}
+
+// SearchOptions selects workflows.
+type SearchOptions struct {
+	// Query has the syntax of "pawl wf ls". An empty query matches all workflows.
+	Query string
+	// PageSize is the number of runs per request. The default is 50.
+	PageSize int
+}
+
+// Search returns an iterator over the matching runs, newest first. It ends after an error.
+// From Go 1.23 on, use it with range.
+func (c *Client) Search(
+	ctx context.Context, options SearchOptions,
+) func(yield func(api.WorkflowSummary, error) bool) {
+	return func(yield func(api.WorkflowSummary, error) bool) {
+		request := call{method: http.MethodGet, path: "workflows", query: queryOf("q", options.Query)}
+		if options.PageSize != 0 {
+			request.query.Set("limit", strconv.Itoa(options.PageSize))
+		}
+		for {
+			page, err := do[api.WorkflowList](ctx, c, request)
+			if err != nil {
+				yield(api.WorkflowSummary{}, err)
+				return
+			}
+			for _, workflow := range page.Workflows {
+				if !yield(workflow, nil) {
+					return
+				}
+			}
+			if page.Next == "" {
+				return
+			}
+			request.query.Set("after", page.Next)
+		}
+	}
+}
+
+// Request calls any route of the HTTP API, with retries and failover. The path is percent-encoded,
+// may have a query, and is relative to the namespace unless it starts with a slash. Both body and
+// out may be nil.
+func (c *Client) Request(
+	ctx context.Context, method, path string, body, out any, opts ...CallOption,
+) error {
+	return c.do(ctx, call{method: method, path: path, body: body}, out, opts)
+}

@@ -1,0 +1,9 @@
+// Package pawl is a client and a worker for the pawl workflow engine. It uses the HTTP API of a
+// gateway and depends only on the standard library.
+//
+// A [Client] starts, inspects and repairs workflows. A [Worker] executes their steps with the
+// handlers that [Handle] registers. Both read PAWL_URL, PAWL_TOKEN and PAWL_NAMESPACE by default.
+//
+// A number that is decoded into an interface value is a [encoding/json.Number], so 64-bit integers
+// keep their value.
+package pawl

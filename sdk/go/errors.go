@@ -1,0 +1,72 @@
+package pawl
+
+import (
+	"time"
+
+	"pawl.example/pawl/api"
+)
+
+// Outcome states whether a failed call may have changed something.
+type Outcome string
+
+const (
+	// OutcomeNone means that the call had no effect.
+	OutcomeNone Outcome = "none"
+	// OutcomeUnknown means that the call may have taken effect.
+	OutcomeUnknown Outcome = "unknown"
+)
+
+// Error is a failed call. Find it with [errors.As].
+type Error struct {
+	// Code is one of pawl's error codes, such as "NOT_FOUND".
+	Code      string
+	Message   string
+	Outcome   Outcome
+	Retryable bool
+	// RetryAfter is the pause that the gateway asked for, or zero.
+	RetryAfter time.Duration
+	// IdempotencyKey repeats a call whose outcome is unknown; see [IdempotencyKey].
+	IdempotencyKey string
+	// Problem is the error that ended the workflow if Code is "WORKFLOW_FAILED", and otherwise nil.
+	Problem *api.WorkflowError
+	// Response is the gateway's error response, or nil if it sent none.
+	Response *api.Problem
+
+	cause error
+}
+
+func (e *Error) Error() string { return "pawl: " + e.Code + ": " + e.Message }
+
+// Unwrap returns the underlying network or context error, if any.
+func (e *Error) Unwrap() error { return e.cause }
+
+func invalid(message string) *Error {
+	return &Error{Code: "INVALID", Message: message, Outcome: OutcomeNone}
+}
+
+// StepError fails a step with an error that a catch clause can match. A handler returns a pointer
+// to it, optionally wrapped. Any other error is a retryable runtime error.
+type StepError struct {
+	// Type is a URI, or the last segment of a standard type such as "communication".
+	// The default is "runtime".
+	Type string
+	// Status is an HTTP-style status code. The default is that of the type.
+	Status int
+	Title  string
+	Detail string
+	// NonRetryable prevents another attempt, whatever the retry policy specifies.
+	NonRetryable bool
+	// RetryAfter is the minimum delay before the next attempt.
+	RetryAfter time.Duration
+}
+
+func (e *StepError) Error() string {
+	switch {
+	case e.Title != "" && e.Detail != "":
+		return e.Title + ": " + e.Detail
+	case e.Title != "" || e.Detail != "":
+		return e.Title + e.Detail
+	default:
+		return "step failed: " + e.Type
+	}
+}

@@ -1,0 +1,3 @@
+module pawl.example/pawl
+
+go 1.19

@@ -1,0 +1,148 @@
+// The conformance suite covers what all SDKs share. These tests cover what only this one has, and
+// run the worker under the race detector.
+package pawl_test
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"pawl.example/pawl"
+	"pawl.example/pawl/api"
+	"pawl.example/pawl/pawltest"
+)
+
+var ctx = context.Background()
+
+func must[Value any](value Value, err error) Value {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func wantCode(t *testing.T, err error, code string) *pawl.Error {
+	t.Helper()
+	var failure *pawl.Error
+	if !errors.As(err, &failure) || failure.Code != code {
+		t.Fatalf("got %v, want %s", err, code)
+	}
+	return failure
+}
+
+func deploy(client *pawl.Client, name, tasks string) {
+	const format = "document: {dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0'}\ndo: [%s]"
+	must(client.Deploy(ctx, []byte(fmt.Sprintf(format, name, tasks))))
+}
+
+func TestOptions(t *testing.T) {
+	t.Setenv("PAWL_URL", "")
+	t.Setenv("PAWL_TOKEN", "")
+	for connection, want := range map[pawl.Connection]string{
+		{}:                                "PAWL_URL",
+		{URL: "http://127.0.0.1:1"}:       "PAWL_TOKEN",
+		{URL: "localhost:80", Token: "t"}: "http://HOST:PORT",
+		{URL: "pawl://a:1?secret=hush"}:   "http://HOST:PORT",
+		{URL: "http://a", Token: "a\nb"}:  "invalid characters",
+	} {
+		_, err := pawl.NewClient(pawl.ClientOptions{Connection: connection})
+		message := wantCode(t, err, "INVALID").Message
+		if !strings.Contains(message, want) || strings.Contains(message, "hush") {
+			t.Errorf("%v: got %q, want %q", connection, message, want)
+		}
+	}
+	wantCode(t, pawl.NewWorker(pawl.WorkerOptions{}).Run(ctx), "INVALID")
+}
+
+type key struct{}
+
+func misbehave(_ context.Context, step pawl.Step[string]) (json.RawMessage, error) {
+	switch step.Input {
+	case "wrapped":
+		return nil, fmt.Errorf("outer: %w", &pawl.StepError{Type: "communication", Detail: "inner"})
+	case "exit":
+		runtime.Goexit()
+	case "nil":
+		return nil, (*pawl.StepError)(nil)
+	}
+	return json.RawMessage(step.Input), nil
+}
+
+func TestWorker(t *testing.T) {
+	connection := pawltest.Start(t)
+	client := must(pawl.NewClient(pawl.ClientOptions{Connection: connection}))
+	deploy(client, "twice", "{a: {call: add}}, {b: {call: add}}")
+	deploy(client, "misbehave", "{only: {call: misbehave}}")
+	worker := pawl.NewWorker(pawl.WorkerOptions{Connection: connection, Concurrency: 8})
+	pawl.Handle(worker, "add", func(ctx context.Context, step pawl.Step[int64]) (int64, error) {
+		return step.Input + ctx.Value(key{}).(int64), nil
+	})
+	pawl.Handle(worker, "misbehave", misbehave)
+	serving, stop := context.WithCancel(context.WithValue(ctx, key{}, int64(1)))
+	done := make(chan error)
+	go func() { done <- worker.Run(serving) }()
+
+	var group sync.WaitGroup
+	for i := int64(1 << 62); i < 1<<62+100; i++ {
+		group.Add(1)
+		go func(input int64) {
+			defer group.Done()
+			request := api.StartRequest{Definition: "twice", Input: input}
+			if output, err := pawl.Execute[int64](ctx, client, request); output != input+2 {
+				t.Errorf("%d: got %d, %v", input, output, err)
+			}
+		}(i)
+	}
+	for input, want := range map[any]string{
+		7: "validation", "wrapped": "communication inner", "exit": "exited", "nil": "runtime",
+		strings.Repeat("[", 500) + strings.Repeat("]", 500): "runtime",
+	} {
+		_, err := pawl.Execute[any](ctx, client, api.StartRequest{Definition: "misbehave", Input: input})
+		problem := wantCode(t, err, "WORKFLOW_FAILED").Problem
+		if !strings.Contains(problem.Type+" "+problem.Detail, want) {
+			t.Errorf("%.20v: got %+v, want %s", input, problem, want)
+		}
+	}
+	group.Wait()
+	stop()
+	if err := <-done; err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestClient(t *testing.T) {
+	client := must(pawl.NewClient(pawl.ClientOptions{Connection: pawltest.Start(t)}))
+	deploy(client, "two", "{first: {call: unserved}}, {second: {call: unserved}}")
+	var page api.FeedPage
+	must(0, client.Request(ctx, "GET", "events?after=now", nil, &page))
+	workflow := must(client.Start(ctx, api.StartRequest{Definition: "two"}))
+
+	hasty, cancel := context.WithTimeout(ctx, 50*time.Millisecond)
+	defer cancel()
+	if _, err := pawl.Result[any](hasty, workflow); !errors.Is(err, context.DeadlineExceeded) {
+		t.Fatalf("got %v, want the context's error", err)
+	}
+	must(workflow.Move(ctx, api.MoveRequest{Task: "second"}))
+	must(workflow.Skip(ctx, api.SkipRequest{Output: uint64(1<<62 + 1)}))
+	if output := must(pawl.Result[any](ctx, workflow)); output != json.Number("4611686018427387905") {
+		t.Fatalf("got %v", output)
+	}
+	if _, err := pawl.Result[string](ctx, workflow); err == nil {
+		t.Fatal("a number was decoded into a string")
+	}
+
+	must(0, workflow.Delete(ctx))
+	kept := must(client.Start(ctx, api.StartRequest{Definition: "two"}))
+	feed := client.Events(pawl.FeedOptions{After: page.Next})
+	_, err := feed.Next(ctx)
+	wantCode(t, err, "FEED_MISSING")
+	if event := must(feed.Next(ctx)); event.Run != kept.Run {
+		t.Fatalf("got %+v after the gap", event)
+	}
+}

@@ -1,0 +1,254 @@
+package pawl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"strconv"
+	"sync"
+	"time"
+)
+
+// The ways in which a step ends. All but revoked are reported.
+const (
+	completed  = "completed"
+	failed     = "failed"
+	returned   = "returned"
+	handedOver = "handed-over"
+	revoked    = "revoked"
+)
+
+// task is a step from its arrival until its report is acknowledged.
+type task struct {
+	*assignment
+	expires   time.Time          // zero: never
+	cancel    context.CancelFunc // set once the handler has started
+	cancelled string             // revoked or handedOver
+	outcome   string             // empty until the step has ended
+	report    []byte
+}
+
+// encodeReport returns the report of a task. The value is the output or the problem.
+func (t *task) encodeReport(outcome string, value []byte) []byte {
+	text := make([]byte, 0, len(value)+160)
+	text = strconv.AppendQuote(append(text, `{"fence":`...), t.Fence)
+	text = strconv.AppendQuote(append(text, `,"run":`...), t.Run)
+	text = strconv.AppendInt(append(text, `,"step":`...), int64(t.Number), 10)
+	text = strconv.AppendQuote(append(text, `,"outcome":`...), outcome)
+	if outcome == completed {
+		text = append(append(text, `,"output":`...), value...)
+	} else if outcome == failed {
+		text = append(append(text, `,"error":`...), value...)
+	}
+	return append(text, '}')
+}
+
+// tasks holds the steps of one session and runs their handlers.
+type tasks struct {
+	worker *Worker
+	values context.Context // the parent of the handlers' contexts; it is never done
+	// changed receives a value when a handler returns or a fence is released.
+	changed chan struct{}
+	// reportable receives a value when unsent is not empty.
+	reportable chan struct{}
+
+	mu   sync.Mutex
+	held map[string]*task
+	// released has the fences released since the current poll was sent, whose response may still
+	// contain them.
+	released   map[string]bool
+	waiting    []*task
+	unsent     []*task
+	running    int
+	leaseUntil time.Time
+	draining   bool
+}
+
+func notify(channel chan struct{}) {
+	select {
+	case channel <- struct{}{}:
+	default:
+	}
+}
+
+// beginPoll returns the held fences and the number of slots for the next poll.
+func (ts *tasks) beginPoll() (fences []string, slots int) {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	for fence := range ts.released {
+		delete(ts.released, fence)
+	}
+	fences = make([]string, 0, len(ts.held))
+	for fence := range ts.held {
+		fences = append(fences, fence)
+	}
+	if ts.draining {
+		return fences, 0
+	}
+	return fences, ts.worker.options.Concurrency
+}
+
+// endPoll applies the response to a poll.
+func (ts *tasks) endPoll(steps []*assignment, revokedFences []string, leaseUntil time.Time) {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	for _, fence := range revokedFences {
+		if t := ts.held[fence]; t != nil && t.outcome == "" {
+			if t.cancelled = revoked; t.cancel != nil {
+				t.cancel()
+			} else {
+				ts.end(t, revoked, nil)
+			}
+		}
+	}
+	for _, step := range steps {
+		if ts.held[step.Fence] != nil || ts.released[step.Fence] {
+			continue
+		}
+		t := &task{assignment: step}
+		if step.TimeoutMs != nil && *step.TimeoutMs < 1<<40 {
+			t.expires = time.Now().Add(time.Duration(*step.TimeoutMs) * time.Millisecond)
+		}
+		ts.held[step.Fence] = t
+		ts.waiting = append(ts.waiting, t)
+	}
+	ts.leaseUntil = leaseUntil
+	ts.advance()
+}
+
+// advance starts or returns the steps that wait. The caller holds the lock.
+func (ts *tasks) advance() {
+	for len(ts.waiting) > 0 {
+		t, now := ts.waiting[0], time.Now()
+		switch {
+		case t.outcome != "":
+		case ts.draining || (!t.expires.IsZero() && now.After(t.expires)):
+			ts.end(t, returned, nil)
+		case now.After(ts.leaseUntil) || ts.running >= ts.worker.options.Concurrency:
+			return
+		default:
+			var ctx context.Context
+			ctx, t.cancel = context.WithCancel(ts.values)
+			ts.running++
+			go ts.execute(ctx, t)
+		}
+		ts.waiting[0] = nil
+		ts.waiting = ts.waiting[1:]
+	}
+}
+
+func (ts *tasks) execute(ctx context.Context, t *task) {
+	var value []byte
+	err := errExited
+	defer func() {
+		if cause := recover(); cause != nil {
+			const format = "pawl: step %s of %q panicked: %v\n%s"
+			ts.worker.options.Logf(format, t.Type, t.WorkflowID, cause, debug.Stack())
+			err = &StepError{Status: 500, Title: "panic", Detail: fmt.Sprint(cause)}
+		}
+		t.cancel()
+		outcome := completed
+		if err != nil {
+			outcome, value = failed, problemOf(err)
+		}
+		ts.mu.Lock()
+		defer ts.mu.Unlock()
+		if t.cancelled == revoked || (t.cancelled != "" && err != nil) {
+			outcome = t.cancelled
+		}
+		ts.running--
+		ts.end(t, outcome, value)
+		ts.advance()
+		notify(ts.changed)
+	}()
+	value, err = ts.worker.handlers[t.Type](ctx, t.assignment)
+}
+
+var errExited = errors.New("the handler exited its goroutine")
+
+// end queues the report of a task. The caller holds the lock.
+func (ts *tasks) end(t *task, outcome string, value []byte) {
+	if t.outcome = outcome; outcome == revoked {
+		ts.release(t)
+		return
+	}
+	t.report = t.encodeReport(outcome, value)
+	ts.unsent = append(ts.unsent, t)
+	notify(ts.reportable)
+}
+
+// release forgets a task. The caller holds the lock.
+func (ts *tasks) release(t *task) {
+	delete(ts.held, t.Fence)
+	ts.released[t.Fence] = true
+	notify(ts.changed)
+}
+
+// takeReports returns the next batch of reports, which may be empty.
+func (ts *tasks) takeReports() []*task {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	count, size := 0, 0
+	for _, t := range ts.unsent {
+		if size += len(t.report); count == reportsMax || (count > 0 && size > reportBytesMax) {
+			notify(ts.reportable)
+			break
+		}
+		count++
+	}
+	batch := ts.unsent[:count:count]
+	ts.unsent = append([]*task(nil), ts.unsent[count:]...)
+	return batch
+}
+
+// drain returns the steps that have not started, now and when they arrive.
+func (ts *tasks) drain() {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	ts.draining = true
+	ts.advance()
+}
+
+// cancelAll cancels the running handlers.
+func (ts *tasks) cancelAll() {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	for _, t := range ts.held {
+		if t.cancel != nil && t.cancelled == "" {
+			t.cancelled = handedOver
+			t.cancel()
+		}
+	}
+}
+
+// await waits until done returns true under the lock, or until the timeout or the end of ctx.
+func (ts *tasks) await(ctx context.Context, timeout time.Duration, done func() bool) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	for ctx.Err() == nil {
+		ts.mu.Lock()
+		isDone := done()
+		ts.mu.Unlock()
+		if isDone {
+			return
+		}
+		select {
+		case <-ts.changed:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// started returns the fences of the steps that have started and are not acknowledged.
+func (ts *tasks) started() []string {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	fences := []string{}
+	for fence, t := range ts.held {
+		if t.cancel != nil {
+			fences = append(fences, fence)
+		}
+	}
+	return fences
+}

@@ -1,0 +1,81 @@
+package pawl
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+const concurrencyMax = 4096
+
+// WorkerOptions configures a [Worker]. The zero value reads the environment.
+type WorkerOptions struct {
+	Connection
+	// Concurrency is the number of steps that run at once. The default is 16.
+	Concurrency int
+	// DrainTimeout is how long handlers may take to finish when the worker stops.
+	// The default is 25 seconds.
+	DrainTimeout time.Duration
+	// Name and Version appear in "pawl worker ls". The default name is that of the program.
+	Name, Version string
+	// Logf receives connection problems and the panics of handlers. The default is [log.Printf].
+	Logf func(format string, args ...any)
+}
+
+// Worker executes the steps of workflows.
+type Worker struct {
+	options  WorkerOptions
+	handlers map[string]handler
+}
+
+// NewWorker returns a worker without handlers. [Worker.Run] validates the options.
+func NewWorker(options WorkerOptions) *Worker {
+	if options.Concurrency == 0 {
+		options.Concurrency = 16
+	}
+	if options.DrainTimeout == 0 {
+		options.DrainTimeout = 25 * time.Second
+	}
+	if options.Name == "" && len(os.Args) > 0 {
+		options.Name = filepath.Base(os.Args[0])
+	}
+	if options.Logf == nil {
+		options.Logf = log.Printf
+	}
+	return &Worker{options: options, handlers: map[string]handler{}}
+}
+
+// Handle registers the handler of a step type. Call it before [Worker.Run]. It panics if the type
+// already has a handler.
+//
+// Each call of a handler has its own goroutine. Its context is cancelled when the step is revoked
+// or the drain times out. Input that cannot be decoded fails the step with a validation error, and
+// a panic with a runtime error.
+func Handle[Input, Output any](
+	w *Worker, stepType string, handler func(context.Context, Step[Input]) (Output, error),
+) {
+	if w.handlers[stepType] != nil {
+		panic(fmt.Sprintf("pawl: the step type %q already has a handler", stepType))
+	}
+	w.handlers[stepType] = typed(handler)
+}
+
+// Run serves steps until ctx is done, then drains and returns nil. It reconnects after any outage.
+// It returns an [*Error] if the options are invalid or the cluster rejects the worker.
+func (w *Worker) Run(ctx context.Context) error {
+	if len(w.handlers) == 0 {
+		return invalid("the worker has no handler; call Handle first")
+	}
+	if w.options.Concurrency < 1 || w.options.Concurrency > concurrencyMax {
+		return invalid(fmt.Sprintf("Concurrency must be from 1 to %d", concurrencyMax))
+	}
+	gateways, err := w.options.open()
+	if err != nil {
+		return err
+	}
+	defer gateways.transport.CloseIdleConnections()
+	return newSession(w, gateways).run(ctx)
+}

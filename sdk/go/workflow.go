@@ -1,0 +1,167 @@
+package pawl
+
+import (
+	"context"
+	"net/http"
+
+	"pawl.example/pawl/api"
+)
+
+// Workflow is a handle from [Client.Start] or [Client.Workflow].
+type Workflow struct {
+	ID string
+	// Run selects one run. If it is empty, each call addresses the newest run with the ID.
+	Run string
+	// WaitThroughIncidents makes [Result] keep waiting while an incident is open, instead of
+	// returning the code "INCIDENT_OPEN".
+	WaitThroughIncidents bool
+
+	client *Client
+}
+
+func (w *Workflow) path() string {
+	if w.Run != "" {
+		return "runs/" + segment(w.Run)
+	}
+	return "workflows/" + segment(w.ID)
+}
+
+func (w *Workflow) post(action string, body any) call {
+	return call{method: http.MethodPost, path: w.path() + "/" + action, body: body}
+}
+
+// Result waits until the workflow completes or ctx is done, and returns the output. If the workflow
+// fails, the [*Error] has the code "WORKFLOW_FAILED" and the workflow's Problem.
+func Result[Output any](ctx context.Context, w *Workflow) (output Output, err error) {
+	request := call{method: http.MethodGet, path: w.path() + "/result", wait: longPoll}
+	if w.WaitThroughIncidents {
+		request.query = queryOf("waitThroughIncidents", "true")
+	}
+	for {
+		result, err := do[api.WorkflowResult](ctx, w.client, request)
+		if err != nil {
+			return output, err
+		}
+		if result.Status == api.WorkflowStatusCompleted {
+			return outputOf[Output](result.Output)
+		}
+		// Once the run is known, wait for that run, through an outage of any length.
+		request.path, request.persistent = "runs/"+segment(result.Run)+"/result", true
+	}
+}
+
+// Show returns the state, data, steps and incidents.
+func (w *Workflow) Show(ctx context.Context) (*api.Workflow, error) {
+	return do[api.Workflow](ctx, w.client, call{method: http.MethodGet, path: w.path()})
+}
+
+// Why explains what the workflow is waiting for.
+func (w *Workflow) Why(ctx context.Context) (*api.Explanation, error) {
+	return do[api.Explanation](ctx, w.client, call{method: http.MethodGet, path: w.path() + "/why"})
+}
+
+// History returns all history events, oldest first.
+func (w *Workflow) History(ctx context.Context) ([]api.HistoryEvent, error) {
+	var events []api.HistoryEvent
+	request := call{method: http.MethodGet, path: w.path() + "/history"}
+	for {
+		page, err := do[api.History](ctx, w.client, request)
+		if err != nil {
+			return nil, err
+		}
+		if events = append(page.Events, events...); page.Previous == "" {
+			return events, nil
+		}
+		request.path = "runs/" + segment(page.Run) + "/history"
+		request.query = queryOf("before", page.Previous)
+	}
+}
+
+// Signal sends an event to this workflow, which keeps it until a listen task consumes it.
+func (w *Workflow) Signal(
+	ctx context.Context, event api.CloudEvent, opts ...CallOption,
+) (*api.EventReceipt, error) {
+	return do[api.EventReceipt](ctx, w.client, w.post("signals", &event), opts...)
+}
+
+// Delete deletes a finished workflow and its history.
+func (w *Workflow) Delete(ctx context.Context, opts ...CallOption) error {
+	return w.client.do(ctx, call{method: http.MethodDelete, path: w.path()}, nil, opts)
+}
+
+// Cancel runs the compensations, and then finishes the workflow.
+func (w *Workflow) Cancel(
+	ctx context.Context, r api.ControlRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("cancel", &r), opts...)
+}
+
+// Terminate finishes the workflow immediately, without compensation.
+func (w *Workflow) Terminate(
+	ctx context.Context, r api.ControlRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("terminate", &r), opts...)
+}
+
+// Pause lets running steps finish and starts no new ones.
+func (w *Workflow) Pause(
+	ctx context.Context, r api.ControlRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("pause", &r), opts...)
+}
+
+// Resume continues a paused workflow.
+func (w *Workflow) Resume(
+	ctx context.Context, r api.ControlRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("resume", &r), opts...)
+}
+
+// Retry retries a failed or blocked workflow now.
+func (w *Workflow) Retry(
+	ctx context.Context, r api.RetryRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("retry", &r), opts...)
+}
+
+// Skip skips the step, wait or compensation that blocks the workflow.
+func (w *Workflow) Skip(
+	ctx context.Context, r api.SkipRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("skip", &r), opts...)
+}
+
+// GiveUp resolves an incident as a failure.
+func (w *Workflow) GiveUp(
+	ctx context.Context, r api.GiveUpRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("give-up", &r), opts...)
+}
+
+// Set changes the variables, or the input of the current task.
+func (w *Workflow) Set(
+	ctx context.Context, r api.SetRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("set", &r), opts...)
+}
+
+// Move continues the workflow at another task.
+func (w *Workflow) Move(
+	ctx context.Context, r api.MoveRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("move", &r), opts...)
+}
+
+// Migrate continues the workflow under another version of its definition.
+func (w *Workflow) Migrate(
+	ctx context.Context, r api.MigrateRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("migrate", &r), opts...)
+}
+
+// Fork starts a new run from a step of this one.
+func (w *Workflow) Fork(
+	ctx context.Context, r api.ForkRequest, opts ...CallOption,
+) (*api.ForkResult, error) {
+	return do[api.ForkResult](ctx, w.client, w.post("fork", &r), opts...)
+}
