@@ -1,10 +1,12 @@
 # shellcheck shell=bash
-# Functions for scripts/test and scripts/hunt, which source this file from the top of the tree.
+# Functions for the scripts that build and test. They source this file from the top of the tree.
 
 jobs=$(nproc)
 export jobs
 # The tests import Debian's Python packages, which another python3 on the path would not find.
-export PATH=/usr/bin:$PATH PYTHONDONTWRITEBYTECODE=1
+# Debian's Go is the oldest that the SDK supports, and the one that its staticcheck understands.
+export PATH=/usr/lib/go-1.19/bin:/usr/bin:$PATH PYTHONDONTWRITEBYTECODE=1
+unset GOROOT
 
 # usage [PROBLEM]: print the calling script's header comment and exit.
 usage() {

@@ -1,0 +1,15 @@
+"""The Python worker of scripts/bench sdk."""
+
+from typing import Any
+
+from pawl import Step, Worker
+
+
+def echo(step: Step[Any]) -> Any:
+    return step.input
+
+
+worker = Worker(concurrency=256)
+for step_type in ('bench.a', 'bench.b', 'bench.c'):
+    worker.step(step_type)(echo)
+worker.run()

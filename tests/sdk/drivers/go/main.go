@@ -1,0 +1,147 @@
+// Command driver runs the Go SDK for the conformance suite; tests/sdk/README.md has the contract.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"log"
+	"os"
+	"strconv"
+	"sync"
+	"time"
+
+	"pawl.example/pawl"
+	"pawl.example/pawl/api"
+)
+
+type command struct {
+	ID, PageSize, Count                int
+	Op, Source, Definition, WorkflowID string
+	IdempotencyKey, Type, Query, After string
+	InputJSON, DataJSON                string
+	Types                              []api.HistoryEventType
+}
+
+func raw(text string) any {
+	if text == "" {
+		return nil
+	}
+	return json.RawMessage(text)
+}
+
+func search(ctx context.Context, client *pawl.Client, c command) (ids []string, err error) {
+	ids = []string{}
+	client.Search(ctx, pawl.SearchOptions{Query: c.Query, PageSize: c.PageSize})(
+		func(found api.WorkflowSummary, failure error) bool {
+			ids, err = append(ids, found.WorkflowID), failure
+			return true
+		})
+	return ids, err
+}
+
+func follow(ctx context.Context, client *pawl.Client, c command) (any, error) {
+	feed := client.Events(pawl.FeedOptions{After: c.After, Types: c.Types})
+	events := make([]api.FeedEvent, c.Count)
+	for i := range events {
+		var err error
+		if events[i], err = feed.Next(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return object{"events": events, "cursor": feed.Cursor()}, nil
+}
+
+func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
+	workflow := client.Workflow(c.WorkflowID)
+	event := api.CloudEvent{Type: c.Type, Data: raw(c.DataJSON)}
+	switch c.Op {
+	case "deploy":
+		return client.Deploy(ctx, []byte(c.Source))
+	case "start":
+		request := api.StartRequest{
+			Definition: c.Definition, WorkflowID: c.WorkflowID, Input: raw(c.InputJSON),
+		}
+		started, err := client.Start(ctx, request, pawl.IdempotencyKey(c.IdempotencyKey))
+		if err != nil {
+			return nil, err
+		}
+		return object{"workflowId": started.ID, "run": started.Run}, nil
+	case "result":
+		output, err := pawl.Result[any](ctx, workflow)
+		text, _ := json.Marshal(output)
+		return object{"outputJson": string(text)}, err
+	case "show":
+		return workflow.Show(ctx)
+	case "why":
+		return workflow.Why(ctx)
+	case "history":
+		return workflow.History(ctx)
+	case "signal":
+		return workflow.Signal(ctx, event)
+	case "publish":
+		return client.Publish(ctx, event, 0)
+	case "cancel":
+		return workflow.Cancel(ctx, api.ControlRequest{})
+	case "terminate":
+		return workflow.Terminate(ctx, api.ControlRequest{})
+	case "pause":
+		return workflow.Pause(ctx, api.ControlRequest{})
+	case "resume":
+		return workflow.Resume(ctx, api.ControlRequest{})
+	case "retry":
+		return workflow.Retry(ctx, api.RetryRequest{})
+	case "search":
+		return search(ctx, client, c)
+	case "events":
+		return follow(ctx, client, c)
+	}
+	return nil, errors.New("unknown op " + c.Op)
+}
+
+func serveCommands(timeout time.Duration) error {
+	client, err := pawl.NewClient(pawl.ClientOptions{Timeout: timeout})
+	if err != nil {
+		return err
+	}
+	var printing sync.Mutex
+	for input := json.NewDecoder(os.Stdin); input.More(); {
+		var c command
+		if err := input.Decode(&c); err != nil {
+			return err
+		}
+		go func() {
+			value, err := execute(context.Background(), client, c)
+			line := object{"id": c.ID, "ok": value}
+			if err != nil {
+				failure := &pawl.Error{Code: "LOCAL", Outcome: pawl.OutcomeNone}
+				errors.As(err, &failure)
+				line = object{"id": c.ID, "error": object{
+					"code": failure.Code, "outcome": failure.Outcome, "message": err.Error(),
+					"problem": failure.Problem,
+				}}
+			}
+			printing.Lock()
+			defer printing.Unlock()
+			_ = json.NewEncoder(os.Stdout).Encode(line)
+		}()
+	}
+	return nil
+}
+
+func number(index int) int {
+	value, _ := strconv.Atoi(os.Args[index])
+	return value
+}
+
+func main() {
+	var err error
+	if os.Args[1] == "worker" {
+		err = work(os.Args[2], number(3), time.Duration(number(4))*time.Millisecond)
+	} else {
+		err = serveCommands(time.Duration(number(2)) * time.Millisecond)
+	}
+	if err != nil {
+		log.Fatal(err)
+	}
+}
