@@ -1,5 +1,17 @@
 import { lazy, type ComponentType } from 'react';
 import { createBrowserRouter, Link } from 'react-router-dom';
+import { AuditPage } from './pages/cluster/AuditPage';
+import { CredentialsPage } from './pages/cluster/CredentialsPage';
+import { NodesPage } from './pages/cluster/NodesPage';
+import { DefinitionsPage } from './pages/definitions/DefinitionsPage';
+import { IncidentsPage } from './pages/namespace/IncidentsPage';
+import { LimitsPage } from './pages/namespace/LimitsPage';
+import { SchedulesPage } from './pages/namespace/SchedulesPage';
+import { WorkersPage } from './pages/namespace/WorkersPage';
+import { OverviewPage } from './pages/overview/OverviewPage';
+import './pages/pages.css';
+import { BatchesPage } from './pages/search/BatchesPage';
+import { SearchPage } from './pages/search/SearchPage';
 import { NamespaceRedirect } from './shell/namespaces';
 import { PageError, Root } from './shell/Root';
 import { Shell } from './shell/Shell';
@@ -7,6 +19,19 @@ import { Empty } from './ui';
 
 /** The pages under /n/{namespace}/. */
 const PAGES: Record<string, ComponentType> = {
+  '': OverviewPage,
+  workflows: SearchPage,
+  workflow: lazy(() => import('./pages/workflow/WorkflowPage')),
+  incidents: IncidentsPage,
+  batches: BatchesPage,
+  schedules: SchedulesPage,
+  workers: WorkersPage,
+  limits: LimitsPage,
+  definitions: DefinitionsPage,
+  // definition: lazy(() => import('./pages/definitions/DefinitionPage')),
+  nodes: NodesPage,
+  credentials: CredentialsPage,
+  audit: AuditPage,
   // designer: lazy(() => import('./designer/DesignerPage')),
 };
 

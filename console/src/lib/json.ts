@@ -33,3 +33,28 @@ export function isObject(value: unknown): value is Record<string, unknown> {
 export function displayValue(value: unknown): string {
   return typeof value === 'string' ? value : stringifyJson(value);
 }
+
+/** Returns the value at a path of keys and indexes, or undefined. */
+export function valueAt(value: unknown, ...path: (string | number)[]): unknown {
+  return path.reduce<unknown>(
+    (parent, key) =>
+      typeof parent === 'object' && parent !== null && Object.hasOwn(parent, key)
+        ? (parent as Record<string, unknown>)[key]
+        : undefined,
+    value,
+  );
+}
+
+export function valueAtPointer(value: unknown, pointer: string): unknown {
+  const keys = pointer.split('/').slice(1);
+  return valueAt(value, ...keys.map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~')));
+}
+
+/** Parses what a user typed. Blank text has the value undefined. */
+export function tryParseJson(text: string): { value?: unknown; error?: string } {
+  try {
+    return { value: text.trim() ? parseJson(text) : undefined };
+  } catch (error) {
+    return { error: `This is not valid JSON. ${(error as Error).message}` };
+  }
+}

@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import { Navigate, useNavigate } from 'react-router-dom';
-import { useApi } from '../api/queries';
+import { useVersions } from '../api/definitions';
 import { readPreference } from '../lib/store';
 import { Button, Dialog, Field, Input, Loading, Select } from '../ui';
 import { pageLink } from './links';
@@ -10,12 +10,8 @@ import { useNamespace, useSession } from './session';
 /** Namespaces are not registered: the known ones have a definition or are named in a permission. */
 function useKnownNamespaces(): { names: string[]; isLoading: boolean } {
   const { permissions } = useSession();
-  const { data, isLoading } = useApi(
-    '/v1/namespaces/{namespace}/definitions',
-    { path: { namespace: '-' }, query: { limit: 1000 } },
-    { enabled: allows(permissions, 'read', '*') },
-  );
-  const deployed = data?.definitions.map(({ namespace }) => namespace) ?? [];
+  const { data, isLoading } = useVersions('-', undefined, allows(permissions, 'read', '*'));
+  const deployed = data?.map(({ namespace }) => namespace) ?? [];
   return { names: [...new Set([...deployed, ...namedNamespaces(permissions)])].sort(), isLoading };
 }
 
@@ -24,9 +20,11 @@ export function NamespaceRedirect() {
   const { permissions } = useSession();
   if (isLoading) return <Loading />;
   const last = readPreference('namespace');
+  // `pawl dev` always has a sample in "default", so another namespace is of more interest.
+  const first = names.find((name) => name !== 'default') ?? 'default';
   const isUsable =
     last && (names.length ? names.includes(last) : allows(permissions, 'read', last));
-  return <Navigate replace to={pageLink(isUsable ? last : (names[0] ?? 'default'), '')} />;
+  return <Navigate replace to={pageLink(isUsable ? last : first, '')} />;
 }
 
 export function NamespaceSwitch({ page }: { page: string }) {
@@ -58,7 +56,7 @@ export function NamespaceSwitch({ page }: { page: string }) {
         <Dialog
           title="Open a namespace"
           onClose={() => setTyped(undefined)}
-          onSubmit={() => open(typed.trim())}
+          onSubmit={() => open(typed)}
           footer={
             <Button type="submit" variant="primary">
               Open
@@ -68,7 +66,8 @@ export function NamespaceSwitch({ page }: { page: string }) {
           <Field label="Name" hint="A namespace exists once a definition is deployed to it.">
             <Input
               required
-              pattern=".*\S.*"
+              pattern="[A-Za-z0-9][A-Za-z0-9\-]*"
+              maxLength={63}
               value={typed}
               onChange={(event) => setTyped(event.target.value)}
             />

@@ -1,0 +1,35 @@
+import { useQuery } from '@tanstack/react-query';
+import { compareVersions } from '../lib/versions';
+import { api, type Schemas } from './client';
+import { refetchInterval, useApi } from './queries';
+
+/** Reads all versions of one definition, or of all, with the highest version first. */
+export function useVersions(namespace: string, name?: string, enabled = true) {
+  return useQuery({
+    queryKey: ['api', 'versions', namespace, name],
+    async queryFn({ signal }) {
+      const versions: Schemas['DefinitionSummary'][] = [];
+      let after: string | undefined;
+      do {
+        const page = await api.get('/v1/namespaces/{namespace}/definitions', {
+          path: { namespace },
+          query: { name, limit: 1000, after },
+          signal,
+        });
+        versions.push(...page.definitions);
+        after = page.next ?? undefined;
+      } while (after);
+      return versions.sort((a, b) => compareVersions(b.version, a.version));
+    },
+    refetchInterval: refetchInterval(30_000),
+    enabled,
+  });
+}
+
+export function useDefinition(namespace: string, name: string, version: string) {
+  return useApi(
+    '/v1/namespaces/{namespace}/definitions/{name}/versions/{version}',
+    { path: { namespace, name, version } },
+    { immutable: true },
+  );
+}

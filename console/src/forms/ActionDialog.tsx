@@ -1,0 +1,70 @@
+import { useMutation } from '@tanstack/react-query';
+import { useRef, type ReactNode } from 'react';
+import { ApiError, newRequestId } from '../api/client';
+import { refresh } from '../api/queries';
+import { stringifyJson } from '../lib/json';
+import { Button, Dialog, ErrorState } from '../ui';
+
+interface ActionDialogProps<Result> {
+  title: string;
+  submitLabel: string;
+  danger?: boolean;
+  disabledReason?: string;
+  /** Everything that the user can vary. A change of it makes the next submission a new request. */
+  values?: unknown;
+  send: (requestId: string) => Promise<Result>;
+  onDone: (result: Result) => void;
+  onClose: () => void;
+  children: ReactNode;
+}
+
+/**
+ * A form that changes something. After an error it keeps its content. If the outcome was unknown,
+ * submitting again repeats the request ID, so that the change is applied at most once.
+ */
+export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
+  const { title, submitLabel, danger, values, send, onDone, onClose, children } = props;
+  const unsettled = useRef<{ values: string; requestId: string }>(undefined);
+  const key = stringifyJson(values);
+  const action = useMutation({
+    async mutationFn() {
+      const isRepeat = unsettled.current?.values === key;
+      const requestId = (isRepeat && unsettled.current?.requestId) || newRequestId();
+      try {
+        return await send(requestId);
+      } catch (error) {
+        if (error instanceof ApiError && error.outcome === 'unknown')
+          unsettled.current = { values: key, requestId };
+        throw error;
+      }
+    },
+    onSuccess: onDone,
+    onSettled: () => void refresh(),
+  });
+  // A dry run may reject what has in fact been applied; the repetition then returns its answer.
+  const disabledReason =
+    action.error && unsettled.current?.values === key ? undefined : props.disabledReason;
+  return (
+    <Dialog
+      title={title}
+      onClose={onClose}
+      onSubmit={() => disabledReason || action.isPending || action.mutate()}
+      footer={
+        <>
+          <Button onClick={onClose}>Close</Button>
+          <Button
+            type="submit"
+            variant={danger ? 'danger' : 'primary'}
+            busy={action.isPending}
+            disabledReason={disabledReason}
+          >
+            {submitLabel}
+          </Button>
+        </>
+      }
+    >
+      {children}
+      {action.error && <ErrorState error={action.error} />}
+    </Dialog>
+  );
+}

@@ -1,0 +1,28 @@
+import type { ReactNode } from 'react';
+import { tryParseJson } from '../lib/json';
+import { Field, TextArea } from '../ui';
+
+interface JsonFieldProps {
+  label: string;
+  hint?: ReactNode;
+  required?: boolean;
+  text: string;
+  onChange: (text: string) => void;
+}
+
+/** A text area for JSON. While the text is invalid, its form cannot be submitted. */
+export function JsonField({ label, hint, required, text, onChange }: JsonFieldProps) {
+  const { error } = tryParseJson(text);
+  return (
+    <Field label={label} hint={hint} error={error}>
+      <TextArea
+        ref={(element) => element?.setCustomValidity(error ?? '')}
+        className="mono"
+        rows={Math.min(14, Math.max(3, text.split('\n').length))}
+        required={required}
+        value={text}
+        onChange={(event) => onChange(event.target.value)}
+      />
+    </Field>
+  );
+}

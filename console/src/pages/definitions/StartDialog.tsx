@@ -1,0 +1,74 @@
+import { useState } from 'react';
+import { useNavigate } from 'react-router-dom';
+import { api } from '../../api/client';
+import { useDefinition } from '../../api/definitions';
+import { ActionDialog } from '../../forms/ActionDialog';
+import { PayloadEditor } from '../../forms/PayloadEditor';
+import { defaultsOf, fieldsOf } from '../../forms/schema';
+import { stringifyJson, tryParseJson, valueAt } from '../../lib/json';
+import { workflowLink } from '../../shell/links';
+import { useDenial } from '../../shell/session';
+import { CodeBlock, Field, Input, Loading } from '../../ui';
+import { curlCommand } from './snippets';
+
+interface StartDialogProps {
+  namespace: string;
+  name: string;
+  version: string;
+  /** The initial input; by default, the defaults of the input schema. */
+  input?: unknown;
+  onClose: () => void;
+}
+
+/** Starts a workflow from a form that follows its input schema, and opens the workflow. */
+export function StartDialog({ namespace, name, version, input, onClose }: StartDialogProps) {
+  const navigate = useNavigate();
+  const definition = useDefinition(namespace, name, version);
+  const fields = fieldsOf(valueAt(definition.data?.definition, 'input', 'schema', 'document'));
+  const [edited, setText] = useState<string>();
+  const [workflowId, setWorkflowId] = useState('');
+  const denial = useDenial('start', namespace);
+  const text = edited ?? stringifyJson(input ?? defaultsOf(fields), 2);
+  const body = {
+    definition: name,
+    version,
+    workflowId: workflowId.trim() || undefined,
+    input: tryParseJson(text).value,
+  };
+  return (
+    <ActionDialog
+      title={`Start ${name} ${version}`}
+      submitLabel="Start"
+      disabledReason={denial ?? (definition.isPending ? 'The definition is loading.' : undefined)}
+      values={body}
+      send={(requestId) =>
+        api.post('/v1/namespaces/{namespace}/workflows', { path: { namespace }, body, requestId })
+      }
+      onClose={onClose}
+      onDone={(started) => {
+        onClose();
+        navigate(workflowLink(namespace, started.workflowId, started.run));
+      }}
+    >
+      <Field label="Workflow ID (optional)" hint="Unique among open workflows. Default: generated.">
+        <Input
+          maxLength={128}
+          value={workflowId}
+          onChange={(event) => setWorkflowId(event.target.value)}
+        />
+      </Field>
+      {definition.isPending ? (
+        <Loading />
+      ) : (
+        <PayloadEditor label="Input" fields={fields} text={text} onChange={setText} />
+      )}
+      <details>
+        <summary>As a curl command</summary>
+        <CodeBlock
+          label="Command"
+          text={curlCommand(`${location.origin}/v1/namespaces/${namespace}/workflows`, body)}
+        />
+      </details>
+    </ActionDialog>
+  );
+}

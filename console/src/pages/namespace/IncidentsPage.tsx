@@ -1,0 +1,228 @@
+import { useState } from 'react';
+import { Link } from 'react-router-dom';
+import { api, type Schemas } from '../../api/client';
+import { usePages } from '../../api/pages';
+import { ActionDialog } from '../../forms/ActionDialog';
+import { JsonField } from '../../forms/JsonField';
+import { capitalize, plural, sentence, taskName } from '../../lib/format';
+import { useSearchParam } from '../../lib/hooks';
+import { tryParseJson } from '../../lib/json';
+import { pageLink } from '../../shell/links';
+import { useDenial, useNamespace } from '../../shell/session';
+import {
+  Badge,
+  Button,
+  Card,
+  Dialog,
+  Empty,
+  Field,
+  Notice,
+  Page,
+  Select,
+  Time,
+  toast,
+  type Column,
+} from '../../ui';
+import { formatCapped, PagedTable, POLL_MS, ReasonField, WorkflowLink } from '../common';
+
+type Cause = Schemas['IncidentCause'];
+type Resolution = Schemas['ResolveRequest']['resolution'];
+
+const RESOLUTIONS: Record<Resolution, string> = {
+  retry: 'Runs the task again. Fix the external problem first.',
+  skip: 'Continues without the task.',
+  'give-up': 'A try task fails with its error. Any other incident terminates the workflow.',
+};
+
+const placeOf = ({ definition, task }: Cause) =>
+  task ? `${definition} › ${taskName(task)}` : definition;
+
+async function resolveAll(
+  { namespace, cause }: Cause,
+  body: Schemas['ResolveRequest'],
+  requestId: string,
+) {
+  const total = { resolved: 0, rejections: [] as Schemas['IncidentRejection'][] };
+  let after: string | undefined;
+  do {
+    const page = await api.post('/v1/namespaces/{namespace}/incidents/{cause}/resolve', {
+      path: { namespace, cause },
+      query: { after },
+      body,
+      requestId,
+    });
+    total.resolved += page.resolved;
+    total.rejections.push(...page.rejections);
+    after = page.next ?? undefined;
+  } while (after);
+  return total;
+}
+
+function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }) {
+  const [resolution, setResolution] = useState<Resolution>('retry');
+  const [output, setOutput] = useState('');
+  const [reason, setReason] = useState('');
+  const [outcome, setOutcome] = useState<Awaited<ReturnType<typeof resolveAll>>>();
+  const body = {
+    resolution,
+    output: resolution === 'skip' ? tryParseJson(output).value : undefined,
+    reason: reason || undefined,
+  };
+  if (outcome)
+    return (
+      <Dialog
+        title={`${outcome.resolved} resolved, ${outcome.rejections.length} rejected`}
+        onClose={onClose}
+        footer={<Button onClick={onClose}>Close</Button>}
+      >
+        {outcome.rejections.slice(0, 20).map((rejection) => (
+          <Notice
+            key={`${rejection.run}/${rejection.incident}`}
+            tone="warning"
+            title={<WorkflowLink of={{ ...rejection, namespace: cause.namespace }} />}
+          >
+            {capitalize(rejection.detail)}
+          </Notice>
+        ))}
+      </Dialog>
+    );
+  return (
+    <ActionDialog
+      title={`Resolve the incidents at ${placeOf(cause)}`}
+      submitLabel={`${sentence(resolution)} (${formatCapped(cause.count, cause.countCapped)})`}
+      danger={resolution === 'give-up'}
+      values={body}
+      send={(requestId) => resolveAll(cause, body, requestId)}
+      onClose={onClose}
+      onDone={(result) => {
+        if (result.rejections.length > 0) return setOutcome(result);
+        toast(`Resolved ${plural(result.resolved, 'incident')}.`);
+        onClose();
+      }}
+    >
+      <Notice
+        tone="warning"
+        title={`This applies to ${cause.countCapped ? 'at least ' : ''}${plural(cause.count, 'workflow')}`}
+      >
+        {cause.detail}
+      </Notice>
+      <Field label="Resolution" hint={RESOLUTIONS[resolution]}>
+        <Select
+          value={resolution}
+          onChange={(event) => setResolution(event.target.value as Resolution)}
+        >
+          {Object.keys(RESOLUTIONS).map((name) => (
+            <option key={name} value={name}>
+              {sentence(name)}
+            </option>
+          ))}
+        </Select>
+      </Field>
+      {resolution === 'skip' && (
+        <JsonField label="Output (optional)" text={output} onChange={setOutput} />
+      )}
+      <ReasonField value={reason} onChange={setReason} />
+    </ActionDialog>
+  );
+}
+
+function AffectedWorkflows({ cause }: { cause: Cause }) {
+  const path = { namespace: cause.namespace, cause: cause.cause };
+  const list = usePages(
+    ['incidents', path],
+    async (query, signal) => {
+      const { incidents, next } = await api.get('/v1/namespaces/{namespace}/incidents/{cause}', {
+        path,
+        query,
+        signal,
+      });
+      return { rows: incidents, next };
+    },
+    POLL_MS,
+  );
+  return (
+    <Card flush title={`Workflows stopped at ${placeOf(cause)}`}>
+      <PagedTable
+        label="Affected workflows"
+        list={list}
+        rowKey={(row) => `${row.run}/${row.incident}`}
+        empty={<Empty title="All incidents of this cause are resolved" />}
+        columns={[
+          { header: 'Workflow ID', cell: (row) => <WorkflowLink of={row} /> },
+          { header: 'Detail', cell: (row) => row.detail },
+          { header: 'Raised', right: true, cell: (row) => <Time value={row.raisedAt} /> },
+        ]}
+      />
+    </Card>
+  );
+}
+
+export function useIncidentCauses(namespace: string) {
+  return usePages(
+    ['causes', namespace],
+    async (query, signal) => {
+      const { causes, next } = await api.get('/v1/namespaces/{namespace}/incidents', {
+        path: { namespace },
+        query,
+        signal,
+      });
+      return { rows: causes, next };
+    },
+    POLL_MS,
+  );
+}
+
+export function CauseLink({ cause }: { cause: Cause }) {
+  return (
+    <Link to={pageLink(cause.namespace, 'incidents', { cause: cause.cause })}>
+      {placeOf(cause)}
+    </Link>
+  );
+}
+
+export function IncidentsPage() {
+  const list = useIncidentCauses(useNamespace());
+  const [wanted] = useSearchParam('cause');
+  const [resolving, setResolving] = useState<Cause>();
+  const denial = useDenial('control');
+  const selected = list.data?.find(({ cause }) => cause === wanted) ?? list.data?.[0];
+  const columns: Column<Cause>[] = [
+    { header: 'Cause', cell: (row) => <CauseLink cause={row} /> },
+    { header: 'Kind', cell: (row) => <Badge tone="danger">{sentence(row.kind)}</Badge> },
+    { header: 'Example', cell: (row) => row.detail },
+    { header: 'Workflows', right: true, cell: (row) => formatCapped(row.count, row.countCapped) },
+    {
+      header: 'Actions',
+      hideHeader: true,
+      right: true,
+      cell: (row) => (
+        <Button
+          small
+          aria-label={`Resolve all at ${placeOf(row)}`}
+          disabledReason={denial}
+          onClick={() => setResolving(row)}
+        >
+          Resolve all
+        </Button>
+      ),
+    },
+  ];
+  return (
+    <Page
+      title="Incidents"
+      description="An incident pauses a workflow until an operator resolves it."
+    >
+      <Card flush>
+        <PagedTable
+          label="Causes"
+          list={list}
+          columns={columns}
+          rowKey={(row) => row.cause}
+          empty={<Empty icon="success" title="No open incidents" />}
+        />
+      </Card>
+      {selected && <AffectedWorkflows cause={selected} />}
+      {resolving && <ResolveDialog cause={resolving} onClose={() => setResolving(undefined)} />}
+    </Page>
+  );
+}

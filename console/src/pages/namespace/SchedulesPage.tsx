@@ -1,0 +1,202 @@
+import { useState } from 'react';
+import { Link } from 'react-router-dom';
+import { api, type Schemas } from '../../api/client';
+import { useApi } from '../../api/queries';
+import { ActionDialog } from '../../forms/ActionDialog';
+import { formatNumber } from '../../lib/format';
+import { definitionLink, workflowLink } from '../../shell/links';
+import { useDenial, useNamespace } from '../../shell/session';
+import {
+  Badge,
+  Button,
+  Card,
+  Empty,
+  Field,
+  Input,
+  Loaded,
+  Page,
+  Table,
+  Time,
+  toast,
+  type Column,
+} from '../../ui';
+import { ConfirmButton, POLL_MS } from '../common';
+
+type Schedule = Schemas['Schedule'];
+
+function BackfillDialog({ schedule, onClose }: { schedule: Schedule; onClose: () => void }) {
+  const [range, setRange] = useState({ from: '', until: '' });
+  const path = { namespace: schedule.namespace, name: schedule.definition };
+  const field = (name: keyof typeof range, label: string) => (
+    <Field label={label}>
+      <Input
+        type="datetime-local"
+        required
+        value={range[name]}
+        onChange={(event) => setRange({ ...range, [name]: event.target.value })}
+      />
+    </Field>
+  );
+  return (
+    <ActionDialog
+      title={`Backfill ${schedule.definition}`}
+      submitLabel="Backfill"
+      values={range}
+      send={(requestId) => {
+        const body = {
+          from: new Date(range.from).toISOString(),
+          until: new Date(range.until).toISOString(),
+        };
+        return api.post('/v1/namespaces/{namespace}/schedules/{name}/backfill', {
+          path,
+          body,
+          requestId,
+        });
+      }}
+      onClose={onClose}
+      onDone={() => {
+        toast('The backfill has started.');
+        onClose();
+      }}
+    >
+      <p className="muted">
+        Starts the workflows scheduled in this period, except for times that have had a run. Times
+        are in your time zone, {Intl.DateTimeFormat().resolvedOptions().timeZone}.
+      </p>
+      {field('from', 'From')}
+      {field('until', 'Until')}
+    </ActionDialog>
+  );
+}
+
+function Actions({ schedule }: { schedule: Schedule }) {
+  const [isBackfilling, setBackfilling] = useState(false);
+  const { namespace, definition: name, paused } = schedule;
+  const common = { subject: `the schedule of ${name}`, permission: 'control' } as const;
+  const send = (verb: 'pause' | 'resume' | 'trigger') => (requestId: string) =>
+    api.post(`/v1/namespaces/{namespace}/schedules/{name}/${verb}`, {
+      path: { namespace, name },
+      requestId,
+    });
+  return (
+    <div className="row">
+      <ConfirmButton
+        {...common}
+        label="Trigger"
+        send={send('trigger')}
+        done="A workflow was started."
+      >
+        Starts one workflow now, in addition to the schedule, even if an earlier one is still open.
+      </ConfirmButton>
+      <Button small disabledReason={useDenial('control')} onClick={() => setBackfilling(true)}>
+        Backfill
+      </Button>
+      {paused ? (
+        <ConfirmButton
+          {...common}
+          label="Resume"
+          send={send('resume')}
+          done="The schedule was resumed."
+        >
+          Starts that were missed during the pause are not made up.
+        </ConfirmButton>
+      ) : (
+        <ConfirmButton
+          {...common}
+          label="Pause"
+          send={send('pause')}
+          done="The schedule was paused."
+        >
+          No workflow starts automatically until you resume the schedule. A running backfill ends.
+        </ConfirmButton>
+      )}
+      {isBackfilling && (
+        <BackfillDialog schedule={schedule} onClose={() => setBackfilling(false)} />
+      )}
+    </div>
+  );
+}
+
+function stateOf({ paused, backfilledTo }: Schedule) {
+  if (paused)
+    return (
+      <Badge dot tone="warning">
+        Paused
+      </Badge>
+    );
+  return backfilledTo ? (
+    <Badge dot tone="accent">
+      Backfilling
+    </Badge>
+  ) : (
+    <Badge dot tone="success">
+      Active
+    </Badge>
+  );
+}
+
+const columns: Column<Schedule>[] = [
+  {
+    header: 'Definition',
+    cell: (row) => (
+      <Link to={definitionLink(row.namespace, row.definition, row.version)}>{row.definition}</Link>
+    ),
+  },
+  { header: 'State', cell: stateOf },
+  {
+    header: 'Schedule',
+    cell: (row) => (
+      <>
+        {row.kind} <code>{row.expression}</code>{' '}
+        {row.kind === 'cron' && <span className="muted">{row.timeZone}</span>}
+      </>
+    ),
+  },
+  { header: 'Next start', cell: (row) => <Time value={row.nextAt} /> },
+  {
+    header: 'Last run',
+    cell: (row) =>
+      row.lastRun ? (
+        <Link to={workflowLink(row.namespace, undefined, row.lastRun)}>Open</Link>
+      ) : (
+        <span className="muted">–</span>
+      ),
+  },
+  { header: 'Started', right: true, cell: (row) => formatNumber(row.started) },
+  { header: 'Missed', right: true, cell: (row) => formatNumber(row.missed) },
+  { header: 'Actions', hideHeader: true, right: true, cell: (row) => <Actions schedule={row} /> },
+];
+
+export function SchedulesPage() {
+  const path = { namespace: useNamespace() };
+  const query = useApi('/v1/namespaces/{namespace}/schedules', { path }, { pollMs: POLL_MS });
+  const empty = (
+    <Empty icon="clock" title="No schedules">
+      Add <code>schedule: {"{ cron: '0 6 * * *' }"}</code> to a definition to start it
+      automatically.
+    </Empty>
+  );
+  return (
+    <Page
+      title="Schedules"
+      description="Definitions that start workflows at set times or on events."
+    >
+      <Card flush>
+        <Loaded query={query}>
+          {({ schedules }) => (
+            <Table
+              label="Schedules"
+              columns={columns}
+              rows={schedules}
+              rowKey={(row) => row.definition}
+              empty={empty}
+            />
+          )}
+        </Loaded>
+        {query.data?.hasMore && (
+          <p className="table-foot muted">Further schedules are not shown.</p>
+        )}
+      </Card>
+    </Page>
+  );
+}

@@ -1,0 +1,108 @@
+import { useState } from 'react';
+import { useNavigate } from 'react-router-dom';
+import { api, type Schemas } from '../../api/client';
+import { ActionDialog } from '../../forms/ActionDialog';
+import { JsonField } from '../../forms/JsonField';
+import { capitalize, plural } from '../../lib/format';
+import { tryParseJson } from '../../lib/json';
+import { pageLink } from '../../shell/links';
+import { useNamespace } from '../../shell/session';
+import { ErrorState, Field, Input, Notice, Select } from '../../ui';
+import { ReasonField } from '../common';
+import { useCount } from './count';
+
+type Operation = Schemas['BatchOperation'];
+
+const EFFECTS: Record<Operation, string> = {
+  retry: 'Continues each failed or blocked workflow. Completed steps stay completed.',
+  pause: 'Starts no further task or step. Running steps can still report.',
+  resume: 'Continues each paused workflow.',
+  signal: 'Sends the same event to each workflow.',
+  migrate: 'Continues each workflow under another version of its definition.',
+  cancel: 'Stops each workflow and runs its compensations.',
+  terminate: 'Stops each workflow immediately, without compensation.',
+  delete: 'Deletes each finished workflow and its history permanently.',
+};
+
+export function BulkDialog({ query, onClose }: { query: string; onClose: () => void }) {
+  const namespace = useNamespace();
+  const navigate = useNavigate();
+  const count = useCount(namespace, query);
+  const [operation, setOperation] = useState<Operation>('retry');
+  const [form, setForm] = useState({ rate: '100/s', reason: '', version: '', type: '', data: '' });
+  const set = (name: keyof typeof form) => (value: string) => setForm({ ...form, [name]: value });
+  const input = (name: keyof typeof form, pattern?: string) => (
+    <Input
+      required
+      pattern={pattern}
+      value={form[name]}
+      onChange={(event) => set(name)(event.target.value)}
+    />
+  );
+  const body = {
+    operation,
+    query,
+    rate: form.rate,
+    reason: form.reason || undefined,
+    version: operation === 'migrate' ? form.version : undefined,
+    event:
+      operation === 'signal' ? { type: form.type, data: tryParseJson(form.data).value } : undefined,
+  };
+  const isDestructive = ['cancel', 'terminate', 'delete'].includes(operation);
+  const subject = count.data === undefined ? 'workflows' : plural(count.data, 'workflow');
+  return (
+    <ActionDialog
+      title="Bulk action"
+      submitLabel={`${capitalize(operation)} ${subject}`}
+      danger={isDestructive}
+      disabledReason={
+        count.data
+          ? undefined
+          : count.data === 0
+            ? 'No workflow matches.'
+            : 'The workflows have not been counted yet.'
+      }
+      values={body}
+      send={(requestId) =>
+        api.post('/v1/namespaces/{namespace}/batches', { path: { namespace }, body, requestId })
+      }
+      onDone={({ batchId }) => navigate(pageLink(namespace, 'batches', { id: batchId }))}
+      onClose={onClose}
+    >
+      {count.error ? (
+        <ErrorState error={count.error} />
+      ) : (
+        <Notice
+          role="status"
+          tone={isDestructive ? 'warning' : 'accent'}
+          title={count.data === undefined ? 'Counting…' : `The query matches ${subject}`}
+        >
+          <code>{query}</code>
+        </Notice>
+      )}
+      <Field label="Action" hint={EFFECTS[operation]}>
+        <Select
+          value={operation}
+          onChange={(event) => setOperation(event.target.value as Operation)}
+        >
+          {Object.keys(EFFECTS).map((name) => (
+            <option key={name} value={name}>
+              {capitalize(name)}
+            </option>
+          ))}
+        </Select>
+      </Field>
+      {operation === 'migrate' && <Field label="Target version">{input('version')}</Field>}
+      {operation === 'signal' && (
+        <>
+          <Field label="Event type">{input('type')}</Field>
+          <JsonField label="Data (optional)" text={form.data} onChange={set('data')} />
+        </>
+      )}
+      <Field label="Rate" hint="Workflows per second, minute or hour, such as 20/s or 100/m.">
+        {input('rate', '[1-9][0-9]{0,6}\\/[smh]')}
+      </Field>
+      <ReasonField value={form.reason} onChange={set('reason')} />
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,45 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { complete, literal, queryOf } from './completion';
+
+const vocabulary = new Map([
+  ['definition', ['"order"', '"refund"']],
+  ['customer', ['"acme corp"']],
+]);
+
+test.each([
+  ['st', 0, ['status', 'started']],
+  ['not (cu', 5, ['customer']],
+  ['started ', 8, ['>', '<']],
+  ['status=f', 7, ['failed']],
+  ['status not in (failed, c', 23, ['completed', 'cancelled']],
+  ['definition = re', 13, ['"refund"']],
+  ['customer = "acme c', 11, ['"acme corp"']],
+  ['customer = "a and b" ', 21, ['and', 'or']],
+  ['started > 1h ago AND inc', 21, ['incident']],
+  ['status = failed', 9, []],
+  ['constructor = ', 14, []],
+])('after %j', (text, from, texts) => {
+  const completion = complete(text, vocabulary);
+  expect([completion.from, completion.suggestions.map(({ text }) => text)]).toEqual([from, texts]);
+});
+
+test('a quoted value is one token, whatever it contains', () => {
+  fc.assert(
+    fc.property(fc.string(), (value) => {
+      const { suggestions } = complete(`id = ${literal(value)} `, vocabulary);
+      expect(suggestions).toEqual([{ text: 'and' }, { text: 'or' }]);
+    }),
+  );
+});
+
+test('an asterisk in a value is no wildcard', () => expect(literal('a*')).toBe('"a\\*"'));
+
+test('a single word is a workflow ID', () => {
+  expect(['order-17', 'order-*', 'a=1', ''].map(queryOf)).toEqual([
+    'id = "order-17"',
+    'id = "order-*"',
+    'a=1',
+    '',
+  ]);
+});

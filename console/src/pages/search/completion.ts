@@ -1,0 +1,101 @@
+/** Completion for the query language of docs/guides/searching.md. */
+
+export interface Suggestion {
+  text: string;
+  note?: string;
+}
+
+/** The names that the namespace uses: attributes, and sample values by field. */
+export type Vocabulary = ReadonlyMap<string, readonly string[]>;
+
+export interface Completion {
+  /** The suggestions replace the text from here to the cursor. */
+  from: number;
+  suggestions: Suggestion[];
+}
+
+/** Quotes a value so that it matches only itself. */
+export function literal(value: unknown): string {
+  return typeof value === 'string' ? `"${value.replace(/["\\*]/g, '\\$&')}"` : String(value);
+}
+
+const TIMES = ['15m ago', '1h ago', '1d ago', '7d ago'];
+const STATUSES = ['running', 'waiting', 'paused', 'completed', 'failed', 'cancelled', 'terminated'];
+
+const FIELDS = new Map<string, { note: string; values?: string[] }>([
+  ['status', { note: 'running, failed, …', values: STATUSES }],
+  ['definition', { note: 'name of the definition' }],
+  ['version', { note: 'version of the definition' }],
+  ['id', { note: 'workflow ID; * matches any suffix' }],
+  ['started', { note: 'timestamp', values: TIMES }],
+  ['ended', { note: 'timestamp', values: TIMES }],
+  ['incident', { note: 'has an open incident', values: ['true', 'false'] }],
+]);
+
+type Expected = 'field' | 'operator' | 'value' | 'list' | 'connective';
+
+function advance(expected: Expected, token: string): Expected {
+  switch (expected) {
+    case 'field':
+      return token === 'not' || token === '(' ? 'field' : 'operator';
+    case 'operator':
+      return token === 'not' ? 'operator' : token === 'in' ? 'list' : 'value';
+    case 'value':
+      return 'connective';
+    case 'list':
+      return token === ')' ? 'connective' : 'list';
+    case 'connective':
+      return token === 'and' || token === 'or' ? 'field' : 'connective';
+  }
+}
+
+function operators(field: string): string[] {
+  if (field === 'started' || field === 'ended') return ['>', '<'];
+  if (field === 'incident') return ['='];
+  return ['=', '!=', ...(FIELDS.has(field) ? [] : ['>', '>=', '<', '<=']), 'in (', 'not in ('];
+}
+
+function candidates(expected: Expected, field: string, vocabulary: Vocabulary): Suggestion[] {
+  const plain = (texts: readonly string[]) => texts.map((text) => ({ text }));
+  switch (expected) {
+    case 'field':
+      return [...new Set([...FIELDS.keys(), ...vocabulary.keys()])].map((text) => ({
+        text,
+        note: FIELDS.get(text)?.note ?? 'attribute',
+      }));
+    case 'operator':
+      return plain(operators(field));
+    case 'value':
+    case 'list':
+      return plain(FIELDS.get(field)?.values ?? vocabulary.get(field) ?? []);
+    case 'connective':
+      return plain(['and', 'or']);
+  }
+}
+
+const TOKEN = /"(?:[^"\\]|\\.?)*"?|[<>!]=?|[=(),]|[^\s"<>!=(),]+/g;
+
+/** Suggests what can follow `text`, which is the query up to the cursor. */
+export function complete(text: string, vocabulary: Vocabulary): Completion {
+  const tokens = [...text.matchAll(TOKEN)];
+  const last = tokens.at(-1);
+  const isTyping =
+    last && last.index + last[0].length === text.length && !/^[<>!=(),]/.test(last[0]);
+  const prefix = isTyping ? last[0] : '';
+  let expected: Expected = 'field';
+  let field = '';
+  for (const [token] of isTyping ? tokens.slice(0, -1) : tokens) {
+    if (expected === 'field') field = token;
+    expected = advance(expected, token.toLowerCase());
+  }
+  const bare = (word: string) => word.replace(/^"/, '').toLowerCase();
+  const suggestions = candidates(expected, field, vocabulary).filter(
+    ({ text }) => text !== prefix && bare(text).startsWith(bare(prefix)),
+  );
+  return { from: text.length - prefix.length, suggestions: suggestions.slice(0, 12) };
+}
+
+/** Reads a single word as a workflow ID, and anything else as a query. */
+export function queryOf(text: string): string {
+  return /^[^\s"<>!=()]+$/.test(text) ? `id = ${literal(text).replace(/\\\*"$/, '*"')}` : text;
+}

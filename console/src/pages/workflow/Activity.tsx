@@ -1,0 +1,112 @@
+import { useMemo, useState } from 'react';
+import type { Schemas } from '../../api/client';
+import { Diagram } from '../../diagram/Diagram';
+import { formatNumber, taskName } from '../../lib/format';
+import { useSearchParam } from '../../lib/hooks';
+import { Button, Loaded, Tabs } from '../../ui';
+import { Children, childrenOf } from './Children';
+import { Data } from './Data';
+import { hasEarlier, type History, type HistoryEvent } from './history';
+import { HistoryList } from './HistoryList';
+import { useHistory } from './live';
+import { isWithin, overlayOf, spansOf } from './progress';
+import { Timeline } from './Timeline';
+
+interface ActivityProps {
+  workflow: Schemas['Workflow'];
+  definition: { data: Schemas['Definition'] | undefined; error: unknown };
+  current: readonly string[];
+}
+
+const NO_EVENTS: HistoryEvent[] = [];
+
+function omissionOf(history: History | undefined): string | undefined {
+  if (hasEarlier(history)) return 'Loading earlier history events…';
+  if (history?.previous)
+    return `Only the newest ${formatNumber(history.events.length)} history events are shown.`;
+  return history?.truncated ? 'Earlier history events are no longer stored.' : undefined;
+}
+
+/** The diagram, and next to it the timeline, history and data. Selecting a task filters them. */
+export function Activity({ workflow, definition, current }: ActivityProps) {
+  const { namespace, run, status } = workflow;
+  const history = useHistory({ namespace, run }, status);
+  const [wantedTab, setTab] = useSearchParam('tab', 'timeline');
+  const [selected, setSelected] = useState<string | null>(null);
+  const events = history.data?.events ?? NO_EVENTS;
+
+  const hasFailed = status === 'faulted';
+  const overlay = useMemo(
+    () => overlayOf(events, hasFailed ? [] : current),
+    [events, current, hasFailed],
+  );
+  const children = useMemo(() => childrenOf(workflow, events), [workflow, events]);
+  const tabs = [
+    { id: 'timeline', label: 'Timeline' },
+    { id: 'history', label: 'History' },
+    { id: 'data', label: 'Data' },
+    ...(children.length ? [{ id: 'children', label: `Children (${children.length})` }] : []),
+  ];
+  const tab = tabs.some(({ id }) => id === wantedTab) ? wantedTab : 'timeline';
+  const shown = useMemo(
+    () => (selected ? events.filter(({ task }) => isWithin(task, selected)) : events),
+    [events, selected],
+  );
+  const spans = useMemo(
+    () => (tab === 'timeline' ? spansOf(shown, current) : []),
+    [tab, shown, current],
+  );
+  const omission = omissionOf(history.data);
+
+  return (
+    <div className="activity">
+      <section className="card diagram-card" aria-label="Diagram">
+        <Loaded query={definition}>
+          {({ definition, name }) => (
+            <Diagram
+              document={definition}
+              overlay={overlay}
+              selected={selected}
+              onSelect={setSelected}
+              label={`Diagram of ${name}`}
+            />
+          )}
+        </Loaded>
+      </section>
+      <section className="card panel" aria-label="Activity">
+        <Tabs label="Activity" tabs={tabs} value={tab} onChange={setTab}>
+          {tab === 'data' && <Data workflow={workflow} />}
+          {tab === 'children' && <Children workflow={workflow} rows={children} />}
+          {(tab === 'timeline' || tab === 'history') && (
+            <>
+              {selected && (
+                <div className="toolbar row selection">
+                  <span className="grow truncate">
+                    Showing only <strong>{taskName(selected)}</strong>
+                  </span>
+                  <Button small onClick={() => setSelected(null)}>
+                    Show all
+                  </Button>
+                </div>
+              )}
+              <Loaded query={history}>
+                {({ previous }) =>
+                  tab === 'timeline' ? (
+                    <Timeline workflow={workflow} spans={spans} />
+                  ) : (
+                    <HistoryList run={run} events={shown} isComplete={!previous && !selected} />
+                  )
+                }
+              </Loaded>
+              {omission && (
+                <p className="table-foot muted small" role="status">
+                  {omission}
+                </p>
+              )}
+            </>
+          )}
+        </Tabs>
+      </section>
+    </div>
+  );
+}

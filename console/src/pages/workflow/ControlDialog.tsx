@@ -1,0 +1,209 @@
+import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import type { Schemas } from '../../api/client';
+import { useVersions } from '../../api/definitions';
+import { isOutage } from '../../api/queries';
+import { buildGraph } from '../../diagram/graph';
+import { ActionDialog } from '../../forms/ActionDialog';
+import { JsonField } from '../../forms/JsonField';
+import { capitalize, taskName } from '../../lib/format';
+import { useDebounced } from '../../lib/hooks';
+import { parseJson, stringifyJson, tryParseJson } from '../../lib/json';
+import { Field, Loading, Notice, Select, toast } from '../../ui';
+import { ReasonField } from '../common';
+import { patchOf } from './changes';
+import { DryRun } from './DryRun';
+import { control, OPERATIONS, type ControlBody, type Operation } from './operations';
+
+type Workflow = Schemas['Workflow'];
+
+interface ControlDialogProps {
+  operation: Operation;
+  workflow: Workflow;
+  document: unknown;
+  /** The tasks that the workflow is at. */
+  current: readonly string[];
+  /** The task that the user has pointed at. */
+  task?: string;
+  onClose: () => void;
+}
+
+type JsonName = 'input' | 'variables' | 'output' | 'taskMap';
+type Form = Partial<Record<JsonName | 'task' | 'version', string>>;
+
+/** The JSON fields of each operation: name, label and hint. */
+const JSON_FIELDS: Partial<Record<Operation, [JsonName, string, string][]>> = {
+  skip: [['output', 'Output (optional)', 'The result to use in place of the step. Default: null.']],
+  set: [
+    ['input', 'Input of the task', 'The arguments of the step, or the input of the waiting task.'],
+    ['variables', 'Variables', 'The value of $context.'],
+  ],
+  move: [['input', 'Input (optional)', 'Default: the current data.']],
+  migrate: [
+    ['taskMap', 'Renamed tasks (optional)', 'For example {"charge": "pay"}.'],
+    ['input', 'Input (optional)', 'Needed only if the dry run asks for it.'],
+  ],
+};
+
+/** The API returns a task's input only as the "before" of a change, so try one without effect. */
+function useCurrentInput(workflow: Workflow, task: string | undefined, enabled: boolean) {
+  return useQuery({
+    queryKey: ['current-input', workflow.run, task],
+    async queryFn() {
+      try {
+        const probe = { input: { 'pawl-console-probe': true }, task, dryRun: true };
+        return { input: (await control(workflow, 'set', probe)).input?.before };
+      } catch (error) {
+        if (isOutage(error)) throw error;
+        return { input: undefined };
+      }
+    },
+    staleTime: Infinity,
+    gcTime: 0,
+    enabled,
+  });
+}
+
+function useDryRun(workflow: Workflow, operation: Operation, body: ControlBody | undefined) {
+  const text = body && stringifyJson(body);
+  const settled = useDebounced(text, 250);
+  const query = useQuery({
+    queryKey: ['dry-run', workflow.run, workflow.status, workflow.position, operation, settled],
+    queryFn: () =>
+      control(workflow, operation, { ...(parseJson(settled ?? '') as ControlBody), dryRun: true }),
+    enabled: settled !== undefined,
+    gcTime: 0,
+  });
+  return settled === text ? query : undefined;
+}
+
+function TaskField({
+  tasks,
+  value,
+  onChange,
+}: {
+  tasks: readonly string[];
+  value?: string;
+  onChange: (task?: string) => void;
+}) {
+  return (
+    <Field label="Task">
+      <Select value={value ?? ''} onChange={(event) => onChange(event.target.value || undefined)}>
+        <option value="" />
+        {tasks.map((task) => (
+          <option key={task} value={task}>
+            {taskName(task)} ({task})
+          </option>
+        ))}
+      </Select>
+    </Field>
+  );
+}
+
+/** Changes one workflow. The button stays disabled until the dry run of the form has succeeded. */
+export function ControlDialog({
+  operation,
+  workflow,
+  document,
+  current,
+  task,
+  onClose,
+}: ControlDialogProps) {
+  const { label, effect, done, danger } = OPERATIONS[operation];
+  const [isSet, isMove, isMigrate] = [
+    operation === 'set',
+    operation === 'move',
+    operation === 'migrate',
+  ];
+  const choosesTask =
+    isMove || (['retry', 'skip', 'set'].includes(operation) && current.length > 1);
+  const [form, setForm] = useState<Form>({ task: choosesTask ? task : undefined });
+  const [reason, setReason] = useState('');
+  const [variables] = useState(workflow.variables ?? {});
+  const currentInput = useCurrentInput(workflow, form.task, isSet);
+  const versions = (useVersions(workflow.namespace, workflow.definition, isMigrate).data ?? [])
+    .map(({ version }) => version)
+    .filter((version) => version !== workflow.version);
+
+  const initial: Partial<Record<JsonName, unknown>> = isSet
+    ? { input: currentInput.data?.input, variables }
+    : {};
+  const fields = (JSON_FIELDS[operation] ?? []).map(([name, label, hint]) => {
+    const text = form[name] ?? (initial[name] === undefined ? '' : stringifyJson(initial[name], 2));
+    const { value, error } = tryParseJson(text);
+    return { name, label, hint, text, error, value: patchOf(initial[name], value) };
+  });
+  const body: ControlBody = {
+    ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
+    task: form.task,
+    version: isMigrate ? (form.version ?? versions[0]) : undefined,
+  };
+
+  let missing: string | undefined;
+  if (fields.some(({ error }) => error)) missing = 'Correct the JSON first.';
+  else if (isSet && fields.every(({ value }) => value === undefined))
+    missing = 'Change a value to see its effect.';
+  else if (isMove && !body.task) missing = 'Choose the task to continue at.';
+  else if (isMigrate && !body.version) missing = 'Deploy another version of the definition first.';
+  const dryRun = useDryRun(workflow, operation, missing ? undefined : body);
+  const result = dryRun?.error ? undefined : dryRun?.data;
+
+  return (
+    <ActionDialog
+      title={`${label}: ${workflow.workflowId}`}
+      submitLabel={isSet ? 'Save' : label}
+      danger={danger}
+      disabledReason={missing ?? (result ? undefined : 'The dry run has not succeeded.')}
+      values={[body, reason]}
+      send={(requestId) =>
+        control(workflow, operation, { ...body, reason: reason || undefined }, requestId)
+      }
+      onClose={onClose}
+      onDone={() => {
+        toast(done);
+        onClose();
+      }}
+    >
+      <p className="muted">{effect}</p>
+      {choosesTask && (
+        <TaskField
+          tasks={isMove ? [...buildGraph(document).tasks.keys()] : current}
+          value={form.task}
+          onChange={(task) => setForm({ ...form, task, input: isSet ? undefined : form.input })}
+        />
+      )}
+      {isMigrate && (
+        <Field label="Target version">
+          <Select
+            value={body.version ?? ''}
+            onChange={(event) => setForm({ ...form, version: event.target.value })}
+          >
+            {versions.map((version) => (
+              <option key={version}>{version}</option>
+            ))}
+          </Select>
+        </Field>
+      )}
+      {isSet && currentInput.isPending ? (
+        <Loading />
+      ) : (
+        fields.map(({ name, label, hint, text }) => (
+          <JsonField
+            key={name}
+            label={label}
+            hint={hint}
+            text={text}
+            onChange={(text) => setForm({ ...form, [name]: text })}
+          />
+        ))
+      )}
+      <ReasonField value={reason} onChange={setReason} />
+      <section className="dry-run stack" aria-label="Dry run" aria-live="polite">
+        <h3>Dry run</h3>
+        {result && <DryRun workflow={workflow} result={result} />}
+        {dryRun?.error && <Notice tone="warning">{capitalize(dryRun.error.message)}</Notice>}
+        {!result && !dryRun?.error && <p className="muted">{missing ?? 'Checking…'}</p>}
+      </section>
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,63 @@
+import type { ReactNode } from 'react';
+import type { Schemas } from '../../api/client';
+import { plural, sentence, taskName } from '../../lib/format';
+import { stringifyJson } from '../../lib/json';
+import { Facts, Time } from '../../ui';
+import { StatusBadge } from '../common';
+import { changesOf } from './changes';
+
+/** Shows what an operation would do. */
+export function DryRun({
+  workflow,
+  result,
+}: {
+  workflow: Schemas['Workflow'];
+  result: Schemas['ControlResult'];
+}) {
+  const changes = (['input', 'variables'] as const).flatMap((name) =>
+    result[name] ? changesOf(name, result[name].before, result[name].after) : [],
+  );
+  const { pendingCompensations, affectedChildren, awaitedChildren = [], tasks = [] } = result;
+  const status = (
+    <span className="row">
+      <StatusBadge status={workflow.status} />
+      {result.status === workflow.status ? (
+        <span className="muted">unchanged</span>
+      ) : (
+        <>
+          → <StatusBadge status={result.status} />
+        </>
+      )}
+    </span>
+  );
+  return (
+    <Facts
+      items={[
+        ['Status', status],
+        ['Version', result.version && `${workflow.version} → ${result.version}`],
+        [
+          'Compensations',
+          pendingCompensations > 0 && `${plural(pendingCompensations, 'step')} to compensate`,
+        ],
+        ['Children stopped', affectedChildren || undefined],
+        ['Children not paused', awaitedChildren.map((child) => child.workflowId).join(', ')],
+        ['First timeout', result.timeoutAt && <Time value={result.timeoutAt} />],
+        ...changes.map(({ name, before, after }): [string, ReactNode] => [
+          name,
+          <code>
+            {before !== undefined && (
+              <>
+                <del>{stringifyJson(before)}</del> →{' '}
+              </>
+            )}
+            <ins>{stringifyJson(after)}</ins>
+          </code>,
+        ]),
+        ...tasks.map(({ before, after, effect }): [string, string] => [
+          taskName(before),
+          `${sentence(effect)} at ${after}`,
+        ]),
+      ]}
+    />
+  );
+}

@@ -1,0 +1,129 @@
+import { useMemo, useState } from 'react';
+import { download } from '../../lib/files';
+import { plural, sentence, taskName } from '../../lib/format';
+import { stringifyJson } from '../../lib/json';
+import { Button, Empty, Facts, Input, JsonView, type Tone } from '../../ui';
+import type { HistoryEvent } from './history';
+import { Rows } from './Rows';
+
+const clock = new Intl.DateTimeFormat('en-GB', {
+  hour: '2-digit',
+  minute: '2-digit',
+  second: '2-digit',
+  fractionalSecondDigits: 3,
+});
+
+function toneOf({ event }: HistoryEvent): Tone {
+  if (/failed|faulted|raised|rejected|lost/.test(event)) return 'danger';
+  if (/completed|resolved|consumed/.test(event)) return 'success';
+  if (/compensation-started|retry|paused|cancelled|terminated|dropped/.test(event))
+    return 'warning';
+  return event === 'operator-request' ? 'accent' : 'neutral';
+}
+
+function matches(event: HistoryEvent, words: string[]): boolean {
+  const text = [event.event, event.task, event.type, event.detail, event.actor]
+    .join(' ')
+    .toLowerCase();
+  return words.every((word) => text.includes(word));
+}
+
+function Details({ event }: { event: HistoryEvent }) {
+  return (
+    <>
+      <Facts
+        items={[
+          ['Time', event.time],
+          ['Task', event.task],
+          ['Type', event.type],
+          ['Step', event.step],
+          ['Attempt', event.attempt],
+          ['Actor', event.actor],
+          ['Detail', event.detail],
+          ['Due', event.dueAt],
+          ['Assignee', event.assignee],
+          ['Fence', event.fence],
+        ]}
+      />
+      {event.value !== undefined && <JsonView label="Value" value={event.value} />}
+    </>
+  );
+}
+
+const keyOf = (event: HistoryEvent) => event.key;
+
+interface HistoryListProps {
+  run: string;
+  events: readonly HistoryEvent[];
+  isComplete: boolean;
+}
+
+export function HistoryList({ run, events, isComplete }: HistoryListProps) {
+  const [filter, setFilter] = useState('');
+  const [newestFirst, setNewestFirst] = useState(true);
+  const rows = useMemo(() => {
+    const words = filter.toLowerCase().split(' ').filter(Boolean);
+    const shown = words.length ? events.filter((event) => matches(event, words)) : [...events];
+    return newestFirst ? shown.reverse() : shown;
+  }, [events, filter, newestFirst]);
+  const save = () =>
+    download(
+      `${run}.jsonl`,
+      events.map((event) => `${stringifyJson({ ...event, key: undefined })}\n`).join(''),
+    );
+  return (
+    <>
+      <div className="toolbar row">
+        <Input
+          className="grow"
+          type="search"
+          aria-label="Filter history events"
+          placeholder="Filter by event, task or type"
+          value={filter}
+          onChange={(event) => setFilter(event.target.value)}
+        />
+        <span className="muted small nowrap">{plural(rows.length, 'event')}</span>
+        <Button
+          variant="ghost"
+          icon={newestFirst ? 'down' : 'up'}
+          onClick={() => setNewestFirst(!newestFirst)}
+        >
+          {newestFirst ? 'Newest first' : 'Oldest first'}
+        </Button>
+        <Button
+          variant="ghost"
+          icon="download"
+          aria-label="Download the history"
+          disabledReason={
+            isComplete ? undefined : 'Only a complete, unfiltered history can be downloaded.'
+          }
+          onClick={save}
+        />
+      </div>
+      {rows.length === 0 ? (
+        <Empty title="No history event matches" />
+      ) : (
+        <Rows
+          label="History events"
+          rows={rows}
+          keyOf={keyOf}
+          summary={(event) => (
+            <>
+              <time className="muted small" dateTime={event.time}>
+                {clock.format(Date.parse(event.time))}
+              </time>
+              <span className={`event-name tone-${toneOf(event)}`}>{sentence(event.event)}</span>
+              <span className="grow truncate">
+                {event.task && taskName(event.task)}{' '}
+                <span className="muted">
+                  {[event.type, event.detail].filter(Boolean).join(' · ')}
+                </span>
+              </span>
+            </>
+          )}
+          details={(event) => <Details event={event} />}
+        />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,117 @@
+import { Link } from 'react-router-dom';
+import type { Schemas } from '../../api/client';
+import { capitalize, taskName } from '../../lib/format';
+import { pageLink, workflowLink } from '../../shell/links';
+import { useDenial } from '../../shell/session';
+import { Button, Notice, type Tone } from '../../ui';
+import { OPERATIONS, type Operation } from './operations';
+
+type Wait = Schemas['Wait'];
+
+interface Explanation {
+  title: string;
+  tone: Tone;
+  operations?: Operation[];
+  /** The page that helps. */
+  page?: 'workers' | 'limits';
+}
+
+const EXPLANATIONS: Partial<Record<Wait['reason'], Explanation>> = {
+  failed: { title: 'Failed', tone: 'danger', operations: ['set', 'skip', 'retry'] },
+  incident: { title: 'Incident', tone: 'danger', operations: ['set', 'skip', 'retry'] },
+  'no-worker': { title: 'No worker', tone: 'warning', operations: ['skip'], page: 'workers' },
+  'workers-busy': { title: 'Workers are busy', tone: 'warning', page: 'workers' },
+  'workers-drained': { title: 'Workers are drained', tone: 'warning', page: 'workers' },
+  'workers-disconnected': { title: 'Workers are disconnected', tone: 'warning', page: 'workers' },
+  limit: { title: 'Held back by a limit', tone: 'warning', page: 'limits' },
+  retry: { title: 'Waiting to retry', tone: 'warning', operations: ['retry'] },
+  paused: { title: 'Paused', tone: 'warning', operations: ['resume'] },
+  timer: { title: 'Waiting for a timer', tone: 'accent', operations: ['skip'] },
+  event: { title: 'Waiting for an event', tone: 'accent' },
+  'child-workflow': { title: 'Waiting for a child workflow', tone: 'accent' },
+  compensation: { title: 'Compensating', tone: 'warning' },
+};
+
+const RUNNING: Explanation = { title: 'Running', tone: 'accent' };
+const SHOWN_MAX = 4;
+
+/** Returns the link to the child workflow of a step, whose type is [NAMESPACE/]NAME:VERSION. */
+export function childLink(workflow: Schemas['Workflow'], type: string, id: string): string {
+  return workflowLink(/^([^/]+)\//.exec(type)?.[1] ?? workflow.namespace, id);
+}
+
+interface WhyProps {
+  workflow: Schemas['Workflow'];
+  waits: Wait[];
+  onOperation: (operation: Operation, task?: string) => void;
+  onSignal: (wait: Wait) => void;
+}
+
+/** Says what the workflow is waiting for, or why it failed, next to the actions that help. */
+export function Why({ workflow, waits, onOperation, onSignal }: WhyProps) {
+  const controlDenial = useDenial('control');
+  const signalDenial = useDenial('signal');
+  const explained = waits
+    .map((wait) => ({ wait, ...(EXPLANATIONS[wait.reason] ?? RUNNING) }))
+    .sort((a, b) => Number(b.tone === 'danger') - Number(a.tone === 'danger'));
+  const notices = explained.map(({ wait, title, tone, operations = [], page }, index) => {
+    const child = workflow.steps.find(({ step }) => step === wait.step);
+    const actions = (
+      <>
+        {page && (
+          <Link className="button" to={pageLink(workflow.namespace, page)}>
+            {capitalize(page)}
+          </Link>
+        )}
+        {child?.childWorkflowId && (
+          <Link className="button" to={childLink(workflow, child.type, child.childWorkflowId)}>
+            Open child
+          </Link>
+        )}
+        {operations.map((operation) => (
+          <Button
+            key={operation}
+            icon={OPERATIONS[operation].icon}
+            variant={operation === 'retry' || operation === 'resume' ? 'primary' : 'default'}
+            disabledReason={controlDenial}
+            onClick={() => onOperation(operation, wait.task)}
+          >
+            {OPERATIONS[operation].label}
+          </Button>
+        ))}
+        {wait.reason === 'event' && (
+          <Button
+            icon="send"
+            variant="primary"
+            disabledReason={signalDenial}
+            onClick={() => onSignal(wait)}
+          >
+            Send signal
+          </Button>
+        )}
+      </>
+    );
+    return (
+      <Notice
+        key={index}
+        tone={tone}
+        title={wait.task ? `${title} at ${taskName(wait.task)}` : title}
+        actions={actions}
+      >
+        {capitalize(wait.message)}
+      </Notice>
+    );
+  });
+  if (notices.length === 0) return null;
+  return (
+    <section className="why stack" aria-label="Why">
+      {notices.slice(0, SHOWN_MAX)}
+      {notices.length > SHOWN_MAX && (
+        <details>
+          <summary>{notices.length - SHOWN_MAX} more</summary>
+          <div className="stack">{notices.slice(SHOWN_MAX)}</div>
+        </details>
+      )}
+    </section>
+  );
+}

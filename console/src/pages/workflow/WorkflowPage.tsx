@@ -1,0 +1,213 @@
+import { useMemo, useState, type ReactNode } from 'react';
+import { Link, Navigate, useSearchParams } from 'react-router-dom';
+import type { Schemas } from '../../api/client';
+import { useDefinition } from '../../api/definitions';
+import { useApi } from '../../api/queries';
+import { displayValue } from '../../lib/json';
+import { definitionLink, searchLink, workflowLink } from '../../shell/links';
+import { useDenial, useNamespace } from '../../shell/session';
+import {
+  Badge,
+  Button,
+  CopyButton,
+  Elapsed,
+  ErrorState,
+  Facts,
+  Loaded,
+  Menu,
+  Page,
+  Time,
+} from '../../ui';
+import { isOpen, StatusBadge, WorkflowLink } from '../common';
+import { StartDialog } from '../definitions/StartDialog';
+import { literal } from '../search/completion';
+import { Activity } from './Activity';
+import { ControlDialog } from './ControlDialog';
+import { useLiveUpdates, useRun } from './live';
+import { hasIncident, OPERATIONS, type Operation } from './operations';
+import { SignalDialog } from './SignalDialog';
+import { Why } from './Why';
+import './workflow.css';
+
+type Workflow = Schemas['Workflow'];
+type Wait = Schemas['Wait'];
+
+type OpenDialog =
+  | { kind: 'control'; operation: Operation; task?: string }
+  | { kind: 'signal'; wait?: Wait }
+  | { kind: 'start' };
+
+/** The parent may be in another namespace, or deleted. */
+function ParentLink({ run }: { run: string }) {
+  const { data } = useApi('/v1/namespaces/{namespace}/runs/{run}', {
+    path: { namespace: '-', run },
+  });
+  return data ? <WorkflowLink of={data} /> : <span className="muted">{run}</span>;
+}
+
+function Summary({ workflow }: { workflow: Workflow }) {
+  const { namespace, definition, version, run, parentRun, attributes = {} } = workflow;
+  return (
+    <Facts
+      inline
+      items={[
+        [
+          'Definition',
+          <Link to={definitionLink(namespace, definition, version)}>
+            {definition} {version}
+          </Link>,
+        ],
+        ['Started', <Time value={workflow.startedAt} />],
+        ['Duration', <Elapsed from={workflow.startedAt} to={workflow.finishedAt} />],
+        [
+          'Run',
+          <span className="run-id" title={run}>
+            …{run.slice(-12)}
+            <CopyButton text={run} label="the run ID" />
+          </span>,
+        ],
+        ['Parent', parentRun && <ParentLink run={parentRun} />],
+        ['Priority', workflow.priority],
+        ...Object.entries(attributes).map(([name, value]): [string, ReactNode] => [
+          name,
+          <Link to={searchLink(namespace, `${name} = ${literal(value)}`)}>
+            {displayValue(value)}
+          </Link>,
+        ]),
+      ]}
+    />
+  );
+}
+
+function Actions({ workflow, open }: { workflow: Workflow; open: (dialog: OpenDialog) => void }) {
+  const denials = {
+    control: useDenial('control'),
+    signal: useDenial('signal'),
+    start: useDenial('start'),
+  };
+  const items = (Object.keys(OPERATIONS) as Operation[])
+    .filter((operation) => OPERATIONS[operation].applies(workflow))
+    .map((operation) => ({
+      label: OPERATIONS[operation].label,
+      icon: OPERATIONS[operation].icon,
+      disabledReason: denials.control,
+      onSelect: () => open({ kind: 'control', operation }),
+    }));
+  const signal = {
+    label: 'Send a signal',
+    icon: 'send' as const,
+    disabledReason: denials.signal,
+    onSelect: () => open({ kind: 'signal' }),
+  };
+  return (
+    <>
+      {!isOpen(workflow.status) && (
+        <Button icon="play" disabledReason={denials.start} onClick={() => open({ kind: 'start' })}>
+          Start again
+        </Button>
+      )}
+      {items.length > 0 && (
+        <Menu label="Actions" items={isOpen(workflow.status) ? [signal, ...items] : items} />
+      )}
+    </>
+  );
+}
+
+function RunView({ workflow, waits }: { workflow: Workflow; waits: Wait[] }) {
+  const { namespace, run, status, version } = workflow;
+  const definition = useDefinition(namespace, workflow.definition, version);
+  const document = definition.data?.definition;
+  const [dialog, setDialog] = useState<OpenDialog>();
+  const close = () => setDialog(undefined);
+  useLiveUpdates({ namespace, run }, workflow.definition, status);
+
+  const positions = [
+    workflow.position,
+    ...(workflow.positions ?? []).map(({ position }) => position),
+  ];
+  const tasks = waits.flatMap(({ task }) => task ?? []);
+  const currentKey = JSON.stringify([...new Set(tasks.length ? tasks : positions.filter(Boolean))]);
+  const current = useMemo(() => JSON.parse(currentKey) as string[], [currentKey]);
+
+  return (
+    <div className="workflow-page">
+      <Page
+        title={workflow.workflowId}
+        badges={
+          <>
+            <StatusBadge status={status} />
+            {hasIncident(workflow) && <Badge tone="danger">Incident</Badge>}
+          </>
+        }
+        actions={<Actions workflow={workflow} open={setDialog} />}
+      >
+        <Why
+          workflow={workflow}
+          waits={waits}
+          onOperation={(operation, task) => setDialog({ kind: 'control', operation, task })}
+          onSignal={(wait) => setDialog({ kind: 'signal', wait })}
+        />
+        <Summary workflow={workflow} />
+        <Activity workflow={workflow} definition={definition} current={current} />
+      </Page>
+      {dialog?.kind === 'control' && (
+        <ControlDialog
+          operation={dialog.operation}
+          task={dialog.task}
+          workflow={workflow}
+          document={document}
+          current={current}
+          onClose={close}
+        />
+      )}
+      {dialog?.kind === 'signal' && !definition.isPending && (
+        <SignalDialog workflow={workflow} document={document} wait={dialog.wait} onClose={close} />
+      )}
+      {dialog?.kind === 'start' && (
+        <StartDialog
+          namespace={namespace}
+          name={workflow.definition}
+          version={version}
+          input={workflow.input}
+          onClose={close}
+        />
+      )}
+    </div>
+  );
+}
+
+function Missing({ error }: { error: unknown }) {
+  return (
+    <Page title="Workflow">
+      <ErrorState error={error} />
+      <Link to={searchLink(useNamespace(), '')}>Search workflows</Link>
+    </Page>
+  );
+}
+
+function Run({ run }: { run: string }) {
+  const query = useRun({ namespace: useNamespace(), run });
+  if (query.error && !query.data) return <Missing error={query.error} />;
+  return <Loaded query={query}>{(data) => <RunView {...data} />}</Loaded>;
+}
+
+/** Redirects to the newest run of a workflow ID, so that all actions apply to the run shown. */
+function LatestRun({ workflowId }: { workflowId: string }) {
+  const path = { namespace: useNamespace(), workflowId };
+  const { data, error, isFetching } = useApi('/v1/namespaces/{namespace}/workflows/{workflowId}', {
+    path,
+  });
+  if (error) return <Missing error={error} />;
+  return (
+    <Loaded query={{ data: isFetching ? undefined : data, error }}>
+      {({ run }) => <Navigate replace to={workflowLink(path.namespace, workflowId, run)} />}
+    </Loaded>
+  );
+}
+
+export default function WorkflowPage() {
+  const [params] = useSearchParams();
+  const [run, id] = [params.get('run'), params.get('id')];
+  if (run) return <Run key={run} run={run} />;
+  return id ? <LatestRun workflowId={id} /> : <Missing error="The link names no workflow." />;
+}

@@ -1,0 +1,55 @@
+/** Loads a run's history incrementally: the newest page first, then earlier and later ones. */
+
+import type { Schemas } from '../../api/client';
+
+export type HistoryEvent = Schemas['HistoryEvent'] & {
+  /** Identifies the event in this tab; it does not change when earlier events are loaded. */
+  key: number;
+};
+
+export interface History {
+  events: HistoryEvent[];
+  /** The cursor of the events that are not loaded yet. */
+  previous: string | null;
+  next: string | null;
+  truncated: boolean;
+}
+
+type ReadPage = (range: { before?: string; after?: string }) => Promise<Schemas['History']>;
+
+/** Bounds the memory of a tab. The page says so if it omits events. */
+export const EVENTS_MAX = 200_000;
+
+export function hasEarlier(history: History | undefined): boolean {
+  return Boolean(history?.previous && history.events.length < EVENTS_MAX);
+}
+
+const numbered = (events: Schemas['HistoryEvent'][], first: number) =>
+  events.map((event, index) => ({ ...event, key: first + index }));
+
+async function withLater(known: History, read: ReadPage): Promise<History> {
+  const after = known.next ?? undefined;
+  let page = await read({ after });
+  const { next } = page;
+  let later = page.events;
+  while (page.previous) {
+    page = await read({ after, before: page.previous });
+    later = page.events.concat(later);
+  }
+  if (later.length === 0) return known;
+  const first = (known.events.at(-1)?.key ?? -1) + 1;
+  return { ...known, next, events: known.events.concat(numbered(later, first)) };
+}
+
+/** Returns `known` with all later events and one more earlier page; itself if nothing is new. */
+export async function extendHistory(known: History | undefined, read: ReadPage): Promise<History> {
+  if (!known?.next) {
+    const { events, previous, next, truncated } = await read({});
+    return { events: numbered(events, 0), previous, next, truncated };
+  }
+  const history = await withLater(known, read);
+  if (!history.previous || !hasEarlier(history)) return history;
+  const { events, previous, truncated } = await read({ before: history.previous });
+  const earlier = numbered(events, (history.events[0]?.key ?? 0) - events.length);
+  return { ...history, previous, truncated, events: earlier.concat(history.events) };
+}

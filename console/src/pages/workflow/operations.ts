@@ -1,0 +1,119 @@
+import type { Schemas } from '../../api/client';
+import { request } from '../../api/request';
+import type { IconName } from '../../ui';
+import { isOpen } from '../common';
+
+type Workflow = Schemas['Workflow'];
+
+interface OperationInfo {
+  label: string;
+  icon: IconName;
+  effect: string;
+  done: string;
+  danger?: boolean;
+  /** Whether it is worth offering. The dry run decides whether it is possible. */
+  applies: (workflow: Workflow) => boolean;
+}
+
+export const hasIncident = ({ incidents, status }: Workflow) =>
+  isOpen(status) && incidents.some((incident) => !incident.resolvedAt);
+const isRepairable = ({ status }: Workflow) => isOpen(status) || status === 'faulted';
+
+const operations = {
+  retry: {
+    label: 'Retry',
+    icon: 'retry',
+    effect: 'Runs the failed or blocked task again now. Completed steps stay completed.',
+    done: 'The workflow was retried.',
+    applies: isRepairable,
+  },
+  skip: {
+    label: 'Skip',
+    icon: 'skip',
+    effect:
+      'Continues without the current step, wait or compensation. A skipped step is not compensated later.',
+    done: 'The task was skipped.',
+    applies: isRepairable,
+  },
+  set: {
+    label: 'Edit data',
+    icon: 'edit',
+    effect:
+      'Objects are merged by key, so a key that you delete keeps its value. A failed workflow stays failed until you retry it.',
+    done: 'The data was changed.',
+    applies: isRepairable,
+  },
+  move: {
+    label: 'Move',
+    icon: 'right',
+    effect:
+      'Abandons what the workflow is waiting for and continues at another task. Repeated steps get new idempotency keys.',
+    done: 'The workflow was moved.',
+    applies: isRepairable,
+  },
+  migrate: {
+    label: 'Migrate',
+    icon: 'upload',
+    effect:
+      'Continues under another version of the definition. Each active task needs a counterpart there.',
+    done: 'The workflow was migrated.',
+    applies: isRepairable,
+  },
+  pause: {
+    label: 'Pause',
+    icon: 'pause',
+    effect: 'Starts no further task or step. Running steps, child workflows and timeouts continue.',
+    done: 'The workflow was paused.',
+    applies: ({ status }) => status === 'running' || status === 'waiting',
+  },
+  resume: {
+    label: 'Resume',
+    icon: 'play',
+    effect: 'Continues the workflow. A wait or retry that became due meanwhile fires once.',
+    done: 'The workflow was resumed.',
+    applies: ({ status }) => status === 'paused',
+  },
+  'give-up': {
+    label: 'Give up',
+    icon: 'alert',
+    effect: 'A try task fails with its error. Any other incident terminates the workflow.',
+    done: 'The incident was resolved as a failure.',
+    danger: true,
+    applies: hasIncident,
+  },
+  cancel: {
+    label: 'Cancel workflow',
+    icon: 'undo',
+    effect: 'Stops the workflow and compensates its completed steps in reverse order.',
+    done: 'The workflow was cancelled.',
+    danger: true,
+    applies: isRepairable,
+  },
+  terminate: {
+    label: 'Terminate',
+    icon: 'stop',
+    effect: 'Stops the workflow immediately. Nothing is compensated.',
+    done: 'The workflow was terminated.',
+    danger: true,
+    applies: ({ status }) => isOpen(status),
+  },
+} satisfies Record<string, OperationInfo>;
+
+export type Operation = keyof typeof operations;
+export const OPERATIONS: Record<Operation, OperationInfo> = operations;
+
+export type ControlBody = Partial<
+  Schemas['SkipRequest'] & Schemas['SetRequest'] & Schemas['MigrateRequest']
+>;
+
+/** All operations have the same answer, but the typed client cannot express their union. */
+export function control(
+  { namespace, run }: Workflow,
+  operation: Operation,
+  body: ControlBody,
+  requestId?: string,
+): Promise<Schemas['ControlResult']> {
+  const options = { path: { namespace, run, operation }, body, requestId };
+  const answer = request('POST', '/v1/namespaces/{namespace}/runs/{run}/{operation}', options);
+  return answer as Promise<Schemas['ControlResult']>;
+}

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { dataSchemaOf, expectedEvents } from './signals';
+
+test('each open filter gives an event with the values that it expects', () => {
+  const task = {
+    listen: { to: { any: [{ with: { type: 'paid', source: '/bank', subject: '${ .id }' } }] } },
+  };
+  const detail =
+    `'paid' with .["subject"] "s" and .data.order.id 9007199254740993, or ` +
+    `'note' with .data.text "a \\", or 'b' with .data.c 1" and (.data.x | tostring) "7", or any type`;
+  expect(expectedEvents(task, detail)).toEqual([
+    {
+      type: 'paid',
+      data: { order: { id: 9007199254740993n } },
+      attributes: { source: '/bank', subject: 's' },
+    },
+    { type: 'note', data: { text: `a ", or 'b' with .data.c 1` }, attributes: {} },
+    { type: '', data: {}, attributes: {} },
+  ]);
+});
+
+test.each([
+  ['.[0]', 'object'],
+  ['${ first }', 'object'],
+  [undefined, 'item'],
+  ['.[0].inner', undefined],
+])('with output.as %j the data has the schema %j', (as, type) => {
+  const document = { type: 'object', items: { type: 'item' } };
+  expect(dataSchemaOf({ listen: {}, output: { as, schema: { document } } })).toEqual(
+    type && expect.objectContaining({ type }),
+  );
+});
