@@ -16,6 +16,8 @@ import sys
 
 # How many seeds a mutant may survive, by family.
 SEARCH_LIMITS = {"sim": 6000, "raft": 20000, "workflow": 12000, "repair": 12000}
+# Only these simulator seeds have remote workers; see tests/sim/plan.h.
+REMOTE_SEED_FIRST = 10**12
 
 
 def failing_seed(program, first, count, mutant=None):
@@ -34,9 +36,10 @@ def failing_seed(program, first, count, mutant=None):
 
 def kill(program, mutant, recorded, limit):
     """Return the seed that kills the mutant (None if there is none) and a line for the report."""
+    first = REMOTE_SEED_FIRST if mutant.startswith("node.REMOTE_") else 1
     seed = failing_seed(program, recorded, 1, mutant) if recorded else None
     note = "" if seed else " after a search; PAWL_REWRITE=1 records it"
-    seed = seed or failing_seed(program, 1, limit, mutant)
+    seed = seed or failing_seed(program, first, limit, mutant)
     if seed is None:
         return None, f"FAILED: mutant {mutant} survives {limit} seeds"
     if failing_seed(program, seed, 1) is not None:

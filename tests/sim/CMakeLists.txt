@@ -9,7 +9,8 @@ add_executable(sim
   world/places.c plan.c check/engine/promises.c check/engine/quotas.c world/random.c actors/reader.c
   check/cluster/reads.c world/restoration.c world/rot.c sim.c world/staging.c
   actors/starter.c totals.c check/cluster/trail.c check/engine/versions.c actors/worker.c
-  actors/workload.c actors/handlers.c actors/repairs.c ../workflow/support/effects.c)
+  actors/workload.c actors/handlers.c actors/repairs.c actors/gateway.c actors/remote_worker.c
+  ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_backup pawl_client)
 
 add_test(NAME sim_failing_seeds
@@ -21,5 +22,8 @@ foreach(first 1 251)
   add_test(NAME sim_seeds_from_${first} COMMAND sim --seeds 250 --from ${first})
   set_tests_properties(sim_seeds_from_${first} PROPERTIES LABELS search TIMEOUT 3600 COST 1000)
 endforeach()
+# Seeds from REMOTE_SEED_FIRST (plan.h) on have remote workers.
+add_test(NAME sim_seeds_remote COMMAND sim --seeds 80 --from 1000000000000)
+set_tests_properties(sim_seeds_remote PROPERTIES LABELS search TIMEOUT 3600 COST 400)
 
 pawl_mutants(sim sim)

@@ -139,6 +139,10 @@ static const struct mutant {
     NODE(PLACE_OF_ANYBODY),
     NODE(READ_BY_ANYBODY),
     NODE(REVOKED_WORKS_ON),
+    NODE(REMOTE_HELD_IGNORED),
+    NODE(REMOTE_POLL_UNCONFIRMED),
+    NODE(REMOTE_GRACE_SHORT),
+    NODE(REMOTE_INHERITED_UNSENT),
 };
 static const size_t mutant_count = sizeof mutants / sizeof mutants[0];
 

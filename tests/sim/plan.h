@@ -9,9 +9,14 @@
 enum {
     SIM_NODES_MAX = 9, /* that there ever are; */
     SIM_VOTERS_MAX = 5,
-    SIM_HOSTS_MAX = 17,
+    SIM_PROGRAMS_MAX = 17, /* hosts other than gateways */
+    SIM_GATEWAYS = 3,
+    SIM_HOSTS_MAX = SIM_PROGRAMS_MAX + SIM_GATEWAYS,
     BALLAST_BYTES_MAX = 60 << 10
 };
+
+/* This seed and all later ones have gateways and remote workers. */
+#define REMOTE_SEED_FIRST 1000000000000u
 
 #define FAULT_KINDS(X)                                                                             \
     X(NODE_KILL, "node killed")                                                                    \
@@ -89,10 +94,11 @@ struct plan {
     bool are_newcomers_ahead; /* their wall clocks, by a year: a minority's, and first learners' */
     uint32_t starter_count, reader_count, worker_count;
     bool has_keeper;
-    bool has_mover;  /* leadership moves on purpose */
-    bool has_guest;  /* somebody has few rights, and asks for more */
-    bool has_mender; /* workflows wait for a person, and there is one */
-    bool has_walls;  /* between some clients and some nodes, for ever */
+    bool has_gateways; /* and most workers are remote */
+    bool has_mover;    /* leadership moves on purpose */
+    bool has_guest;    /* somebody has few rights, and asks for more */
+    bool has_mender;   /* workflows wait for a person, and there is one */
+    bool has_walls;    /* between some clients and some nodes, for ever */
     uint32_t instance_count;
     uint64_t start_from_us, start_until_us; /* new instances are started between them */
     uint64_t fault_until_us;

@@ -57,7 +57,12 @@ static void begin_hosts(struct sim *sim)
     for (uint32_t i = 0; i < plan->reader_count; i++, index++)
         add_host(sim, index, reader_new(&sim->hosts[index]));
     for (uint32_t i = 0; i < plan->worker_count; i++, index++)
-        add_host(sim, index, worker_new(&sim->hosts[index], BYTES_LITERAL(SIM_NAMESPACE), i == 0));
+        add_host(sim, index, /* one native worker competes with the remote ones */
+                 plan->has_gateways && i != 2
+                     ? remote_worker_new(&sim->hosts[index], i == 0)
+                     : worker_new(&sim->hosts[index], BYTES_LITERAL(SIM_NAMESPACE), i == 0));
+    for (uint32_t i = SIM_PROGRAMS_MAX; plan->has_gateways && i < SIM_HOSTS_MAX; i++)
+        add_host(sim, i, gateway_new(&sim->hosts[i]));
     /* Nothing is ever started in its namespace. */
     add_host(sim, index, worker_new(&sim->hosts[index], BYTES_LITERAL("elsewhere"), true));
     if (plan->has_keeper)
@@ -83,6 +88,7 @@ static void begin(struct sim *sim, uint64_t seed, bool is_traced)
     *sim = (struct sim){.seed = seed, .is_traced = is_traced};
     random_seed(&sim->root, seed);
     sim->plan = plan_draw(&sim->root);
+    sim->plan.has_gateways = seed >= REMOTE_SEED_FIRST;
     workload_draw(&sim->workload, &sim->root, &sim->plan);
     sim->totals.faults[FAULT_START_TWICE] = sim->workload.twice_count;
     sim->totals.faults[FAULT_START_CONFLICT] = sim->workload.conflict_count;
@@ -305,6 +311,7 @@ void sim_done(struct sim *sim)
             sim_node_done(&sim->nodes[i]);
     for (uint32_t i = 0; i < SIM_HOSTS_MAX; i++)
         host_done(&sim->hosts[i]);
+    exchanges_done(&sim->exchanges);
     network_done(&sim->network);
     ledger_done(&sim->ledger);
     promises_done(&sim->promises);

@@ -8,6 +8,7 @@
 #ifndef PAWL_SIM_SIM_H
 #define PAWL_SIM_SIM_H
 
+#include "tests/sim/actors/gateway.h"
 #include "tests/sim/actors/host.h"
 #include "tests/sim/actors/workload.h"
 #include "tests/sim/check/cluster/chain.h"
@@ -43,6 +44,7 @@ struct sim {
     struct sim_node nodes[SIM_NODES_MAX];
     struct host hosts[SIM_HOSTS_MAX];
     struct host *mover; /* one of them; NULL: there is none */
+    struct exchanges exchanges;
     struct fault_schedule faults;
     struct chain chain;
     struct promises promises;

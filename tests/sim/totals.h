@@ -40,6 +40,9 @@
     X(UNKNOWN, "outcomes unknown")                                                                 \
     X(REJECTED, "requests rejected")                                                               \
     X(HANDOUTS, "steps handed out")                                                                \
+    X(EXCHANGES, "requests of remote workers")                                                     \
+    X(EXCHANGES_DISTURBED, "of those, dropped, delayed or doubled")                                \
+    X(GATEWAY_DEATHS, "gateways killed")                                                           \
     X(GIVEN_BACK, "steps given back")                                                              \
     X(RUNS_COMPLETED, "workflows completed")                                                       \
     X(RUNS_FAULTED, "workflows faulted")                                                           \

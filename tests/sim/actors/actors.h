@@ -17,8 +17,8 @@ struct actor warden_new(struct host *host, struct host *guest);
 void mover_end_leader(struct host *host);
 /* serves_all: every step type of the namespace; else some of them. */
 struct actor worker_new(struct host *host, struct bytes namespace_name, bool serves_all);
-/* In good order: nothing new, everything is given back, and after a while a goodbye. */
-void worker_leave(struct host *host, uint64_t after_us);
+/* The same for SIM_NAMESPACE, polling through the gateways. */
+struct actor remote_worker_new(struct host *host, bool serves_all);
 
 /* Send a request and enter it in the ledger. detail comes back with its answer. */
 void actor_ask(struct host *host, const struct client_request *request, const char *workflow_id,

@@ -23,6 +23,8 @@ struct actor { /* what a host is there for */
     void (*answer)(void *self, const struct client_output *answer);
     void (*handout)(void *self, const struct client_output *output);
     void (*withdrawn)(void *self, const struct msg_fence *fence);
+    /* Of a worker: takes nothing new, gives everything back, and leaves after a while. */
+    void (*leave)(void *self, uint64_t after_us);
     void (*free)(void *self);
 };
 

@@ -73,7 +73,8 @@ static void drain(struct mover_actor *mover)
 static void drain_worker(struct mover_actor *mover)
 {
     char name[16];
-    snprintf(name, sizeof name, ":%u", (unsigned)random_below(&mover->host->random, SIM_HOSTS_MAX));
+    snprintf(name, sizeof name, ":%u",
+             (unsigned)random_below(&mover->host->random, SIM_PROGRAMS_MAX));
     mover->has_drained = true;
     ask(mover, REQUEST_WORKER_DRAIN, &(struct msg_workers){.worker = bytes_string(name)});
 }

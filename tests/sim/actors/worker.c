@@ -12,8 +12,9 @@ enum {
     STEP_TYPES_MAX = 32,
     HUNG_US_MIN = 11000000,
     HUNG_US_MAX = 25000000,
-    NOTICED_US_MAX = 3000000, /* until a handler looks whether its step was withdrawn */
-    LAPSED_US = 10000,        /* between looks at a lease that is over */
+    NOTICED_US_MAX = 3000000,    /* until a handler looks whether its step was withdrawn */
+    WITHDRAWAL_US_MAX = 1000000, /* for the news of a withdrawal to reach the worker */
+    LAPSED_US = 10000,           /* between looks at a lease that is over */
 };
 
 /* Timers that are no task's. */
@@ -126,7 +127,7 @@ static void begin_task(struct worker *worker, size_t number)
     struct host *host = worker->host;
     task->state = TASK_RUNS;
     ledger_begun(host->sim, &task->fence);
-    promises_begun(host->sim, task->run, &task->fence);
+    promises_begun(host->sim, task->run, &task->fence, WITHDRAWAL_US_MAX);
     if (happens(host, FAULT_WORKER_HANG, 30000))
         task->script.duration_us =
             (uint32_t)random_between(&host->random, HUNG_US_MIN, HUNG_US_MAX);
@@ -291,9 +292,10 @@ static void worker_free(void *self)
     free(worker);
 }
 
-void worker_leave(struct host *host, uint64_t after_us)
+static void leave(void *self, uint64_t after_us)
 {
-    struct worker *worker = host->actor.self;
+    struct worker *worker = self;
+    struct host *host = worker->host;
     host->is_leaving = true;
     offer(worker, 0);
     for (size_t i = 0; i < worker->task_count; i++)
@@ -320,5 +322,6 @@ struct actor worker_new(struct host *host, struct bytes namespace_name, bool ser
                           .answer = answer,
                           .handout = handout,
                           .withdrawn = withdrawn,
+                          .leave = leave,
                           .free = worker_free};
 }

@@ -1,7 +1,6 @@
 #include "tests/sim/world/faults.h"
 
 #include "client/core/state.h"
-#include "tests/sim/actors/actors.h"
 #include "tests/sim/sim.h"
 
 #define SECONDS(n) ((uint64_t)(n)*1000000)
@@ -147,7 +146,7 @@ static void worker_leaves(struct sim *sim, struct host *host)
     const uint64_t after_us = random_below(&sim->faults.random, 400000);
     if (!host->is_up || host->is_stopped || host->is_leaving)
         return;
-    worker_leave(host, after_us);
+    host->actor.leave(host->actor.self, after_us);
     events_put(&sim->events, (struct event){.at_us = sim->events.now_us + after_us + 200000,
                                             .kind = EVENT_HOST_END,
                                             .life = host->life,
@@ -370,7 +369,9 @@ static void strike_links(struct sim *sim, struct fault *fault)
 static void strike_clients(struct sim *sim, struct fault *fault)
 {
     struct random *random = &sim->faults.random;
-    struct host *host = any_host_of(sim, 0, host_count(sim));
+    struct host *host = sim->plan.has_gateways && random_chance(random, 600000)
+                            ? gateway_any(sim, random)
+                            : any_host_of(sim, 0, host_count(sim));
     fault->host = host->index;
     fault->node = any_node(sim)->index;
     if (fault->kind == FAULT_CONNECTION_BREAK)
@@ -470,7 +471,9 @@ void faults_heal(struct sim *sim)
         sim_node_resume(&sim->nodes[i]);
         host_clock_set_drift(&sim->nodes[i].clock, 0);
     }
-    for (uint32_t i = 0; i < host_count(sim); i++) {
+    for (uint32_t i = 0; i < SIM_HOSTS_MAX; i++) {
+        if (i >= host_count(sim) && i < SIM_PROGRAMS_MAX)
+            continue;
         host_continue(&sim->hosts[i]);
         if (is_stranded(sim, &sim->hosts[i]))
             crash_host(sim, &sim->hosts[i]); /* it is started anew, and told who is there now */

@@ -365,12 +365,13 @@ static enum pawl_error open_log(struct sim_node *node, struct replica_restored *
 }
 
 /* Founders begin with an earlier release; whoever starts again has been upgraded. Definitions that
- * wait for a person need them all to be of this one. */
+ * wait for a person, and remote workers, need them all to be of this one. */
 static enum pawl_error new_replica(struct sim_node *node, const struct replica_restored *restored)
 {
     const struct plan *plan = &node->sim->plan;
     const bool is_earlier = node->index < plan->founder_count && !node->has_begun;
-    const bool is_mixed = !node->sim->restoration.is_done && !plan->has_mender;
+    const bool is_mixed =
+        !node->sim->restoration.is_done && !plan->has_mender && !plan->has_gateways;
     node->level = is_earlier && is_mixed ? 0 : RELEASE_LEVEL;
     struct replica_options options = {
         .cluster = node->sim->chain.cluster,

@@ -64,15 +64,16 @@ static struct id128 session_of(const struct ledger *ledger, const struct msg_fen
 static bool is_handed_out(struct sim *sim, uint64_t index, struct id128 session,
                           const struct msg_fence *fence)
 {
-    enum { ROWS_MAX = 64 };
+    enum { ROWS_MAX = 64, UNMARKED_BYTES = 12 /* a remote session's ID ends with a mark */ };
     const struct rows_port *port = &sim->chain.port;
     struct row rows[ROWS_MAX];
     struct id128 found, after;
     struct msg_fence at;
     size_t count;
     session = chain_session(&sim->chain, session);
+    memset(session.byte + UNMARKED_BYTES, 0, sizeof session.byte - UNMARKED_BYTES);
     after = session;
-    for (int i = 15; i >= 0 && ++after.byte[i] == 0; i--)
+    for (int i = UNMARKED_BYTES - 1; i >= 0 && ++after.byte[i] == 0; i--)
         continue;
     enum pawl_error error = port->scan(port->self, chain_snapshot(&sim->chain, index),
                                        TABLE_HANDOUT, handout_key_prefix(&session),
@@ -382,6 +383,15 @@ void ledger_begun(struct sim *sim, const struct msg_fence *fence)
             sim_fail(sim, "P5", "an at-most-once step begins twice, under %llu and %llu",
                      (ull)other->fence.index, (ull)fence->index);
     }
+}
+
+bool ledger_has_begun(const struct sim *sim, const struct msg_fence *fence)
+{
+    const struct ledger *ledger = &sim->ledger;
+    for (size_t i = 0; i < ledger->receipt_count; i++)
+        if (ledger->receipts[i].is_begun && fences_equal(&ledger->receipts[i].fence, fence))
+            return true;
+    return false;
 }
 
 /* ---- the end ---- */

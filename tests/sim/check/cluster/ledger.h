@@ -82,6 +82,7 @@ void ledger_handout(struct sim *sim, uint32_t host, struct id128 session,
                     const struct msg_handout *handout);
 /* The worker begins the step that it was handed under this fence. */
 void ledger_begun(struct sim *sim, const struct msg_fence *fence);
+bool ledger_has_begun(const struct sim *sim, const struct msg_fence *fence);
 /* Whether every start that was acknowledged has ended, as of the chain's end. */
 bool ledger_all_ended(struct sim *sim);
 /* Print what has not ended, for a trace. */

@@ -11,8 +11,6 @@
 
 typedef unsigned long long ull;
 
-/* For the news of a withdrawal to reach the worker. */
-enum { WITHDRAWAL_US_MAX = 1000000 };
 /* For a child to hear that nobody waits for it, whatever befalls the nodes meanwhile. */
 enum { CHILD_US_MAX = 60000000 };
 
@@ -421,18 +419,22 @@ static void step_given_back(const struct page *page, struct story *story,
     if (!step->is_out || !fence_equal(&step->fence, &event->fence))
         sim_fail(page->sim, "P4", "entry %llu takes back step %u of %s, which is not out",
                  (ull)page->index, (unsigned)step->number, story->workflow_id);
+    if (event->kind == EV_STEP_RETURNED && ledger_has_begun(page->sim, &event->fence))
+        sim_fail(page->sim, "P5", "entry %llu returns step %u of %s as not started, but it has",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id);
     step->is_out = false;
     step->is_given_back = true;
     step->begin_count -= event->kind == EV_STEP_RETURNED;
 }
 
-void promises_begun(struct sim *sim, struct id128 run, const struct msg_fence *fence)
+void promises_begun(struct sim *sim, struct id128 run, const struct msg_fence *fence,
+                    uint64_t lease_us)
 {
     const struct story *story = story_find(&sim->promises, run);
     for (size_t i = 0; story != NULL && i < story->end_count; i++) {
         const struct story_end *end = &story->ends[i];
         const uint64_t ago_us = sim->events.now_us - end->at_us;
-        if (fence_equal(&end->fence, fence) && (end->is_lost || ago_us > WITHDRAWAL_US_MAX))
+        if (fence_equal(&end->fence, fence) && (end->is_lost || ago_us > lease_us))
             sim_fail(sim, "P4", "a step of %s begins under (%llu, %llu, %u), %s %.3f s ago",
                      story->workflow_id, (ull)fence->term, (ull)fence->index,
                      (unsigned)fence->ordinal, end->is_lost ? "lost" : "withdrawn",

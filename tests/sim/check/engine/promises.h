@@ -93,7 +93,8 @@ uint64_t promises_accepted(const struct promises *promises, const struct msg_rep
 bool promises_know(const struct promises *promises, struct id128 run);
 /* Whether the run was deleted. */
 bool promises_forgotten(const struct promises *promises, struct id128 run);
-/* A worker begins a step: it must be out, but for news that is on its way. */
-void promises_begun(struct sim *sim, struct id128 run, const struct msg_fence *fence);
+/* A worker begins a step: it must be out, or have been withdrawn within lease_us. */
+void promises_begun(struct sim *sim, struct id128 run, const struct msg_fence *fence,
+                    uint64_t lease_us);
 
 #endif
