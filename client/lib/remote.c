@@ -88,7 +88,7 @@ static enum pawl_error output_reject(const struct pawl_diag *cause, struct arena
                                      struct msg_report *report, struct pawl_diag *diag)
 {
     struct pawl_diag detail;
-    (void)diag_fail(&detail, PAWL_E_INVALID, "the step's output cannot be stored: %s", cause->text);
+    (void)diag_fail(&detail, PAWL_E_INVALID, REPORT_OUTPUT_REJECTED "%s", cause->text);
     const struct pawl_problem problem = {
         .size = sizeof problem, .detail = detail.text, .is_final = true};
     report->outcome = REPORT_FAILED;

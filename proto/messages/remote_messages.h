@@ -5,7 +5,10 @@
 
 #include "proto/messages/client_messages.h"
 
-enum { REMOTE_REPORTS_MAX = 256 }; /* in one request */
+enum { REMOTE_WORKERS_MAX = 4096, REMOTE_REPORTS_MAX = 256 /* in one request */ };
+
+/* Begins the error of a step whose report had an output that is too large or malformed. */
+#define REPORT_OUTPUT_REJECTED "the step's output cannot be stored: "
 
 struct msg_remote_worker {
     struct bytes namespace_name; /* empty: "default" */

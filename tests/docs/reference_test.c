@@ -12,6 +12,7 @@
 
 #include "client/shell/print.h"
 #include "proto/base/limits.h"
+#include "proto/messages/remote_messages.h"
 
 enum unit { HEADING, COUNT, BYTES, MILLISECONDS };
 
@@ -54,6 +55,8 @@ static const struct limit {
     {COUNT, SESSION_TYPES_MAX, "Step types of one worker"},
     {COUNT, SESSION_CREDIT_MAX, "Concurrency of one worker"},
     {COUNT, TYPES_SERVED_MAX, "Step types of all connected workers"},
+    {COUNT, REMOTE_WORKERS_MAX, "HTTP workers"},
+    {COUNT, REMOTE_REPORTS_MAX, "Reports in one request of an HTTP worker"},
     {COUNT, STEP_LEASE_LOSSES_MAX, "Lost workers before a step fails"},
     {COUNT, CLIENT_CONNECTIONS_MAX, "Client connections to a node"},
     {COUNT, CONNECTION_REQUESTS_MAX, "Unanswered requests on one connection"},

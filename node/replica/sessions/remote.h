@@ -14,8 +14,6 @@
 #include "node/replica/sessions/sessions.h"
 #include "proto/messages/remote_messages.h"
 
-enum { REMOTE_WORKERS_MAX = 4096 };
-
 enum poll_state {
     POLL_NONE,
     POLL_ARRIVED,  /* its slots and types are not in force yet */

@@ -15,6 +15,7 @@ pawl_test(node_handouts_test SOURCES handouts_test.c ROOMS replica LIBRARIES sup
 pawl_test(node_jobs_test SOURCES jobs_test.c ROOMS replica)
 pawl_test(node_leader_test SOURCES leader_test.c ROOMS replica LIBRARIES support_replica)
 pawl_test(node_log_queue_test SOURCES log_queue_test.c ROOMS replica LIBRARIES support_disk)
+pawl_test(node_remote_test SOURCES remote_test.c ROOMS replica LIBRARIES support_replica)
 pawl_test(node_replica_test SOURCES replica_test.c ROOMS replica LIBRARIES support_replica)
 pawl_test(node_restore_test SOURCES restore_test.c ROOMS replica LIBRARIES support_disk)
 pawl_test(node_rounds_test SOURCES rounds_test.c ROOMS replica LIBRARIES support_replica)

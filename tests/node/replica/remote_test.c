@@ -1,0 +1,225 @@
+/* Sessions of remote workers: what depends on exact times, on limits, and on the cluster version. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "node/replica/base/partition.h"
+#include "node/replica/sessions/remote.h"
+#include "proto/messages/fence_text.h"
+#include "tests/node/replica/single.h"
+
+enum { STARTER = 1, GATEWAY = 2, OTHER_GATEWAY = 3, SECOND_US = 1000000 };
+
+static const char once[] =
+    "document: { dsl: '1.0.3', namespace: default, name: once, version: '1.0.0' }\n"
+    "do:\n"
+    "  - work: { call: a.work, metadata: { pawl: { atMostOnce: true } } }\n";
+
+static void connect_all(struct single *single)
+{
+    for (uint8_t connection = STARTER; connection <= OTHER_GATEWAY; connection++)
+        single_attach(single, connection, connection, 1);
+}
+
+static int begin_with(void **state, void (*begin_single)(struct single *))
+{
+    struct single *single = malloc(sizeof *single);
+    if (single == NULL)
+        return -1;
+    begin_single(single);
+    single_deploy(single, 1, once);
+    connect_all(single);
+    *state = single;
+    return 0;
+}
+
+static int begin(void **state)
+{
+    return begin_with(state, single_begin);
+}
+
+static int begin_with_followers(void **state)
+{
+    return begin_with(state, single_begin_with_followers);
+}
+
+static int end(void **state)
+{
+    single_end(*state);
+    free(*state);
+    return 0;
+}
+
+/* In short steps, because a node that was stalled extends all leases. */
+static void pass(struct single *single, unsigned seconds)
+{
+    for (unsigned i = 0; i < seconds; i++) {
+        single_sleep(single, SECOND_US);
+        for (uint64_t connection = STARTER; connection <= OTHER_GATEWAY; connection++)
+            single_frame(single, connection, FRAME_HEARTBEAT, &schema_heartbeat,
+                         &(struct msg_heartbeat){.term = replica_status(single->replica).term,
+                                                 .attachment = 1});
+    }
+}
+
+static void start(struct single *single)
+{
+    const struct msg_start message = {.definition = BYTES_LITERAL("once")};
+    single_request(single, STARTER, 1, 60, 11, REQUEST_START, &schema_start, &message);
+    assert_int_equal(single->answers[60].error, PAWL_OK);
+}
+
+/* The sequence is also the correlation. */
+static struct single_answer *poll(struct single *single, uint64_t gateway, uint32_t worker,
+                                  uint64_t sequence, uint32_t wait_ms)
+{
+    struct bytes type = BYTES_LITERAL("a.work");
+    const struct msg_poll message = {.worker.id = id_of_number(worker),
+                                     .sequence = sequence,
+                                     .types = {&type, 1},
+                                     .slots = 1,
+                                     .wait_ms = wait_ms};
+    single->answers[sequence] = (struct single_answer){.is_here = false};
+    single_request(single, gateway, 1, sequence, 0, REQUEST_POLL, &schema_poll, &message);
+    return &single->answers[sequence];
+}
+
+static uint64_t slots_taken(const struct single *single)
+{
+    return dispatch_load(single->replica->partition.dispatch).taken;
+}
+
+/* Whether the step is still to be had: a lost at-most-once step is not. */
+static bool is_step_offered(struct single *single)
+{
+    assert_int_equal(slots_taken(single), 0);
+    assert_true(poll(single, GATEWAY, 99, 50, 0)->is_here);
+    return slots_taken(single) == 1;
+}
+
+static void test_a_silent_worker_loses_what_it_was_sent(void **state)
+{
+    struct single *single = *state;
+    const struct single_answer *parked = poll(single, GATEWAY, 1, 1, 5000);
+    assert_false(parked->is_here);
+    start(single);
+    assert_true(parked->is_here);
+    pass(single, 10); /* the gateway's heartbeats renew nothing */
+    assert_int_equal(slots_taken(single), 1);
+    assert_int_equal(poll(single, GATEWAY, 1, 1, 0)->error, PAWL_E_STALE); /* nor does this */
+    pass(single, 2);
+    assert_false(is_step_offered(single));
+}
+
+static void test_a_step_that_was_never_sent_is_not_lost(void **state)
+{
+    struct single *single = *state;
+    assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
+    start(single);
+    assert_int_equal(slots_taken(single), 1);
+    pass(single, 12);
+    assert_true(is_step_offered(single));
+}
+
+static void test_a_worker_without_a_poll_gets_nothing(void **state)
+{
+    struct single *single = *state;
+    assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
+    pass(single, 2);
+    const struct single_answer *cancelled = poll(single, GATEWAY, 2, 2, 5000);
+    single_frame(single, GATEWAY, FRAME_CANCEL, &schema_cancel,
+                 &(struct msg_cancel){.correlation = 2});
+    assert_int_equal(cancelled->error, PAWL_E_CANCELLED);
+    assert_false(poll(single, OTHER_GATEWAY, 3, 3, 5000)->is_here);
+    single_close(single, OTHER_GATEWAY);
+    start(single);
+    assert_true(is_step_offered(single));
+}
+
+static void test_a_newer_poll_replaces_the_parked_one(void **state)
+{
+    struct single *single = *state;
+    const struct single_answer *older = poll(single, GATEWAY, 1, 1, 60000);
+    const struct single_answer *newer = poll(single, OTHER_GATEWAY, 1, 2, 60000);
+    assert_int_equal(older->error, PAWL_E_STALE);
+    pass(single, 4);
+    assert_false(newer->is_here);
+    pass(single, 1);
+    assert_true(newer->is_here);
+    assert_int_equal(newer->error, PAWL_OK);
+}
+
+static void test_a_new_leader_waits_for_a_whole_lease(void **state)
+{
+    struct single *single = *state;
+    start(single);
+    assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
+    single_sleep(single, SECOND_US); /* flushes */
+    single_restart(single);
+    connect_all(single);
+    pass(single, 10);
+    assert_int_equal(slots_taken(single), 1);
+    pass(single, 2);
+    assert_false(is_step_offered(single));
+}
+
+static void test_the_number_of_workers_is_limited(void **state)
+{
+    struct single *single = *state;
+    single->replica->options.session_lease_ms = 3600 * 1000;
+    for (uint32_t worker = 1; worker <= REMOTE_WORKERS_MAX; worker++)
+        assert_int_equal(poll(single, GATEWAY, worker, 1, 0)->error, PAWL_OK);
+    assert_int_equal(poll(single, GATEWAY, REMOTE_WORKERS_MAX + 1, 1, 0)->error, PAWL_E_QUOTA);
+    assert_int_equal(poll(single, GATEWAY, 1, 2, 0)->error, PAWL_OK);
+    single_attach(single, 9, 9, 1);
+    assert_int_equal(single->attached, PAWL_OK);
+}
+
+static void test_a_poll_needs_the_cluster_version_and_a_quorum(void **state)
+{
+    struct single *single = *state;
+    assert_int_equal(poll(single, GATEWAY, 1, 1, 0)->error, PAWL_E_VERSION);
+    single->followers_level = RELEASE_LEVEL;
+    single_sleep(single, 100000);
+    single_sleep(single, 100000);
+    assert_int_equal(poll(single, GATEWAY, 1, 2, 0)->error, PAWL_OK);
+    assert_true(single->answers[2].is_here);
+    single->are_followers_silent = true;
+    assert_false(poll(single, GATEWAY, 1, 3, 0)->is_here);
+}
+
+static void test_fences_are_read_as_they_are_written(void **state)
+{
+    static const char *const wrong[] = {
+        "",       "1-2-3",    "1-2-3-",           "1-2-3-4-5",
+        "1--3-4", "1-2-3-4 ", "4294967296-2-3-4", "1-18446744073709551616-3-4"};
+    const struct msg_fence largest = {UINT32_MAX, UINT64_MAX, UINT64_MAX, UINT32_MAX};
+    struct msg_fence read;
+    char text[FENCE_TEXT_BYTES];
+    (void)state;
+    fence_format(&largest, text);
+    assert_true(fence_parse(bytes_string(text), &read) && fence_equal(&read, &largest));
+    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++)
+        assert_false(fence_parse(bytes_string(wrong[i]), &read));
+}
+
+int main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
+    const struct CMUnitTest tests[] = {
+        TEST(test_a_silent_worker_loses_what_it_was_sent),
+        TEST(test_a_step_that_was_never_sent_is_not_lost),
+        TEST(test_a_worker_without_a_poll_gets_nothing),
+        TEST(test_a_newer_poll_replaces_the_parked_one),
+        TEST(test_a_new_leader_waits_for_a_whole_lease),
+        TEST(test_the_number_of_workers_is_limited),
+        cmocka_unit_test_setup_teardown(test_a_poll_needs_the_cluster_version_and_a_quorum,
+                                        begin_with_followers, end),
+        cmocka_unit_test(test_fences_are_read_as_they_are_written),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
