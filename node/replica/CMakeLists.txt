@@ -1,3 +1,3 @@
 pawl_room(replica
   FOLDERS base membership io sessions consensus maintenance requests remote admin .
-  ROOMS raft workflow backup store log proto)
+  ROOMS raft workflow time backup store log proto)

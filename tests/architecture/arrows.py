@@ -52,7 +52,7 @@ ARROWS = {
     "node/store": (["proto"], ["lmdb", "sodium", "xxhash"]),
     "node/backup": (["proto", "node/store"], ["zstd", "xxhash"]),
     "node/replica": (["proto", "raft", "workflow", "node/log", "node/store", "node/backup",
-                      "workflow/dispatch"], []),
+                      "workflow/dispatch", "workflow/time"], []),
     "node/host": (["proto", "workflow/time", "wire/noise", "node/log"], ["openssl"]),
     "node/cluster": (["proto", "wire", "node/host", "node/replica"], ["sodium"]),
     "node/http": (["proto", "node/host"], ["microhttpd"]),

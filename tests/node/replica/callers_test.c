@@ -173,6 +173,12 @@ static union body cluster_body_of(enum request_kind kind)
         return (union body){.compact = {.node = 1}};
     if (kind == REQUEST_MEMBERS)
         return (union body){.members = {.voters = 1}};
+    if (kind == REQUEST_POLL)
+        return (union body){.poll = {.worker.id = {{1}}}};
+    if (kind == REQUEST_REPORTS)
+        return (union body){.reports = {.worker.id = {{2}}}};
+    if (kind == REQUEST_LEAVE)
+        return (union body){.leave = {.worker.id = {{3}}}};
     return (union body){.backup = {.place = {NULL, 0}}};
 }
 
@@ -232,18 +238,13 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.events = {.namespace_name = space}};
     case REQUEST_DEFINITION_SHOW:
         return (union body){.definition = {.namespace_name = space, .name = one}};
-    case REQUEST_POLL:
-        return (union body){.poll = {.worker = {space, run}}};
-    case REQUEST_REPORTS:
-        return (union body){.reports = {.worker = {space, run}}};
-    case REQUEST_LEAVE:
-        return (union body){.leave = {.worker = {space, run}}};
     case REQUEST_CREDENTIAL_LIST:
     case REQUEST_AUDIT:
     case REQUEST_BACKUP:
     case REQUEST_WHOAMI:
         REQUESTS_OF_NODE(REQUEST_CASE)
         REQUESTS_OF_CLUSTER(REQUEST_CASE)
+        REQUESTS_REMOTE(REQUEST_CASE)
         break;
     }
     return cluster_body_of(kind);

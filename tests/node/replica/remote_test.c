@@ -1,4 +1,4 @@
-/* Sessions of remote workers: what depends on exact times, on limits, and on the cluster version. */
+/* Sessions of remote workers: exact times, limits and the cluster version. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
