@@ -22,6 +22,9 @@ target_link_libraries(gates PRIVATE bench_load)
 add_executable(keep load/keep.c load/fill.c)
 target_link_libraries(keep PRIVATE bench_load)
 
+add_executable(http_load http/http_load.c http/http_client.c http/http_worker.c)
+target_link_libraries(http_load PRIVATE bench_load)
+
 # Three nodes and a client in one thread: what a step costs, counted.
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb)

@@ -1,0 +1,127 @@
+"""Measure the gateway against libpawl: throughput, latency, and the cost of waiting requests."""
+
+import argparse
+import json
+import resource
+import statistics
+import sys
+import time
+
+from gateway_setup import (
+    HTTP_LOAD,
+    NAMESPACE,
+    PAWL,
+    GatewayCluster,
+    background,
+    cluster,
+    cpu_seconds,
+    gateway_cluster,
+    status_number,
+)
+
+LATENCY_REQUESTS = 300
+PARKED_REQUESTS = 5000
+POLLING_WORKERS = 1000
+IDLE_SECONDS = 10  # two periods of the workers' polls
+PARKING_DEADLINE_SECONDS = 40
+
+Figures = dict[str, float]
+
+
+def children_cpu_seconds() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+def measure_steps(options: argparse.Namespace) -> Figures:
+    with cluster() as nodes:
+        native = nodes.native_steps(options.concurrency, options.seconds, options.payload)
+    with gateway_cluster() as setup:
+
+        def cpu() -> tuple[float, float, float]:
+            servers = sum(map(cpu_seconds, setup.node_pids))
+            return servers, cpu_seconds(setup.gateway_pid), children_cpu_seconds()
+
+        before = cpu()
+        load = (options.concurrency, options.workers, options.seconds, options.payload)
+        http = setup.run_json(HTTP_LOAD, 'steps', *load)
+        servers_us, gateway_us, client_us = (
+            (end - begin) * 1e6 / http['steps'] for begin, end in zip(before, cpu(), strict=True)
+        )
+    return {
+        'steps_per_s': http['steps_per_s'],
+        'native_steps_per_s': native['steps_per_s'],
+        'p50_ms': http['p50_ms'],
+        'p99_ms': http['p99_ms'],
+        'servers_cpu_us_per_step': servers_us,
+        'gateway_cpu_us_per_step': gateway_us,
+        'client_cpu_us_per_step': client_us,
+    }
+
+
+def is_parked(setup: GatewayCluster) -> bool:
+    pawl = (PAWL, '-n', NAMESPACE, '-o', 'json')
+    started = setup.run_json(*pawl, 'wf', 'count', 'definition = blocked')['count']
+    workers = setup.run_json(*pawl, 'worker', 'ls')['workers']
+    return bool(started == PARKED_REQUESTS and len(workers) == POLLING_WORKERS)
+
+
+def measure_parked(setup: GatewayCluster) -> Figures:
+    words: list[object] = [HTTP_LOAD, 'park', PARKED_REQUESTS, POLLING_WORKERS]
+    with background(words, setup.environment) as load:
+        deadline = time.monotonic() + PARKING_DEADLINE_SECONDS
+        while not is_parked(setup):
+            if load.poll() is not None or time.monotonic() > deadline:
+                sys.exit('scripts/bench: the requests could not be parked')
+            time.sleep(0.2)
+        time.sleep(1)  # the last starts become waits
+        before = cpu_seconds(setup.gateway_pid)
+        time.sleep(IDLE_SECONDS)
+        if load.poll() is not None:
+            sys.exit('scripts/bench: the requests did not stay parked')
+        return {
+            'parked_requests': PARKED_REQUESTS,
+            'polling_workers': POLLING_WORKERS,
+            'parked_memory_mb': status_number(setup.gateway_pid, 'VmRSS') * 1024 / 1e6,
+            'parked_threads': status_number(setup.gateway_pid, 'Threads'),
+            'parked_cpu_percent': (cpu_seconds(setup.gateway_pid) - before) * 100 / IDLE_SECONDS,
+        }
+
+
+REPORT = """\
+{concurrency} open workflows (medians of {runs} runs)
+  HTTP    {steps_per_s:.0f} steps/s; workflow p50 {p50_ms:.1f} ms, p99 {p99_ms:.1f} ms
+  native  {native_steps_per_s:.0f} steps/s
+  CPU us/step: servers {servers_cpu_us_per_step:.1f}, gateway {gateway_cpu_us_per_step:.1f}, \
+load and worker {client_cpu_us_per_step:.1f}
+one request on an idle cluster, median
+  start   {start_ms:.2f} ms; native {native_start_ms:.2f} ms
+  show    {show_ms:.2f} ms; native {native_show_ms:.2f} ms
+{parked_requests} parked requests and {polling_workers} polling workers
+  gateway {parked_memory_mb:.0f} MB, {parked_threads} threads, \
+{parked_cpu_percent:.2f} % of a core"""
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog='scripts/bench http', description=__doc__)
+    parser.add_argument('--concurrency', type=int, default=256, help='open workflows')
+    parser.add_argument('--workers', type=int, default=1, help='HTTP workers')
+    parser.add_argument('--seconds', type=int, default=4, help='of each throughput run')
+    parser.add_argument('--payload', type=int, default=200, help='bytes of each step')
+    parser.add_argument('--runs', type=int, default=3, help='throughput runs')
+    parser.add_argument('--json', action='store_true')
+    options = parser.parse_args()
+    if min(options.concurrency, options.workers, options.seconds, options.runs) < 1:
+        parser.error('--concurrency, --workers, --seconds and --runs must be at least 1')
+    runs = [measure_steps(options) for _ in range(options.runs)]
+    figures: Figures = {'concurrency': options.concurrency, 'runs': options.runs}
+    figures |= {name: statistics.median(run[name] for run in runs) for name in runs[0]}
+    with gateway_cluster() as setup:
+        figures |= setup.run_json(HTTP_LOAD, 'latency', LATENCY_REQUESTS)
+        figures |= measure_parked(setup)
+    figures = {name: round(value, 3) for name, value in figures.items()}
+    print(json.dumps(figures) if options.json else REPORT.format(**figures))
+
+
+if __name__ == '__main__':
+    main()
