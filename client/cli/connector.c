@@ -1,13 +1,26 @@
-/* pawl connect: a program of its own, since only it needs what it calls services with. */
+/* pawl connect, pawl gateway: programs of their own, since only they need the HTTP libraries. */
+#include <stdio.h>
+
 #include "client/cli/commands.h"
 #include "client/shell/print.h"
 #include "client/shell/sibling.h"
 
+static enum exit_code become(const struct arguments *arguments, char *program)
+{
+    char text[128];
+    arguments->given[0] = program;
+    sibling_become(arguments->given);
+    snprintf(text, sizeof text, "%s was not found; install it, or add its directory to PATH",
+             program);
+    return error_print(arguments, PAWL_E_NOT_FOUND, text, NULL);
+}
+
 enum exit_code connector_become(const struct arguments *arguments)
 {
-    arguments->given[0] = (char[]){"pawl-connect"};
-    sibling_become(arguments->given);
-    return error_print(arguments, PAWL_E_NOT_FOUND,
-                       "pawl-connect was not found; install it, or add its directory to PATH",
-                       NULL);
+    return become(arguments, (char[]){"pawl-connect"});
+}
+
+enum exit_code gateway_become(const struct arguments *arguments)
+{
+    return become(arguments, (char[]){"pawl-gateway"});
 }

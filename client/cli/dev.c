@@ -4,13 +4,11 @@
  * Its nodes are children that the kernel ends with this process, however that ends. They are killed
  * in the end: a node needs no other.
  */
-#include <errno.h>
 #include <pthread.h>
 #include <signal.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <sys/wait.h>
@@ -18,7 +16,8 @@
 
 #include "client/cli/admin/pawld.h"
 #include "client/cli/commands.h"
-#include "client/cli/dev_place.h"
+#include "client/cli/dev_child.h"
+#include "client/cli/dev_gateway.h"
 #include "client/exec/init_process.h"
 #include "client/shell/context_files.h"
 #include "client/shell/session.h"
@@ -43,6 +42,7 @@ struct dev {
     pthread_mutex_t mutex;            /* over what has to be ended: what is above, and the nodes */
     pid_t nodes[MEMBERS_MAX];         /* 0: it does not run */
     pid_t connector;                  /* 0: it does not run */
+    struct dev_gateway gateway;
     struct pawl *pawl;
     struct pawl_worker *worker;
     struct pawl_diag diag;
@@ -53,12 +53,6 @@ struct dev {
 static void log_path(const struct dev *dev, uint32_t number, char out[DEV_PATH_BYTES + 32])
 {
     snprintf(out, DEV_PATH_BYTES + 32, "%s/n%u.log", dev->place.directory, number + 1);
-}
-
-static void log_open(const char *path)
-{
-    if (freopen(path, "a", stderr) == NULL || dup2(STDERR_FILENO, STDOUT_FILENO) < 0)
-        _exit(EXIT_FAILED);
 }
 
 static _Noreturn void node_become(const struct dev *dev, uint32_t number)
@@ -79,7 +73,7 @@ static _Noreturn void node_become(const struct dev *dev, uint32_t number)
                            (char[]){"--client"},
                            client,
                            NULL};
-    log_open(log);
+    dev_child_log(log);
     pawld_become(words);
 }
 
@@ -93,30 +87,18 @@ static _Noreturn void connector_child(const struct dev *dev, uint32_t unused)
     char *const words[] = {(char[]){"pawl-connect"}, (char[]){"connect"}, (char[]){"http"},
                            (char[]){"openapi"},      (char[]){"--allow"}, (char[]){"private"},
                            (char[]){"--connection"}, connection,          NULL};
-    log_open(log);
+    dev_child_log(log);
     sibling_become(words);
     _exit(PAWLD_NOT_INSTALLED);
 }
 
-/* Signals of a terminal are for this process alone. */
 static enum pawl_error child_start(struct dev *dev, uint32_t number,
                                    void (*become)(const struct dev *dev, uint32_t number),
                                    pid_t *child_out)
 {
-    const pid_t parent = getpid();
-    const pid_t child = fork();
-    if (child < 0)
-        return diag_fail(&dev->diag, PAWL_E_IO, "cannot start a program: %s", strerror(errno));
-    if (child == 0) {
-        sigset_t none;
-        sigemptyset(&none);
-        sigprocmask(SIG_SETMASK, &none, NULL);
-        (void)setpgid(0, 0);
-        if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent)
-            _exit(EXIT_FAILED);
+    TRY(dev_child_fork(child_out, &dev->diag));
+    if (*child_out == 0)
         become(dev, number);
-    }
-    *child_out = child;
     return PAWL_OK;
 }
 
@@ -416,6 +398,7 @@ static void dev_end(struct dev *dev)
             (void)waitpid(dev->nodes[i], NULL, 0);
     if (dev->connector > 0)
         (void)waitpid(dev->connector, NULL, 0);
+    dev_gateway_kill(&dev->gateway);
     dev_place_close(&dev->place);
 }
 
@@ -461,9 +444,10 @@ static void explain(const struct dev *dev)
     if (dev->context[0] == '\0')
         printf("  export PAWL_CONNECTION=%s\n", dev->place.connection);
     printf("  pawl%s wf start sample -i '{\"name\":\"Ada\"}' --wait\n"
-           "  pawl%s cluster status\n\n"
-           "%s %s\n",
-           by, by,
+           "  pawl%s cluster status\n\n",
+           by, by);
+    dev_gateway_explain(&dev->gateway);
+    printf("%s %s\n",
            dev->place.is_kept
                ? "data and logs are kept in"
                : "the data is deleted at exit (keep it with --data DIR); logs are in",
@@ -476,10 +460,11 @@ static void ready_print(const struct dev *dev)
     if (!wants_json(dev->arguments)) {
         explain(dev);
     } else {
-        pack_map(&value, 3);
+        pack_map(&value, 3 + DEV_GATEWAY_MEMBERS);
         pack_pair_string(&value, "connection", bytes_string(dev->place.connection));
         pack_pair_string(&value, "context", bytes_string(dev->context));
         pack_pair_string(&value, "nodes", bytes_string(dev->place.line.nodes));
+        dev_gateway_pack(&dev->gateway, &value);
         json_print(buffer_bytes(&value));
         buffer_done(&value);
     }
@@ -509,6 +494,8 @@ static enum pawl_error ended_start(struct dev *dev)
         if (error == PAWL_OK && !(WIFEXITED(status) && WEXITSTATUS(status) == PAWLD_NOT_INSTALLED))
             error = child_start(dev, 0, connector_child, &dev->connector);
     }
+    if (error == PAWL_OK)
+        error = dev_gateway_keep(&dev->gateway, &dev->diag);
     pthread_mutex_unlock(&dev->mutex);
     return error;
 }
@@ -557,7 +544,10 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count)
     TRY(sample_begin(dev));
     pthread_mutex_lock(&dev->mutex);
     context_begin(dev);
-    const enum pawl_error error = child_start(dev, 0, connector_child, &dev->connector);
+    enum pawl_error error = child_start(dev, 0, connector_child, &dev->connector);
+    if (error == PAWL_OK)
+        error = dev_gateway_start(&dev->gateway, &dev->place, dev->arguments->values[OPTION_LISTEN],
+                                  &dev->diag);
     pthread_mutex_unlock(&dev->mutex);
     TRY(error);
     ready_print(dev);

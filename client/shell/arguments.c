@@ -224,8 +224,8 @@ uint32_t option_number(const struct arguments *arguments, enum option option)
     return number;
 }
 
-static enum pawl_error value_of_kind(const struct option_row *row, const char *value,
-                                     struct pawl_diag *diag)
+enum pawl_error option_value_check(const struct option_row *row, const char *value,
+                                   struct pawl_diag *diag)
 {
     uint32_t number;
     uint64_t ms;
@@ -340,7 +340,7 @@ static enum pawl_error option_value_take(struct reading *reading, enum option op
     value += mark_bytes(value);
     const char *earlier = reading->arguments->values[option];
     reading->arguments->values[option] = value;
-    TRY(value_of_kind(row, value, reading->diag));
+    TRY(option_value_check(row, value, reading->diag));
     if (row->kind == KIND_PAIR)
         return pair_add(reading->arguments, option, reading->diag);
     if (earlier != NULL && row->kind == KIND_LIST)

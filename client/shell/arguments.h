@@ -74,6 +74,24 @@ enum option {
     OPTION_YES,
     OPTION_PRIORITY,
     OPTION_RESPECT_OVERLAP,
+    OPTION_LISTEN,
+    OPTION_TLS_CERT,
+    OPTION_TLS_KEY,
+    OPTION_TLS_CLIENT_CA,
+    OPTION_ALLOW_PLAIN_HTTP,
+    OPTION_PROXIES,
+    OPTION_HOSTS,
+    OPTION_CORS_ORIGINS,
+    OPTION_AUTH_FAILURE_RATE,
+    OPTION_MAX_CONNECTIONS,
+    OPTION_READ_TIMEOUT,
+    OPTION_IDLE_TIMEOUT,
+    OPTION_SHUTDOWN_DELAY,
+    OPTION_COOKIE_KEY,
+    OPTION_SESSION_TTL,
+    OPTION_CONSOLE,
+    OPTION_ACCESS_LOG,
+    OPTION_LOG_FORMAT,
     OPTION_COUNT,
 };
 
@@ -131,6 +149,9 @@ struct arguments {
  * words name one. */
 MUST_USE enum pawl_error arguments_parse(const struct command *table, int count, char **texts,
                                          struct arguments *arguments, struct pawl_diag *diag);
+/* Returns PAWL_E_INVALID if the value is not of the option's kind. */
+MUST_USE enum pawl_error option_value_check(const struct option_row *row, const char *value,
+                                            struct pawl_diag *diag);
 /* Returns 0 when the option is absent. */
 uint64_t option_duration_ms(const struct arguments *arguments, enum option option);
 /* A number, or the milliseconds of a timeout, capped at 49 days; 0 when it is absent. */

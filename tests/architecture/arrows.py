@@ -69,6 +69,9 @@ ARROWS = {
                     "workflow/trial", "client/admin", "client/authoring"], ["sodium", "zstd"]),
     "client/connect": (["proto", "client", "client/shell", "client/exec", "workflow/expression"],
                        ["curl", "sodium"]),
+    "client/gateway": (["proto", "client", "client/shell", "client/exec", "workflow/regex",
+                        "workflow/definition"],
+                       ["microhttpd", "gnutls", "sodium"]),
 }
 
 # Files of a room that call each other in a ring by their nature, and why.
@@ -94,6 +97,7 @@ LIBRARIES = {
     "lmdb": (r"/lmdb\.h$", ["-llmdb"]),
     "zstd": (r"/zstd\w*\.h$", ["-lzstd"]),
     "microhttpd": (r"/microhttpd\.h$", ["-lmicrohttpd"]),
+    "gnutls": (r"/gnutls/", ["-lgnutls"]),
     "xxhash": (r"/xxh(ash|3)\.h$", []),
     "oniguruma": (r"/onig\w*\.h$", ["-lonig"]),
     "openssl": (r"/openssl/", ["-lcrypto"]),

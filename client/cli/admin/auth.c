@@ -139,6 +139,38 @@ enum exit_code auth_delete(const struct arguments *arguments)
     return with_session(arguments, credential_delete);
 }
 
+/* ---- token ---- */
+
+static enum pawl_error token_find(const struct arguments *arguments, char token_out[KEY_TEXT_BYTES],
+                                  struct pawl_diag *diag)
+{
+    char path[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    struct access access;
+    TRY(session_options(arguments, path, &options, diag));
+    TRY(access_find(options.connection, &access, diag));
+    if (access.socket[0] != '\0')
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the connection is a node's local socket, which has no token; create a "
+                         "credential with pawl auth create, and pass its file as --connection");
+    key_format(access.line.secret, token_out);
+    sodium_memzero(&access, sizeof access);
+    return PAWL_OK;
+}
+
+enum exit_code auth_token(const struct arguments *arguments)
+{
+    struct pawl_diag diag = {0};
+    char token[KEY_TEXT_BYTES];
+    const enum pawl_error error = token_find(arguments, token, &diag);
+    if (error != PAWL_OK) {
+        (void)error_print(arguments, error, diag.text, NULL);
+        return EXIT_USAGE;
+    }
+    printf(wants_json(arguments) ? "{\"token\":\"%s\"}\n" : "%s\n", token);
+    return EXIT_OK;
+}
+
 /* ---- whoami, can-i ---- */
 
 static enum exit_code whoami(struct session *session)

@@ -11,6 +11,7 @@ enum exit_code cluster_status(const struct arguments *arguments);
 enum exit_code auth_create(const struct arguments *arguments);
 enum exit_code auth_ls(const struct arguments *arguments);
 enum exit_code auth_delete(const struct arguments *arguments);
+enum exit_code auth_token(const struct arguments *arguments);
 enum exit_code auth_whoami(const struct arguments *arguments);
 enum exit_code auth_can_i(const struct arguments *arguments);
 enum exit_code audit_ls(const struct arguments *arguments);

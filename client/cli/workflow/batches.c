@@ -6,10 +6,10 @@
 #include "client/cli/workflow/commands.h"
 #include "client/cli/workflow/event_argument.h"
 #include "client/shell/json_given.h"
+#include "client/shell/rate.h"
 #include "client/shell/session.h"
 #include "proto/base/limits.h"
 #include "proto/value/value.h"
-#include "workflow/time/duration.h"
 
 static uint64_t number_of(struct bytes map, const char *key)
 {
@@ -135,16 +135,12 @@ enum exit_code batch_move(const struct arguments *arguments)
 /* "100/s", "5/m", "20/h"; a number alone is of a second. */
 static bool rate_read(const char *text, struct pawl_batch *batch)
 {
-    char *unit;
-    const unsigned long count = strtoul(text, &unit, 10);
-    int64_t period_us = 1000000;
-    if (*unit != '\0' &&
-        (*unit != '/' || duration_parse_period(bytes_string(unit + 1), &period_us) != NULL))
+    struct rate rate;
+    if (!rate_parse(text, &rate))
         return false;
-    batch->rate = (uint32_t)count;
-    batch->rate_s = (uint32_t)(period_us / 1000000);
-    return text[0] >= '0' && text[0] <= '9' && count > 0 && count <= UINT32_MAX && period_us > 0 &&
-           period_us == batch->rate_s * INT64_C(1000000);
+    batch->rate = rate.count;
+    batch->rate_s = rate.period_s;
+    return true;
 }
 
 static enum pawl_act act_of(const char *verb)

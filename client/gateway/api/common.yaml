@@ -74,8 +74,8 @@ components:
       in: header
       description: >-
         Makes the request safe to repeat. For 24 hours, the same request with the same key,
-        credential and namespace is applied at most once. Another request with that key is
-        rejected.
+        credential and namespace is applied at most once. Use a new key for each new request:
+        starts, workflow operations and events reject a key that was used with other content.
       schema: {type: string, minLength: 1, maxLength: 255}
     Prefer:
       name: Prefer
@@ -137,7 +137,7 @@ components:
           items: {$ref: '#/components/schemas/DefinitionFinding'}
         quota: {$ref: '#/components/schemas/ExceededQuota'}
       example:
-        type: https://pawl.dev/problems/not-found
+        type: about:blank
         title: Not Found
         status: 404
         detail: there is no workflow "order-17"

@@ -1,0 +1,125 @@
+#include "client/gateway/base/log.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "proto/base/utf8.h"
+
+static void put(struct log *log, const char *text)
+{
+    buffer_append(&log->lines, text, strlen(text));
+}
+
+static void key_put(struct log *log, const char *key)
+{
+    put(log, log->is_json ? ",\"" : " ");
+    put(log, key);
+    put(log, log->is_json ? "\":" : "=");
+}
+
+static void digits_put(struct log *log, uint64_t number, size_t width)
+{
+    char digits[20];
+    size_t count = 0;
+    for (; number > 0 || count < width; number /= 10)
+        digits[sizeof digits - ++count] = (char)('0' + number % 10);
+    buffer_append(&log->lines, digits + sizeof digits - count, count);
+}
+
+static bool is_bare(uint8_t byte)
+{
+    return byte > ' ' && byte < 0x7f && byte != '"' && byte != '\\' && byte != '=';
+}
+
+static void quoted_put(struct log *log, struct bytes text)
+{
+    const bool is_utf8 = utf8_is_valid(text);
+    put(log, "\"");
+    for (size_t i = 0; i < text.size; i++) {
+        const uint8_t byte = text.data[i];
+        char escape[8];
+        if (byte < ' ' || byte == 0x7f || (byte > 0x7f && !is_utf8)) {
+            snprintf(escape, sizeof escape, "\\u%04x", byte);
+            put(log, escape);
+        } else {
+            buffer_append(&log->lines, "\\", byte == '"' || byte == '\\');
+            buffer_append(&log->lines, &byte, 1);
+        }
+    }
+    put(log, "\"");
+}
+
+void log_text(struct log *log, const char *key, const char *text)
+{
+    size_t size = 0;
+    if (text == NULL)
+        return;
+    key_put(log, key);
+    while (is_bare((uint8_t)text[size]))
+        size++;
+    if (size == 0 || text[size] != '\0') {
+        quoted_put(log, bytes_string(text));
+        return;
+    }
+    buffer_append(&log->lines, "\"", log->is_json);
+    buffer_append(&log->lines, text, size);
+    buffer_append(&log->lines, "\"", log->is_json);
+}
+
+void log_number(struct log *log, const char *key, uint64_t number)
+{
+    key_put(log, key);
+    digits_put(log, number, 1);
+}
+
+void log_begin(struct log *log, const char *level, const char *message)
+{
+    struct timespec now;
+    struct tm civil;
+    clock_gettime(CLOCK_REALTIME, &now);
+    if (now.tv_sec != log->second && gmtime_r(&now.tv_sec, &civil) != NULL) {
+        log->second = now.tv_sec;
+        (void)strftime(log->date, sizeof log->date, "%Y-%m-%dT%H:%M:%S.", &civil);
+    }
+    put(log, log->is_json ? "{\"time\":\"" : "time=");
+    put(log, log->date);
+    digits_put(log, (uint64_t)now.tv_nsec / 1000000, 3);
+    put(log, log->is_json ? "Z\"" : "Z");
+    log_text(log, "level", level);
+    log_text(log, "msg", message);
+}
+
+void log_end(struct log *log)
+{
+    put(log, log->is_json ? "}\n" : "\n");
+}
+
+void log_message(struct log *log, const char *level, const char *format, ...)
+{
+    char message[1024];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(message, sizeof message, format, arguments);
+    va_end(arguments);
+    log_begin(log, level, message);
+    log_end(log);
+}
+
+void log_flush(struct log *log)
+{
+    for (size_t done = 0; done < log->lines.size;) {
+        const ssize_t count = write(STDERR_FILENO, log->lines.data + done, log->lines.size - done);
+        if (count < 0 && errno != EINTR)
+            break;
+        done += count > 0 ? (size_t)count : 0;
+    }
+    buffer_reset(&log->lines);
+}
+
+void log_done(struct log *log)
+{
+    log_flush(log);
+    buffer_done(&log->lines);
+}

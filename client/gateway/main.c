@@ -1,0 +1,55 @@
+/* pawl-gateway: the program that `pawl gateway` executes, so that other commands do not load an
+ * HTTP server. */
+#include <stdio.h>
+
+#include "client/exec/gateway_command.h"
+#include "client/exec/init_process.h"
+#include "client/gateway/lifecycle.h"
+#include "client/gateway/openapi/document.h"
+#include "client/gateway/settings.h"
+#include "client/shell/print.h"
+
+static const struct command commands[] = {GATEWAY_COMMAND(NULL), {0}};
+
+static enum exit_code document_print(void)
+{
+    struct arena arena = {0};
+    struct buffer json = {0};
+    struct bytes document;
+    struct pawl_diag diag = {0};
+    const bool is_merged = document_merge(api_fragments, &arena, &document, &diag) == PAWL_OK;
+    if (is_merged)
+        document_published(document, JSON_INDENTED, &json);
+    else
+        fprintf(stderr, "%s\n", diag.text);
+    buffer_append(&json, "\n", 1);
+    const bool is_printed = is_merged && !json.is_failed &&
+                            fwrite(json.data, json.size, 1, stdout) == 1 && fflush(stdout) == 0;
+    buffer_done(&json);
+    arena_done(&arena);
+    return is_printed ? EXIT_OK : EXIT_FAILED;
+}
+
+int main(int argc, char **argv)
+{
+    struct arguments arguments;
+    struct config config;
+    struct pawl_diag diag = {0};
+    if (argc == 2 && strcmp(argv[1], "--openapi") == 0)
+        return document_print();
+    if (arguments_parse(commands, argc - 1, argv + 1, &arguments, &diag) != PAWL_OK ||
+        arguments.command == NULL || arguments.values[OPTION_HELP] != NULL) {
+        fprintf(stderr, "pawl-gateway is started by pawl; see pawl gateway --help\n");
+        return EXIT_USAGE;
+    }
+    enum pawl_error error = config_read(&arguments, &config, &diag);
+    if (error == PAWL_OK) {
+        init_process_split();
+        error = gateway_serve(&config, wants_json(&arguments), &diag);
+    }
+    if (error == PAWL_OK)
+        return EXIT_OK;
+    const enum exit_code code =
+        error_print(&arguments, error, diag.text, "see pawl gateway --help");
+    return error == PAWL_E_INVALID || error == PAWL_E_NOT_FOUND ? EXIT_USAGE : code;
+}
