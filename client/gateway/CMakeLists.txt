@@ -11,7 +11,7 @@ add_custom_command(OUTPUT ${embedded}
 pawl_room(gateway
   FOLDERS base openapi http routes workers authoring service .
   SOURCES ${embedded}
-  ROOMS exec shell client definition regex proto
+  ROOMS admin authoring exec shell client tasks definition time regex proto
   LIBRARIES m PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SODIUM)
 
 add_executable(pawl_gateway_program main.c)

@@ -70,7 +70,8 @@ ARROWS = {
     "client/connect": (["proto", "client", "client/shell", "client/exec", "workflow/expression"],
                        ["curl", "sodium"]),
     "client/gateway": (["proto", "client", "client/shell", "client/exec", "workflow/regex",
-                        "workflow/definition"],
+                        "workflow/definition", "client/admin", "client/authoring", "workflow/time",
+                        "workflow/tasks", "workflow/expression", "workflow/trial"],
                        ["microhttpd", "gnutls", "sodium"]),
 }
 
