@@ -81,7 +81,7 @@ static enum pawl_error query_result(struct query *query, struct id128 run,
         .title = BYTES_INITIAL("Terminated"),
         .detail = BYTES_INITIAL("the run was terminated")};
     static const struct problem cancelled = {
-        .type = BYTES_INITIAL("https://pawl.dev/errors/cancelled"),
+        .type = BYTES_INITIAL(PROBLEM_TYPE_CANCELLED),
         .status = 499,
         .title = BYTES_INITIAL("Cancelled"),
         .detail = BYTES_INITIAL("the run was cancelled; its history lists the compensations")};

@@ -83,6 +83,8 @@ static void test_error_types_in_a_catch(void **state)
         {"https://example.com/errors/timeouts", SILENT, ""},
         {"out-of-stock", SILENT, ""},
         {"comunication", WARNING, "did you mean 'communication'?"},
+        {"https://pawl.dev/errors/cancelled", SILENT, ""},
+        {"canceled", WARNING, "did you mean 'https://pawl.dev/errors/cancelled'?"},
         {"TIMEOUT", WARNING, "did you mean 'timeout'?"},
         {"ValidationError", WARNING, "did you mean 'validation'?"},
         {"outcome_unknown", WARNING, "did you mean 'outcome-unknown'?"},

@@ -1,5 +1,7 @@
 #include "workflow/definition/read/problem.h"
 
+#include <stdio.h>
+
 #define STANDARD "https://serverlessworkflow.io/spec/1.0.0/errors/"
 
 struct standard {
@@ -109,6 +111,8 @@ bool problem_is_misspelt(struct bytes type, struct suggestion *suggestion_out)
     const bool is_of_language = name_of(type).data != type.data ||
                                 bytes_have_prefix(type, BYTES_LITERAL("https://pawl.dev/errors/"));
     suggestion_begin(suggestion_out);
+    if (bytes_equal(type, BYTES_LITERAL(PROBLEM_TYPE_CANCELLED)))
+        return false;
     for (size_t i = 0; i < STANDARD_COUNT; i++)
         if (problem_is(type, standards[i].kind))
             return false;
@@ -124,6 +128,10 @@ bool problem_is_misspelt(struct bytes type, struct suggestion *suggestion_out)
     if (size > 5 && memcmp(lower + size - 5, "error", 5) == 0) /* TimeoutError */
         size -= 5;
     problem_suggest(bytes_of(lower, size), suggestion_out);
+    if (bytes_equal(bytes_of(lower, size), BYTES_LITERAL("cancelled")) ||
+        bytes_equal(bytes_of(lower, size), BYTES_LITERAL("canceled")))
+        snprintf(suggestion_out->text, sizeof suggestion_out->text, "; did you mean '%s'?",
+                 PROBLEM_TYPE_CANCELLED);
     return is_of_language || suggestion_out->text[0] != '\0';
 }
 

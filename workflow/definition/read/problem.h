@@ -12,6 +12,9 @@
 #include "proto/base/suggestion.h"
 #include "proto/value/value.h"
 
+/* Of a cancelled workflow. It has no short form, because definitions may use that word. */
+#define PROBLEM_TYPE_CANCELLED "https://pawl.dev/errors/cancelled"
+
 enum problem_kind {
     PROBLEM_CONFIGURATION,
     PROBLEM_VALIDATION,

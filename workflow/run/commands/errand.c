@@ -12,8 +12,7 @@
 #include "workflow/run/execute/family.h"
 #include "workflow/run/state/fault.h"
 
-static const struct msg_fault cancelled = {.type =
-                                               BYTES_INITIAL("https://pawl.dev/errors/cancelled"),
+static const struct msg_fault cancelled = {.type = BYTES_INITIAL(PROBLEM_TYPE_CANCELLED),
                                            .status = 499,
                                            .title = BYTES_INITIAL("Cancelled"),
                                            .detail = BYTES_INITIAL("the workflow was cancelled"),
