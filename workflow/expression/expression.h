@@ -32,6 +32,8 @@ MUST_USE enum pawl_error expression_compile(struct bytes text, const struct expr
 
 /* Bit i: slot i is named somewhere, so its value must be given. */
 uint64_t expression_slots_used(const struct expression *expression);
+/* Returns true if the whole expression is the variable in that slot. */
+bool expression_is_slot(const struct expression *expression, uint32_t slot);
 
 /* What it was compiled from: its text, and the name of a slot that it uses. */
 struct bytes expression_text(const struct expression *expression);

@@ -418,6 +418,11 @@ enum pawl_error expression_compile(struct bytes text, const struct expression_na
     return compile(&compiler, bytes_of(copy.data, text.size), expression_out);
 }
 
+bool expression_is_slot(const struct expression *expression, uint32_t slot)
+{
+    return expression->root->kind == NODE_SLOT && expression->root->slot == slot;
+}
+
 uint64_t expression_slots_used(const struct expression *expression)
 {
     return expression->slots_used;

@@ -11,9 +11,6 @@
 #include "workflow/time/duration.h"
 #include "workflow/time/time.h"
 
-/* Expressions over an input or a variable of this size are evaluated in the run's series. */
-enum { SERIES_BYTES_MIN = 4096 };
-
 /* What $task tells of: in what an extension says, the extended task. */
 static const struct task_frame *frame_described(const struct run *run, const struct place *place)
 {

@@ -6,6 +6,9 @@
 #include "workflow/run/eval/run.h"
 #include "workflow/run/state/value.h"
 
+/* Expressions over an input or a variable of this size are evaluated in the run's series. */
+enum { SERIES_BYTES_MIN = 4096 };
+
 /* Where something is evaluated. */
 struct place {
     const struct token *token;

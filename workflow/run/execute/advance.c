@@ -9,6 +9,7 @@
  */
 #include "workflow/run/execute/advance.h"
 
+#include "workflow/definition/read/variable.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/evaluate.h"
@@ -146,6 +147,21 @@ enum pawl_error wf_task_answer(struct decide *decide, struct run *run, struct to
     return input_make(decide, run, task, &place, wf_token_top(token));
 }
 
+/* Evaluating `$input` would scan the value, and a loop would do so after each of its steps. */
+static enum pawl_error large_input_find(struct decide *decide, struct run *run,
+                                        const struct task_frame *frame,
+                                        const struct template *output_as, uint32_t *number_out)
+{
+    struct bytes input;
+    *number_out = 0;
+    if (output_as->kind != TEMPLATE_EXPRESSION ||
+        !expression_is_slot(output_as->expression, SLOT_INPUT))
+        return PAWL_OK;
+    TRY(wf_value_get(decide, run, frame->input, &input));
+    *number_out = input.size >= SERIES_BYTES_MIN ? frame->input : 0;
+    return PAWL_OK;
+}
+
 /* output.as: the value that the next task gets. */
 static enum pawl_error output_make(struct decide *decide, struct run *run, struct token *token,
                                    const struct task *task, uint32_t raw, uint32_t *number_out)
@@ -160,8 +176,12 @@ static enum pawl_error output_make(struct decide *decide, struct run *run, struc
     TRY(wf_output_filter_result(decide, task, place.dot, &value));
     if (task->output_as == NULL)
         return PAWL_OK;
-    if (value.size == 0)
+    if (value.size == 0) {
+        TRY(large_input_find(decide, run, place.frame, task->output_as, number_out));
+        if (*number_out != 0)
+            return PAWL_OK;
         TRY(wf_render(decide, run, &place, task->output_as, &value));
+    }
     if (run->series != NULL && (*number_out = wf_value_shared(run, value)) != 0)
         return PAWL_OK; /* a large value that is passed on, such as $input, is stored once */
     return wf_value_add(decide, run, value, number_out);
