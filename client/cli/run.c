@@ -71,6 +71,19 @@ static enum pawl_error types_split(char *list, const char *types_out[SESSION_TYP
     return PAWL_OK;
 }
 
+/* A step type may contain these characters, but they are more likely meant as a list or pattern. */
+static void types_warn(const char *const *types)
+{
+    for (; *types != NULL; types++) {
+        if (strpbrk(*types, " ;|?[") == NULL)
+            continue;
+        fputs("warning: \"", stderr);
+        text_print(stderr, bytes_string(*types));
+        fputs("\" is served as one step type with exactly that name; separate types with commas\n",
+              stderr);
+    }
+}
+
 enum exit_code worker_run(const struct arguments *arguments)
 {
     struct runner runner = {.words = arguments->rest, .running = RUNNING_LIST_EMPTY};
@@ -95,6 +108,8 @@ enum exit_code worker_run(const struct arguments *arguments)
         (void)error_print(arguments, error, diag.text, NULL);
         return EXIT_USAGE;
     }
+    if (!wants_json(arguments))
+        types_warn(types);
     error = program_find(arguments->rest[0], &diag);
     if (error != PAWL_OK)
         return error_print(arguments, error, diag.text, NULL);
