@@ -15,6 +15,7 @@
 #include "node/offline/trial.h"
 #include "node/settings.h"
 #include "node/storage/system.h"
+#include "proto/messages/redact.h"
 #include "proto/text/json.h"
 
 enum { EXIT_USAGE = 2 };
@@ -40,9 +41,18 @@ static const char help_end[] =
     "\n"
     "`pawl backup` and `pawl offline` run this program for operations that need no running node.\n";
 
+static void error_print(enum pawl_error error, const char *what)
+{
+    char text[1024];
+    snprintf(text, sizeof text, "%s", what);
+    secrets_redact(text);
+    fprintf(stderr, "error[PAWL_%s]: %s\n", pawl_error_name(error), text);
+}
+
 static int refuse(enum pawl_error error, const char *what)
 {
-    fprintf(stderr, "error[PAWL_%s]: %s\nhint: pawld --help\n", pawl_error_name(error), what);
+    error_print(error, what);
+    fputs("hint: pawld --help\n", stderr);
     return EXIT_USAGE;
 }
 
@@ -130,8 +140,7 @@ static int run_node(const struct daemon_options *options, char *const words[])
     say_end();
     if (error == PAWL_OK)
         return EXIT_SUCCESS;
-    fprintf(stderr, "error[PAWL_%s]: %s\n", pawl_error_name(error),
-            diag.text[0] != '\0' ? diag.text : pawl_error_text(error));
+    error_print(error, diag.text[0] != '\0' ? diag.text : pawl_error_text(error));
     return EXIT_FAILURE;
 }
 

@@ -1,7 +1,7 @@
 #include "client/lib/access.h"
-#include "client/lib/redact.h"
 #include "client/pawl.h"
 #include "proto/messages/address.h"
+#include "proto/messages/redact.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -10,6 +10,7 @@
 #include "proto/base/suggestion.h"
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
+#include "proto/messages/join_token.h"
 #include "proto/value/value.h"
 #include "workflow/time/duration.h"
 
@@ -489,6 +490,37 @@ static enum pawl_error words_check(const struct arguments *arguments, struct paw
     return PAWL_OK;
 }
 
+/* Data that merely contains a secret, such as a JSON object, is not one. */
+static bool is_secret(const char *text)
+{
+    struct arena arena = {.limit = 0};
+    struct join_token token;
+    struct pawl_diag diag = {.text = ""};
+    text += strspn(text, "@ ");
+    if (strncmp(text, "pawl://", 7) == 0 || strncmp(text, "PAWL_CONNECTION=", 16) == 0)
+        return strstr(text, "secret=") != NULL;
+    const bool is_token = strncmp(text, "pawl1", 5) == 0 &&
+                          join_token_read(bytes_string(text), &arena, &token, &diag) == PAWL_OK;
+    arena_done(&arena);
+    return is_token;
+}
+
+/* A command would print a misplaced secret as a file name, or store it as a reason. */
+static enum pawl_error secrets_check(const struct arguments *arguments, struct pawl_diag *diag)
+{
+    bool has_secret = false;
+    for (size_t i = 0; i < arguments->word_count && !arguments->command->takes_secret; i++)
+        has_secret |= is_secret(arguments->words[i]);
+    for (enum option option = 0; option < OPTION_COUNT; option++)
+        has_secret |= option != OPTION_CONNECTION && arguments->values[option] != NULL &&
+                      is_secret(arguments->values[option]);
+    if (!has_secret)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "an argument is a connection string or a join token, which this command does "
+                     "not take there; pass a connection string with --connection");
+}
+
 static enum pawl_error command_check(const struct arguments *arguments, struct pawl_diag *diag)
 {
     char name[COMMAND_TEXT_BYTES];
@@ -496,7 +528,8 @@ static enum pawl_error command_check(const struct arguments *arguments, struct p
         if (arguments->values[option] != NULL && !is_accepted(arguments->command, option))
             return diag_fail(diag, PAWL_E_INVALID, "%s takes no --%s",
                              command_name(arguments->command, name), option_rows[option].name);
-    return words_check(arguments, diag);
+    TRY(words_check(arguments, diag));
+    return secrets_check(arguments, diag);
 }
 
 /* What stands behind -- is words like any others, which may even name the command. */

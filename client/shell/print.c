@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "client/lib/redact.h"
 #include "proto/base/utf8.h"
+#include "proto/messages/redact.h"
 #include "proto/text/json.h"
 
 bool wants_json(const struct arguments *arguments)

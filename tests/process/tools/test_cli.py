@@ -4,6 +4,7 @@ import json
 import os
 import re
 import signal
+import subprocess
 import sys
 from uuid import uuid4
 
@@ -60,6 +61,22 @@ def case_without_a_cluster(test):
 
 
 @pytest.mark.quick
+def case_misplaced_secret_is_not_printed(test):
+    secret = 42 * 'Z' + 'A'
+    line = f'pawl://{test.unused_address()}?cluster={43 * "A"}&secret={secret}'
+    test.cluster(1).form()
+    token = test.pawl_ok('cluster', 'token', 'create').out.strip()
+    for words in (('def', 'lint', line), ('-o', 'json', 'def', 'test', line),
+                  ('def', 'diff', 'a.yaml', f'PAWL_CONNECTION={line}'), ('def', 'graph', token),
+                  ('wf', 'cancel', 'one', '--reason', line),
+                  ('wf', 'start', 'a', '-i', f'@{line}')):
+        outcome = test.pawl(*words)
+        assert outcome.code == 2 and 'is a connection string or a join token' in outcome.err
+        assert secret not in outcome.out + outcome.err and token not in outcome.out + outcome.err
+    node = subprocess.run([test.pawld, '--peer', line], capture_output=True, text=True, check=False)
+    assert 'secret=***' in node.stderr and secret not in node.stderr
+
+
 def case_expressions(test):
     for expression, stdin, out in (('.items | map(.price) | add',
                                     '{"items":[{"price":1.5},{"price":2}]}', '3.5'),

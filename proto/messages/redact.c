@@ -1,4 +1,4 @@
-#include "client/lib/redact.h"
+#include "proto/messages/redact.h"
 
 #include <string.h>
 #include <strings.h>
