@@ -8,7 +8,7 @@ import tempfile
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 ROOT = Path(__file__).resolve().parents[3]
 BUILD = Path(os.environ.get('PAWL_BUILD', ROOT / 'build' / 'release')).resolve()
@@ -63,10 +63,12 @@ class GatewayCluster(Cluster):
 
 
 @contextlib.contextmanager
-def background(words: list[object], environment: dict[str, str]) -> Iterator[subprocess.Popen[str]]:
+def background(
+    words: list[object], environment: dict[str, str], log: IO[str] | None = None
+) -> Iterator[subprocess.Popen[str]]:
     """Runs a program, whose output is a pipe, until the block ends."""
     with subprocess.Popen(
-        [str(word) for word in words], env=environment, stdout=subprocess.PIPE, text=True
+        list(map(str, words)), env=environment, stdout=subprocess.PIPE, stderr=log, text=True
     ) as process:
         try:
             yield process
@@ -82,7 +84,10 @@ def cluster(node_count: int = 3) -> Iterator[Cluster]:
         directory = Path(name)
         environment = {**os.environ, 'PAWL_CONNECTION': str(directory / 'connection')}
         try:
-            Cluster(environment, []).run(script, 'up', directory, '--nodes', node_count)
+            words = [str(script), 'up', name, '--nodes', str(node_count)]
+            started = subprocess.run(words, capture_output=True, text=True, check=False)
+            if started.returncode != 0:
+                raise RuntimeError(f'the cluster did not start: {started.stderr}')
             pids = [int(path.read_text()) for path in sorted(directory.glob('n*.pid'))]
             yield Cluster(environment, pids)
         finally:
@@ -92,7 +97,7 @@ def cluster(node_count: int = 3) -> Iterator[Cluster]:
 @contextlib.contextmanager
 def gateway_cluster(node_count: int = 3) -> Iterator[GatewayCluster]:
     """Starts new nodes and a gateway, and deploys DEFINITIONS."""
-    with cluster(node_count) as nodes:
+    with cluster(node_count) as nodes, tempfile.TemporaryFile('w+') as log:
         for name, tasks in DEFINITIONS.items():
             document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': name, 'version': '1.0.0'}
             nodes.run(
@@ -100,9 +105,11 @@ def gateway_cluster(node_count: int = 3) -> Iterator[GatewayCluster]:
             )
         token = nodes.run(PAWL, 'auth', 'token').strip()
         words: list[object] = [PAWL, 'gateway', '--listen', '127.0.0.1:0', '-o', 'json']
-        with background(words, nodes.environment) as gateway:
-            assert gateway.stdout is not None
-            url = json.loads(gateway.stdout.readline())['url']
+        with background(words, nodes.environment, log) as gateway:
+            if gateway.stdout is None or not (line := gateway.stdout.readline()):
+                log.seek(0)
+                raise RuntimeError(f'the gateway did not start: {log.read()}')
+            url = json.loads(line)['url']
             environment = {**nodes.environment, 'PAWL_URL': url, 'PAWL_TOKEN': token}
             yield GatewayCluster(environment, nodes.node_pids, gateway.pid)
 
