@@ -1,0 +1,266 @@
+"""The rules of the poll protocol, as docs/guides/http-workers.md states them."""
+
+import json
+import os
+import uuid
+
+import pytest
+from cluster import ROOT, wait_until
+from gateway import Gateway, token_of
+
+SHOP = '/v1/namespaces/shop'
+EXAMPLE = os.path.join(ROOT, 'examples', 'shell-worker')
+
+
+class Worker:
+    """Sends each request through the next gateway."""
+
+    def __init__(self, gateways, step_type, token=None):
+        self.gateways, self.type, self.token = list(gateways), step_type, token
+        self.id, self.sequence = str(uuid.uuid4()), 0
+
+    def post(self, action, **named):
+        self.gateways.append(gateway := self.gateways.pop(0))
+        path = f'{SHOP}/workers/{self.id}/{action}'
+        headers = {'Content-Type': 'application/json'} if 'body' in named else {}
+        token = self.token or gateway.token
+        return gateway.request('POST', path, token=token, headers=headers, **named)
+
+    def poll_body(self, **members):
+        self.sequence += 1
+        return {'sequence': self.sequence, 'types': [self.type], 'slots': 8, 'waitMs': 0, **members}
+
+    def poll(self, **members):
+        return self.post('poll', json=self.poll_body(**members))
+
+    def take(self, count=1, **members):
+        def look():
+            steps = self.poll(**members).json['steps']
+            return len(steps) == count and steps
+
+        return wait_until(f'{count} steps', look)
+
+    def report(self, *reports):
+        response = self.post('reports', json={'reports': list(reports)})
+        assert response.status == 200, response.json
+        return [result['code'] for result in response.json['results']]
+
+    def leave(self, *started):
+        self.sequence += 1
+        return self.post('leave', json={'sequence': self.sequence, 'started': list(started)})
+
+
+def report_of(step, outcome='completed', **members):
+    return {**{key: step[key] for key in ('fence', 'run', 'step')}, 'outcome': outcome, **members}
+
+
+class Shop:
+    """One node and two gateways. Each check has a step type of its own."""
+
+    def __init__(self, test):
+        self.test = test
+        test.cluster(1, worker_lease='10m').form()
+        self.gateways = [Gateway(test).start() for _ in range(2)]
+        self.gateway = self.gateways[0]
+
+    def serve(self, name, token=None, **task):
+        """Deploys a workflow with one step, and returns a worker for it."""
+        document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': '1.0.0'}
+        tasks = [{'work': {'call': f'{name}.work', 'with': {'n': '${ .n }'}, **task}}]
+        definition = json.dumps({'document': document, 'do': tasks})
+        self.test.pawl_ok('def', 'deploy', '-', stdin=definition)
+        return Worker(self.gateways, f'{name}.work', token)
+
+    def start(self, name, count=1):
+        for n in range(count):
+            body = {'definition': name, 'workflowId': f'{name}-{n}', 'input': {'n': n}}
+            assert self.gateway.post(f'{SHOP}/workflows', body).status in (200, 201, 202)
+
+    def result(self, workflow_id):
+        path = f'{SHOP}/workflows/{workflow_id}/result'
+        return self.gateway.request('GET', path, headers={'Prefer': 'wait=30'}).json
+
+    def listed(self, worker):
+        workers = self.test.pawl_ok('-o', 'json', 'worker', 'ls', namespace='shop').json['workers']
+        return next((found for found in workers if found.get('workerId') == worker.id), {})
+
+    def wait_state(self, worker, state):
+        wait_until(f'the state {state}', lambda: self.listed(worker).get('state') == state)
+
+
+AT_MOST_ONCE = {'metadata': {'pawl': {'atMostOnce': True}}}
+
+
+def check_a_step_is_resent_until_it_is_held(shop):
+    worker = shop.serve('resend', timeout={'after': 'PT1H'}, **AT_MOST_ONCE)
+    shop.start('resend')
+    [step] = worker.take()
+    assert (step['input'], step['attempt'], step['atMostOnce']) == ({'n': 0}, 1, True)
+    assert [step['namespace'], step['workflowId']] == ['shop', 'resend-0']
+    assert 0 < step['timeoutMs'] <= 3600_000
+    assert step['traceparent'].split('-')[1] == step['run'].replace('-', '')
+    assert [(again['fence'], again['attempt']) for again in worker.take()] == [(step['fence'], 1)]
+    nothing = {'steps': [], 'revoked': [], 'leaseMs': 10000}
+    assert worker.poll(held=[step['fence']]).json == nothing
+    stale = worker.poll(sequence=1)
+    assert (stale.status, stale.json['code']) == (409, 'STALE')
+    assert worker.report(report_of(step, output=[1])) == ['OK']
+    assert worker.report(report_of(step, output=[2]), report_of(step, 'failed')) == ['OK', 'STALE']
+    assert worker.poll(held=[step['fence']]).json == nothing
+    assert worker.poll().json == nothing
+    assert shop.result('resend-0')['output'] == [1]
+
+
+def check_a_parked_poll_is_replaced_or_cancelled(shop):
+    worker = shop.serve('parked')
+    shop.start('parked')
+    [step] = worker.take(waitMs=5000)
+    body = worker.poll_body(waitMs=5000, held=[step['fence']], slots=3)
+    parked = shop.gateway.send('POST', f'{SHOP}/workers/{worker.id}/poll', body)
+    wait_until('the poll to arrive', lambda: shop.listed(worker)['places'] == 3)
+    assert worker.poll(held=[step['fence']]).status == 200
+    assert parked.response().json.get('code', 'STALE') == 'STALE'  # unless it had timed out
+    body = worker.poll_body(waitMs=5000, held=[step['fence']], slots=5)
+    abandoned = shop.gateway.send('POST', f'{SHOP}/workers/{worker.id}/poll', body)
+    wait_until('the poll to arrive', lambda: shop.listed(worker)['places'] == 5)
+    abandoned.hang_up()
+    shop.wait_state(worker, 'away')
+    assert worker.report(report_of(step)) == ['OK']
+
+
+def check_a_revoked_step_keeps_its_slot_while_it_is_held(shop):
+    worker = shop.serve('revoke')
+    shop.start('revoke', 2)
+    [step] = worker.take(slots=1)
+    shop.test.pawl_ok('wf', 'terminate', step['workflowId'], namespace='shop')
+    for _ in range(2):
+        response = worker.poll(slots=1, held=[step['fence']]).json
+        assert (response['steps'], response['revoked']) == ([], [step['fence']])
+    [other] = worker.take(slots=1)
+    assert other['workflowId'] != step['workflowId']
+
+
+def check_leaving_costs_no_attempt(shop):
+    worker = shop.serve('leave')
+    once = shop.serve('once', **AT_MOST_ONCE)
+    shop.start('leave', 2)
+    shop.start('once', 2)
+    for leaving in (worker, once):
+        started = min(leaving.take(2), key=lambda step: step['workflowId'])
+        assert leaving.post('leave', json={'sequence': 0, 'started': []}).json['code'] == 'STALE'
+        assert [leaving.leave(started['fence']).status for _ in range(2)] == [204, 204]
+        assert leaving.poll(sequence=1).json['code'] == 'STALE'
+        assert leaving.poll().json['code'] == 'CONFLICT'
+        assert shop.listed(leaving) == {}
+    assert [step['attempt'] for step in Worker(shop.gateways, worker.type).take(2)] == [1, 1]
+    assert shop.result('once-0')['error']['type'].endswith('outcome-unknown')
+    assert Worker(shop.gateways, once.type).take()[0]['workflowId'] == 'once-1'
+
+
+def check_one_bad_report_does_not_affect_the_others(shop):
+    worker = shop.serve('bad', **AT_MOST_ONCE)
+    outputs = [
+        json.dumps('x' * (2 << 20)),
+        '[' * 300 + ']' * 300,
+        '{"a": 1, "a": "}]"}',
+        '"\\ud800"',
+        'NaN',
+        '{"output": "fine \\" ] }", "error": 9007199254740993}',
+    ]
+    error = '{"type": "communication", "detail": "\\u0000 \\ud83d \\ud83d\\ude00 \\\\u0000"}'
+    shop.start('bad', len(outputs) + 2)
+    *steps, failing, misnamed = worker.take(len(outputs) + 2)
+    texts = [
+        json.dumps(report_of(step))[:-1] + f', "output": {output}}}'
+        for step, output in zip(steps, outputs, strict=True)
+    ]
+    texts.append(json.dumps(report_of(failing, 'failed'))[:-1] + f', "error": {error}}}')
+    texts.append(json.dumps({**report_of(misnamed), 'step': 77}))
+    response = worker.post('reports', body=f'{{"reports": [{",".join(texts)}]}}'.encode())
+    assert [result['code'] for result in response.json['results']] == ['OK'] * 7 + ['STALE']
+    for step in steps[:-1]:
+        assert 'output cannot be stored' in shop.result(step['workflowId'])['error']['detail']
+    assert shop.result(steps[-1]['workflowId'])['output'] == json.loads(outputs[-1])
+    assert shop.result(failing['workflowId'])['error']['detail'] == '\ufffd \ufffd 😀 \\u0000'
+    assert worker.poll().json['steps'] == []
+    assert shop.result(misnamed['workflowId'])['error']['type'].endswith('outcome-unknown')
+
+
+def check_mistakes_are_named(shop):
+    worker = Worker(shop.gateways, 'any.work')
+    report = {'fence': '0-1-2-0', 'run': str(uuid.uuid4()), 'step': 1, 'outcome': 'completed'}
+    for action, body, named in [
+        ('poll', worker.poll_body(held=['0-1-2']), '0-1-2'),
+        ('poll', worker.poll_body(held=['0-1-99999999999999999999-0']), 'fence'),
+        ('poll', worker.poll_body(types=['é' * 100]), 'step type'),
+        ('reports', {'reports': [{**report, 'outptu': 1}]}, 'output'),
+        ('reports', {'reports': [{**report, 'run': 'x'}]}, 'run ID'),
+        ('reports', {'reports': [report] * 257}, '256'),
+        ('leave', {'sequence': 1}, 'started'),
+    ]:
+        response = worker.post(action, json=body)
+        assert (response.status, named in response.json['detail']) == (400, True), response.json
+    for body in (b'', b'{', b'{"reports": [{"output": ', b'{"reports": [{"error": "\\u', b']]]"'):
+        assert worker.post('reports', body=body).status == 400
+    assert worker.report(report) == ['NOT_FOUND']
+    assert worker.report() == []
+
+
+def check_a_session_belongs_to_its_credential(shop):
+    tokens = [token_of(shop.test, name, 'serve:own.*', 'shop') for name in ('one', 'two')]
+    worker = shop.serve('own', tokens[0])
+    shop.start('own')
+    [step] = worker.take()
+    other = Worker(shop.gateways, worker.type, tokens[1])
+    other.id = worker.id
+    assert other.poll().json['steps'] == []
+    assert other.report(report_of(step)) == ['STALE']
+    assert other.leave().status == 204
+    assert worker.poll(types=['payment.charge']).status == 403
+    assert [again['fence'] for again in worker.take()] == [step['fence']]
+    shop.test.pawl_ok('auth', 'delete', 'one')
+    assert worker.poll().status == 401
+
+
+def check_operators_see_and_drain_the_worker(shop):
+    worker = shop.serve('drain')
+    identity = {'program': 'till', 'version': '2', 'host': 'pod-7', 'pid': 41}
+    assert worker.poll(**identity).status == 200
+    assert identity.items() <= shop.listed(worker).items()
+    shop.test.pawl_ok('worker', 'drain', worker.id, namespace='shop')
+    shop.start('drain')
+    assert worker.poll(**identity).json['steps'] == []
+    shop.test.pawl_ok('worker', 'drain', '--over', 'pod-7:41', namespace='shop')
+    worker.take(**identity)
+    assert 'till (pod-7:41)' in shop.test.pawl_ok('wf', 'why', 'drain-0', namespace='shop').out
+
+
+def case_the_poll_protocol(test):
+    shop = Shop(test)
+    for name, check in globals().items():
+        if name.startswith('check_'):
+            check(shop)
+            test.check(name, True)
+
+
+@pytest.mark.quick
+def case_the_shell_worker_example(test):
+    test.cluster(1).form()
+    gateway = Gateway(test).start()
+    script = os.path.join(EXAMPLE, 'worker.sh')
+    with open(script) as file:
+        assert len(file.readlines()) <= 20
+    test.pawl_ok('def', 'deploy', os.path.join(EXAMPLE, 'greet.yaml'))
+    environment = {**test.environment, 'PAWL_URL': gateway.url, 'PAWL_TOKEN': gateway.token}
+    worker = test.spawn('worker', [script], environment)
+    for name in ('Ada', '"$(x)" \\n %s'):
+        body = {'definition': 'greet', 'input': {'name': name}}
+        response = gateway.request(
+            'POST', '/v1/namespaces/default/workflows', json=body, headers={'Prefer': 'wait=30'}
+        )
+        assert response.json['output'] == {'greeting': f'Hello, {name}!'}
+        gateway.kill()
+        gateway.start()
+    worker.terminate()
+    assert worker.wait() == 0
+    assert test.pawl_ok('-o', 'json', 'worker', 'ls').json['workers'] == []
