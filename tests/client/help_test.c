@@ -87,7 +87,7 @@ static void test_help_of_a_command_has_its_own_options(void **state)
         const char *name, *present, *absent;
     } cases[] = {
         {"wf signal", "--data JSON|@FILE|-", "DIR"},   {"offline check", "--data DIR", "Event"},
-        {"auth create", "(default: unlimited)", "1h"}, {"dev", "--nodes N ", "HOST:PORT"},
+        {"auth create", "(default: unlimited)", "1h"}, {"dev", "--nodes N ", "HOST:PORT,"},
         {"expr", "-c, --compact", "-c, --context"},
     };
     char name[COMMAND_TEXT_BYTES];

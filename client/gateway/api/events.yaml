@@ -57,7 +57,7 @@ paths:
       description: >-
         Returns a page in log order. Store `next` after you have processed the page. With
         `Accept: text/event-stream` the response is a stream of server-sent events: each `message`
-        has a `FeedEvent` as its data, and the last one of a page has the page's cursor as its ID.
+        has a `FeedEvent` as its data, and an ID from which the stream resumes.
         The named events are `cursor` (a new ID without a history event), `gap` (see
         `missingUpToIndex`), `restored` (see `restoredToIndex`) and `problem`.
       x-permission: read
@@ -66,7 +66,7 @@ paths:
         - name: after
           in: query
           description: 'A `next` cursor, a log index or `now` (default: the oldest history event).'
-          schema: {type: string, maxLength: 128}
+          schema: {type: string, maxLength: 256}
         - name: types
           in: query
           description: Include only these values of `HistoryEventType`, separated by commas.
@@ -80,7 +80,7 @@ paths:
         - name: Last-Event-ID
           in: header
           description: The cursor from which a stream resumes. It overrides `after`.
-          schema: {type: string, maxLength: 128}
+          schema: {type: string, maxLength: 256}
       responses:
         '200':
           description: A page or a stream of history events.

@@ -12,6 +12,54 @@ paths:
           description: The document.
           content: {application/json: {schema: {type: object, additionalProperties: true}}}
         default: &problem {$ref: '#/components/responses/Problem'}
+  /v1/login:
+    post:
+      operationId: logIn
+      tags: [gateway]
+      summary: Start a browser session
+      description: >-
+        Sets an `HttpOnly` cookie that holds the encrypted token, and replaces the `Authorization`
+        header for pages of the same origin. Programs use the header.
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [token]
+              properties:
+                token:
+                  type: string
+                  maxLength: 8192
+                  description: A bearer token, or the connection string that contains it.
+      responses:
+        '204': {description: The session has started.}
+        default: *problem
+    get:
+      operationId: logInWithLink
+      tags: [gateway]
+      summary: Start a browser session with the link that `pawl dev` prints
+      security: []
+      parameters:
+        - name: ticket
+          in: query
+          required: true
+          description: The link's secret. It is valid once, and only until the gateway restarts.
+          schema: {type: string}
+      responses:
+        '303':
+          description: A redirect to `/`, or to `/?login=expired` if the ticket is not valid.
+        default: *problem
+    delete:
+      operationId: logOut
+      tags: [gateway]
+      summary: End the browser session
+      security: []
+      responses:
+        '204': {description: The cookie is deleted.}
+        default: *problem
   /livez:
     get:
       operationId: getLiveness

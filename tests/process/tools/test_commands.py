@@ -7,6 +7,7 @@ import shlex
 import pytest
 
 from cluster import ORDER, SUPPORT, wait_until
+from gateway import Gateway
 from stub import Stub
 
 
@@ -173,6 +174,13 @@ do: [ { write: { set: '${ "written" }' } } ]
     story('schedule ls', 'Europe/Berlin')
 
 
+def _gateway(story, test, token):
+    story.tell(['gateway'])
+    gateway = Gateway(test).start()
+    listed = gateway.get('/v1/namespaces/shop/events', token=token)
+    test.check('gateway', listed.status == 200 and gateway.stop() == 0, listed)
+
+
 def _rules_and_rights(story, test):
     story('retention set 30d')
     story('retention ls', '2592000|30')
@@ -186,6 +194,7 @@ def _rules_and_rights(story, test):
     story('context show visit', 'cluster')
     story('auth whoami -c visit', 'guest')
     story('auth can-i read -c visit', 'yes')
+    _gateway(story, test, story('auth token -c visit', r'^\S{43}$').out.strip())
     story('context rm visit')
     story('auth delete guest')
     story('audit', 'credential-deleted')
