@@ -4,6 +4,7 @@
 
 #include "client/exec/gateway_command.h"
 #include "client/exec/init_process.h"
+#include "client/gateway/authoring/child.h"
 #include "client/gateway/lifecycle.h"
 #include "client/gateway/openapi/document.h"
 #include "client/gateway/settings.h"
@@ -35,6 +36,8 @@ int main(int argc, char **argv)
     struct arguments arguments;
     struct config config;
     struct pawl_diag diag = {0};
+    if (authoring_is_child(argc, argv))
+        return authoring_child_main(argv);
     if (argc == 2 && strcmp(argv[1], "--openapi") == 0)
         return document_print();
     if (arguments_parse(commands, argc - 1, argv + 1, &arguments, &diag) != PAWL_OK ||

@@ -148,7 +148,7 @@ enum pawl_error answer_output(const struct answer *answer, struct bytes argument
     struct buffer out = {.limit = 0};
     struct rendering rendering = {
         .arena = arena, .dot = arguments, .fuel = HEAVY_FUEL, .out = &out, .diag = diag};
-    *output_out = value_null;
+    *output_out = answer->is_echo ? arguments : value_null;
     if (answer->output == NULL)
         return PAWL_OK;
     const enum pawl_error error = render(&rendering, answer->output);

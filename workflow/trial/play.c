@@ -221,6 +221,7 @@ static enum pawl_error dispatch_note(struct play *play, const struct msg_handout
 static enum pawl_error call_add(struct play *play, const struct decision_handout *given)
 {
     static const struct answer undone = {.times = 0}; /* an undo that nobody speaks of is done */
+    static const struct answer echo = {.is_echo = true};
     struct asked asked;
     if (!ARENA_RESERVE(play->arena, &play->calls, &play->call_capacity, play->call_count + 1))
         return PAWL_E_NO_MEMORY;
@@ -233,6 +234,8 @@ static enum pawl_error call_add(struct play *play, const struct decision_handout
     call->answer = answer_find(play->scenarios, play->scenario, &asked, &play->given, play->arena);
     if (call->answer == NULL && asked.is_undo)
         call->answer = &undone;
+    if (call->answer == NULL && play->scenarios->echoes_unmocked)
+        call->answer = &echo;
     if (call->answer == NULL) {
         unanswered(play, &asked);
         return PAWL_OK;

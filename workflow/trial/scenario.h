@@ -23,6 +23,7 @@ struct answer {
     bool is_never;                 /* its worker hangs */
     bool is_lost;                  /* its worker dies */
     bool is_failure;               /* with fault */
+    bool is_echo;                  /* it returns the arguments */
     const struct template *output; /* of `.`, the arguments; NULL: null */
     struct msg_fault fault;
 };
@@ -80,6 +81,7 @@ struct scenarios {
     /* Filled by the caller: that definition, and behind it the others, read from these texts. */
     const struct staged *staged;
     size_t staged_count;
+    bool echoes_unmocked; /* a step without a response returns its arguments */
 };
 
 /* Everything lives in the arena, which must outlast it, the text's places included. PAWL_OK

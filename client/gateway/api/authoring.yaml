@@ -1,0 +1,271 @@
+tags:
+  - name: authoring
+    description: >-
+      Check, test, compare and draw definitions without deploying them. Any valid credential can
+      use these routes. The request contains all texts: the gateway reads no file that a text names
+      and fetches no remote function. Each request runs in a separate process that is limited to 5
+      seconds of CPU time, 512 MiB of memory and an 8 MiB response, and fails with `LIMIT` beyond
+      them. A gateway runs 4 such requests concurrently and queues 64; further ones fail with
+      `BUSY`.
+paths:
+  /v1/authoring/lint:
+    post:
+      operationId: lintDefinition
+      tags: [authoring]
+      summary: Check a definition
+      description: Returns all errors and warnings. An invalid definition is not a failed request.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/SourceRequest' }
+      responses:
+        '200':
+          description: The findings, in the order of their positions.
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/LintResult' }
+        default: { $ref: '#/components/responses/Problem' }
+  /v1/authoring/test:
+    post:
+      operationId: testDefinition
+      tags: [authoring]
+      summary: Run a definition with mocked steps
+      description: >-
+        Runs the cluster's engine in virtual time, as `pawl def test` does. Nothing is deployed, and
+        no worker is called.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/TestRequest' }
+      responses:
+        '200':
+          description: One result per scenario.
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/TestReport' }
+        default: { $ref: '#/components/responses/Problem' }
+  /v1/authoring/diff:
+    post:
+      operationId: diffDefinitions
+      tags: [authoring]
+      summary: Compare two versions of a definition
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/DiffRequest' }
+      responses:
+        '200':
+          description: The changed tasks, and the tasks at which a run cannot migrate.
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/DefinitionDiff' }
+        default: { $ref: '#/components/responses/Problem' }
+  /v1/authoring/graph:
+    post:
+      operationId: graphDefinition
+      tags: [authoring]
+      summary: Draw a definition as a Mermaid flowchart
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/SourceRequest' }
+      responses:
+        '200':
+          description: The flowchart.
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/DefinitionGraph' }
+        default: { $ref: '#/components/responses/Problem' }
+  /v1/authoring/expression:
+    post:
+      operationId: evaluateExpression
+      tags: [authoring]
+      summary: Evaluate a jq expression
+      description: An expression that is invalid or fails is not a failed request.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/ExpressionRequest' }
+      responses:
+        '200':
+          description: The outputs, and the error if there was one.
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ExpressionResult' }
+        default: { $ref: '#/components/responses/Problem' }
+  /v1/authoring/schema:
+    get:
+      operationId: getDefinitionSchema
+      tags: [authoring]
+      summary: Get the JSON Schema of definitions
+      responses:
+        '200':
+          description: A JSON Schema (2020-12) for editors, including pawl's extensions.
+          content:
+            application/json:
+              schema: { type: object, additionalProperties: true }
+        default: { $ref: '#/components/responses/Problem' }
+components:
+  schemas:
+    SourceRequest:
+      type: object
+      additionalProperties: false
+      required: [source]
+      properties:
+        source: { type: string, description: The definition as YAML or JSON text. }
+    Finding:
+      type: object
+      required: [severity, message]
+      properties:
+        severity: { type: string, enum: [error, warning] }
+        message: { type: string }
+        line: { type: integer, description: Starts at 1. Absent if the finding has no position. }
+        column: { type: integer, description: Starts at 1 and counts Unicode code points. }
+    LintResult:
+      type: object
+      required: [valid, findings]
+      properties:
+        valid: { type: boolean, description: True if no finding is an error. }
+        findings: { type: array, items: { $ref: '#/components/schemas/Finding' } }
+    TestRequest:
+      type: object
+      additionalProperties: false
+      required: [source]
+      properties:
+        source: { type: string, description: The definition as YAML or JSON text. }
+        children:
+          type: array
+          maxItems: 16
+          items: { type: string }
+          description: Definitions of child workflows to run. Other children are mocked like steps.
+        scenario:
+          type: object
+          additionalProperties: true
+          description: >-
+            One scenario, with the members `input`, `steps`, `events`, `now` and `expect` of a
+            scenario file. The default is a scenario with a null input and no responses.
+        scenarios:
+          type: string
+          description: >-
+            The text of a scenario file, instead of `scenario`. Its `definition` and `runs` are
+            ignored.
+        echoUnmocked:
+          type: boolean
+          description: A step without a response returns its arguments instead of ending the run.
+    TestReport:
+      type: object
+      required: [passed, results]
+      properties:
+        passed: { type: boolean, description: True if all scenarios passed. }
+        results: { type: array, items: { $ref: '#/components/schemas/TestResult' } }
+    TestResult:
+      type: object
+      required:
+        [scenario, passed, failures, status, path, steps, compensations, emitted, durationMs]
+      properties:
+        scenario: { type: string, description: The scenario's name. }
+        passed: { type: boolean }
+        failures:
+          type: array
+          items: { $ref: '#/components/schemas/Finding' }
+          description: The expectations that did not hold. Positions refer to `scenarios`.
+        status:
+          type: string
+          enum: [completed, failed, incident, unanswered, blocked, endless, rejected]
+          description: >-
+            How the run ended. `unanswered`: the scenario has no response for a step. `blocked`: the
+            run would wait forever. `endless`: it was stopped after 20,000 actions. `rejected`: the
+            engine rejected the start or a mocked response.
+        output: { description: 'The output, if the run completed.' }
+        error: { description: 'The problem object, if the run failed.' }
+        task: { type: string, description: The task with the incident or the unanswered step. }
+        message: { type: string, description: The cause of the incident or of the wait. }
+        path:
+          type: array
+          items: { type: string }
+          description: The paths of the tasks that ran, in order, without container tasks.
+        steps:
+          type: array
+          items: { $ref: '#/components/schemas/TestStep' }
+          description: Each dispatch of a step, in order.
+        compensations:
+          type: array
+          items: { type: string }
+          description: The types of the completed compensation steps, in order.
+        emitted:
+          type: array
+          items: { type: string }
+          description: The types of the emitted events, in order.
+        durationMs: { type: integer, format: int64, description: The duration in virtual time. }
+    TestStep:
+      type: object
+      required: [type, input, compensation]
+      properties:
+        task: { type: string, description: The task's path. Absent for a step of a child workflow. }
+        type: { type: string }
+        input: { description: The step's arguments. }
+        compensation: { type: boolean }
+    DiffRequest:
+      type: object
+      additionalProperties: false
+      required: [from, to]
+      properties:
+        from: { type: string, description: The earlier version as YAML or JSON text. }
+        to: { type: string, description: The later version as YAML or JSON text. }
+    DefinitionDiff:
+      type: object
+      required: [changes, migrationBlockers]
+      properties:
+        changes: { type: array, items: { $ref: '#/components/schemas/TaskChange' } }
+        migrationBlockers: { type: array, items: { $ref: '#/components/schemas/MigrationBlocker' } }
+    TaskChange:
+      type: object
+      required: [change, task]
+      properties:
+        change: { type: string, enum: [added, removed, moved, changed] }
+        task: { type: string, description: The task's path. }
+        from: { type: string, description: The earlier path of a moved task. }
+        parts:
+          type: array
+          items: { type: string }
+          description: The members that differ in a changed task.
+    MigrationBlocker:
+      type: object
+      required: [task, reason]
+      properties:
+        task: { type: string, description: A run at this task of `from` cannot migrate. }
+        reason: { type: string }
+    DefinitionGraph:
+      type: object
+      required: [mermaid]
+      properties:
+        mermaid: { type: string }
+    ExpressionRequest:
+      type: object
+      additionalProperties: false
+      required: [expression]
+      properties:
+        expression: { type: string, description: 'A jq program, without `${ }`.' }
+        input: { description: The value of `.`. The default is null. }
+        variables:
+          type: object
+          maxProperties: 64
+          additionalProperties: true
+          description: The values of variables, by their names without `$`.
+    ExpressionResult:
+      type: object
+      required: [outputs, hasMore]
+      properties:
+        outputs:
+          type: array
+          items: {}
+          description: The outputs before any error. A definition uses only the first.
+        hasMore:
+          type: boolean
+          description: True if outputs after the first 1,000 are omitted.
+        error: { $ref: '#/components/schemas/Finding' }
