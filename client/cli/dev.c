@@ -17,6 +17,7 @@
 #include "client/cli/admin/pawld.h"
 #include "client/cli/commands.h"
 #include "client/cli/dev_child.h"
+#include "client/cli/dev_demo.h"
 #include "client/cli/dev_gateway.h"
 #include "client/exec/init_process.h"
 #include "client/shell/context_files.h"
@@ -447,6 +448,8 @@ static void explain(const struct dev *dev)
            "  pawl%s cluster status\n\n",
            by, by);
     dev_gateway_explain(&dev->gateway);
+    if (dev->arguments->values[OPTION_DEMO] != NULL)
+        printf("the demo is running in the namespace " DEV_DEMO_NAMESPACE "\n");
     printf("%s %s\n",
            dev->place.is_kept
                ? "data and logs are kept in"
@@ -542,6 +545,8 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count)
     TRY(nodes_begin(dev, node_count));
     TRY(cluster_begin(dev));
     TRY(sample_begin(dev));
+    if (dev->arguments->values[OPTION_DEMO] != NULL)
+        TRY(dev_demo_start(dev->place.connection, &dev->diag));
     pthread_mutex_lock(&dev->mutex);
     context_begin(dev);
     enum pawl_error error = child_start(dev, 0, connector_child, &dev->connector);

@@ -122,6 +122,24 @@ def case_kept(test):
                'holds a 3-node cluster' in other.err, other)
 
 
+def case_demo(test):
+    """Each start of the demo in the same directory works, and has something to repair."""
+    _begin(test)
+
+    def count(query):
+        return test.pawl_ok('-o', 'json', '-n', 'shop', 'wf', 'count', query).json['count']
+
+    for _ in range(2):
+        dev = Dev(test, '--demo', '--data', test.path('kept')).ready()
+        orders = count('definition = order')
+        for query in ('id = refund-1 and status = waiting', 'id = refund-2 and incident = true',
+                      'id = refund-3 and status = failed',
+                      'declined = true and status = completed'):
+            test.check_soon(query, lambda query=query: count(query) > 0)
+        test.check_soon('orders keep coming', lambda n=orders: count('definition = order') > n)
+        test.check('Ctrl-C ends it', dev.end() == 0, dev.program.log())
+
+
 def case_killed(test):
     """It cannot clean up then; whoever comes next does."""
     _begin(test)
