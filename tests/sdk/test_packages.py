@@ -47,9 +47,10 @@ def make_repository(test, *paths):
 @pytest.fixture
 def dev(test):
     """Start `pawl dev` with the definition `hello`, and put it into the environment."""
+    programs = map(os.path.dirname, (test.pawl_path, test.pawld_path))
     # The package managers need their caches and settings, which are in the real home directory.
     test.environment.update(HOME=os.environ['HOME'], TMPDIR=test.directory, npm_config_offline='1',
-                            PATH=f'{os.path.dirname(test.pawl_path)}:{os.environ["PATH"]}')
+                            PATH=':'.join([*programs, os.environ['PATH']]))
     program = test.spawn('dev', test.words('dev', '--listen', '127.0.0.1:0', '-o', 'json'))
     ready = json.loads(wait_until('pawl dev', lambda: re.search(r'^\{.*\n', program.log(), re.M))[0])
     test.pawl_ok('def', 'deploy', f'{ROOT}/examples/hello/hello.yaml')
