@@ -128,7 +128,7 @@ func TestClient(t *testing.T) {
 	if _, err := pawl.Result[any](hasty, workflow); !errors.Is(err, context.DeadlineExceeded) {
 		t.Fatalf("got %v, want the context's error", err)
 	}
-	must(workflow.Move(ctx, api.MoveRequest{Task: "second"}))
+	must(workflow.Move(ctx, api.MoveRequest{Task: "second", Input: 0}))
 	must(workflow.Skip(ctx, api.SkipRequest{Output: uint64(1<<62 + 1)}))
 	if output := must(pawl.Result[any](ctx, workflow)); output != json.Number("4611686018427387905") {
 		t.Fatalf("got %v", output)

@@ -47,7 +47,7 @@ def make_repository(test, *paths):
 @pytest.fixture
 def dev(test):
     """Start `pawl dev` with the definition `hello`, and put it into the environment."""
-    programs = map(os.path.dirname, (test.pawl_path, test.pawld_path))
+    programs = map(os.path.dirname, (test.pawl_path, test.pawld))
     # The package managers need their caches and settings, which are in the real home directory.
     test.environment.update(HOME=os.environ['HOME'], TMPDIR=test.directory, npm_config_offline='1',
                             PATH=':'.join([*programs, os.environ['PATH']]))

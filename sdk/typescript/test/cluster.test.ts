@@ -46,7 +46,7 @@ test('a result that the gateway rejects fails only its own step', async () => {
   const stop = new AbortController();
   const running = worker.run({ signal: stop.signal });
   expect(await flat.result()).toBe(0);
-  await expect(deep.result()).rejects.toThrow(/nest|deep/);
+  await expect(deep.result()).rejects.toThrow('64 levels');
   stop.abort();
   await running;
 });
@@ -61,7 +61,7 @@ test('operator commands, aborting and other routes', async () => {
   stop.abort();
   await expect(waiting).rejects.toMatchObject({ code: 'CANCELLED', outcome: 'none' });
 
-  await workflow.move({ task: 'second' });
+  await workflow.move({ task: 'second', input: {} });
   await workflow.skip({ output: 2n ** 62n + 1n });
   expect(await workflow.result()).toBe(2n ** 62n + 1n);
   const query = { q: 'definition = two' };
