@@ -106,6 +106,7 @@ pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.
   ROOMS workflow LIBRARIES support_workflow ARGS --seeds ${repair_seeds})
 set_tests_properties(workflow_repair_test PROPERTIES LABELS random TIMEOUT 600)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried)
-foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324) # these found defects
+foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
+             4000027998) # these found defects
   add_test(NAME workflow_repair_seed_${seed} COMMAND workflow_repair_test --seed ${seed})
 endforeach()

@@ -238,9 +238,6 @@ static struct effect *revert_follow(struct effects *ledger, const struct msg_han
         if (other != effect && bytes_equal(other->revert_key, key))
             violation_note(ledger, effect, "is compensated under the key of another compensation");
     effect->revert_key = key;
-    for (struct effect *other = ledger->effects; other != NULL; other = other->next)
-        other->may_be_replaced |=
-            other->run == effect->run && bytes_equal(other->duty.task, effect->duty.task);
     return effect;
 }
 
@@ -322,6 +319,9 @@ static void keys_release(struct effects *ledger, const struct effect_run *run,
             continue;
         if (event->kind == EV_COMPENSATION_STARTED)
             effect->may_be_replaced |= is_renewed_by_compensation(effect->duty.task, event->task);
+        else if (event->kind == EV_STEP_SCHEDULED &&
+                 bytes_equal(event->detail, BYTES_LITERAL("undo")))
+            effect->may_be_replaced |= bytes_equal(effect->duty.task, event->task);
         else if (is_command(event, "move"))
             effect->may_be_replaced |= is_moved_over(effect->duty.task, event->task);
         else if (is_retry)

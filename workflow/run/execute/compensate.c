@@ -32,11 +32,24 @@ static bool is_inside(const struct run *run, const struct undoing *undoing,
     return pending->task >= scope->index && pending->task <= scope->last;
 }
 
+/* A replay learns only afterwards that a resumed step got a new child. */
+static bool was_scheduled(const struct run *run, struct bytes pointer)
+{
+    const struct list *list = &run->reliving->record->events;
+    const struct journal_event *events = list->elements;
+    for (size_t i = 0; i < list->count; i++)
+        if (events[i].kind == EV_STEP_SCHEDULED && bytes_equal(events[i].task, pointer) &&
+            bytes_equal(events[i].detail, BYTES_LITERAL("undo")))
+            return true;
+    return false;
+}
+
 static bool is_repeating(const struct run *run, const struct token *token,
                          const struct pending_undo *pending)
 {
     const struct step_row *step = &token->row.awaited;
-    if (!step_is_awaited(step) || step->is_undo || step->task != pending->task)
+    if (!step_is_awaited(step) || step->is_undo || step->task != pending->task ||
+        (run->reliving != NULL && was_scheduled(run, step->pointer)))
         return false;
     return step->is_child ? wf_undo_of_child(run, step->session) == pending->number
                           : bytes_equal(step->visit, pending->visit);
