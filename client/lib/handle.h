@@ -69,7 +69,7 @@ struct scope {
 };
 
 struct pawl {
-    const bool *is_own; /* true; a page that the system empties in a forked child */
+    bool *is_own; /* true; a page that the system empties in a forked child */
     struct scope scope;
     char *namespace_name;
     uint32_t timeout_ms;

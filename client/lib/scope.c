@@ -24,7 +24,7 @@ static bool release(struct pawl *pawl)
     if (atomic_fetch_sub(&pawl->scope.reference_count, 1) != 1)
         return false;
     if (pawl->scope.root == pawl && pawl->is_own != NULL)
-        munmap((void *)(uintptr_t)pawl->is_own, sizeof *pawl->is_own);
+        munmap(pawl->is_own, sizeof *pawl->is_own);
     pthread_mutex_destroy(&pawl->mutex);
     free(pawl->namespace_name);
     free(pawl);
@@ -178,5 +178,6 @@ void scope_close(struct pawl *pawl)
     if (may_race)
         pthread_mutex_unlock(&pawl->mutex);
     pawl_cancel(pawl);
+    /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the user's reference is held until here */
     scope_release(pawl);
 }
