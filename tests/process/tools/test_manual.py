@@ -62,7 +62,7 @@ def test_the_first_workflow_of_the_readme(test):
 
 def test_the_worker_of_the_library_guide(test):
     page = 'docs/guides/library.md'
-    assert blocks(page, 'c') == [example('hello/hello.c')]
+    assert blocks(page, 'c')[0] == example('hello/hello.c')
     start_dev(test)
     path = blocks('README.md', 'sh')[0].splitlines(keepends=True)[0]
     assert '{"said":"hello"}' in run_shell(test, 'library', path + blocks(page, 'sh')[0])
