@@ -80,7 +80,7 @@ def test_typescript(test, dev):
         run_hello(test, ['node', project / 'worker.js'], ['node', project / 'client.js'])
 
     problem, terminated, event = run(test, project, 'node', 'operate.js').splitlines()
-    assert 'started by mistake' in problem
+    assert problem == 'the run was terminated'
     assert test.pawl_ok('-o', 'json', 'wf', 'show', terminated).json['status'] == 'terminated'
     assert event.startswith('first ')
     report = run(test, project, f'{TOOLS}/.bin/vitest', 'run', '--reporter=json')
@@ -101,7 +101,7 @@ def test_go(test, dev):
         GOMODCACHE=test.path('modules'), GOFLAGS='-modcacherw -buildvcs=false', GOSUMDB='off',
         GOPROXY=f'file://{test.path("proxy")}', GOPRIVATE='git.example', GIT_CONFIG_COUNT='1',
         GIT_CONFIG_KEY_0=f'url.file://{test.directory}/.insteadOf',
-        GIT_CONFIG_VALUE_0='https://git.example/', GIT_ALLOW_PROTOCOL='file')
+        GIT_CONFIG_VALUE_0='https://git.example/', GIT_ALLOW_PROTOCOL='file:https')
 
     for name, source in (('from-git', 'git.example/pawl.git/sdk/go@main'), ('packed', None),
                          ('from-path', f'{repository}/sdk/go')):
