@@ -1,0 +1,84 @@
+"""The exceptions of the package."""
+
+from typing import Any, Literal
+
+
+class PawlError(Exception):
+    """A request failed.
+
+    `code` is an error code of the API, such as `NOT_FOUND`. If `outcome` is `"none"`, the request
+    had no effect. If it is `"unknown"`, the request may have taken effect: repeat the call with
+    `idempotency_key=error.idempotency_key`, and it is applied at most once. `response` is the
+    gateway's problem document, if one was received.
+    """
+
+    def __init__(
+        self,
+        detail: str,
+        *,
+        code: str = "INTERNAL",
+        outcome: Literal["none", "unknown"] = "none",
+        retryable: bool = False,
+        status: int | None = None,
+        response: dict[str, Any] | None = None,
+    ) -> None:
+        super().__init__(detail)
+        self.detail = detail
+        self.code = code
+        self.outcome = outcome
+        self.retryable = retryable
+        self.status = status
+        self.response = response or {}
+        self.idempotency_key: str | None = None
+
+    def __str__(self) -> str:
+        text = f"{self.code}: {self.detail}"
+        if self.outcome == "unknown" and self.idempotency_key:
+            text += f" (outcome unknown; repeat with idempotency_key={self.idempotency_key!r})"
+        return text
+
+
+class WorkflowFailed(PawlError):
+    """The workflow finished without a result."""
+
+    @property
+    def problem(self) -> dict[str, Any]:
+        """The error that ended the workflow: `type`, `status`, `title`, `detail`, `instance`."""
+        return self.response.get("error") or {}
+
+
+class FeedGap(PawlError):
+    """The event feed is not continuous at the cursor. Iterate again to continue after the gap.
+
+    `response` is the page that reported the gap.
+    """
+
+
+class StepError(Exception):
+    """Raise this in a handler to fail the step with an error that a `catch` can match.
+
+    `type` is a URI or the name of a standard type, such as `communication`. No retry policy
+    applies if `retryable` is false. `retry_after` is the minimum delay of a retry, in seconds.
+    """
+
+    def __init__(
+        self,
+        detail: str = "",
+        *,
+        type: str = "runtime",
+        status: int | None = None,
+        title: str | None = None,
+        retryable: bool = True,
+        retry_after: float | None = None,
+    ) -> None:
+        super().__init__(detail)
+        self.detail = detail
+        self.type = type
+        self.status = status
+        self.title = title
+        self.retryable = retryable
+        self.retry_after = retry_after
+
+
+class StepCancelled(BaseException):
+    """Raised by `Step.sleep` when the step is cancelled. `except Exception` does not catch it."""

@@ -1,0 +1,189 @@
+"""The steps that a worker holds, from the poll that brings one to the acknowledgement of its
+report. All threads of a worker meet here; this module does no I/O."""
+
+import collections
+import datetime
+import enum
+import threading
+import time
+from collections.abc import Callable
+from typing import Any
+
+from pawl._step import Step
+from pawl._values import encode
+
+REPORTS_MAX = 256
+REPORT_BYTES_MAX = 4 * 1024 * 1024
+
+
+class State(enum.Enum):
+    QUEUED = enum.auto()
+    RUNNING = enum.auto()
+    REPORTING = enum.auto()
+    RETURNING = enum.auto()  # reported as not started
+    ABANDONED = enum.auto()  # cancelled by a shutdown; the next worker starts it again
+
+
+class Job:
+    """A step with the worker's bookkeeping."""
+
+    __slots__ = ("interrupt", "is_rejected", "is_revoked", "number", "report", "state", "step")
+
+    def __init__(self, step: dict[str, Any]) -> None:
+        deadline = step.get("deadline")
+        self.step: Step[Any] = Step(
+            step.get("input"), step["type"], step["attempt"], step["idempotencyKey"],
+            step["fence"], step["namespace"], step["workflowId"], step["run"],
+            datetime.datetime.fromisoformat(deadline) if deadline else None,
+            step.get("traceparent"),
+        )
+        self.number = step["step"]
+        self.state = State.QUEUED
+        self.report = b""
+        self.is_revoked = False
+        self.is_rejected = False  # the gateway has rejected a report of this step
+        self.interrupt: Callable[[], object] | None = None  # cancels a coroutine
+
+    def encode_report(self, outcome: str, **members: Any) -> bytes:
+        step = self.step
+        return encode(
+            {"fence": step.fence, "run": step.run, "step": self.number, "outcome": outcome,
+             **members}
+        )
+
+    def cancel(self) -> None:
+        self.step._cancellation.set()
+        if self.interrupt:
+            self.interrupt()
+
+
+class HeldSteps:
+    def __init__(self, on_idle: Callable[[], object]) -> None:
+        """`on_idle` is called when a draining worker may have nothing left to wait for."""
+        self._on_idle = on_idle
+        self._lock = threading.Lock()
+        self._has_reports = threading.Condition(self._lock)
+        self._jobs: dict[str, Job] = {}
+        self._reports: collections.deque[Job] = collections.deque()
+        self._released: set[str] = set()  # since the current poll was sent
+        self._sequence = 0
+        self._lease_end = 0.0
+        self.is_draining = False
+        self.is_closed = False
+
+    def __len__(self) -> int:
+        return len(self._jobs)
+
+    def next_poll(self) -> tuple[int, list[str]] | None:
+        """Return the sequence number and the fences for a poll, or None after `close`."""
+        with self._lock:
+            if self.is_closed:
+                return None
+            self._sequence += 1
+            self._released.clear()
+            return self._sequence, list(self._jobs)
+
+    def polled(self, answer: dict[str, Any], sent_at: float) -> list[Job]:
+        """Apply the answer to the current poll. Returns the steps to run."""
+        received = [Job(step) for step in answer["steps"]]
+        with self._lock:
+            self._lease_end = sent_at + answer["leaseMs"] / 1000
+            for job in received:
+                if job.step.fence in self._released:
+                    job.is_revoked = True
+                elif self._jobs.setdefault(job.step.fence, job) is not job:
+                    job.is_revoked = True
+                elif self.is_draining:
+                    self._return(job)
+            for fence in answer["revoked"]:
+                if (held := self._jobs.get(fence)) and not held.is_revoked:
+                    held.is_revoked = True
+                    if held.state is State.RUNNING:
+                        held.cancel()
+                    elif held.state in (State.QUEUED, State.ABANDONED):
+                        self._release(held)
+            return [job for job in received if job.state is State.QUEUED and not job.is_revoked]
+
+    def begin(self, job: Job) -> bool:
+        """Return whether the handler may start."""
+        with self._lock:
+            if job.state is not State.QUEUED or job.is_revoked:
+                return False
+            if time.monotonic() >= self._lease_end:
+                self._return(job)  # Another worker may have the step by now.
+                return False
+            job.state = State.RUNNING
+            return True
+
+    def finish(self, job: Job, report: bytes | None) -> None:
+        """Record that the handler has returned. `report` is None if it was cancelled."""
+        with self._lock:
+            job.interrupt = None
+            if job.is_revoked:
+                self._release(job)
+            elif report is None:
+                job.state = State.ABANDONED
+                self._on_idle()
+            else:
+                job.state, job.report = State.REPORTING, report
+                self._reports.append(job)
+                self._has_reports.notify()
+
+    def take_reports(self) -> list[Job]:
+        """Wait for reports and return as many as one request can carry; none after `close`."""
+        with self._lock:
+            self._has_reports.wait_for(lambda: self._reports or self.is_closed)
+            batch: list[Job] = []
+            size = 0
+            while self._reports and len(batch) < REPORTS_MAX and not self.is_closed:
+                size += len(self._reports[0].report)
+                if batch and size > REPORT_BYTES_MAX:
+                    break
+                batch.append(self._reports.popleft())
+            return batch
+
+    def reported(self, acknowledged: list[Job], again: list[Job]) -> None:
+        with self._lock:
+            for job in acknowledged:
+                self._release(job)
+            self._reports.extend(again)
+            self._has_reports.notify(len(again))
+
+    def drain(self) -> None:
+        """Start no more handlers, and return the steps that wait for one."""
+        with self._lock:
+            self.is_draining = True
+            for job in self._jobs.values():
+                if job.state is State.QUEUED:
+                    self._return(job)
+
+    def cancel_handlers(self) -> None:
+        with self._lock:
+            for job in self._jobs.values():
+                if job.state is State.RUNNING and not job.is_revoked:
+                    job.cancel()
+
+    def is_idle(self) -> bool:
+        with self._lock:
+            return all(job.state is State.ABANDONED for job in self._jobs.values())
+
+    def close(self) -> tuple[int, list[str]]:
+        """Return the last sequence number, and the fences of steps that may have had an effect."""
+        with self._lock:
+            self.is_closed = True
+            self._has_reports.notify_all()
+            started = [
+                fence for fence, job in self._jobs.items() if job.state is not State.RETURNING
+            ]
+            return self._sequence + 1, started
+
+    def _return(self, job: Job) -> None:
+        job.state, job.report = State.RETURNING, job.encode_report("returned")
+        self._reports.append(job)
+        self._has_reports.notify()
+
+    def _release(self, job: Job) -> None:
+        del self._jobs[job.step.fence]
+        self._released.add(job.step.fence)
+        if self.is_draining:
+            self._on_idle()

@@ -1,0 +1,16 @@
+"""The fixture that pytest loads through the package's entry point."""
+
+from collections.abc import Iterator
+
+import pytest
+
+from pawl.testing import DevCluster, dev_cluster
+
+
+@pytest.fixture(scope="session")
+def pawl_dev() -> Iterator[DevCluster]:
+    """A private `pawl dev` for the test session. Sets `PAWL_URL` and `PAWL_TOKEN`."""
+    with dev_cluster() as cluster, pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PAWL_URL", cluster.url)
+        patch.setenv("PAWL_TOKEN", cluster.token)
+        yield cluster

@@ -1,0 +1,241 @@
+"""The worker: registration of handlers, signals and shutdown."""
+
+import asyncio
+import contextlib
+import os
+import queue
+import signal
+import ssl
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import Future
+from typing import Any, Self, TypeVar
+
+from pawl._gateways import Gateways, Settings
+from pawl._handlers import Executor, Handler, log
+from pawl._held import HeldSteps
+from pawl._session import Session
+from pawl._step import Step
+
+Function = TypeVar("Function", bound=Callable[[Step[Any]], Any])
+
+_CONCURRENCY_MAX = 4096
+_CANCEL_TIMEOUT = 2.0
+_LEAVE_TIMEOUT = 3.0
+
+
+class _Run:
+    """One session of a worker, supervised by a thread of its own until `done` is resolved."""
+
+    def __init__(self, worker: "Worker", loop: asyncio.AbstractEventLoop | None) -> None:
+        gateways = Gateways(worker._settings)
+        handlers = dict(worker._handlers)
+        self.done: Future[None] = Future()
+        self.is_finished = False
+        self._drain_timeout = worker._drain_timeout
+        self._stops = 0
+        self._error: Exception | None = None
+        # Unlike a lock, a SimpleQueue may be used by a signal handler.
+        self._changes: queue.SimpleQueue[None] = queue.SimpleQueue()
+        self._own_loop = None
+        if loop is None and any(handler.is_async for handler in handlers.values()):
+            loop = self._own_loop = asyncio.new_event_loop()
+            threading.Thread(target=self._run_loop, name="pawl-loop", daemon=True).start()
+        self._held = HeldSteps(on_idle=lambda: self._changes.put(None))
+        self._executor = Executor(handlers, self._held, worker._concurrency, loop)
+        description = {
+            "types": list(handlers), "slots": worker._concurrency, "program": worker._name,
+            "version": worker._version,
+        }
+        self._session = Session(gateways, self._held, self._executor, description, self._fail)
+        log.info("serving %s in namespace %s", ", ".join(handlers), gateways.namespace)
+        self._session.start()
+        threading.Thread(target=self._supervise, name="pawl-worker", daemon=True).start()
+
+    def stop(self, *, hurry: bool = False) -> None:
+        """Start the drain. With `hurry`, end a drain that has already started."""
+        self._stops = self._stops + 1 if hurry else max(self._stops, 1)
+        self._changes.put(None)
+
+    def _fail(self, error: Exception) -> None:
+        if not self._held.is_closed and self._error is None:
+            log.error("the worker stops: %s", error)
+            self._error = error
+            self._changes.put(None)
+
+    def _run_loop(self) -> None:
+        assert self._own_loop
+        with contextlib.closing(self._own_loop):
+            self._own_loop.run_forever()
+
+    def _wait(self, is_over: Callable[[], object], timeout: float) -> None:
+        deadline = time.monotonic() + timeout
+        while not is_over() and (remaining := deadline - time.monotonic()) > 0:
+            with contextlib.suppress(queue.Empty):
+                self._changes.get(timeout=min(remaining, 3600))
+
+    def _supervise(self) -> None:
+        held = self._held
+        try:
+            self._wait(lambda: self._stops or self._error, float("inf"))
+            held.drain()
+            self._wait(
+                lambda: held.is_idle() or self._stops > 1 or self._error, self._drain_timeout
+            )
+            held.cancel_handlers()
+            self._wait(held.is_idle, _CANCEL_TIMEOUT)
+            self._session.leave(_LEAVE_TIMEOUT)
+            self._executor.close()
+            if self._own_loop:
+                self._own_loop.call_soon_threadsafe(self._own_loop.stop)
+        except Exception as error:
+            self._error = self._error or error
+        self.is_finished = True
+        if self._error:
+            self.done.set_exception(self._error)
+        else:
+            self.done.set_result(None)
+
+
+@contextlib.contextmanager
+def _on_signals(action: Callable[[], None], is_wanted: bool) -> Iterator[None]:
+    pid = os.getpid()
+
+    def handle(number: int, _frame: object) -> None:
+        if os.getpid() == pid:
+            action()
+        else:  # A child that a handler has forked, as `multiprocessing` does, must stay killable.
+            signal.signal(number, previous[number] or signal.SIG_DFL)
+            signal.raise_signal(number)
+
+    previous: dict[int, Any] = {}
+    if is_wanted and threading.current_thread() is threading.main_thread():
+        for number in (signal.SIGTERM, signal.SIGINT):
+            previous[number] = signal.signal(number, handle)
+    try:
+        yield
+    finally:
+        for signal_number, handler in previous.items():
+            signal.signal(signal_number, handler or signal.SIG_DFL)
+
+
+class Worker:
+    """Executes the steps of one namespace.
+
+    `url`, `token` and `namespace` default to `PAWL_URL`, `PAWL_TOKEN` and `PAWL_NAMESPACE`, which
+    are read when the worker starts. `concurrency` is the number of steps that it holds at once.
+    When it stops, handlers have `drain_timeout` seconds to finish. `name` and `version` appear in
+    `pawl worker ls`.
+
+    As a context manager, the worker runs in the background and drains at the end of the block.
+    """
+
+    def __init__(
+        self,
+        url: str | Sequence[str] | None = None,
+        *,
+        token: str | None = None,
+        namespace: str | None = None,
+        tls: ssl.SSLContext | None = None,
+        concurrency: int = 16,
+        drain_timeout: float = 25.0,
+        name: str | None = None,
+        version: str = "",
+    ) -> None:
+        if not 1 <= concurrency <= _CONCURRENCY_MAX:
+            raise ValueError(f"concurrency must be 1 to {_CONCURRENCY_MAX}, not {concurrency}")
+        self._settings = Settings(url, token, namespace, tls)
+        self._concurrency = concurrency
+        self._drain_timeout = drain_timeout
+        self._name = name or os.path.basename(sys.argv[0] if sys.argv else "") or "python"
+        self._version = version
+        self._handlers: dict[str, Handler] = {}
+        self._run: _Run | None = None
+        self._is_stop_pending = False
+
+    def step(self, type: str) -> Callable[[Function], Function]:
+        """Return a decorator that registers the handler of a step type and leaves it unchanged.
+
+        A `def` handler runs on a thread, and an `async def` handler on an event loop.
+        """
+        if not isinstance(type, str) or not type:
+            raise TypeError('name the step type, as in @worker.step("payment.charge")')
+
+        def register(function: Function) -> Function:
+            if self._is_running():
+                raise RuntimeError(f"cannot add the step type {type!r} to a running worker")
+            if type in self._handlers:
+                raise ValueError(f"the step type {type!r} already has a handler")
+            self._handlers[type] = Handler(function)
+            return function
+
+        return register
+
+    def run(self) -> None:
+        """Serve steps until SIGTERM, SIGINT or `stop`, then drain. A second signal ends the drain.
+
+        Raises PawlError if the cluster rejects the worker, for example for a revoked token. An
+        unreachable cluster is retried forever.
+        """
+        with _on_signals(self._signalled, True):
+            done = self._start(None).done
+            while not done.done():
+                # The timeout runs the handler of a signal that another thread has received.
+                with contextlib.suppress(TimeoutError):
+                    done.exception(timeout=1)
+            done.result()
+
+    async def run_async(self, *, handle_signals: bool = True) -> None:
+        """Like `run`, but with `async def` handlers on the current loop. Drains when cancelled.
+
+        Pass `handle_signals=False` inside a server that handles signals itself.
+        """
+        with _on_signals(self._signalled, handle_signals):
+            run = self._start(asyncio.get_running_loop())
+            done = asyncio.wrap_future(run.done)
+            try:
+                await asyncio.shield(done)
+            except asyncio.CancelledError:
+                run.stop()
+                await asyncio.shield(done)
+                raise
+
+    def stop(self) -> None:
+        """Start the drain and return immediately. Any thread may call this.
+
+        If the worker is not running yet, it stops as soon as it starts.
+        """
+        self._is_stop_pending = True
+        if self._run and self._is_running():
+            self._is_stop_pending = False
+            self._run.stop()
+
+    def __enter__(self) -> Self:
+        self._start(None)
+        return self
+
+    def __exit__(self, *_exception: object) -> None:
+        assert self._run
+        self._run.stop()
+        self._run.done.result()
+
+    def _is_running(self) -> bool:
+        return self._run is not None and not self._run.is_finished
+
+    def _signalled(self) -> None:
+        if self._run and self._is_running():
+            self._run.stop(hurry=True)
+        else:
+            self.stop()
+
+    def _start(self, loop: asyncio.AbstractEventLoop | None) -> _Run:
+        if not self._handlers:
+            raise ValueError("the worker has no handlers; register one with @worker.step(TYPE)")
+        if self._is_running():
+            raise RuntimeError("the worker is already running")
+        self._run = _Run(self, loop)
+        if self._is_stop_pending:
+            self.stop()
+        return self._run

@@ -1,0 +1,279 @@
+"""The answers of the HTTP API. Generated from its OpenAPI document; do not edit."""
+
+from typing import Any, Literal, NotRequired, TypedDict
+
+
+WorkflowStatus = Literal[
+    "running", "waiting", "paused", "completed", "faulted", "cancelled", "terminated",
+    "deleted",
+]
+
+
+class ChildWorkflow(TypedDict):
+    namespace: str
+    workflowId: str
+
+
+class ValueChange(TypedDict):
+    before: Any
+    after: Any
+
+
+class TaskMigration(TypedDict):
+    before: str
+    after: str
+    effect: Literal["continues", "starts", "compensable"]
+
+
+class ControlResult(TypedDict):
+    workflowId: str
+    run: str
+    status: WorkflowStatus
+    pendingCompensations: int
+    timeoutAt: str | None
+    affectedChildren: NotRequired[int]
+    awaitedChildren: NotRequired[list[ChildWorkflow]]
+    version: NotRequired[str]
+    variables: NotRequired[ValueChange]
+    input: NotRequired[ValueChange]
+    tasks: NotRequired[list[TaskMigration]]
+
+
+class DefinitionWarning(TypedDict):
+    message: str
+    line: int
+    column: int
+
+
+class Deployment(TypedDict):
+    namespace: str
+    name: str
+    version: str
+    existing: bool
+    warnings: list[DefinitionWarning]
+
+
+class EventReceipt(TypedDict):
+    id: str
+    source: str
+    duplicate: bool
+    workflowId: NotRequired[str]
+    run: NotRequired[str]
+
+
+class Worker(TypedDict):
+    sessionId: str
+    workerId: NotRequired[str]
+    program: str
+    version: str
+    host: str
+    pid: int
+    namespace: str
+    types: list[str]
+    state: Literal["serving", "drained", "stopping", "disconnected"]
+    slots: int
+    busySlots: int
+    freeSlots: int
+    connectedAt: str
+
+
+class Wait(TypedDict):
+    reason: Literal[
+        "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "dispatching",
+        "step-running", "limit", "timer", "event", "retry", "incident", "paused", "yielding",
+        "child-workflow", "compensation", "failed",
+    ]
+    message: str
+    task: NotRequired[str]
+    type: NotRequired[str]
+    step: NotRequired[int]
+    attempt: NotRequired[int]
+    incident: NotRequired[int]
+    since: NotRequired[str]
+    dueAt: NotRequired[str]
+    actor: NotRequired[str]
+    detail: NotRequired[str]
+    pendingCompensations: NotRequired[int]
+    workers: NotRequired[list[Worker]]
+
+
+class Explanation(TypedDict):
+    namespace: str
+    workflowId: str
+    run: str
+    status: WorkflowStatus
+    waits: list[Wait]
+
+
+HistoryEventType = Literal[
+    "workflow-started", "workflow-completed", "workflow-faulted", "workflow-terminated",
+    "workflow-cancelled", "workflow-paused", "workflow-resumed", "task-completed",
+    "task-skipped", "task-faulted", "fault-caught", "step-scheduled", "step-dispatched",
+    "step-completed", "step-failed", "step-abandoned", "step-returned", "step-handed-over",
+    "step-skipped", "lease-lost", "report-rejected", "wait-started", "timer-fired",
+    "retry-scheduled", "decision-continued", "compensation-captured", "compensation-started",
+    "compensation-completed", "compensation-step-completed", "compensation-step-failed",
+    "incident-raised", "incident-resolved", "operator-request", "listen-started",
+    "event-received", "event-consumed", "event-dropped", "event-emitted", "start-rejected",
+    "definition-deployed", "clock-jumped",
+]
+
+
+Attributes = dict[str, Any]
+
+
+class FeedEvent(TypedDict):
+    id: str
+    namespace: NotRequired[str]
+    workflowId: NotRequired[str]
+    run: NotRequired[str]
+    definition: NotRequired[str]
+    event: HistoryEventType
+    time: str
+    task: NotRequired[str]
+    type: NotRequired[str]
+    step: NotRequired[int]
+    attempt: NotRequired[int]
+    actor: NotRequired[str]
+    detail: NotRequired[str]
+    value: NotRequired[Any]
+    dueAt: NotRequired[str]
+    assignee: NotRequired[str]
+    version: NotRequired[str]
+    startedAt: NotRequired[str]
+    attributes: NotRequired[Attributes]
+    traceparent: NotRequired[str]
+    fence: NotRequired[str]
+    valueOmitted: NotRequired[bool]
+
+
+class HistoryEvent(TypedDict):
+    event: HistoryEventType
+    time: str
+    task: NotRequired[str]
+    type: NotRequired[str]
+    step: NotRequired[int]
+    attempt: NotRequired[int]
+    actor: NotRequired[str]
+    detail: NotRequired[str]
+    value: NotRequired[Any]
+    dueAt: NotRequired[str]
+    assignee: NotRequired[str]
+    version: NotRequired[str]
+    startedAt: NotRequired[str]
+    attributes: NotRequired[Attributes]
+    traceparent: NotRequired[str]
+    fence: NotRequired[str]
+
+
+IncidentKind = str
+
+
+class IncidentCause(TypedDict):
+    cause: str
+    namespace: str
+    kind: IncidentKind
+    definition: str
+    task: str
+    detail: str
+    raisedAt: str
+    workflowId: str
+    run: str
+    incident: int
+    count: int
+    countCapped: bool
+
+
+class Position(TypedDict):
+    position: str
+    dueAt: str | None
+
+
+class WorkflowError(TypedDict):
+    type: NotRequired[str]
+    status: NotRequired[int]
+    title: NotRequired[str]
+    detail: NotRequired[str]
+    instance: NotRequired[str]
+
+
+class PendingEvent(TypedDict):
+    type: str
+    id: str
+
+
+class WorkflowStep(TypedDict):
+    step: int
+    type: str
+    task: str
+    state: Literal[
+        "ready", "running", "paused", "completed", "failed", "abandoned",
+    ]
+    attempt: int
+    compensation: bool
+    input: NotRequired[Any]
+    inputOmitted: NotRequired[bool]
+    sessionId: NotRequired[str]
+    childWorkflowId: NotRequired[str]
+    fence: NotRequired[str]
+
+
+class Compensation(TypedDict):
+    task: str
+    type: str
+    input: NotRequired[Any]
+    inputOmitted: NotRequired[bool]
+    capturedAt: str
+
+
+class WorkflowIncident(TypedDict):
+    kind: IncidentKind
+    task: str
+    detail: str
+    raisedAt: str
+    resolvedAt: NotRequired[str]
+
+
+class OmittedCounts(TypedDict):
+    steps: NotRequired[int]
+    compensations: NotRequired[int]
+    incidents: NotRequired[int]
+
+
+class Workflow(TypedDict):
+    namespace: str
+    workflowId: str
+    run: str
+    definition: str
+    version: str
+    status: WorkflowStatus
+    startedAt: str
+    finishedAt: str | None
+    attributes: NotRequired[Attributes]
+    parentRun: NotRequired[str]
+    priority: NotRequired[int]
+    position: str
+    dueAt: str | None
+    positions: NotRequired[list[Position]]
+    input: Any
+    output: NotRequired[Any]
+    error: NotRequired[WorkflowError]
+    variables: NotRequired[Any]
+    variablesOmitted: NotRequired[bool]
+    pendingEvents: NotRequired[list[PendingEvent]]
+    steps: list[WorkflowStep]
+    compensations: list[Compensation]
+    incidents: list[WorkflowIncident]
+    omitted: NotRequired[OmittedCounts]
+
+
+class WorkflowSummary(TypedDict):
+    namespace: str
+    workflowId: str
+    run: str
+    definition: str
+    version: str
+    status: WorkflowStatus
+    startedAt: str
+    finishedAt: str | None
+    attributes: NotRequired[Attributes]

@@ -1,0 +1,84 @@
+import datetime
+import decimal
+import enum
+import json
+import uuid
+from dataclasses import dataclass, field
+from typing import Literal
+
+import pydantic
+import pytest
+
+from pawl._values import convert, encode
+
+
+class Size(enum.Enum):
+    SMALL = "s"
+
+
+class Customer(pydantic.BaseModel):
+    full_name: str = pydantic.Field(alias="fullName")
+
+
+@dataclass
+class Line:
+    price: decimal.Decimal
+    size: Size
+    weight: float = 0.0
+
+
+@dataclass
+class Order:
+    id: uuid.UUID
+    customer: Customer
+    lines: list[Line]
+    placed: datetime.datetime
+    position: tuple[int, int]
+    channel: Literal["web", "phone"]
+    parent: "Order | None" = None
+    counts: dict[str, int] = field(default_factory=dict)
+
+
+ORDER = Order(uuid.uuid4(), Customer(fullName="Ada"), [Line(decimal.Decimal("0.10"), Size.SMALL)],
+              datetime.datetime(2030, 1, 2, tzinfo=datetime.UTC), (1, 2), "web")
+CYCLE = []
+CYCLE.append(CYCLE)
+
+
+def test_a_typed_value_survives_the_round_trip():
+    value = json.loads(encode(ORDER))
+    assert convert(value, Order, "input") == ORDER
+    assert convert(value | {"parent": value, "added": 1}, Order, "input").parent == ORDER
+
+
+@pytest.mark.parametrize(("change", "message"), [
+    ({"lines": [{"size": "s"}]}, r"input.lines\[0\].price is missing"),
+    ({"lines": [{"price": "free", "size": "s"}]}, "price must be Decimal, not 'free'"),
+    ({"lines": [{"price": 1, "size": "xl"}]}, "size must be Size, not 'xl'"),
+    ({"lines": "none"}, "input.lines must be list"),
+    ({"counts": {"a": True}}, "input.counts.a must be int, not True"),
+    ({"counts": {"a": 1.5}}, "input.counts.a must be int, not 1.5"),
+    ({"position": [1]}, "input.position must have 2 items"),
+    ({"channel": "fax"}, "input.channel must be"),
+    ({"parent": 3}, "input.parent must be Order, not 3"),
+    ({"placed": None}, "input.placed must be datetime, not None"),
+    ({"customer": {}}, "fullName"),
+])
+def test_a_mismatch_names_its_place(change, message):
+    with pytest.raises(ValueError, match=message):
+        convert(json.loads(encode(ORDER)) | change, Order, "input")
+
+
+@pytest.mark.parametrize(("value", "message"), [
+    (float("nan"), "NaN"), ([float("inf")], "infinity"), ({"a": {1}}, "type set"),
+    (b"", "type bytes"), ("\ud800", "lone surrogate"), ({"\udfff": 1}, "lone surrogate"),
+    ([2**64], "64 bits"), (-(2**63) - 1, "64 bits"), (CYCLE, "Circular"), ({(1, 2): 3}, "keys"),
+], ids=lambda value: ascii(value)[:20])
+def test_what_pawl_cannot_store_is_rejected(value, message):
+    with pytest.raises(ValueError, match=f"cannot be serialised: .*{message}"):
+        encode(value)
+
+
+def test_long_numbers_that_fit_are_kept():
+    value = [2**64 - 1, -(2**63), "9" * 30, 1e300, 0.00012345678901234567]
+    assert json.loads(encode(value)) == value
