@@ -54,8 +54,11 @@ def start_dev(test):
 
 def test_the_first_workflow_of_the_readme(test):
     assert blocks('README.md', 'yaml') == [example('hello/hello.yaml')]
+    assert blocks('README.md', 'python') == [example('hello/worker.py')]
     start_dev(test)
-    output = run_shell(test, 'readme', blocks('README.md', 'sh')[1])
+    test.environment.update(PIP_NO_INDEX='1', PIP_FIND_LINKS=f'{ROOT}/build/tools/wheels')
+    exports = re.findall(r'export PAWL_.*\n', pathlib.Path(test.path('dev.log')).read_text())
+    output = run_shell(test, 'readme', ''.join(exports) + blocks('README.md', 'sh')[1])
     assert '{"said":"hello Ada"}' in output
     assert 'workflow-completed' in output
 
