@@ -1,0 +1,138 @@
+"""The Python SDK behind the driver contract. Its commands alternate between the two clients."""
+import asyncio
+import inspect
+import itertools
+import json
+import os
+import sys
+import threading
+import time
+
+import pawl
+
+
+def make_worker(ledger, concurrency, drain_ms):
+    worker = pawl.Worker(concurrency=concurrency, drain_timeout=drain_ms / 1000)
+    descriptor = os.open(ledger, os.O_WRONLY | os.O_APPEND | os.O_CREAT)
+
+    def write(**line):
+        os.write(descriptor, json.dumps(line).encode() + b'\n')
+
+    def begin(step):
+        write(event='begin', type=step.type, workflowId=step.workflow_id, run=step.run,
+              attempt=step.attempt, fence=step.fence, idempotencyKey=step.idempotency_key,
+              deadlineMs=step.deadline and step.deadline.timestamp() * 1000,
+              traceparent=step.traceparent)
+        return step.input
+
+    @worker.step('record')
+    def record(step):
+        time.sleep(begin(step).get('sleepMs', 0) / 1000)
+        return {'fence': step.fence}
+
+    @worker.step('fail')
+    def fail(step):
+        raise pawl.StepError(**begin(step))
+
+    @worker.step('throw')
+    def throw(step):
+        raise RuntimeError(begin(step)['message'])
+
+    @worker.step('hold')
+    def hold(step):
+        begin(step)
+        try:
+            while not os.path.exists(step.input['until']):
+                step.sleep(0.01)
+        except pawl.StepCancelled:
+            write(event='cancelled', fence=step.fence)
+            raise
+        return {'fence': step.fence}
+
+    @worker.step('busy')
+    async def busy(step):
+        """Occupies both the interpreter and the event loop."""
+        begin(step)
+        while not os.path.exists(step.input['until']):
+            sum(i * i for i in range(200_000))
+        return {'fence': step.fence}
+
+    worker.step('echo')(begin)
+    worker.step('unserialisable')(lambda step: (begin(step), {'value': float('nan')})[1])
+    worker.step('large')(lambda step: 'x' * begin(step)['bytes'])
+    return worker
+
+
+async def call(function, *arguments, **named):
+    if inspect.iscoroutinefunction(function):
+        return await function(*arguments, **named)
+    future = asyncio.get_running_loop().create_future()
+
+    def run():
+        try:
+            settle, value = future.set_result, function(*arguments, **named)
+        except Exception as error:
+            settle, value = future.set_exception, error
+        future.get_loop().call_soon_threadsafe(settle, value)
+    threading.Thread(target=run, daemon=True).start()
+    return await future
+
+
+async def collect(items, count=None):
+    if not hasattr(items, '__aiter__'):
+        return await call(lambda: list(itertools.islice(items, count)))
+    found = []
+    async for item in items:
+        found.append(item)
+        if len(found) == count:
+            break
+    return found
+
+
+async def execute(client, command):
+    op, value = command['op'], json.loads(command.get('inputJson', command.get('dataJson', 'null')))
+    if op == 'deploy':
+        return await call(client.deploy, command['source'])
+    if op == 'start':
+        workflow = await call(client.start, command['definition'], input=value,
+                              id=command.get('workflowId'),
+                              idempotency_key=command.get('idempotencyKey'))
+        return {'workflowId': workflow.id, 'run': workflow.run}
+    if op == 'publish':
+        return await call(client.publish, command['type'], value)
+    if op == 'search':
+        found = await collect(client.search(command['query'], page_size=command['pageSize']))
+        return [workflow['workflowId'] for workflow in found]
+    if op == 'events':
+        feed = client.events(after=command.get('after'), types=command['types'])
+        return {'events': await collect(feed, command['count']), 'cursor': feed.cursor}
+    workflow = client.workflow(command['workflowId'])
+    if op == 'result':
+        return {'outputJson': json.dumps(await call(workflow.result))}
+    if op == 'signal':
+        return await call(workflow.signal, command['type'], value)
+    return await call(getattr(workflow, op))
+
+
+async def answer(client, command):
+    try:
+        line = {'ok': await execute(client, command)}
+    except Exception as error:
+        line = {'error': {'code': getattr(error, 'code', 'LOCAL'), 'message': repr(error),
+                          'outcome': getattr(error, 'outcome', 'none'),
+                          'problem': getattr(error, 'problem', None)}}
+    print(json.dumps({'id': command['id'], **line}), flush=True)
+
+
+async def serve_commands(timeout_ms):
+    clients = [kind(timeout=timeout_ms / 1000) for kind in (pawl.Client, pawl.AsyncClient)]
+    async with asyncio.TaskGroup() as tasks:
+        while line := await call(sys.stdin.readline):
+            command = json.loads(line)
+            tasks.create_task(answer(clients[command['id'] % 2], command))
+
+
+if sys.argv[1] == 'worker':
+    make_worker(sys.argv[2], int(sys.argv[3]), int(sys.argv[4])).run()
+else:
+    asyncio.run(serve_commands(int(sys.argv[2])))

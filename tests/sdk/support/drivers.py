@@ -1,0 +1,135 @@
+"""The driver programs, through which the scenarios use each SDK."""
+import itertools
+import json
+import os
+import subprocess
+import sys
+import threading
+import types
+
+import ledger
+from cluster import ROOT, Failed, die_with_parent, wait_until
+
+COMMANDS = {
+    'python': [sys.executable, f'{ROOT}/tests/sdk/drivers/python/driver.py'],
+    'typescript': ['node', f'{ROOT}/tests/sdk/drivers/typescript/driver.mjs'],
+    'go': [f'{ROOT}/build/sdk/go-driver'],
+}
+LANGUAGES = os.environ.get('PAWL_SDKS', ','.join(COMMANDS)).split(',')
+
+
+class Sdk:
+    """Starts the drivers of one language. All of its workers share a ledger."""
+
+    def __init__(self, test, language, url, token, namespace=None):
+        self.test, self.language, self.namespace = test, language, namespace
+        self.ledger_path = test.path(f'{language}.ledger')
+        self.environment = dict(test.environment, PAWL_URL=url, PAWL_TOKEN=token,
+                                PYTHONPATH=f'{ROOT}/sdk/python/src')
+        self.environment.pop('PAWL_NAMESPACE', None)
+        if namespace:
+            self.environment['PAWL_NAMESPACE'] = namespace
+        self.numbers = itertools.count(1)
+
+    def worker(self, concurrency=8, drain_ms=600_000, **environment):
+        words = [*COMMANDS[self.language], 'worker', self.ledger_path, concurrency, drain_ms]
+        return self.test.spawn(f'{self.language}-worker-{next(self.numbers)}', words,
+                               self.environment | environment)
+
+    def client(self, timeout_ms=60_000, **environment):
+        return Client(self.test, f'{self.language}-client-{next(self.numbers)}',
+                      [*COMMANDS[self.language], 'client', str(timeout_ms)],
+                      self.environment | environment, self.namespace or 'default')
+
+    def begins(self, workflow=None):
+        return [line for line in ledger.read(self.ledger_path)
+                if line['event'] == 'begin' and workflow in (None, line['workflowId'])]
+
+    def wait_begin(self, workflow, count=1):
+        """Return the ledger's line for the count-th handler call of the workflow."""
+        return wait_until(f'handler call {count} of {workflow}',
+                          lambda: self.begins(workflow)[count - 1:])[0]
+
+    def wait_cancelled(self, fence):
+        wait_until(f'the handler of {fence} to be cancelled',
+                   lambda: {'event': 'cancelled', 'fence': fence} in ledger.read(self.ledger_path))
+
+
+class Pending:
+    """A command that a client has received."""
+
+    def __init__(self, client, number, command):
+        self.client, self.number, self.command = client, number, command
+
+    def _wait(self, member):
+        client = self.client
+        with client.changed:
+            client.changed.wait_for(lambda: self.number in client.answers or client.has_exited, 120)
+        answer = client.answers.get(self.number)
+        if answer is None or ('error' in answer) != (member == 'error'):
+            raise Failed(f'{self.command}: expected "{member}", but the answer is {answer!r:.500}')
+        return answer.get(member)
+
+    def value(self):
+        return self._wait('ok')
+
+    def error(self):
+        """Return its `code`, `outcome`, `message` and `problem`."""
+        return types.SimpleNamespace(**self._wait('error'))
+
+
+class Client:
+    def __init__(self, test, name, words, environment, namespace):
+        with open(test.path(f'{name}.log'), 'w') as log:
+            self.process = subprocess.Popen(words, env=environment, stdin=subprocess.PIPE,
+                                            stdout=subprocess.PIPE, stderr=log, encoding='utf-8',
+                                            preexec_fn=die_with_parent)
+        self.namespace, self.numbers = namespace, itertools.count()
+        self.answers, self.changed, self.has_exited = {}, threading.Condition(), False
+        threading.Thread(target=self._read, daemon=True).start()
+        test.defer(self.process.wait)
+        test.defer(self.process.kill)
+
+    def _read(self):
+        for answer in map(json.loads, self.process.stdout):
+            with self.changed:
+                self.answers[answer['id']] = answer
+                self.changed.notify_all()
+        with self.changed:
+            self.has_exited = True
+            self.changed.notify_all()
+
+    def send(self, op, **members):
+        """Start a command without waiting for it."""
+        number = next(self.numbers)
+        print(json.dumps({'id': number, 'op': op, **members}), file=self.process.stdin, flush=True)
+        return Pending(self, number, f'{op} {members!r:.200}')
+
+    def call(self, op, **members):
+        return self.send(op, **members).value()
+
+    def error(self, op, **members):
+        return self.send(op, **members).error()
+
+    def deploy(self, name):
+        with open(f'{ROOT}/tests/sdk/definitions/{name}.yaml') as file:
+            source = file.read().replace('namespace: default', f'namespace: {self.namespace}')
+        self.call('deploy', source=source)
+
+    def deploy_task(self, name, **task):
+        """Deploy a definition of one task, by default a call of the step type `name`."""
+        document = {'dsl': '1.0.3', 'namespace': self.namespace, 'name': name, 'version': '1.0.0'}
+        self.call('deploy', source=json.dumps(
+            {'document': document, 'do': [{'only': task or {'call': name}}]}))
+
+    def start(self, definition, workflow, value=None):
+        return self.call('start', definition=definition, workflowId=workflow,
+                         inputJson=json.dumps(value or {}))
+
+    def result(self, workflow):
+        return json.loads(self.call('result', workflowId=workflow)['outputJson'])
+
+    def problem(self, workflow):
+        error = self.error('result', workflowId=workflow)
+        assert (error.code, error.outcome) == ('WORKFLOW_FAILED', 'none')
+        return error.problem

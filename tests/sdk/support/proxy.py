@@ -1,0 +1,196 @@
+"""An HTTP proxy in front of the gateways that loses, delays and repeats what passes through it.
+
+Each request goes to a gateway chosen at random, so a worker has no affinity to one.
+"""
+import collections
+import contextlib
+import dataclasses
+import http.client
+import http.server
+import json
+import random
+import socket
+import threading
+import urllib.parse
+
+FAULTS = (
+    'drop-request',  # the gateway never sees it
+    'late-request',  # the client's connection closes, and the gateway sees it after the retry
+    'repeat-request',  # the gateway sees it twice, and the client gets the second response
+    'drop-response',
+    'delay-response',
+    'cut-response',  # the client gets half of it
+    'repeat-response',  # the answer to a poll contains the steps that the worker holds again
+    'bad-gateway',  # the request takes effect, and the client gets a load balancer's error page
+)
+# Also available to a case's own plan: 'pass', 'silence' (no response until the proxy closes) and
+# 'unavailable' (a gateway's answer when it has no leader).
+DELAY_S = 0.2
+NO_LEADER = {'type': 'about:blank', 'title': 'No leader', 'status': 503, 'code': 'NO_LEADER',
+             'detail': 'no leader is reachable', 'outcome': 'none', 'retryable': True}
+
+
+@dataclasses.dataclass
+class Request:
+    method: str
+    path: str
+    headers: dict
+    body: bytes
+
+    @property
+    def route(self):
+        """The last segment of the path, such as `poll` or `workflows`."""
+        return urllib.parse.urlsplit(self.path).path.rpartition('/')[2]
+
+
+class Deck:
+    """A plan that gives each route every fault once in 32 requests, in a random order."""
+
+    def __init__(self, seed):
+        self.random, self.cards = random.Random(seed), collections.defaultdict(list)
+
+    def __call__(self, request):
+        cards = self.cards[request.route]
+        if not cards:
+            cards += self.random.sample([*FAULTS, *['pass'] * 24], 32)
+        return cards.pop()
+
+
+def script(route, *faults, then='pass'):
+    """Return a plan that applies the faults to the next requests of one route."""
+    remaining = list(faults)
+    return lambda request: ('pass' if request.route != route else
+                            remaining.pop(0) if remaining else then)
+
+
+class Proxy:
+    """`plan(request)` returns the fault for a request, and may be replaced at any time."""
+
+    def __init__(self, test, urls, plan=lambda request: 'pass'):
+        self.targets = [urllib.parse.urlsplit(url).netloc for url in urls]
+        self.plan, self.lock, self.closed = plan, threading.Lock(), threading.Event()
+        self.requests = []  # (request, fault)
+        self.steps = {}  # by fence, as the leader has sent them
+        self.acknowledged = set()  # the fences of completions that the leader has accepted
+        server = _Server(('127.0.0.1', 0), _Handler)
+        server.proxy = self
+        self.url = f'http://127.0.0.1:{server.server_port}'
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+        for clean_up in (server.server_close, server.shutdown, self.closed.set):
+            test.defer(clean_up)
+
+    def seen(self, route):
+        return [request for request, _ in list(self.requests) if request.route == route]
+
+    def faults(self, route):
+        return {fault for request, fault in list(self.requests) if request.route == route}
+
+    @contextlib.contextmanager
+    def forward(self, request):
+        with contextlib.closing(http.client.HTTPConnection(random.choice(self.targets))) as gateway:
+            gateway.request(request.method, request.path, request.body or None, request.headers)
+            yield gateway.getresponse()
+
+    def observe(self, request, body, fault):
+        """Record the answers to workers. Returns the body for the client."""
+        if request.route == 'reports':
+            pairs = zip(json.loads(request.body)['reports'], json.loads(body)['results'],
+                        strict=True)
+            for report, result in pairs:
+                if (report['outcome'], result['code']) == ('completed', 'OK'):
+                    self.acknowledged.add(report['fence'])
+        elif request.route == 'poll':
+            answer = json.loads(body)
+            self.steps.update({step['fence']: step for step in answer['steps']})
+            if fault == 'repeat-response':
+                answer['steps'] += [self.steps[fence]
+                                    for fence in json.loads(request.body).get('held') or []
+                                    if fence in self.steps]
+                return json.dumps(answer).encode()
+        return body
+
+
+class _Server(http.server.ThreadingHTTPServer):
+    request_queue_size = 256
+
+
+class _Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = 'HTTP/1.1'
+    disable_nagle_algorithm = True
+
+    def handle(self):
+        # A killed gateway or client closes the connection on the other side too.
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            super().handle()
+
+    def serve(self):
+        proxy, size = self.server.proxy, int(self.headers.get('Content-Length', 0))
+        request = Request(self.command, self.path,
+                          {name.title(): value for name, value in self.headers.items()},
+                          self.rfile.read(size))
+        if len(request.body) < size:
+            return self.hang_up()
+        with proxy.lock:
+            fault = proxy.plan(request)
+            proxy.requests.append((request, fault))
+        if fault == 'unavailable':
+            return self.reply(503, 'application/problem+json', json.dumps(NO_LEADER).encode())
+        if fault == 'silence':
+            proxy.closed.wait()
+        if fault in ('silence', 'drop-request'):
+            return self.hang_up()
+        if fault == 'late-request':
+            self.hang_up()
+            proxy.closed.wait(DELAY_S)
+        if fault == 'repeat-request':
+            self.relay(request, 'discard')
+        return self.relay(request, fault)
+
+    do_GET = do_POST = do_PUT = do_DELETE = serve
+
+    def relay(self, request, fault):
+        proxy = self.server.proxy
+        with proxy.forward(request) as response:
+            kind = response.getheader('Content-Type', '')
+            if kind.startswith('text/event-stream'):
+                return None if fault == 'discard' else self.stream(response, kind, fault)
+            body = response.read()
+        if response.status == 200:
+            body = proxy.observe(request, body, fault)
+        if fault in ('discard', 'late-request'):
+            return None
+        if fault == 'drop-response':
+            return self.hang_up()
+        if fault == 'bad-gateway':
+            return self.reply(502, 'text/html', b'<h1>502 Bad Gateway</h1>')
+        if fault == 'delay-response':
+            proxy.closed.wait(DELAY_S)
+        return self.reply(response.status, kind, body, is_cut=fault == 'cut-response')
+
+    def reply(self, status, kind, body, is_cut=False):
+        self.send_response(status)
+        self.send_header('Content-Type', kind)
+        self.send_header('Content-Length', str(len(body)))
+        self.end_headers()
+        self.wfile.write(body[:len(body) // 2] if is_cut else body)
+        if is_cut:
+            self.hang_up()
+
+    def stream(self, response, kind, fault):
+        self.send_response(response.status)
+        self.send_header('Content-Type', kind)
+        self.send_header('Connection', 'close')
+        self.end_headers()
+        while (chunk := response.read1()) and fault != 'drop-response':
+            if fault == 'cut-response' and b'data:' in chunk:
+                self.wfile.write(chunk[:len(chunk) // 2])
+                break
+            self.wfile.write(chunk)
+        self.hang_up()
+
+    def hang_up(self):
+        self.close_connection = True
+        self.connection.shutdown(socket.SHUT_RDWR)
+
+    def log_message(self, *_):
+        pass
