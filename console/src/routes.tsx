@@ -28,11 +28,11 @@ const PAGES: Record<string, ComponentType> = {
   workers: WorkersPage,
   limits: LimitsPage,
   definitions: DefinitionsPage,
-  // definition: lazy(() => import('./pages/definitions/DefinitionPage')),
+  definition: lazy(() => import('./pages/definitions/DefinitionPage')),
   nodes: NodesPage,
   credentials: CredentialsPage,
   audit: AuditPage,
-  // designer: lazy(() => import('./designer/DesignerPage')),
+  designer: lazy(() => import('./designer/DesignerPage')),
 };
 
 const notFound = (

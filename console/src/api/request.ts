@@ -18,6 +18,8 @@ export interface RequestOptions {
   path?: Record<string, string | number>;
   query?: Record<string, string | number | boolean | undefined>;
   body?: unknown;
+  /** A text that is sent unchanged, instead of `body`. */
+  yaml?: string;
   /** Makes a repeated change apply at most once; see `newRequestId`. */
   requestId?: string;
   signal?: AbortSignal;
@@ -66,10 +68,11 @@ export async function request(
   template: string,
   options: RequestOptions = {},
 ): Promise<unknown> {
-  const { body, requestId, signal } = options;
+  const { body, yaml, requestId, signal } = options;
   const outcome = method === 'GET' ? 'none' : 'unknown';
   const headers: Record<string, string> = { Accept: 'application/json' };
   if (body !== undefined) headers['Content-Type'] = 'application/json';
+  if (yaml !== undefined) headers['Content-Type'] = 'application/yaml';
   if (requestId) headers['Idempotency-Key'] = requestId;
   let response: Response;
   let text: string;
@@ -78,7 +81,7 @@ export async function request(
       method,
       headers,
       signal,
-      body: body === undefined ? undefined : stringifyJson(body),
+      body: body === undefined ? yaml : stringifyJson(body),
     });
     text = await response.text();
   } catch (error) {

@@ -78,16 +78,22 @@ export function Diagram(props: DiagramProps) {
   const scene = useMemo(() => layOut(graph, isEditable), [graph, isEditable]);
   const items = useMemo(() => readingOrder(graph, scene), [graph, scene]);
   const progress = useMemo(() => traceProgress(graph, overlay), [graph, overlay]);
-  const { zoom, zoomBy, fit, startPan } = useViewport(scroller, scene);
+  const { isMeasured, zoom, zoomBy, fit, startPan } = useViewport(scroller, scene);
   const dragging = useDragging(canvas, graph, scene, zoom, editing);
   const selected = nearestTask(graph, props.selected ?? '');
   const tabStop = selected ?? graph.root.tasks[0];
+
+  // A diagram that is wider than the view opens at its start.
+  useEffect(() => {
+    const start = canvas.current?.querySelector('.diagram-terminal');
+    if (isMeasured && scroller.current && start) reveal(scroller.current, start);
+  }, [isMeasured]);
 
   const position = nearestTask(graph, overlay.current?.[0] ?? overlay.failed?.[0] ?? '')?.pointer;
   useEffect(() => {
     const card = cardOf(scroller.current, position);
     if (scroller.current && card) reveal(scroller.current, card);
-  }, [position]);
+  }, [position, isMeasured]);
 
   // An edit replaces the card of a task whose pointer changes, which would drop the focus.
   useEffect(() => {

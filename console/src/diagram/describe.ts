@@ -1,8 +1,9 @@
 // The short texts that the diagram shows for tasks, lists and slots.
-import { isMap, stringAt, valueAt, type Slot, type Task, type TaskList } from './graph';
+import { stringAt, valueAt, type Slot, type Task, type TaskList } from './graph';
+import { isObject } from '../lib/json';
 
 function durationText(value: unknown): string {
-  if (!isMap(value)) return typeof value === 'string' ? value : '';
+  if (!isObject(value)) return typeof value === 'string' ? value : '';
   return Object.entries(value)
     .map(([unit, amount]) => `${String(amount)} ${unit}`)
     .join(' ');
@@ -43,7 +44,7 @@ export function describeTask(task: Task): string {
       if (body.call !== 'http') return text('call');
       return `${text('with', 'method').toUpperCase()} ${text('with', 'endpoint') || text('with', 'endpoint', 'uri')}`;
     case 'set':
-      return `set ${isMap(body.set) ? Object.keys(body.set).join(', ') : text('set')}`;
+      return `set ${isObject(body.set) ? Object.keys(body.set).join(', ') : text('set')}`;
     case 'wait':
       return `wait ${durationText(body.wait)}`;
     case 'raise':

@@ -1,5 +1,6 @@
 // The tasks and transitions of a definition. The document may be invalid, because the designer
 // draws it while it is being typed.
+import { isObject, valueAt as memberAt } from '../lib/json';
 
 export type Path = readonly (string | number)[];
 export type Members = Readonly<Record<string, unknown>>;
@@ -75,16 +76,8 @@ export interface Slot {
 
 export const DIRECTIVES: readonly string[] = ['continue', 'exit', 'end'];
 
-export function isMap(value: unknown): value is Members {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 export function valueAt(value: unknown, path: Path): unknown {
-  for (const key of path) {
-    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, key)) return undefined;
-    value = (value as Members)[key];
-  }
-  return value;
+  return memberAt(value, ...path);
 }
 
 export function stringAt(value: unknown, path: Path): string | undefined {
@@ -100,8 +93,8 @@ export function pointerOf(path: Path): string {
 function namedElements(list: unknown): [string, Members][] {
   if (!Array.isArray(list)) return [];
   return list.map((element: unknown) => {
-    const [name, body] = (isMap(element) ? Object.entries(element)[0] : undefined) ?? ['', {}];
-    return [name, isMap(body) ? body : {}];
+    const [name, body] = (isObject(element) ? Object.entries(element)[0] : undefined) ?? ['', {}];
+    return [name, isObject(body) ? body : {}];
   });
 }
 

@@ -325,7 +325,7 @@ function tryBlock(task: Task, attempt: TaskList, handler: TaskList, isEditable: 
   if (handler.tasks.length === 0 && !isEditable) return main;
   const side = column(handler, handler.tasks, isEditable);
   const offset = main.right + PADDING + side.left;
-  const height = Math.max(main.height + PADDING, side.height + 3 * PADDING) + PADDING;
+  const height = Math.max(main.height + PADDING, side.height + 2 * PADDING) + 2 * PADDING;
   const type = stringAt(task.body, ['catch', 'errors', 'with', 'type']);
   return {
     left: main.left,
@@ -334,10 +334,10 @@ function tryBlock(task: Task, attempt: TaskList, handler: TaskList, isEditable: 
     place(scene, axis, top) {
       const points: Point[] = [
         [axis, top],
-        [axis, top + PADDING],
+        [axis, top + 2 * PADDING],
       ];
       scene.edges.push({ points, hasArrow: false, enters: task });
-      main.place(scene, axis, top + PADDING, top + height);
+      main.place(scene, axis, top + 2 * PADDING, top + height);
       placeBeside(scene, handler.tasks, true, [axis, top], [axis + offset, top + height]);
       side.place(scene, axis + offset, top + 2 * PADDING, top + height - 2 * PADDING);
       const text = `on ${type === undefined ? 'error' : lastSegment(type)}`;

@@ -11,6 +11,8 @@ const clamp = (value: number, least: number, most: number) =>
   Math.min(most, Math.max(least, value));
 
 export interface Viewport {
+  /** False until the zoom is fitted to the element. */
+  isMeasured: boolean;
   zoom: number;
   zoomBy: (factor: number) => void;
   fit: () => void;
@@ -88,5 +90,5 @@ export function useViewport(
     setChosen(
       clamp(Math.min(size.width / content.width, size.height / content.height), ZOOM_MIN, 1),
     );
-  return { zoom, zoomBy, fit, startPan };
+  return { isMeasured: size.width > 0, zoom, zoomBy, fit, startPan };
 }

@@ -1,0 +1,182 @@
+import { useMutation } from '@tanstack/react-query';
+import { useMemo, useState } from 'react';
+import { Link } from 'react-router-dom';
+import type { Schemas } from '../api/client';
+import { useVersions } from '../api/definitions';
+import { refresh } from '../api/queries';
+import { request } from '../api/request';
+import { stringAt } from '../diagram/graph';
+import { useDebounced } from '../lib/hooks';
+import { compareVersions } from '../lib/versions';
+import { StartDialog } from '../pages/definitions/StartDialog';
+import { definitionLink } from '../shell/links';
+import { useDenial } from '../shell/session';
+import { Button, Dialog, ErrorState, Field, Input, Loading, Notice } from '../ui';
+import { useDesigner } from './context';
+import DefinitionDiff from './DefinitionDiff';
+import { sourceOf, useDeployed } from './deployed';
+import { applyChanges, isEqual, type Change } from './edit/changes';
+import { encodeLike } from './edit/encoding';
+import { EditError, type Source } from './edit/source';
+import { TYPING_PAUSE_MS } from './useLint';
+import { proposeVersion } from './versions';
+
+const VERSION_PATH = ['document', 'version'];
+const VERSION = /^\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$/;
+
+interface DeployProps {
+  namespace: string;
+  name: string;
+  /** The draft with its own line ends. */
+  file: string;
+  onClose: () => void;
+}
+
+function versionChanges(source: Source, version: string): Change[] {
+  return stringAt(source.value, VERSION_PATH) === version
+    ? []
+    : [{ op: 'set', path: VERSION_PATH, value: version }];
+}
+
+function withVersion(source: Source, version: string): { text?: string; problem?: string } {
+  if (!VERSION.test(version)) return { problem: 'Enter a semantic version, such as 1.2.0.' };
+  try {
+    return { text: applyChanges(source, versionChanges(source, version)).text };
+  } catch (error) {
+    if (error instanceof EditError) return { problem: error.message };
+    throw error;
+  }
+}
+
+function Deployed(props: Omit<DeployProps, 'file'> & { version: string; isNew: boolean }) {
+  const { namespace, name, version, onClose } = props;
+  const [isStarting, setStarting] = useState(false);
+  const denial = useDenial('start', namespace);
+  if (isStarting)
+    return <StartDialog namespace={namespace} name={name} version={version} onClose={onClose} />;
+  const footer = (
+    <>
+      <Link className="button" to={definitionLink(namespace, name, version)}>
+        View the definition
+      </Link>
+      <Button
+        variant="primary"
+        icon="play"
+        disabledReason={denial}
+        onClick={() => setStarting(true)}
+      >
+        Start a workflow
+      </Button>
+    </>
+  );
+  return (
+    <Dialog title={`Deploy ${name}`} onClose={onClose} footer={footer}>
+      <Notice tone="success" role="status">
+        {props.isNew
+          ? `Deployed ${name} ${version} to the namespace ${namespace}.`
+          : `This draft is already deployed as ${name} ${version}.`}
+      </Notice>
+    </Dialog>
+  );
+}
+
+/** The draft gets the new version only after the cluster has accepted it. */
+export function DeployDialog({ namespace, name, file, onClose }: DeployProps) {
+  const { source, attempt } = useDesigner();
+  const own = stringAt(source.value, VERSION_PATH) ?? '';
+  const [typed, setTyped] = useState<string>();
+  const versions = useVersions(namespace, name);
+  const deployed = versions.data?.map((each) => each.version) ?? [];
+  const [highest] = deployed;
+  const base = useDeployed(namespace, highest && name, highest);
+  const same = useDeployed(namespace, deployed.includes(own) ? name : undefined, own);
+  const version = typed?.trim() ?? proposeVersion(own, deployed);
+  const candidate = useMemo(() => withVersion(source, version), [source, version]);
+  const compared = useDebounced(candidate.text, TYPING_PAUSE_MS);
+
+  const deploy = useMutation({
+    mutationFn: async (text: string) =>
+      (await request('POST', '/v1/namespaces/{namespace}/definitions', {
+        path: { namespace },
+        yaml: encodeLike(file, text),
+      })) as Schemas['Deployment'],
+    // After an unknown outcome, the same version is sent again instead of the one after it.
+    onMutate: () => setTyped(version),
+    onSuccess(deployment) {
+      attempt(() => ({ changes: versionChanges(source, deployment.version) }));
+      void refresh();
+    },
+  });
+
+  const isUnchanged = same.data !== undefined && isEqual(same.data.definition, source.value);
+  if (deploy.data ?? isUnchanged) {
+    return (
+      <Deployed
+        namespace={namespace}
+        name={name}
+        version={deploy.data?.version ?? own}
+        isNew={deploy.isSuccess}
+        onClose={onClose}
+      />
+    );
+  }
+  const problem =
+    deployed.includes(version) && deploy.variables !== candidate.text
+      ? `Version ${version} is already deployed and cannot change.`
+      : candidate.problem;
+  const isLoading = versions.isLoading || same.isLoading;
+  const isOlder = highest !== undefined && compareVersions(version, highest) < 0;
+  const readError = versions.error ?? base.error;
+  const footer = (
+    <>
+      <Button onClick={onClose}>Cancel</Button>
+      <Button
+        type="submit"
+        variant="primary"
+        busy={deploy.isPending}
+        disabledReason={isLoading ? 'Loading the versions.' : problem}
+      >
+        Deploy {version}
+      </Button>
+    </>
+  );
+  return (
+    <Dialog
+      title={`Deploy ${name}`}
+      wide={highest !== undefined}
+      onClose={onClose}
+      onSubmit={() => candidate.text !== undefined && deploy.mutate(candidate.text)}
+      footer={footer}
+    >
+      {deploy.error && (
+        <ErrorState error={deploy.error} title="The deployment failed. Your draft is unchanged." />
+      )}
+      <Field
+        label="Version"
+        error={problem}
+        hint={
+          isOlder
+            ? `New workflows will still use the newer version ${highest}.`
+            : `It is deployed to the namespace ${namespace} and cannot change afterwards.`
+        }
+      >
+        <Input
+          className="version-input"
+          value={typed ?? version}
+          onChange={(event) => setTyped(event.target.value)}
+        />
+      </Field>
+      {(isLoading || base.isLoading) && <Loading />}
+      {readError && (
+        <ErrorState error={readError} title="Cannot compare with the deployed versions" />
+      )}
+      {versions.data?.length === 0 && <p className="muted">This is the first version of {name}.</p>}
+      {base.data && compared !== undefined && (
+        <>
+          <h3>Changes since {highest}</h3>
+          <DefinitionDiff from={sourceOf(base.data)} to={compared} />
+        </>
+      )}
+    </Dialog>
+  );
+}

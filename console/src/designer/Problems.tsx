@@ -1,0 +1,43 @@
+import { capitalize, plural } from '../lib/format';
+import { Icon } from '../ui';
+import type { Lint } from './useLint';
+
+function summaryOf({ problems, error, isCurrent }: Lint): [tone: string, text: string] {
+  if (error) return ['warning', `The definition is not checked. ${capitalize(error.message)}`];
+  const errors = problems.filter(({ severity }) => severity === 'error').length;
+  const warnings = problems.length - errors;
+  if (problems.length === 0)
+    return isCurrent ? ['success', 'No problems'] : ['neutral', 'Checking…'];
+  const counts = [errors && plural(errors, 'error'), warnings && plural(warnings, 'warning')];
+  return [errors > 0 ? 'danger' : 'warning', counts.filter(Boolean).join(', ')];
+}
+
+export function Problems({ lint, onShow }: { lint: Lint; onShow: (offset: number) => void }) {
+  const [tone, summary] = summaryOf(lint);
+  return (
+    <section className="problems" aria-label="Problems" aria-busy={!lint.isCurrent && !lint.error}>
+      <div className={`problems-summary tone-${tone}`} role="status">
+        <Icon
+          name={tone === 'success' ? 'success' : tone === 'neutral' ? 'clock' : 'alert'}
+          size={14}
+        />
+        <span className="truncate">{summary}</span>
+      </div>
+      <ul>
+        {lint.problems.map(({ severity, message, line, from }, index) => (
+          <li key={index}>
+            <button
+              type="button"
+              className={severity === 'error' ? 'tone-danger' : 'tone-warning'}
+              onClick={() => onShow(from)}
+            >
+              <span className="problem-severity">{capitalize(severity)}</span>
+              <span className="grow wrap">{message}</span>
+              {line !== undefined && <span className="muted nowrap">Line {line}</span>}
+            </button>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

@@ -1,0 +1,141 @@
+import { redo, undo } from '@codemirror/commands';
+import { useRef, useState } from 'react';
+import { useNavigate } from 'react-router-dom';
+import { stringAt } from '../diagram/graph';
+import { download } from '../lib/files';
+import { useDenial } from '../shell/session';
+import { Badge, Button, Menu, toast, useTitle, type MenuItem } from '../ui';
+import { DeployDialog } from './DeployDialog';
+import { draftOf, emptyDefinition, isStored, type Draft } from './drafts';
+import { DraftsDialog } from './DraftsDialog';
+import { hasMixedLineEnds, readTextFile } from './edit/encoding';
+import { styleOf } from './edit/render';
+import type { Editor, Snapshot } from './editor';
+import type { Lint } from './useLint';
+
+interface ToolbarProps {
+  editor: Editor;
+  snapshot: Snapshot;
+  draft: Draft;
+  /** The namespace that the definition names. */
+  namespace: string;
+  lint: Lint;
+  isTesting: boolean;
+  onToggleTest: () => void;
+}
+
+export function Toolbar({
+  editor,
+  snapshot,
+  draft,
+  namespace,
+  lint,
+  isTesting,
+  onToggleTest,
+}: ToolbarProps) {
+  const { source, good } = snapshot;
+  const name = stringAt(good.value, ['document', 'name']) || 'untitled';
+  const version = stringAt(good.value, ['document', 'version']);
+  const [dialog, setDialog] = useState<'drafts' | 'deploy'>();
+  const picker = useRef<HTMLInputElement>(null);
+  const navigate = useNavigate();
+  const denial = useDenial('deploy', namespace);
+  const hasErrors =
+    source.error ?? (lint.isCurrent && lint.problems.some(({ severity }) => severity === 'error'));
+  useTitle(`${name} · Designer`);
+
+  const open = ({ id }: Draft) => {
+    setDialog(undefined);
+    navigate({ search: `draft=${id}` });
+  };
+  const importFile = async (file: File) => {
+    try {
+      const text = await readTextFile(file);
+      if (hasMixedLineEnds(text)) {
+        toast(
+          `${file.name} has mixed line ends. Editing it changes them all to the first.`,
+          'warning',
+        );
+      }
+      open(draftOf(draft.namespace, text));
+    } catch (error) {
+      toast(error instanceof Error ? error.message : String(error), 'danger');
+    }
+  };
+  const menu: MenuItem[] = [
+    {
+      label: 'New',
+      icon: 'plus',
+      onSelect: () => open(draftOf(draft.namespace, emptyDefinition(draft.namespace))),
+    },
+    { label: 'Open a draft', icon: 'file', onSelect: () => setDialog('drafts') },
+    { label: 'Import', icon: 'upload', onSelect: () => picker.current?.click() },
+    {
+      label: 'Download',
+      icon: 'download',
+      onSelect: () => download(`${name}.${styleOf(good).isJson ? 'json' : 'yaml'}`, draft.file),
+    },
+  ];
+
+  return (
+    <div className="designer-toolbar">
+      <h1 className="truncate">{name}</h1>
+      {version && <Badge>{version}</Badge>}
+      <span className="grow truncate small muted" role="status">
+        {isStored(draft.id) ? (
+          'Draft saved in this browser'
+        ) : (
+          <Badge tone="danger">Not saved: download the draft</Badge>
+        )}
+      </span>
+      <Button
+        variant="ghost"
+        icon="undo"
+        aria-label="Undo"
+        disabledReason={snapshot.canUndo ? undefined : 'There is nothing to undo.'}
+        onClick={() => undo(editor.view)}
+      />
+      <Button
+        variant="ghost"
+        icon="redo"
+        aria-label="Redo"
+        disabledReason={snapshot.canRedo ? undefined : 'There is nothing to redo.'}
+        onClick={() => redo(editor.view)}
+      />
+      <Menu label="File" items={menu} />
+      <Button icon={isTesting ? 'stop' : 'play'} onClick={onToggleTest}>
+        {isTesting ? 'Stop test' : 'Run test'}
+      </Button>
+      <Button
+        variant="primary"
+        icon="upload"
+        disabledReason={denial ?? (hasErrors ? 'Fix the errors first.' : undefined)}
+        onClick={() => setDialog('deploy')}
+      >
+        Deploy
+      </Button>
+      <input
+        ref={picker}
+        type="file"
+        accept=".yaml,.yml,.json"
+        hidden
+        onChange={({ target }) => {
+          const file = target.files?.[0];
+          target.value = '';
+          if (file) void importFile(file);
+        }}
+      />
+      {dialog === 'drafts' && (
+        <DraftsDialog current={draft} onOpen={open} onClose={() => setDialog(undefined)} />
+      )}
+      {dialog === 'deploy' && (
+        <DeployDialog
+          namespace={namespace}
+          name={name}
+          file={draft.file}
+          onClose={() => setDialog(undefined)}
+        />
+      )}
+    </div>
+  );
+}

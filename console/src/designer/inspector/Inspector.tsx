@@ -1,0 +1,221 @@
+import { useState } from 'react';
+import { describeList } from '../../diagram/describe';
+import { contains, valueAt, type Task } from '../../diagram/graph';
+import { KindIcon } from '../../diagram/KindIcon';
+import { capitalize } from '../../lib/format';
+import { Button, Field, Select } from '../../ui';
+import { useDesigner } from '../context';
+import { moveTask, removeTask, renameTask } from '../edit/actions';
+import { FlagField, FormContext, Section, TextField, ValueField } from './fields';
+import { KIND_FORMS } from './kinds';
+import { CompensationSection, RetrySection, ThenField, TimeoutField } from './policies';
+
+function WorkflowForm() {
+  const { value } = useDesigner().source;
+  const has = (key: string) => valueAt(value, [key]) !== undefined;
+  const base = ['document'];
+  return (
+    <>
+      <div className="form-head">
+        <h2 className="grow">Workflow</h2>
+        <span className="muted small">Select a task to edit it</span>
+      </div>
+      <ValueField label="Name" base={base} path={['name']} isRequired />
+      <div className="field-pair">
+        <ValueField label="Namespace" base={base} path={['namespace']} isRequired />
+        <ValueField label="Version" base={base} path={['version']} isRequired />
+      </div>
+      <ValueField label="Title" base={base} path={['title']} />
+      <TimeoutField base={[]} />
+      <FlagField
+        label="Compensate all steps if the run fails"
+        base={base}
+        path={['metadata', 'pawl', 'onFault']}
+        on="compensate"
+      />
+      <Section title="Input and output" isUsed={has('input') || has('output')}>
+        <ValueField
+          label="Input schema"
+          base={[]}
+          path={['input', 'schema', 'document']}
+          type="yaml"
+          placeholder={'type: object\nrequired: [orderId]'}
+        />
+        <ValueField
+          label="Transform the output"
+          base={[]}
+          path={['output', 'as']}
+          type="expression"
+        />
+        <ValueField
+          label="Search attributes"
+          base={base}
+          path={['metadata', 'pawl', 'attributes']}
+          type="yaml"
+          placeholder="customer: ${ .customer }"
+        />
+      </Section>
+      <Section title="Schedule" isUsed={has('schedule')}>
+        <div className="field-pair">
+          <ValueField label="Cron" base={[]} path={['schedule', 'cron']} placeholder="30 2 * * *" />
+          <ValueField
+            label="Time zone"
+            base={base}
+            path={['metadata', 'pawl', 'schedule', 'timeZone']}
+            placeholder="UTC"
+          />
+        </div>
+        <ValueField
+          label="Or at this interval"
+          base={[]}
+          path={['schedule', 'every']}
+          type="duration"
+          placeholder="PT15M"
+        />
+      </Section>
+    </>
+  );
+}
+
+/** Moves a task to another list without dragging. Arrow keys change a closed select, hence the button. */
+function MoveField({ task }: { task: Task }) {
+  const { graph, attempt } = useDesigner();
+  const [chosen, choose] = useState('');
+  const lists = graph.lists.filter((list) => list !== task.list && !contains(task, list));
+  const list = lists.find(({ pointer }) => pointer === chosen) ?? lists[0];
+  if (!list) return null;
+  return (
+    <Field label="Move to the end of">
+      <div className="field-with-button">
+        <Select value={list.pointer} onChange={({ target }) => choose(target.value)}>
+          {lists.map((each) => (
+            <option key={each.pointer} value={each.pointer}>
+              {describeList(each)}
+            </option>
+          ))}
+        </Select>
+        <Button onClick={() => attempt(() => moveTask(task, { list, index: list.tasks.length }))}>
+          Move
+        </Button>
+      </div>
+    </Field>
+  );
+}
+
+function TaskForm({ task }: { task: Task }) {
+  const { attempt } = useDesigner();
+  const { kind, list, index, path: base, body } = task;
+  const KindForm = KIND_FORMS[kind];
+  const isStep = kind === 'call' || kind === 'run';
+  const has = (...keys: string[]) => keys.some((key) => key in body);
+  const flags = ['atMostOnce', 'failFast'].map((flag) => ['metadata', 'pawl', flag]);
+  const moveTo = (to: number) => attempt(() => moveTask(task, { list, index: to }));
+  return (
+    <>
+      <div className="form-head">
+        <KindIcon kind={kind} />
+        <h2 className="grow">{kind === 'do' ? 'Group' : capitalize(kind)}</h2>
+        <Button
+          variant="ghost"
+          icon="up"
+          aria-label="Move up"
+          disabledReason={index === 0 ? 'This is the first task of its list.' : undefined}
+          onClick={() => moveTo(index - 1)}
+        />
+        <Button
+          variant="ghost"
+          icon="down"
+          aria-label="Move down"
+          disabledReason={
+            index === list.tasks.length - 1 ? 'This is the last task of its list.' : undefined
+          }
+          onClick={() => moveTo(index + 2)}
+        />
+        <Button
+          variant="ghost"
+          icon="trash"
+          aria-label="Delete the task"
+          onClick={() => attempt(() => removeTask(task))}
+        />
+      </div>
+      <TextField
+        label="Name"
+        value={task.name}
+        toAction={(name) => renameTask(task, name.trim())}
+      />
+      <KindForm task={task} />
+      {(isStep || kind === 'listen' || task.lists.length > 0 || has('timeout')) && (
+        <TimeoutField base={base} />
+      )}
+      {isStep && <RetrySection task={task} />}
+      {isStep && <CompensationSection task={task} />}
+      <Section title="Flow" isUsed={has('if', 'then')}>
+        <ValueField
+          label="Run only if"
+          base={base}
+          path={['if']}
+          type="expression"
+          place="start"
+          placeholder="Always"
+        />
+        {kind !== 'raise' && (
+          <ThenField label="Next" task={task} base={base} absent="The task below" />
+        )}
+        <MoveField task={task} />
+      </Section>
+      <Section title="Data" isUsed={has('input', 'output', 'export')}>
+        <ValueField
+          label="Transform the input"
+          base={base}
+          path={['input', 'from']}
+          type="expression"
+          place="start"
+          placeholder="."
+        />
+        <ValueField
+          label="Transform the output"
+          base={base}
+          path={['output', 'as']}
+          type="expression"
+          place="output"
+          placeholder="."
+        />
+        <ValueField
+          label="Export to $context"
+          base={base}
+          path={['export', 'as']}
+          type="expression"
+          place="export"
+          placeholder="$context + { id: .id }"
+        />
+      </Section>
+      {isStep && (
+        <Section title="Dispatch" isUsed={flags.some((path) => valueAt(body, path))}>
+          <FlagField
+            label="At most once: never repeat it after a lost worker"
+            base={base}
+            path={['metadata', 'pawl', 'atMostOnce']}
+          />
+          <FlagField
+            label="Fail while the circuit breaker is open"
+            base={base}
+            path={['metadata', 'pawl', 'failFast']}
+          />
+        </Section>
+      )}
+    </>
+  );
+}
+
+export function Inspector({ task, isDisabled }: { task?: Task; isDisabled: boolean }) {
+  const [previewed, preview] = useState<string>();
+  // The key leaves out the name, so that renaming a task keeps the focus in its form.
+  const key = task && `${task.list.pointer}/${task.index}`;
+  return (
+    <FormContext value={{ task, previewed, preview }}>
+      <fieldset className="designer-form" aria-label="Inspector" disabled={isDisabled}>
+        {task ? <TaskForm key={key} task={task} /> : <WorkflowForm />}
+      </fieldset>
+    </FormContext>
+  );
+}

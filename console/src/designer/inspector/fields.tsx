@@ -1,0 +1,260 @@
+// Form controls that read from the document and write back to it.
+import {
+  createContext,
+  useContext,
+  useId,
+  useState,
+  type KeyboardEvent,
+  type ReactNode,
+} from 'react';
+import { valueAt, type Path, type Task } from '../../diagram/graph';
+import { Checkbox, Field, Input, Select, TextArea } from '../../ui';
+import { useDesigner } from '../context';
+import { clearValue, type Action } from '../edit/actions';
+import type { Change } from '../edit/changes';
+import { renderFlow } from '../edit/render';
+import { EditError, parseSource } from '../edit/source';
+import { valueText } from '../edit/splice';
+import { Preview } from './Preview';
+import type { Place } from './sample';
+import { expressionProgram, templateProgram } from './template';
+
+/** The task whose form is shown, and the one field of it that shows a preview. */
+export const FormContext = createContext<{
+  task?: Task;
+  previewed?: string;
+  preview: (id: string) => void;
+}>({
+  preview: () => undefined,
+});
+
+interface TextFieldProps {
+  label: string;
+  value: string;
+  /** Returns the action for a new text, or throws an `EditError`. */
+  toAction: (text: string) => Action;
+  hint?: ReactNode;
+  placeholder?: string;
+  suggestions?: readonly string[];
+  isCode?: boolean;
+  isMultiline?: boolean;
+  preview?: { place: Place; toProgram: (text: string) => string | undefined };
+}
+
+/** Applies its text when it loses the focus, or on Enter. Escape discards what was typed. */
+export function TextField({
+  label,
+  value,
+  toAction,
+  suggestions,
+  preview,
+  ...props
+}: TextFieldProps) {
+  const { apply } = useDesigner();
+  const form = useContext(FormContext);
+  const id = useId();
+  const [edit, setEdit] = useState<{ base: string; text: string; error?: string }>();
+  const pending = edit?.base === value && edit.text !== value ? edit : undefined;
+  const text = pending?.text ?? value;
+  const isMultiline = props.isMultiline ?? value.includes('\n');
+  const commit = () => {
+    if (!pending) return;
+    try {
+      apply(toAction(text));
+      setEdit(undefined);
+    } catch (error) {
+      if (!(error instanceof EditError)) throw error;
+      setEdit({ ...pending, error: error.message });
+    }
+  };
+  const control = {
+    className: props.isCode ? 'mono' : undefined,
+    value: text,
+    placeholder: props.placeholder,
+    'data-applied': pending ? undefined : true,
+    onChange: ({ target }: { target: { value: string } }) =>
+      setEdit({ base: value, text: target.value }),
+    onFocus: () => preview && form.preview(id),
+    onBlur: commit,
+    onKeyDown({ key, ctrlKey, metaKey }: KeyboardEvent) {
+      if (key === 'Escape') setEdit(undefined);
+      if (key === 'Enter' && (!isMultiline || ctrlKey || metaKey)) commit();
+    },
+  };
+  const program =
+    form.previewed === id && text.trim() !== '' ? preview?.toProgram(text) : undefined;
+  return (
+    <Field label={label} hint={props.hint} error={pending?.error}>
+      {isMultiline ? (
+        <TextArea
+          {...control}
+          wrap="off"
+          rows={Math.min(14, Math.max(2, text.split('\n').length))}
+        />
+      ) : (
+        <Input {...control} list={suggestions && id} />
+      )}
+      {suggestions && (
+        <datalist id={id}>
+          {suggestions.map((suggestion) => (
+            <option key={suggestion} value={suggestion} />
+          ))}
+        </datalist>
+      )}
+      {preview && form.task && program !== undefined && (
+        <Preview task={form.task} place={preview.place} program={program} />
+      )}
+    </Field>
+  );
+}
+
+export interface ValueFieldProps extends Pick<
+  TextFieldProps,
+  'label' | 'hint' | 'placeholder' | 'suggestions'
+> {
+  /** The member is `path` below `base`. Clearing it also removes the maps that it empties there. */
+  base: Path;
+  path: Path;
+  type?: 'text' | 'expression' | 'duration' | 'number' | 'yaml';
+  /** Enables the preview. */
+  place?: Place;
+  isRequired?: boolean;
+}
+
+function parseField(
+  text: string,
+  type: ValueFieldProps['type'],
+  old: unknown,
+): Omit<Change & { op: 'set' }, 'op' | 'path'> {
+  if (type === 'number' && /^\s*\d{1,15}(\.\d+)?\s*$/.test(text)) return { value: Number(text) };
+  if (type === 'number' && !text.includes('${')) throw new EditError('Enter a number.');
+  const isYaml =
+    type === 'yaml'
+      ? !text.trim().startsWith('${')
+      : /^\s*[[{]/.test(text) && (type === 'duration' || typeof old === 'object');
+  if (!isYaml) return { value: text.includes('\n') ? text : text.trim() };
+  const { value, error } = parseSource(text);
+  if (error && type === 'expression') return { value: text.trim() };
+  if (error) throw new EditError(`This is not valid YAML. ${error.message}.`);
+  return { value, lines: text.replace(/^\s*\n|\s+$/g, '').split('\n') };
+}
+
+export function ValueField({
+  base,
+  path,
+  type = 'text',
+  place,
+  isRequired,
+  ...props
+}: ValueFieldProps) {
+  const { source } = useDesigner();
+  const full = [...base, ...path];
+  const old = valueAt(source.value, full);
+  const isPlain = typeof old === 'string' && (type !== 'yaml' || old.trim().startsWith('${'));
+  let value = '';
+  if (isPlain) value = old;
+  else if (old !== undefined)
+    value = type === 'yaml' ? valueText(source, full, old) : renderFlow(old);
+  const toAction = (text: string): Action => {
+    if (text.trim() !== '')
+      return { changes: [{ op: 'set', path: full, ...parseField(text, type, old) }] };
+    if (isRequired) throw new EditError('Enter a value.');
+    return { changes: clearValue(source.value, full, base.length) };
+  };
+  const toProgram = (text: string) => {
+    try {
+      const typed = parseField(text, type, old).value;
+      if (type === 'expression') return expressionProgram(typed);
+      return text.includes('${') ? templateProgram(typed) : undefined;
+    } catch {
+      return undefined;
+    }
+  };
+  return (
+    <TextField
+      {...props}
+      value={value}
+      toAction={toAction}
+      isCode={type === 'expression' || type === 'yaml'}
+      isMultiline={type === 'yaml' || undefined}
+      preview={place && { place, toProgram }}
+    />
+  );
+}
+
+interface ChoiceFieldProps {
+  label: string;
+  value: string;
+  options: readonly (readonly [value: string, label: string])[];
+  toAction: (value: string) => Action;
+  hint?: ReactNode;
+}
+
+export function ChoiceField({ label, value, options, toAction, hint }: ChoiceFieldProps) {
+  const { attempt } = useDesigner();
+  const isListed = options.some(([option]) => option === value);
+  return (
+    <Field label={label} hint={hint}>
+      <Select value={value} onChange={({ target }) => attempt(() => toAction(target.value))}>
+        {!isListed && <option value={value}>{value}</option>}
+        {options.map(([option, text], index) => (
+          <option key={index} value={option}>
+            {text}
+          </option>
+        ))}
+      </Select>
+    </Field>
+  );
+}
+
+interface FlagFieldProps extends Pick<ValueFieldProps, 'label' | 'base' | 'path'> {
+  /** The member has this value while the box is checked, and is absent otherwise. */
+  on?: unknown;
+  isOn?: (value: unknown) => boolean;
+}
+
+export function FlagField({
+  label,
+  base,
+  path,
+  on = true,
+  isOn = (value) => value === on,
+}: FlagFieldProps) {
+  const { source, attempt } = useDesigner();
+  const full = [...base, ...path];
+  const toggle = (checked: boolean): Action => ({
+    changes: checked
+      ? [{ op: 'set', path: full, value: on }]
+      : clearValue(source.value, full, base.length),
+  });
+  return (
+    <Checkbox
+      label={label}
+      checked={isOn(valueAt(source.value, full))}
+      onChange={({ target }) => attempt(() => toggle(target.checked))}
+    />
+  );
+}
+
+/** A group of fields that starts open if any of them is in use. */
+export function Section({
+  title,
+  isUsed,
+  children,
+}: {
+  title: string;
+  isUsed: boolean;
+  children: ReactNode;
+}) {
+  const [isOpen, setOpen] = useState(isUsed);
+  return (
+    <details
+      className="form-section"
+      open={isOpen}
+      onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
+    >
+      <summary>{title}</summary>
+      <div className="stack">{children}</div>
+    </details>
+  );
+}

@@ -1,0 +1,100 @@
+// The tasks that the palette offers, as they are first inserted.
+import type { Kind, Members } from '../diagram/graph';
+
+export interface Template {
+  id: string;
+  label: string;
+  hint: string;
+  kind: Kind;
+  name: string;
+  body: Members;
+}
+
+const timeout = { after: 'PT30S' };
+
+function template(label: string, kind: Kind, name: string, hint: string, body: Members): Template {
+  return { id: label, label, kind, name, hint, body };
+}
+
+export type TemplateGroups = Record<string, Template[]>;
+
+const builtIn = (namespace: string): TemplateGroups => ({
+  Actions: [
+    template('Call', 'call', 'step', 'Dispatch a step to a worker', { call: 'step.type', timeout }),
+    template('HTTP', 'call', 'request', 'Send an HTTP request through a connector', {
+      call: 'http',
+      with: { method: 'get', endpoint: 'https://example.com/' },
+      timeout,
+    }),
+    template('Shell', 'run', 'command', 'Run a command through a connector', {
+      run: { shell: { command: 'echo hello' } },
+      timeout,
+    }),
+    template('Workflow', 'run', 'child', 'Run a child workflow', {
+      run: { workflow: { namespace, name: 'child', version: 'latest' } },
+    }),
+    template('Set', 'set', 'value', 'Build a value from expressions', { set: { value: '${ . }' } }),
+  ],
+  Flow: [
+    template('Switch', 'switch', 'choice', 'Choose the next task by conditions', {
+      switch: [{ default: { then: 'continue' } }],
+    }),
+    template('For', 'for', 'loop', 'Run tasks for each item of a list', {
+      for: { each: 'item', in: '.items' },
+      do: [],
+    }),
+    template('Fork', 'fork', 'parallel', 'Run branches concurrently', { fork: { branches: [] } }),
+    template('Group', 'do', 'group', 'Run a list of tasks as one task', { do: [] }),
+    template('Wait', 'wait', 'pause', 'Wait for a duration', { wait: 'PT1M' }),
+  ],
+  Errors: [
+    template('Try', 'try', 'attempt', 'Retry tasks or handle their errors', { try: [], catch: {} }),
+    template('Raise', 'raise', 'fail', 'Fail with an error', {
+      raise: { error: { type: 'runtime', status: 500 } },
+    }),
+    template('Compensate', 'compensate', 'compensate', 'Reverse the completed steps', {
+      call: 'pawl.compensate',
+    }),
+  ],
+  Events: [
+    template('Listen', 'listen', 'event', 'Wait for an event or a signal', {
+      listen: { to: { one: { with: { type: 'event.type' } } } },
+      timeout: { after: 'P1D' },
+    }),
+    template('Emit', 'emit', 'publish', 'Publish an event', {
+      emit: { event: { with: { type: 'event.type' } } },
+    }),
+  ],
+});
+
+/** A worker serves these too, but they need arguments that a plain call does not have. */
+const CONNECTOR_TYPES = [
+  'http',
+  'openapi',
+  'shell',
+  'script',
+  'container',
+  'grpc',
+  'asyncapi',
+  'a2a',
+  'mcp',
+];
+
+function stepTemplates(stepTypes: readonly string[]): Template[] {
+  return stepTypes
+    .filter((type) => !CONNECTOR_TYPES.includes(type))
+    .map((type) => ({
+      id: `step:${type}`,
+      label: type,
+      hint: `Dispatch ${type} to a connected worker`,
+      kind: 'call',
+      name: /(\w[\w-]*)(?::.*)?$/.exec(type)?.[1] ?? 'step',
+      body: { call: type, timeout },
+    }));
+}
+
+export const WORKERS_GROUP = 'Live workers';
+
+export function templateGroups(namespace: string, stepTypes: readonly string[]): TemplateGroups {
+  return { ...builtIn(namespace), [WORKERS_GROUP]: stepTemplates(stepTypes) };
+}

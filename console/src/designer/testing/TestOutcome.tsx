@@ -1,0 +1,80 @@
+import { capitalize, formatDuration, taskName } from '../../lib/format';
+import { Badge, ErrorState, Facts, JsonView, type Tone } from '../../ui';
+import { useDesigner } from '../context';
+import type { TestResult, TestRun } from './useTestRun';
+
+const PATH_TASKS_MAX = 200;
+
+const STATUSES: Record<TestResult['status'], [Tone, string]> = {
+  completed: ['success', 'Completed'],
+  failed: ['danger', 'Failed'],
+  incident: ['warning', 'Paused with an incident'],
+  unanswered: ['warning', 'A step has no response'],
+  blocked: ['warning', 'Waits forever'],
+  endless: ['danger', 'Does not finish'],
+  rejected: ['danger', 'Rejected'],
+};
+
+function Result({ result }: { result: TestResult }) {
+  const { mode } = useDesigner().setup;
+  const { status, path, steps } = result;
+  const [tone, label] = STATUSES[status];
+  // Mocked steps come without expectations, so a failure only explains why a run did not finish.
+  const isExplained = mode === 'mocks' && ['completed', 'failed', 'incident'].includes(status);
+  const names = path.slice(0, PATH_TASKS_MAX).map(taskName);
+  return (
+    <>
+      <div className="stack">
+        <div className="row">
+          <Badge tone={tone} dot>
+            {label}
+          </Badge>
+          <span className="muted">after {formatDuration(result.durationMs)} of virtual time</span>
+        </div>
+        {!isExplained &&
+          result.failures.map(({ message, line }, index) => (
+            <p key={index} className="field-error">
+              {line !== undefined && `Line ${line}: `}
+              {capitalize(message)}
+            </p>
+          ))}
+        <Facts
+          items={[
+            ['Incident', status === 'incident' && result.message],
+            ['Path', [...names, ...(path.length > names.length ? ['…'] : [])].join(' → ')],
+            ['Compensations', result.compensations.join(' → ')],
+            ['Emitted', result.emitted.join(', ')],
+          ]}
+        />
+        {steps.length > 0 && (
+          <details>
+            <summary className="muted">Arguments of the steps</summary>
+            <JsonView label="Steps" value={steps.map(({ type, input }) => ({ [type]: input }))} />
+          </details>
+        )}
+      </div>
+      {status === 'completed' && <JsonView label="Output" value={result.output} />}
+      {status === 'failed' && <JsonView label="Error" value={result.error} />}
+    </>
+  );
+}
+
+export function TestOutcome({ run: { shown, error, isCurrent } }: { run: TestRun }) {
+  return (
+    <section
+      className="test-result"
+      aria-label="Test result"
+      aria-live="polite"
+      aria-busy={!isCurrent}
+      tabIndex={0}
+    >
+      {error && <ErrorState error={error} title="The test cannot run" />}
+      {shown && <Result result={shown} />}
+      {!shown && !error && (
+        <span className="muted">
+          {isCurrent ? 'Paste or import a scenario file.' : 'Running the test…'}
+        </span>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,196 @@
+import { useMemo, useRef } from 'react';
+import { stringAt } from '../../diagram/graph';
+import { download } from '../../lib/files';
+import { taskName } from '../../lib/format';
+import { Badge, Button, Field, Input, Select, TextArea, toast } from '../../ui';
+import { useDesigner } from '../context';
+import { normalize, readTextFile } from '../edit/encoding';
+import { renderLines } from '../edit/render';
+import { mockableTypes, mockOf, OUTCOMES, scenarioOf, type Mock, type TestSetup } from './setup';
+import type { TestRun } from './useTestRun';
+
+type OnChange = (change: Partial<TestSetup>) => void;
+
+const EVENTS_EXAMPLE = '- after: PT5M\n  with: { type: order.paid, data: { id: 1 } }';
+
+const rowsOf = (text: string) => Math.min(12, Math.max(2, text.split('\n').length));
+
+function MockRow({
+  type,
+  mock,
+  onChange,
+}: {
+  type: string;
+  mock: Mock;
+  onChange: (mock: Mock) => void;
+}) {
+  const { outcome } = mock;
+  return (
+    <div className="mock">
+      <code className="truncate" title={type}>
+        {type}
+      </code>
+      <Select
+        aria-label={`Outcome of ${type}`}
+        value={outcome}
+        onChange={({ target }) => onChange({ ...mock, outcome: target.value as Mock['outcome'] })}
+      >
+        {Object.entries(OUTCOMES).map(([value, label]) => (
+          <option key={value} value={value}>
+            {label}
+          </option>
+        ))}
+      </Select>
+      {(outcome === 'fail' || outcome === 'flaky') && (
+        <Input
+          className="mono"
+          aria-label={`Error type of ${type}`}
+          placeholder="Error type"
+          value={mock.error}
+          onChange={({ target }) => onChange({ ...mock, error: target.value })}
+        />
+      )}
+      {outcome !== 'fail' && outcome !== 'hang' && (
+        <Input
+          className="mono"
+          aria-label={`Output of ${type}`}
+          placeholder="Output (default: its arguments)"
+          value={mock.output}
+          onChange={({ target }) => onChange({ ...mock, output: target.value })}
+        />
+      )}
+    </div>
+  );
+}
+
+function MockForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
+  const { source, graph, setup } = useDesigner();
+  const types = useMemo(() => mockableTypes(source.value), [source]);
+  const listens = [...graph.tasks.values()].some(({ kind }) => kind === 'listen');
+  const result = run.isCurrent ? run.shown : undefined;
+  const isSavable = result?.status === 'completed' || result?.status === 'failed';
+  const save = () => {
+    if (!result) return;
+    const name = stringAt(source.value, ['document', 'name']) ?? 'definition';
+    const end =
+      result.status === 'completed'
+        ? { output: result.output }
+        : { error: stringAt(result.error, ['type']) };
+    const expect = { path: result.path.map(taskName), undone: result.compensations, ...end };
+    const file = {
+      definition: `${name}.yaml`,
+      scenarios: { recorded: { ...scenarioOf(source.value, setup), expect } },
+    };
+    download(`${name}.test.yaml`, `${renderLines(file).join('\n')}\n`);
+  };
+  return (
+    <>
+      <Field label="Input">
+        <TextArea
+          className="mono"
+          rows={rowsOf(setup.input)}
+          value={setup.input}
+          onChange={({ target }) => onChange({ input: target.value })}
+        />
+      </Field>
+      {types.length > 0 && <h3>Mocked steps</h3>}
+      {types.map((type) => (
+        <MockRow
+          key={type}
+          type={type}
+          mock={mockOf(setup, type)}
+          onChange={(mock) => onChange({ mocks: { ...setup.mocks, [type]: mock } })}
+        />
+      ))}
+      {(listens || setup.events !== '') && (
+        <Field label="Events" hint="They are published at these times after the start.">
+          <TextArea
+            className="mono"
+            rows={rowsOf(setup.events)}
+            placeholder={EVENTS_EXAMPLE}
+            value={setup.events}
+            onChange={({ target }) => onChange({ events: target.value })}
+          />
+        </Field>
+      )}
+      <Button
+        icon="download"
+        disabledReason={isSavable ? undefined : 'The test run has to finish first.'}
+        onClick={save}
+      >
+        Download as a scenario file
+      </Button>
+    </>
+  );
+}
+
+function FileForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
+  const { setup } = useDesigner();
+  const picker = useRef<HTMLInputElement>(null);
+  const importFile = (file: File) =>
+    readTextFile(file).then(
+      (text) => onChange({ file: normalize(text) }),
+      (error: Error) => toast(error.message, 'danger'),
+    );
+  return (
+    <>
+      <div className="scenarios">
+        {run.results.map((result) => (
+          <Button
+            key={result.scenario}
+            variant="ghost"
+            aria-pressed={result === run.shown}
+            onClick={() => run.show(result.scenario)}
+          >
+            <Badge tone={result.passed ? 'success' : 'danger'}>
+              {result.passed ? 'Passed' : 'Failed'}
+            </Badge>
+            <span className="truncate">{result.scenario}</span>
+          </Button>
+        ))}
+      </div>
+      <Field label="Scenario file" hint="The format is that of pawl def test.">
+        <TextArea
+          className="mono"
+          rows={8}
+          wrap="off"
+          value={setup.file}
+          onChange={({ target }) => onChange({ file: target.value })}
+        />
+      </Field>
+      <Button icon="upload" onClick={() => picker.current?.click()}>
+        Import a scenario file
+      </Button>
+      <input
+        ref={picker}
+        type="file"
+        accept=".yaml,.yml,.json"
+        hidden
+        onChange={({ target }) => {
+          const file = target.files?.[0];
+          target.value = '';
+          if (file) void importFile(file);
+        }}
+      />
+    </>
+  );
+}
+
+export function TestPanel({ run, onChange }: { run: TestRun; onChange: OnChange }) {
+  const { mode } = useDesigner().setup;
+  const Form = mode === 'file' ? FileForm : MockForm;
+  return (
+    <div className="designer-form">
+      <Field label="Test with">
+        <Select
+          value={mode}
+          onChange={({ target }) => onChange({ mode: target.value as TestSetup['mode'] })}
+        >
+          <option value="mocks">Mocked steps</option>
+          <option value="file">A scenario file</option>
+        </Select>
+      </Field>
+      <Form run={run} onChange={onChange} />
+    </div>
+  );
+}

@@ -1,0 +1,89 @@
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { useMemo, useState } from 'react';
+import { api, type Schemas } from '../../api/client';
+import { stringAt } from '../../diagram/graph';
+import type { Overlay } from '../../diagram/overlay';
+import { useDebounced } from '../../lib/hooks';
+import type { Source } from '../edit/source';
+import { TYPING_PAUSE_MS } from '../useLint';
+import { mockOf, scenarioOf, type TestSetup } from './setup';
+
+export type TestResult = Schemas['TestResult'];
+
+export interface TestRun {
+  results: TestResult[];
+  /** The result that the diagram shows. */
+  shown?: TestResult;
+  show: (scenario: string) => void;
+  overlay: Overlay;
+  isCurrent: boolean;
+  error: Error | null;
+}
+
+function overlayOf(result: TestResult, setup: TestSetup): Overlay {
+  const { status, path, steps, task, error } = result;
+  const tasksOf = (list: typeof steps) => list.flatMap((step) => step.task ?? []);
+  const isMockedFailure = ({ type, compensation }: (typeof steps)[number]) =>
+    setup.mode === 'mocks' &&
+    !compensation &&
+    ['fail', 'hang'].includes(mockOf(setup, type).outcome);
+  const failedAt = task ?? stringAt(error, ['instance']);
+  const current = status === 'blocked' ? path.slice(-1) : [];
+  const failed = [...(failedAt ? [failedAt] : []), ...tasksOf(steps.filter(isMockedFailure))];
+  return {
+    path,
+    current,
+    failed: failed.filter((pointer) => !current.includes(pointer)),
+    compensated: tasksOf(
+      steps.filter((step) => step.compensation && result.compensations.includes(step.type)),
+    ),
+  };
+}
+
+async function run(
+  { text, value }: Source,
+  setup: TestSetup,
+  signal: AbortSignal,
+): Promise<TestResult[]> {
+  if (setup.mode === 'file' && setup.file.trim() === '') return [];
+  const test =
+    setup.mode === 'file'
+      ? { scenarios: setup.file }
+      : { scenario: scenarioOf(value, setup), echoUnmocked: true };
+  const { results } = await api.post('/v1/authoring/test', {
+    body: { source: text, ...test },
+    signal,
+  });
+  return results;
+}
+
+/** While it is enabled, runs the test again after each change of the text or the setup. */
+export function useTestRun(source: Source, setup: TestSetup, enabled: boolean): TestRun {
+  const latest = useMemo(() => ({ source, setup }), [source, setup]);
+  const settled = useDebounced(latest, TYPING_PAUSE_MS);
+  const [chosen, show] = useState<string>();
+  const query = useQuery({
+    queryKey: ['designer', 'test', settled.source.text, settled.setup],
+    queryFn: async ({ signal }) => ({
+      setup: settled.setup,
+      results: await run(settled.source, settled.setup, signal),
+    }),
+    placeholderData: keepPreviousData,
+    structuralSharing: false,
+    staleTime: Infinity,
+    gcTime: 0,
+    enabled,
+  });
+  const data = enabled ? query.data : undefined;
+  const results = data?.results ?? [];
+  const shown = results.find(({ scenario }) => scenario === chosen) ?? results[0];
+  const overlay = useMemo(() => (shown && data ? overlayOf(shown, data.setup) : {}), [shown, data]);
+  return {
+    results,
+    shown,
+    show,
+    overlay,
+    isCurrent: settled === latest && !query.isFetching,
+    error: query.error,
+  };
+}

@@ -1,0 +1,69 @@
+import { setDiagnostics } from '@codemirror/lint';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { useEffect, useMemo } from 'react';
+import { api } from '../api/client';
+import { buildGraph } from '../diagram/graph';
+import type { Mark } from '../diagram/overlay';
+import { capitalize } from '../lib/format';
+import { useDebounced } from '../lib/hooks';
+import { taskAt, tokenAt, type Range } from './edit/positions';
+import type { Source } from './edit/source';
+import type { Editor } from './editor';
+
+export const TYPING_PAUSE_MS = 250;
+
+export interface Problem extends Mark, Range {
+  line?: number;
+  task?: string;
+}
+
+export interface Lint {
+  /** Those of the previous text until `isCurrent`. */
+  problems: Problem[];
+  marks: Record<string, Problem[]>;
+  isCurrent: boolean;
+  error: Error | null;
+}
+
+async function lint(source: Source, signal: AbortSignal) {
+  const { text } = source;
+  const { findings } = await api.post('/v1/authoring/lint', { body: { source: text }, signal });
+  const graph = buildGraph(source.value);
+  const problems = findings.map(({ severity, message, line, column }): Problem => {
+    const range = tokenAt(text, line, column);
+    return {
+      severity,
+      message: capitalize(message),
+      line,
+      ...range,
+      task: taskAt(source, graph, range.from)?.pointer,
+    };
+  });
+  return { text, problems };
+}
+
+/** Runs pawl's linter after each pause in typing, and marks its findings in the text. */
+export function useLint({ view }: Editor, source: Source): Lint {
+  const settled = useDebounced(source, TYPING_PAUSE_MS);
+  const { data, error } = useQuery({
+    queryKey: ['designer', 'lint', settled.text],
+    queryFn: ({ signal }) => lint(settled, signal),
+    placeholderData: keepPreviousData,
+    structuralSharing: false,
+    staleTime: Infinity,
+    gcTime: 0,
+  });
+  const isCurrent = data?.text === source.text;
+  useEffect(() => {
+    if (isCurrent && data.text === view.state.doc.toString())
+      view.dispatch(setDiagnostics(view.state, data.problems));
+  }, [view, data, isCurrent]);
+  const marks = useMemo(() => {
+    const byTask: Lint['marks'] = {};
+    for (const problem of data?.problems ?? []) {
+      if (problem.task) (byTask[problem.task] ??= []).push(problem);
+    }
+    return byTask;
+  }, [data]);
+  return { problems: data?.problems ?? [], marks, isCurrent, error };
+}
