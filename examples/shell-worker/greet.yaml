@@ -3,3 +3,4 @@ do:
   - greet:
       call: greet
       with: { name: '${ .name }' }
+      timeout: { after: PT30S }
