@@ -52,7 +52,7 @@ static enum pawl_error cookie_key_read(const char *path, uint8_t key_out[TICKET_
     struct buffer content = {0};
     enum pawl_error error = file_read(path, "cookie key", &content, diag);
     const struct bytes text = text_trim(buffer_bytes(&content));
-    if (error == PAWL_OK && content.size < COOKIE_KEY_BYTES_MIN)
+    if (error == PAWL_OK && text.size < COOKIE_KEY_BYTES_MIN)
         error = diag_fail(diag, PAWL_E_INVALID,
                           "the cookie key %s is shorter than %d bytes; generate one with: "
                           "head -c 32 /dev/urandom | base64",

@@ -71,6 +71,9 @@ enum pawl_error callers_open(struct callers *callers, const uint8_t secret[KEY_B
                                          .timeout_ms = callers->config->request_timeout_ms,
                                          .secret = token,
                                          .loop = callers->pawl_loop};
+    /* A node's local socket would make every caller an administrator. */
+    if (options.nodes != NULL && strchr(options.nodes, '/') != NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "node addresses must be HOST:PORT, not a path");
     key_format(secret, token);
     const enum pawl_error error = pawl_open(&options, pawl_out, diag);
     sodium_memzero(token, sizeof token);

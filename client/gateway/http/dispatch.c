@@ -178,10 +178,15 @@ static void handler_run(struct request *request)
                "this build has no handler for the operation");
 }
 
-/* Health checks come from load balancers, which send any Host. */
 static bool is_probe(const struct exchange *exchange)
 {
     return text_is(exchange->path, "/livez") || text_is(exchange->path, "/readyz");
+}
+
+/* These reveal nothing, and are requested through load balancers, which send any Host. */
+static bool is_open_to_any_host(const struct exchange *exchange)
+{
+    return is_probe(exchange) || text_is(exchange->path, "/v1/openapi.json");
 }
 
 static void unrouted_answer(struct exchange *exchange)
@@ -223,7 +228,7 @@ void exchange_dispatch(struct exchange *exchange)
         unrouted_answer(exchange);
     else if (!request->operation->is_public)
         authenticate(exchange, handler_run);
-    else if (is_probe(exchange) || browser_admit(exchange))
+    else if (is_open_to_any_host(exchange) || browser_admit(exchange))
         handler_run(request);
 }
 

@@ -1,0 +1,84 @@
+"""HTTPS, client certificates, and their reload."""
+import os
+import signal
+import ssl
+import subprocess
+
+import pytest
+
+from cluster import wait_until
+from gateway import Gateway
+from serving import SHOP, EventStream, check_problem, open_shop, start
+
+
+def certify(test, name, issuer=None, purpose=None):
+    """Writes NAME.pem and NAME.key."""
+    words = ['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256',
+             '-nodes', '-subj', f'/CN={name}', '-out', f'{name}.pem', '-keyout', f'{name}.key']
+    if issuer:
+        words += ['-CA', f'{issuer}.pem', '-CAkey', f'{issuer}.key',
+                  '-addext', 'subjectAltName=IP:127.0.0.1', '-addext', 'basicConstraints=CA:FALSE',
+                  '-addext', f'extendedKeyUsage={purpose}']
+    subprocess.run(words, cwd=test.directory, check=True, capture_output=True)
+
+
+def client(test, authority, certificate=None):
+    context = ssl.create_default_context(cafile=test.path(f'{authority}.pem'))
+    if certificate:
+        context.load_cert_chain(test.path(f'{certificate}.pem'), test.path(f'{certificate}.key'))
+    return context
+
+
+def mount(test, name):
+    """Links the server's files as Kubernetes does."""
+    for kind in ('pem', 'key'):
+        os.chmod(test.path(f'{name}.{kind}'), 0o444)
+        os.symlink(f'{name}.{kind}', test.path('link'))
+        os.replace(test.path('link'), test.path(f'tls.{kind}'))
+    return '--tls-cert', test.path('tls.pem'), '--tls-key', test.path('tls.key')
+
+
+def reload(gateway, expected):
+    gateway.process.send_signal(signal.SIGHUP)
+    wait_until('the reload', lambda: expected in gateway.log())
+
+
+def test_certificates(test):
+    for authority in ('old', 'new'):
+        certify(test, authority)
+        certify(test, f'{authority}-server', authority, 'serverAuth')
+        certify(test, f'{authority}-client', authority, 'clientAuth')
+    files = mount(test, 'old-server')
+    gateway = open_shop(test, *files, tls=client(test, 'old'))
+    assert start(gateway, 'echo', wait=60, input='x' * 100000).response().status == 200
+    assert '; Secure' in gateway.post('/v1/login', {'token': gateway.token}).headers['Set-Cookie']
+    check_problem(gateway.get('/livez', headers={'X-Large': 'x' * 9000}), 431, 'LIMIT')
+    abandoned = start(gateway, 'await', wait=60)
+    stream = EventStream(gateway, f'{SHOP}/events?after=now&definition=echo')
+    gateway.wait_parked(2)
+    abandoned.hang_up()
+    gateway.wait_parked(1)
+
+    os.remove(test.path('tls.key'))
+    os.symlink('new-server.key', test.path('tls.key'))
+    reload(gateway, 'reload failed')
+    assert gateway.get('/livez').status == 200, 'a key that does not match changes nothing'
+    mount(test, 'new-server')
+    reload(gateway, 'reloaded')
+    with pytest.raises(ssl.SSLCertVerificationError):
+        gateway.get('/livez')
+    gateway.tls = client(test, 'new')
+    start(gateway, 'echo', 'after').response()
+    assert stream.next_message()['data']['workflowId'] == 'after', 'a connection outlasts a reload'
+
+    mutual = Gateway(test, *files, '--tls-client-ca', test.path('new.pem'),
+                     tls=client(test, 'new', 'new-client')).start()
+    assert mutual.get('/v1/whoami').status == 200
+    check_problem(mutual.get('/v1/whoami', token=None), 401, 'UNAUTHENTICATED')
+    for version in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3):
+        for certificate in (None, 'old-client', 'new-server'):
+            mutual.tls = client(test, 'new', certificate)
+            mutual.tls.maximum_version = version
+            with pytest.raises(OSError):
+                mutual.get('/v1/whoami')
+    assert (mutual.stop(), gateway.stop()) == (0, 0)
