@@ -36,7 +36,7 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libpawl0 (= ${PROJECT_VERSION})")
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "The header of libpawl, and its page for pkg-config.")
 
 # What is installed beside the programs.
-install(FILES packaging/pawld.service packaging/pawl-connect@.service
+install(FILES packaging/pawld.service packaging/pawl-connect@.service packaging/pawl-gateway.service
   DESTINATION lib/systemd/system COMPONENT node)
 install(FILES packaging/pawld.schema.json DESTINATION share/pawl COMPONENT node)
 # The manual keeps its place relative to the examples and the header, to which it links.
