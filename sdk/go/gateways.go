@@ -65,10 +65,10 @@ func (g *gateways) newRequest(ctx context.Context, url string, a attempt) (*http
 func (g *gateways) exchange(parent context.Context, url string, a attempt, out any) *Error {
 	ctx, cancel := context.WithTimeout(parent, a.timeout)
 	defer cancel()
-	// The transport may resend a request by itself, so its last error does not show whether the
-	// request was sent. Only a request that never had a connection is known to have no effect.
-	var connected atomic.Bool
-	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
+	// The transport may resend a request by itself, so its last error or response does not show
+	// the outcome. The request may have taken effect on every connection that it got.
+	var connections atomic.Int32
+	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connections.Add(1) }}
 	request, err := g.newRequest(httptrace.WithClientTrace(ctx, trace), url, a)
 	if err != nil {
 		return invalid(err.Error())
@@ -79,15 +79,19 @@ func (g *gateways) exchange(parent context.Context, url string, a attempt, out a
 		body, err = readBody(response)
 	}
 	if err == nil {
-		return decodeResponse(url, response, body, out)
+		failure := decodeResponse(url, response, body, out)
+		if failure != nil && connections.Load() > 1 && failure.Code != "WORKFLOW_FAILED" {
+			failure.Outcome = OutcomeUnknown
+		}
+		return failure
 	}
 	failure := &Error{Code: "NETWORK", Outcome: OutcomeNone, Retryable: true, cause: err}
-	if connected.Load() {
+	if connections.Load() > 0 {
 		failure.Outcome = OutcomeUnknown
 	}
 	if parent.Err() != nil {
 		failure.Code, failure.cause = "CANCELLED", parent.Err()
-	} else if ctx.Err() != nil && connected.Load() {
+	} else if ctx.Err() != nil && connections.Load() > 0 {
 		failure.Code = "TIMEOUT"
 	}
 	failure.Message = url + ": " + failure.cause.Error()
