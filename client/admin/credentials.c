@@ -66,7 +66,8 @@ enum pawl_error credential_locate_cluster(struct bytes status, struct connection
 
 enum pawl_error credential_join_token(const struct new_credential *credential, struct buffer *out)
 {
-    struct join_token token = {.addresses = bytes_string(credential->line.nodes)};
+    const char *nodes = credential->line.nodes;
+    struct join_token token = {.addresses = bytes_of(nodes, strlen(nodes))};
     memcpy(token.cluster, credential->line.cluster, sizeof token.cluster);
     memcpy(token.secret, credential->line.secret, sizeof token.secret);
     join_token_write(&token, out);

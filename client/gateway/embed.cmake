@@ -1,5 +1,7 @@
 # Writes OUTPUT, a C file with the OpenAPI fragments of FOLDER as api_fragments.
 file(GLOB fragments ${FOLDER}/*.yaml)
+list(REMOVE_ITEM fragments ${FOLDER}/common.yaml)
+list(PREPEND fragments ${FOLDER}/common.yaml) # its keys and tags come first in the document
 set(arrays "")
 set(rows "")
 foreach(path IN LISTS fragments)

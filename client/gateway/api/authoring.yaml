@@ -118,6 +118,11 @@ components:
       required: [source]
       properties:
         source: { type: string, description: The definition as YAML or JSON text. }
+      example:
+        source: &source |
+          document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
+          do:
+            - charge: { call: payment.charge, timeout: { after: PT30S } }
     Finding:
       type: object
       required: [severity, message]
@@ -132,6 +137,7 @@ components:
       properties:
         valid: { type: boolean, description: True if no finding is an error. }
         findings: { type: array, items: { $ref: '#/components/schemas/Finding' } }
+      example: { valid: true, findings: [] }
     TestRequest:
       type: object
       additionalProperties: false
@@ -157,12 +163,19 @@ components:
         echoUnmocked:
           type: boolean
           description: A step without a response returns its arguments instead of ending the run.
+      example: { source: *source, echoUnmocked: true }
     TestReport:
       type: object
       required: [passed, results]
       properties:
         passed: { type: boolean, description: True if all scenarios passed. }
         results: { type: array, items: { $ref: '#/components/schemas/TestResult' } }
+      example:
+        passed: true
+        results:
+          - { scenario: paid, passed: true, failures: [], status: completed, path: [/do/0/charge],
+              steps: [{ type: payment.charge, input: {}, compensation: false }],
+              compensations: [], emitted: [], durationMs: 0 }
     TestResult:
       type: object
       required:
@@ -217,12 +230,14 @@ components:
       properties:
         from: { type: string, description: The earlier version as YAML or JSON text. }
         to: { type: string, description: The later version as YAML or JSON text. }
+      example: { from: *source, to: *source }
     DefinitionDiff:
       type: object
       required: [changes, migrationBlockers]
       properties:
         changes: { type: array, items: { $ref: '#/components/schemas/TaskChange' } }
         migrationBlockers: { type: array, items: { $ref: '#/components/schemas/MigrationBlocker' } }
+      example: { changes: [{ change: added, task: /do/1/ship }], migrationBlockers: [] }
     TaskChange:
       type: object
       required: [change, task]
@@ -245,6 +260,7 @@ components:
       required: [mermaid]
       properties:
         mermaid: { type: string }
+      example: { mermaid: "flowchart TD\n  start --> charge" }
     ExpressionRequest:
       type: object
       additionalProperties: false
@@ -257,6 +273,7 @@ components:
           maxProperties: 64
           additionalProperties: true
           description: The values of variables, by their names without `$`.
+      example: { expression: .total * $rate, input: { total: 20 }, variables: { rate: 2 } }
     ExpressionResult:
       type: object
       required: [outputs, hasMore]
@@ -269,3 +286,4 @@ components:
           type: boolean
           description: True if outputs after the first 1,000 are omitted.
         error: { $ref: '#/components/schemas/Finding' }
+      example: { outputs: [40], hasMore: false }

@@ -38,6 +38,18 @@ paths:
           description: The new leader.
           content: {application/json: {schema: {$ref: '#/components/schemas/Leadership'}}}
         default: *problem
+  /v1/cluster/unblock:
+    post:
+      operationId: unblockCluster
+      tags: [cluster]
+      summary: Allow requests and background work that crashed a node to run again
+      description: Quarantined runs stay quarantined until you retry or resume them.
+      x-permission: admin
+      responses:
+        '200':
+          description: The work is unblocked on all nodes.
+          content: {application/json: {schema: {$ref: '#/components/schemas/UnblockResult'}}}
+        default: *problem
   /v1/nodes/{node}:
     parameters: &node
       - name: node
@@ -211,6 +223,12 @@ components:
         nodeId: {type: string, x-from: node}
         term: *count
       example: {leader: n2, nodeId: '2', term: 5}
+    UnblockResult:
+      type: object
+      required: [unblocked]
+      properties:
+        unblocked: {type: integer, description: The number of blocks that were lifted.}
+      example: {unblocked: 1}
     NodeDrain:
       type: object
       required: [nodeId, name, drained]

@@ -52,7 +52,7 @@ components:
       name: namespace
       in: path
       required: true
-      description: The namespace, or `-` for all namespaces.
+      description: The namespace, or `-` for all namespaces, which requires `*/read`.
       schema: {type: string, pattern: '^(-|[A-Za-z0-9][A-Za-z0-9-]{0,62})$'}
       example: shop
     WorkflowId:
@@ -73,9 +73,8 @@ components:
       name: Idempotency-Key
       in: header
       description: >-
-        Makes the request safe to repeat. For 24 hours, the same request with the same key,
-        credential and namespace is applied at most once. Use a new key for each new request:
-        starts, workflow operations and events reject a key that was used with other content.
+        Makes the request safe to repeat for 24 hours with the same credential. If the key was used
+        with other content, a start or an event is rejected, and any other request counts as new.
       schema: {type: string, minLength: 1, maxLength: 255}
     Prefer:
       name: Prefer
@@ -113,8 +112,8 @@ components:
       description: An error response (RFC 9457).
       required: [type, title, status, detail, code, outcome, retryable]
       properties:
-        type: {type: string, description: A URI that identifies the kind of error.}
-        title: {type: string, description: A short summary of the kind of error.}
+        type: {type: string, description: 'Always `about:blank`; use `code`.'}
+        title: {type: string, description: The name of the HTTP status.}
         status: {type: integer, description: The HTTP status code.}
         detail: {type: string, description: 'What failed, and the remedy.'}
         code:

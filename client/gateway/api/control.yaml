@@ -108,7 +108,7 @@ paths:
         default: *problem
   /v1/namespaces/{namespace}/runs/{run}/cancel:
     parameters: &run
-      - $ref: '#/components/parameters/NamespaceOrAll'
+      - $ref: '#/components/parameters/Namespace'
       - $ref: '#/components/parameters/Run'
     post: {<<: *cancel, operationId: cancelRun}
   /v1/namespaces/{namespace}/runs/{run}/terminate:

@@ -29,7 +29,7 @@ paths:
         default: &problem {$ref: '#/components/responses/Problem'}
   /v1/namespaces/{namespace}/runs/{run}/signals:
     parameters:
-      - $ref: '#/components/parameters/NamespaceOrAll'
+      - $ref: '#/components/parameters/Namespace'
       - $ref: '#/components/parameters/Run'
     post: {<<: *signal, operationId: signalRun}
   /v1/namespaces/{namespace}/events:
@@ -100,7 +100,7 @@ components:
         id:
           type: string
           description: 'With `source`, it identifies duplicates (default: generated).'
-        source: {type: string, description: 'A URI reference (default: `/NAMESPACE`).'}
+        source: {type: string, description: 'A URI reference (default: from the namespace).'}
         subject: {type: string}
         time: {type: string, format: date-time}
         specversion: {type: string, description: 'Must be `1.0`, which is the default.'}
@@ -158,9 +158,6 @@ components:
           type: string
           description: The `sessionId` of the step's worker, or the ID of its child workflow.
           x-from: session
-        version: {type: string, description: 'The version, at the start and the end of a run.'}
-        startedAt: {type: string, format: date-time, description: 'In the feed, at the end.'}
-        attributes: {$ref: '#/components/schemas/Attributes'}
         traceparent: {type: string, description: The trace context of the start request.}
         fence: {type: string, description: The fence of a dispatch., x-from: ., x-convert: fence}
     History:
@@ -200,6 +197,9 @@ components:
         workflowId: {type: string}
         run: {type: string}
         definition: {type: string}
+        version: {type: string, description: Present at the start and the end of a run.}
+        attributes: {$ref: '#/components/schemas/Attributes'}
+        startedAt: {type: string, format: date-time, description: Present at the end of a run.}
         <<: *historyEvent
         valueOmitted: {type: boolean, description: The value did not fit; read the history.}
     FeedPage:

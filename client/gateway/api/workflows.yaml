@@ -108,17 +108,20 @@ paths:
       x-permission: control
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
-        - name: unchangedSince
+        - &unchangedSince
+          name: unchangedSince
           in: query
           description: >-
             The `next` cursor of the newest history page. The deletion is rejected if the run has
             later history events. Use it to archive a run before you delete it.
           schema: {type: string, minLength: 1, maxLength: 128}
-        - name: reason
+        - &reason
+          name: reason
           in: query
           description: The reason for the deletion.
           schema: {type: string, maxLength: 1024}
-        - name: dryRun
+        - &dryRun
+          name: dryRun
           in: query
           description: Check the request without changing anything.
           schema: {type: boolean}
@@ -188,11 +191,22 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Explanation'}}}
         default: *problem
   /v1/namespaces/{namespace}/runs/{run}:
-    parameters: &run
-      - $ref: '#/components/parameters/NamespaceOrAll'
-      - $ref: '#/components/parameters/Run'
-    get: {<<: *get, operationId: getRun}
-    delete: {<<: *delete, operationId: deleteRun}
+    get:
+      <<: *get
+      operationId: getRun
+      parameters: &run
+        - $ref: '#/components/parameters/NamespaceOrAll'
+        - $ref: '#/components/parameters/Run'
+    delete:
+      <<: *delete
+      operationId: deleteRun
+      parameters:
+        - $ref: '#/components/parameters/Namespace'
+        - $ref: '#/components/parameters/Run'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - *unchangedSince
+        - *reason
+        - *dryRun
   /v1/namespaces/{namespace}/runs/{run}/result:
     parameters: *run
     get: {<<: *result, operationId: getRunResult}

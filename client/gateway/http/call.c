@@ -24,7 +24,7 @@ static void answered(struct pawl_answer *answer, void *user)
 
 /* The cluster has one table of request ids for all callers, so the id also covers the credential,
  * the namespace and the operation. The cluster rejects a known id with other content only for
- * workflows and events, and otherwise replays the first answer, so there the id covers the content
+ * starts and events, and otherwise replays the first answer, so there the id covers the content
  * too. */
 static void request_id_derive(struct exchange *exchange, const char *key, const char *salt,
                               char text_out[37])
@@ -38,7 +38,7 @@ static void request_id_derive(struct exchange *exchange, const char *key, const 
     (void)crypto_generichash_init(&state, caller_secret(&exchange->use), KEY_BYTES, sizeof id);
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
         (void)crypto_generichash_update(&state, (const uint8_t *)parts[i], strlen(parts[i]) + 1);
-    if (!list_has("workflows,control,events", request->operation->tag)) {
+    if (!list_has("workflows,events", request->operation->tag)) {
         const struct bytes content[] = {exchange->path, exchange->query, request->raw_body};
         for (size_t i = 0; i < sizeof content / sizeof content[0]; i++) {
             (void)crypto_generichash_update(&state, content[i].data, content[i].size);

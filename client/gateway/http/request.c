@@ -64,11 +64,6 @@ uint32_t request_wait_ms(struct request *request)
     return (seconds < WAIT_S_MAX ? seconds : WAIT_S_MAX) * 1000;
 }
 
-const char *request_connection(const struct request *request)
-{
-    return request->gateway->config->cluster;
-}
-
 static const char *text_keep(struct request *request, struct bytes text)
 {
     const char *copy = arena_string(&request->arena, text);

@@ -47,8 +47,6 @@ void request_each_header(struct request *request,
                          void (*each)(void *user, const char *name, const char *value), void *user);
 /* Returns the time of `Prefer: wait`, at most WAIT_S_MAX; 0 without one. */
 uint32_t request_wait_ms(struct request *request);
-/* Returns the cluster's connection string, without a secret. */
-const char *request_connection(const struct request *request);
 
 /* Members of a map, usually request->body. Strings live in the arena. */
 

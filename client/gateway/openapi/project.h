@@ -7,7 +7,7 @@
  *   x-from: NAME     on a property: its name in the answer; "." is the enclosing object
  *   x-values: {A: B} on a string: the cluster's value A is published as B
  *   x-dropped: [A]   on an object: fields of the answer that are deliberately not published
- *   x-convert:       verbatim (write it unchanged), seconds (to milliseconds) or fence (to a string)
+ *   x-convert:       verbatim (unchanged), seconds (to milliseconds) or fence (to a string)
  */
 #ifndef PAWL_GATEWAY_PROJECT_H
 #define PAWL_GATEWAY_PROJECT_H

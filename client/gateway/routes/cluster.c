@@ -37,6 +37,11 @@ void route_transfer_leadership(struct request *request)
     REQUEST_CALL(request, request_relay, pawl_transfer, body_text(request, "node"));
 }
 
+void route_unblock_cluster(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_unblock);
+}
+
 /* ---- one node ---- */
 
 /* Finds the member that the path names. Returns false after failing the request. */

@@ -180,9 +180,15 @@ static void on_incidents_listed(struct request *request, struct pawl_answer *ans
     resolve_next(request);
 }
 
+static void on_resolver_identified(struct request *request, struct pawl_answer *answer)
+{
+    if (route_permits(request, answer, "control"))
+        list_incidents(request, RESOLVE_PAGE, on_incidents_listed);
+}
+
 void route_resolve_incidents(struct request *request)
 {
-    list_incidents(request, RESOLVE_PAGE, on_incidents_listed);
+    REQUEST_CALL(request, on_resolver_identified, pawl_whoami);
 }
 
 /* ---- batches ---- */
@@ -233,7 +239,6 @@ void route_start_batch(struct request *request)
         route_fail(request, error);
         return;
     }
-    route_bind_id_to_body(request);
     REQUEST_CALL(request, request_relay, pawl_batch, &batch);
 }
 

@@ -1,4 +1,3 @@
-#include "client/admin/credentials.h"
 #include "client/authoring/authoring.h"
 #include "client/gateway/routes/route.h"
 #include "workflow/definition/read/node.h"
@@ -95,15 +94,9 @@ static enum pawl_error check_namespace(struct request *request, const struct def
 static void on_identified(struct request *request, struct pawl_answer *answer)
 {
     struct definition *definition;
-    if (request_relay_error(request, answer))
+    if (!route_permits(request, answer, "deploy"))
         return;
-    enum pawl_error error =
-        credential_require(answer_value(answer), "deploy", request->namespace_name, &request->diag);
-    if (error != PAWL_OK) {
-        route_fail(request, error);
-        return;
-    }
-    error = definition_read_known(request->raw_body, task_kinds, &definition);
+    enum pawl_error error = definition_read_known(request->raw_body, task_kinds, &definition);
     if (error != PAWL_OK) {
         reject(request, error, pawl_error_text(error));
         return;

@@ -64,7 +64,6 @@ void route_set_quota(struct request *request)
                                      .quota_json = route_take_json(request, &settings)};
     if (quota.quota_json == NULL)
         return;
-    route_bind_id_to_body(request);
     REQUEST_CALL(request, request_relay, pawl_quota, &quota);
 }
 

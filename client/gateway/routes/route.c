@@ -1,5 +1,7 @@
 #include "client/gateway/routes/route.h"
 
+#include "client/admin/credentials.h"
+
 const char *route_action(const struct request *request)
 {
     return strrchr(request->operation->path, '/') + 1;
@@ -58,12 +60,6 @@ const char *route_take_json(struct request *request, struct buffer *value)
     return json;
 }
 
-void route_bind_id_to_body(struct request *request)
-{
-    request_next_call(request,
-                      &(struct call_options){.id_salt = request_json(request, request->body)});
-}
-
 void *route_state(struct request *request, size_t size)
 {
     void *state = request->state = arena_alloc(&request->arena, size);
@@ -76,6 +72,17 @@ void route_fail(struct request *request, enum pawl_error error)
 {
     const char *detail = request->diag.text[0] != '\0' ? request->diag.text : NULL;
     request_fail_with(request, &(struct problem){.error = error, .detail = detail});
+}
+
+bool route_permits(struct request *request, struct pawl_answer *whoami, const char *permission)
+{
+    if (request_relay_error(request, whoami))
+        return false;
+    const enum pawl_error error = credential_require(answer_value(whoami), permission,
+                                                     request->namespace_name, &request->diag);
+    if (error != PAWL_OK)
+        route_fail(request, error);
+    return error == PAWL_OK;
 }
 
 void route_relay_item(struct request *request, struct pawl_answer *answer, const char *key,

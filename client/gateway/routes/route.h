@@ -22,13 +22,13 @@ struct pawl_list route_page(struct request *request);
 /* Returns a packed value as JSON text in the request's arena, and frees the buffer. Returns NULL
  * after failing the request if there is no memory. */
 const char *route_take_json(struct request *request, struct buffer *value);
-/* Includes the body in the next call's request ID. The cluster compares the content of a repeated
- * start, control or event; for other changes it would replay the answer to a different request. */
-void route_bind_id_to_body(struct request *request);
 /* Allocates request->state, zeroed. Returns NULL after failing the request. */
 void *route_state(struct request *request, size_t size);
 /* Fails the request with the text in request->diag. */
 void route_fail(struct request *request, enum pawl_error error);
+/* Checks an answer of pawl_whoami for a permission in the path's namespace. Returns false after
+ * failing the request. */
+bool route_permits(struct request *request, struct pawl_answer *whoami, const char *permission);
 /* Replies with the only item of the answer's array `key`, or with 404 and `missing`. */
 void route_relay_item(struct request *request, struct pawl_answer *answer, const char *key,
                       const char *missing);

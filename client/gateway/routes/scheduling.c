@@ -13,7 +13,6 @@ static void change_schedule(struct request *request, struct pawl_schedule schedu
 {
     schedule.size = sizeof schedule;
     schedule.definition = request_text(request, "name");
-    route_bind_id_to_body(request);
     REQUEST_CALL(request, request_relay, pawl_schedule, &schedule);
 }
 
@@ -96,7 +95,6 @@ static void change_limit(struct request *request, struct pawl_limit limit)
 {
     limit.size = sizeof limit;
     limit.type = request_text(request, "type");
-    route_bind_id_to_body(request);
     REQUEST_CALL(request, request_relay, pawl_limit, &limit);
 }
 
