@@ -1,0 +1,420 @@
+"""One scenario calls every operation with real content; Api checks each response's schema."""
+import pathlib
+import re
+import uuid
+
+from cluster import SUPPORT, wait_until
+from contract import Api
+from gateway import Gateway
+
+TRIP = '''# Books a room, charges a card and waits for approval.
+document:
+  dsl: '1.0.3'
+  namespace: shop
+  name: trip
+  version: '1.0.0'
+  metadata: { pawl: { attributes: { customer: '${ .customer }' } } }
+timeout: { after: PT1H }
+do:
+  - book:
+      call: room.book
+      with: { nights: 2 }
+      export: { as: '{ room: .room }' }
+      metadata: { pawl: { compensate: { call: room.cancel, with: { room: '${ $output.room }' } } } }
+  - charge: { call: card.charge, with: { amount: 20 } }
+  - approval: { listen: { to: { one: { with: { type: approved } } } } }
+'''
+FAMILY = '''document: { dsl: '1.0.3', namespace: shop, name: family, version: '1.0.0' }
+do:
+  - both:
+      fork:
+        branches:
+          - child: { run: { workflow: { namespace: shop, name: hold, version: '1.0.0' } } }
+          - rest: { wait: PT1H }
+'''
+ECHO = '''document: { dsl: '1.0.3', namespace: shop, name: echo, version: '1.0.0' }
+do: [rest: { wait: PT0.001S }]
+'''
+REPORT = '''document: { dsl: '1.0.3', namespace: shop, name: report, version: '1.0.0' }
+schedule: { cron: '0 6 1 1 *' }
+do:
+  - fetch: { call: http, with: { method: get, endpoint: 'https://example.com/report' } }
+'''
+# A user's payload keeps names that the gateway would rename in its own fields.
+PAYLOAD = {'says': 'asked-for', 'areMore': None, 'fault': {'because': 2**63 + 1}}
+TRACEPARENT = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
+# Fields that only oversized data or a damaged node produces.
+UNSEEN_FIELDS = {
+    'Workflow.variablesOmitted', 'Workflow.omitted', 'WorkflowStep.inputOmitted',
+    'Compensation.inputOmitted', 'FeedEvent.valueOmitted', 'NodeStatus.waitingFor',
+    'NodeStatus.stoppedReason', 'NodeStatus.quarantineReason', 'NodeStatus.divergence',
+}
+
+
+class Worker:
+    def __init__(self, api, *types):
+        self.api, self.types, self.id, self.sequence = api, types, str(uuid.uuid4()), 0
+
+    def poll(self, slots=1):
+        self.sequence += 1
+        return self.api.pollSteps({'sequence': self.sequence, 'types': self.types, 'slots': slots,
+                                   'waitMs': 200, 'program': 'scenario', 'host': 'till-3'},
+                                  workerId=self.id)['steps']
+
+    def take(self):
+        return wait_until(f'a step of {self.types}', self.poll)[0]
+
+    def report(self, step, **result):
+        report = {'outcome': 'failed' if 'error' in result else 'completed', **result,
+                  **{key: step[key] for key in ('fence', 'run', 'step')}}
+        self.api.reportSteps({'reports': [report]}, workerId=self.id)
+
+    def leave(self):
+        self.api.leaveWorker({'sequence': self.sequence + 1, 'started': []}, workerId=self.id)
+
+
+def serve(api, step_type, **result):
+    """Finishes the only waiting step of a type."""
+    worker = Worker(api, step_type)
+    step = worker.take()
+    worker.report(step, **result)
+    worker.leave()
+    return step
+
+
+class Target:
+    """Calls the operations on one workflow, either by its ID or by its run."""
+
+    def __init__(self, api, by, definition, name, value=None, **fields):
+        self.api, self.by, self.id = api, by, f'{name} {by}/é%'
+        self.run = api.start(definition, self.id, value, **fields)
+
+    def __getattr__(self, name):
+        where = {'workflowId': self.id} if self.by == 'Workflow' else {'run': self.run}
+        operation = getattr(self.api, name.replace('_', self.by))
+        return lambda *body, **options: operation(*body, **where, **options)
+
+    def reasons(self):
+        return sorted(wait['reason'] for wait in self.explain_()['waits'])
+
+
+def deploy_definitions(api):
+    for name in ('ask', 'hear', 'hold'):
+        api.deploy(pathlib.Path(SUPPORT, f'{name}.yaml').read_text())
+    assert api.deploy(TRIP, status=201)['existing'] is False
+    assert api.deploy(TRIP, status=200)['existing'] is True
+    api.deploy(TRIP.replace("'1.0.0'", "'1.1.0'").replace('- charge:', '- pay:'))
+    api.deploy(FAMILY)
+    api.deploy(ECHO)
+    assert api.startWorkflow({'definition': 'echo', 'input': PAYLOAD},
+                             headers={'Prefer': 'wait=60'}, status=200)['output'] == PAYLOAD
+    assert 'pawl connect' in api.deploy(REPORT)['warnings'][0]['message']
+    first = api.listDefinitions(name='trip', limit=1)
+    second = api.listDefinitions(name='trip', after=first['next'])
+    assert [page['definitions'][0]['version'] for page in (first, second)] == ['1.0.0', '1.1.0']
+    assert api.getDefinition(name='trip')['version'] == '1.1.0'
+    assert api.getDefinitionVersion(name='trip', version='1.0.0')['source'] == TRIP
+
+
+def complete_a_trip(api, by):
+    trip = Target(api, by, 'trip', 'trip', {'customer': by, **PAYLOAD}, version='1.0.0', priority=2)
+    assert trip.get_Result(status=202)['status'] == 'running'
+    assert trip.reasons() == ['no-worker']
+    booked = serve(api, 'room.book', output={'room': 7})
+    assert trip.signal_({'type': 'approved', 'id': 'a', 'data': PAYLOAD})['duplicate'] is False
+    shown = trip.get_()
+    assert shown['input'] == {'customer': by, **PAYLOAD}
+    assert (shown['variables'], shown['attributes']) == ({'room': 7}, {'customer': by})
+    assert shown['steps'][0]['fence'] == booked['fence']
+    assert shown['compensations'][0]['input'] == {'room': 7}
+    assert shown['pendingEvents'] == [{'type': 'approved', 'id': 'a'}]
+
+    assert trip.pause_({'reason': 'stocktaking', 'actor': 'ada'})['status'] == 'paused'
+    assert any('(ada)' in wait.get('actor', '') for wait in trip.explain_()['waits'])
+    change = trip.set_Data({'variables': {'vip': True}, 'input': {'amount': 5}, 'dryRun': True})
+    assert change['input'] == {'before': {'amount': 20}, 'after': {'amount': 5}}
+    assert trip.get_()['variables'] == {'room': 7}
+    trip.set_Data({'variables': {'vip': True}})
+    assert trip.get_()['variables'] == {'room': 7, 'vip': True}
+    assert trip.resume_()['status'] == 'running'
+    assert trip.move_({'task': 'approval', 'input': {}, 'dryRun': True})['run'] == trip.run
+    migration = {'version': '1.1.0', 'taskMap': {'charge': 'pay'}}
+    assert {task['after']: task['effect']
+            for task in trip.migrate_({**migration, 'dryRun': True})['tasks']} == {
+                '/do/0/book': 'compensable', '/do/1/pay': 'continues'}
+    assert trip.migrate_(migration)['version'] == '1.1.0'
+    trip.skip_Task({'output': {'paid': True}})
+    assert trip.get_Result(headers={'Prefer': 'wait=60'}, status=200)['output'] == [PAYLOAD]
+    assert trip.get_()['output'] == [PAYLOAD]
+
+    history = trip.get_History()
+    dispatched = next(event for event in history['events'] if event['event'] == 'step-dispatched')
+    assert dispatched['fence'] == booked['fence']
+    assert 'operator-request' in [event['event'] for event in history['events']]
+    assert trip.get_History(after=history['next'])['events'] == []
+    assert trip.delete_(dryRun=True)['run'] == trip.run
+    assert trip.delete_(unchangedSince=history['next'], reason='archived')['status'] == 'deleted'
+    trip.get_(status=404)
+
+
+def fail_and_compensate_a_trip(api, by):
+    trip = Target(api, by, 'trip', 'failed', {'customer': 'acme'}, version='1.0.0')
+    serve(api, 'room.book', output={'room': 8})
+    declined = {'type': 'https://example.com/declined', 'title': 'Declined', 'detail': 'no funds',
+                'status': 402, 'retryable': False}
+    serve(api, 'card.charge', error=declined)
+    assert trip.get_Result(headers={'Prefer': 'wait=60'}, status=424)['error']['status'] == 402
+    assert trip.get_()['error']['instance'] == '/do/1/charge'
+    assert trip.reasons() == ['failed']
+    assert trip.retry_()['status'] == 'running'
+    assert trip.cancel_()['pendingCompensations'] == 1
+    assert 'compensation' in trip.reasons()
+    serve(api, 'room.cancel', output=None)
+    trip.get_Result(headers={'Prefer': 'wait=60'}, status=424)
+    assert 'compensation-step-completed' in [e['event'] for e in trip.get_History()['events']]
+
+    hold = Target(api, by, 'hold', 'forked')
+    serve(api, 'payment.charge', output=1)
+    fork = hold.fork_({'task': 'charge', 'workflowId': f'fork-{by}'})
+    assert (fork['sourceRun'], fork['workflowId']) == (hold.run, f'fork-{by}')
+    assert api.getRun(run=fork['run'], namespace='-')['namespace'] == 'shop'
+    api.terminateRun(run=fork['run'])
+
+
+def control_a_parent(api, by):
+    family = Target(api, by, 'family', 'family')
+    shown = family.get_()
+    assert len(shown['positions']) == 2
+    child = shown['steps'][0]['childWorkflowId']
+    assert wait_until('the child', lambda: api.request('getWorkflow', workflowId=child)
+                      .json.get('parentRun')) == family.run
+    assert family.reasons() == ['child-workflow', 'timer']
+    assert family.pause_()['awaitedChildren'] == [{'namespace': 'shop', 'workflowId': child}]
+    assert family.terminate_()['affectedChildren'] == 1
+    family.get_History()
+    api.getWorkflowResult(workflowId=child, headers={'Prefer': 'wait=60'}, status=424)
+
+
+def blocked_workflow(api, by, name):
+    ask = Target(api, by, 'ask', name)
+    while not ask.get_()['incidents']:
+        serve(api, 'bank.charge', error={'detail': 'the bank is down'})
+    return ask
+
+
+def resolve_incidents(api):
+    for by in ('Workflow', 'Run'):
+        ask = blocked_workflow(api, by, 'abandoned')
+        assert ask.get_Result(status=409)['code'] == 'INCIDENT_OPEN'
+        ask.get_Result(waitThroughIncidents=True, status=202)
+        assert ask.reasons() == ['incident']
+        assert ask.giveUp_({'incident': 1})['status'] == 'faulted'
+    blocked = [blocked_workflow(api, 'Run', name) for name in 'ab']
+    [cause] = api.listIncidentCauses(namespace='-')['causes']
+    assert cause['count'] == 2
+    cause = cause['cause']
+    assert {each['run'] for each in api.listIncidents(cause=cause)['incidents']} == {
+        ask.run for ask in blocked}
+    key = {'Idempotency-Key': 'resolve'}
+    assert api.resolveIncidents({'resolution': 'retry'}, cause=cause, headers=key)['resolved'] == 2
+    while not all(ask.reasons() == ['incident'] for ask in blocked):
+        serve(api, 'bank.charge', error={'detail': 'the bank is still down'})
+    api.resolveIncidents({'resolution': 'retry'}, cause=cause, headers=key)  # changes nothing
+    assert [ask.reasons() for ask in blocked] == [['incident']] * 2
+    api.setQuota({'maxPayloadBytes': 16})
+    oversized = api.resolveIncidents({'resolution': 'skip', 'output': 'x' * 20}, cause=cause)
+    assert [each['code'] for each in oversized['rejections']] == ['QUOTA_PAYLOAD'] * 2
+    api.deleteQuota()
+    assert api.resolveIncidents({'resolution': 'skip', 'output': 3}, cause=cause) == {
+        'resolved': 2, 'rejections': [], 'next': None}
+    assert [ask.get_Result(status=200)['output'] for ask in blocked] == [3, 3]
+    assert 'resolvedAt' in blocked[0].get_()['incidents'][0]
+
+
+def search_and_batch(api):
+    runs = [api.start('hear', f'order-{n}', {'order': n}, attributes={'n': n}) for n in range(5)]
+    first = api.listWorkflows(q='n >= 1', definition='hear', limit=3)
+    rest = api.listWorkflows(q='n >= 1', after=first['next'], namespace='-')
+    assert {each['run'] for each in first['workflows'] + rest['workflows']} == set(runs[1:])
+    assert (len(first['workflows']), rest['next']) == (3, None)
+    assert api.gateway.get('/v1/namespaces/shop/workflow-count?status=waiting').json['count'] == 5
+    assert api.countWorkflows(definition='hear')['count'] == 5
+    for search in (api.listWorkflows, api.countWorkflows):
+        assert 'custmer' in search(q='custmer = acme')['warning']
+    api.publishEvent({'type': 'order.paid', 'data': {'order': 0}}, ttlMs=60000)
+    wait_until('the event', lambda: 'approved' in api.getRun(run=runs[0])['position'])
+
+    def finish(batch):
+        return wait_until('the batch', lambda: (shown := api.getBatch(batchId=batch['batchId']))
+                          ['state'] == 'completed' and shown)
+    assert finish(api.startBatch({'operation': 'signal', 'query': 'n = 0',
+                                  'event': {'type': 'approved'}}))['applied'] == 1
+    api.getRunResult(run=runs[0], status=200)
+    rejected = finish(api.startBatch({'operation': 'delete', 'query': 'n = 1'}))
+    assert rejected['rejections'][0]['run'] == runs[1]
+    slow = api.startBatch({'operation': 'pause', 'query': 'n >= 1', 'rate': '1/h'}, status=201)
+    assert slow['rate'] == '1/h'
+    assert [change(batchId=slow['batchId'])['state'] for change in (
+        api.pauseBatch, api.resumeBatch, api.stopBatch)] == ['paused', 'running', 'stopped']
+    assert len(api.listBatches()['batches']) == 3
+    assert 'event' in api.startBatch({'operation': 'signal', 'query': 'n = 0'},
+                                     status=400)['detail']
+
+
+def read_the_feed(api):
+    api.startWorkflow({'definition': 'hear', 'workflowId': 'traced', 'attributes': {'a': 1}},
+                      headers={'traceparent': TRACEPARENT}, status=201)
+    assert api.getWorkflowHistory(workflowId='traced')['events'][0]['traceparent'] == TRACEPARENT
+    page = {'hasMore': True, 'next': '0'}
+    while page['hasMore']:
+        page = api.listEvents(namespace='-', after=page['next'])
+    names = ['operator-request', 'step-dispatched']
+    assert {event['event'] for event in api.listEvents(types=','.join(names))['events']} == {*names}
+    api.listEvents(types=','.join(api.document.schemas['HistoryEventType']['enum']))
+
+
+def change_schedules(api):
+    assert api.listSchedules()['schedules'][0]['expression'] == '0 6 1 1 *'
+    assert api.pauseSchedule(name='report')['paused'] is True
+    assert api.resumeSchedule(name='report')['paused'] is False
+    assert api.triggerSchedule(name='report')['run']
+    api.backfillSchedule({'from': '2020-01-01T00:00:00Z', 'until': '2020-01-02T00:00:00Z'},
+                         name='report')
+    wait_until('the backfill', lambda: api.countWorkflows(definition='report')['count'] == 2)
+
+
+def limit_and_drain(api):
+    limit = {'type': 'payment.charge'}
+    settings = {'running': 1, 'rate': '100/s', 'burst': 5, 'breaker': {'failures': '50%'},
+                'key': '.card', 'each': {'breaker': {'failures': 3}},
+                'keys': {'4000': {'weight': 2}}}
+    assert api.setLimit(settings, **limit)['settings'] == settings
+    assert api.pauseLimit({'key': '4000'}, **limit)['pausedKeys'] == ['4000']
+    held = Target(api, 'Run', 'hold', 'limited')
+    assert api.getLimit(**limit)['keys'][0]['blockedBy'] == 'paused'
+    assert api.listLimits()['limits'][0]['blockedBy'] == 'keys'
+    assert {queue['type']: queue['waiting'] for queue in api.listQueues()['queues']}[
+        'payment.charge'] == 1
+    assert api.resumeLimit({'key': '4000'}, **limit)['pausedKeys'] == []
+    api.deleteLimit(**limit)
+    api.getLimit(**limit, status=404)
+    assert api.pauseLimit(type='unlimited')['paused'] is True
+
+    worker = Worker(api, 'payment.charge')
+    worker.take()
+    assert api.listWorkers(worker=worker.id)['workers'][0]['workerId'] == worker.id
+    assert held.get_()['steps'][0]['state'] in ('running', 'ready')  # ready if the lease expired
+    assert api.drainWorker(worker=worker.id)['workers'][0]['freeSlots'] == 0
+    assert api.resumeWorker(worker='till-3')['workers']
+    worker.leave()
+
+
+def set_quota_and_retention(api):
+    quota = {'maxOpen': 1000, 'maxStoredBytes': 10**9, 'maxPayloadBytes': 4096, 'maxStarts': 2,
+             'startWindowMs': 86400000, 'startBurst': 1}
+    assert api.setQuota(quota).items() >= quota.items()
+    api.start('hear', 'within')
+    exceeded = api.startWorkflow({'definition': 'hear'}, status=429)['quota']
+    assert exceeded['name'] == 'starts' and exceeded['retryAt']
+    assert api.getQuota()['maxOpen'] == api.listQuotas()['quotas'][0]['maxOpen'] == 1000
+    api.deleteQuota(status=204)
+    api.getQuota(status=404)
+    api.setRetention({'keepMs': None})
+    rules = api.setRetention({'keepMs': 86400001}, definition='trip')['rules']
+    assert {rule['definition']: rule['keepMs'] for rule in rules} == {None: None, 'trip': 86401000}
+    assert api.getRetention(namespace='-')['rules'][0]['namespace'] == 'shop'
+    assert len(api.deleteRetention(definition='trip')['rules']) == 1
+
+
+def manage_access(test, api):
+    created = api.createCredential({'name': 'till', 'namespace': 'shop', 'ttlMs': 3600000,
+                                    'permissions': ['start', 'other/read']})
+    token = created['token']
+    own = api.whoami(token=token)
+    assert (own['kind'], own['permissions']) == ('user', ['shop/start', 'other/read'])
+    assert test.pawl_ok('auth', 'whoami', '--connection', created['connection'],
+                        '-o', 'json').json['name'] == 'till'
+    assert [api.checkPermission(permission=permission, namespace='shop', token=token)['allowed']
+            for permission in ('start', 'start,read', 'other/read')] == [True, False, True]
+    api.checkPermission(permission='strat', status=400)
+    api.createCredential({'name': 'till', 'permissions': ['read']}, status=409)
+    assert 'till' in [each['name'] for each in api.listCredentials()['credentials']]
+    api.revokeCredential(name='till', status=204)
+    api.whoami(token=token, status=401)
+    assert api.createJoinToken({'name': 'spare', 'nodes': ['n9']})['expiresAt'] is None
+    assert {each['kind'] for each in api.listJoinTokens()['credentials']} == {'join-token'}
+    api.revokeJoinToken(name='spare', status=204)
+    operations = {record['operation'] for record in api.listAuditRecords(limit=1000)['records']}
+    assert {'batch-started', 'credential-deleted'} <= operations
+
+
+def operate_the_cluster(test, api, cluster):
+    first, second = cluster.nodes
+    second.start()
+    test.pawl_ok('cluster', 'join', api.createJoinToken()['token'], at=second)
+    wait_until('the learner', lambda: [node.get('lag') for node in api.getCluster()['nodes']] ==
+               [0, 0])
+    assert api.getCluster()['leader'] == first.name
+    assert api.getNode(node=first.name)['role'] == 'leader'
+    api.getNode(node='n9', status=404)
+    assert api.drainNode(node=second.name) == {'nodeId': '2', 'name': second.name, 'drained': True}
+    assert second.status()['drained'] and api.getNode(node='2')['drained']
+    assert api.resumeNode(node=second.name)['drained'] is False
+    assert api.defragmentNode(node=second.name, status=202)['name'] == second.name
+    assert api.transferLeadership({'node': first.name})['leader'] == first.name
+    assert api.unblockCluster() == {'unblocked': 0}
+    second.kill()
+    assert api.getNode(node=second.name, status=503)['outcome'] == 'none'
+    assert [each['name'] for each in api.changeMembers({'remove': [second.name]})['members']] == [
+        first.name]
+    backup = pathlib.Path(test.path('backup.pawl'))
+    backup.write_bytes(api.getBackup())
+    test.pawl_ok('backup', 'inspect', str(backup))
+
+
+def call_the_rest_with_examples(api):
+    """The authoring and service operations, whose own tests check their content."""
+    api.logIn({'token': api.gateway.token}, token=None, headers={'Origin': api.gateway.url})
+    api.logInWithLink(ticket='expired', token=None, status=303)
+    api.logOut(token=None, headers={'Origin': api.gateway.url})
+    for operation in api.document.operations.values():
+        if operation.id not in api.succeeded and not operation.path.startswith('/v1/namespaces'):
+            content = operation.spec.get('requestBody', {}).get('content', {})
+            body = api.document.example(content.get('application/json', {}))
+            api.request(operation.id, body)
+
+
+def response_fields(document):
+    """Returns the fields of the schemas whose names the gateway maps from the cluster's."""
+    fragments = pathlib.Path(SUPPORT).parents[2].glob('client/gateway/api/*.yaml')
+    mapped = re.findall(r'^    (\w+):\n(?:      .*\n)*?.*x-from', ''.join(
+        path.read_text() for path in fragments), re.M)
+    return {f'{name}.{field}' for name in [*mapped, 'FeedEvent']
+            for field in document.schemas[name]['properties']}
+
+
+def test_every_operation(test):
+    cluster = test.cluster(2)
+    cluster.nodes[0].start()
+    test.pawl_ok('cluster', 'init', '--voters', '1', at=cluster.nodes[0])
+    cluster.enter(cluster.nodes[0])
+    gateway = Gateway(test).start()
+    api = Api(gateway)
+    deploy_definitions(api)
+    for by in ('Workflow', 'Run'):
+        complete_a_trip(api, by)
+        fail_and_compensate_a_trip(api, by)
+        control_a_parent(api, by)
+    resolve_incidents(api)
+    search_and_batch(api)
+    read_the_feed(api)
+    change_schedules(api)
+    limit_and_drain(api)
+    set_quota_and_retention(api)
+    manage_access(test, api)
+    operate_the_cluster(test, api, cluster)
+    call_the_rest_with_examples(api)
+
+    assert api.document.operations.keys() - api.succeeded == set()
+    assert response_fields(api.document) - api.seen_fields - UNSEEN_FIELDS == set()
+    assert 'unknown field' not in gateway.log()

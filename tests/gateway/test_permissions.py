@@ -1,0 +1,64 @@
+"""Every operation of the document rejects a missing, revoked or insufficient credential."""
+import pathlib
+import uuid
+
+from cluster import SUPPORT
+from contract import Api
+from gateway import Gateway
+
+VERBS = ['start', 'signal', 'control', 'read', 'deploy', 'serve:*']
+
+
+def example_request(api, operation, run):
+    """Returns the arguments of a valid request for the existing workflow order-17."""
+    known = {'namespace': 'shop', 'workflowId': 'order-17', 'run': run, 'name': 'order',
+             'batchId': str(uuid.uuid4()), 'worker': 'till-3'}
+    options = {parameter['name']: known.get(parameter['name']) or api.document.example(parameter)
+               for parameter in operation.parameters if parameter.get('required')}
+    content = operation.spec.get('requestBody', {}).get('content', {})
+    return api.document.example(content.get('application/json', {})), options
+
+
+def test_every_operation_checks_the_credential(test):
+    test.cluster(1).form()
+    api = Api(Gateway(test).start())
+    api.deploy(pathlib.Path(SUPPORT, 'hold.yaml').read_text())
+    run = api.start('hold', 'order-17')
+
+    def token_with(name, namespace, permissions):
+        return api.createCredential({'name': name, 'namespace': namespace,
+                                     'permissions': permissions})['token']
+    revoked = token_with('revoked', 'shop', ['admin'])
+    api.whoami(token=revoked)
+    api.revokeCredential(name='revoked')
+    foreign = token_with('foreign', 'other', VERBS)
+    without = {verb.partition(':')[0]: token_with(f'without-{i}', 'shop', [*{*VERBS} - {verb}])
+               for i, verb in enumerate(VERBS)}
+    without['admin'] = without['*/read'] = token_with('shop', 'shop', VERBS)
+    before = api.listAuditRecords(), api.getWorkflowHistory(workflowId='order-17')
+
+    wrong, public = [], set()
+    for operation in api.document.operations.values():
+        if operation.spec.get('security') == []:
+            public.add(operation.path)
+            continue
+        body, options = example_request(api, operation, run)
+        cases = [('no token', None, 401), ('revoked', revoked, 401)]
+        permission = operation.spec.get('x-permission')
+        assert permission or '{namespace}' not in operation.path, operation.id
+        if permission:
+            cases += [('foreign', foreign, 403), (f'no {permission}', without[permission], 403)]
+        for name, token, status in cases:
+            response = api.request(operation.id, body, token=token, **options)
+            if response.status != status:
+                wrong.append((operation.id, name, response.status, response.body))
+        if '{run}' in operation.path:
+            # The path of a namespace that the caller may use does not reach another one's run.
+            for namespace in ('other', '-') if operation.method == 'GET' else ('other',):
+                response = api.request(operation.id, body, token=foreign,
+                                       **{**options, 'namespace': namespace})
+                if response.status not in (403, 404) or b'order-17' in response.body:
+                    wrong.append((operation.id, namespace, response.status, response.body))
+    assert not wrong, '\n'.join(map(str, wrong))
+    assert public == {'/livez', '/readyz', '/metrics', '/v1/openapi.json', '/v1/login'}
+    assert (api.listAuditRecords(), api.getWorkflowHistory(workflowId='order-17')) == before
