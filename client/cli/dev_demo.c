@@ -217,6 +217,21 @@ static enum pawl_error namespace_prepare(struct pawl *pawl, struct pawl_diag *di
     return pawl_limit(pawl, &limit, NULL, diag);
 }
 
+/* Gives the schedule a last run, and the list of batches an entry. Errors are ignored, because
+ * the user may have replaced the definitions in a kept data directory. */
+static void operations_seed(struct pawl *pawl)
+{
+    const struct pawl_schedule trigger = {
+        .size = sizeof trigger, .definition = "restock", .act = PAWL_SCHEDULE_TRIGGER};
+    const struct pawl_batch batch = {.size = sizeof batch,
+                                     .act = PAWL_BATCH_BEGIN,
+                                     .asks = PAWL_ACT_CANCEL,
+                                     .query = "id = refund-6",
+                                     .reason = "duplicate request"};
+    (void)pawl_schedule(pawl, &trigger, NULL, NULL);
+    (void)pawl_batch(pawl, &batch, NULL, NULL);
+}
+
 enum pawl_error dev_demo_start(const char *connection, struct pawl_diag *diag)
 {
     static struct pawl *pawl;
@@ -229,6 +244,7 @@ enum pawl_error dev_demo_start(const char *connection, struct pawl_diag *diag)
         refund_start(pawl, i);
     for (uint32_t i = 0; i < FIRST_ORDERS; i++)
         order_start(pawl, i);
+    operations_seed(pawl);
     if (pthread_create(&traffic, NULL, traffic_run, pawl) != 0)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");
     (void)pthread_detach(traffic);
