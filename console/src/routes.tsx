@@ -12,6 +12,7 @@ import { OverviewPage } from './pages/overview/OverviewPage';
 import './pages/pages.css';
 import { BatchesPage } from './pages/search/BatchesPage';
 import { SearchPage } from './pages/search/SearchPage';
+import { WorkflowPage } from './pages/workflow/WorkflowPage';
 import { NamespaceRedirect } from './shell/namespaces';
 import { PageError, Root } from './shell/Root';
 import { Shell } from './shell/Shell';
@@ -21,7 +22,7 @@ import { Empty } from './ui';
 const PAGES: Record<string, ComponentType> = {
   '': OverviewPage,
   workflows: SearchPage,
-  workflow: lazy(() => import('./pages/workflow/WorkflowPage')),
+  workflow: WorkflowPage,
   incidents: IncidentsPage,
   batches: BatchesPage,
   schedules: SchedulesPage,

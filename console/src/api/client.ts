@@ -1,6 +1,6 @@
 /** The public HTTP API, typed by its OpenAPI document (`npm run types` generates the schema). */
 
-import { request } from './request';
+import { request, type RequestOptions } from './request';
 import type { components, paths } from './schema';
 
 export { ApiError, newRequestId } from './request';
@@ -25,7 +25,8 @@ export type Options<P extends keyof paths, M extends Method> = paths[P][M] exten
   parameters: infer Parameters;
 }
   ? Omit<Parameters, 'header' | 'cookie'> &
-      BodyOf<paths[P][M]> & { requestId?: string; signal?: AbortSignal }
+      BodyOf<paths[P][M]> &
+      Pick<RequestOptions, 'requestId' | 'signal' | 'slow'>
   : never;
 
 export type Answer<P extends keyof paths, M extends Method> = paths[P][M] extends {

@@ -23,7 +23,12 @@ export interface RequestOptions {
   /** Makes a repeated change apply at most once; see `newRequestId`. */
   requestId?: string;
   signal?: AbortSignal;
+  /** Lets a read take longer than `READ_TIMEOUT_MS`. */
+  slow?: boolean;
 }
+
+/** Without a quorum the gateway holds requests, and the page would look current meanwhile. */
+const READ_TIMEOUT_MS = 8000;
 
 /** Returns a UUID. `crypto.randomUUID` is missing on pages that are served without TLS. */
 export function newRequestId(): string {
@@ -76,17 +81,25 @@ export async function request(
   if (requestId) headers['Idempotency-Key'] = requestId;
   let response: Response;
   let text: string;
+  const abort = new AbortController();
+  signal?.addEventListener('abort', () => abort.abort());
+  const hasTimeout = method === 'GET' && !options.slow;
+  const timer = hasTimeout ? setTimeout(() => abort.abort(), READ_TIMEOUT_MS) : undefined;
   try {
+    signal?.throwIfAborted();
     response = await fetch(urlOf(template, options), {
       method,
       headers,
-      signal,
+      signal: abort.signal,
       body: body === undefined ? yaml : stringifyJson(body),
-    });
+    }).finally(() => clearTimeout(timer));
     text = await response.text();
   } catch (error) {
     if (signal?.aborted) throw error;
-    throw new ApiError('The gateway cannot be reached.', 0, 'UNREACHABLE', outcome, true);
+    const message = abort.signal.aborted
+      ? 'The cluster does not answer.'
+      : 'The gateway cannot be reached.';
+    throw new ApiError(message, 0, 'UNREACHABLE', outcome, true);
   }
   if (!response.ok) throw errorOf(response, text, outcome);
   return text ? parseJson(text) : undefined;

@@ -55,6 +55,7 @@ interface PagedTableProps<Row> {
   columns: Column<Row>[];
   rowKey: (row: Row) => string;
   empty: ReactNode;
+  holdStill?: boolean;
 }
 
 export function PagedTable<Row>({ list, empty, ...table }: PagedTableProps<Row>) {

@@ -54,7 +54,7 @@ const workerColumns: Column<Worker>[] = [
     header: 'Program',
     cell: (row) => (
       <>
-        {nameOf(row)} <span className="muted">{row.version}</span>
+        <span className="nowrap">{nameOf(row)}</span> <span className="muted">{row.version}</span>
         <div className="muted small">{[row.host, row.pid].filter(Boolean).join(':')}</div>
       </>
     ),

@@ -204,6 +204,7 @@ export function OverviewPage() {
           {({ workflows }) => (
             <Table
               label="Recent workflows"
+              holdStill
               columns={workflowColumns}
               rows={workflows}
               rowKey={(row) => row.run}

@@ -40,7 +40,10 @@ export function Throughput({ cluster, readAt }: { cluster?: Schemas['Cluster']; 
   const xs = later.map(({ time }) => 100 - (100 * (end - time)) / span);
 
   return (
-    <Card title="Cluster throughput">
+    <Card
+      title="Cluster throughput"
+      actions={later.length < 2 && <span className="muted small">Measuring…</span>}
+    >
       <div className="row legend">
         {series.map(({ label, tone, rates }) => (
           <span key={label} className={tone}>

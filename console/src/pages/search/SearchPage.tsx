@@ -136,6 +136,8 @@ export function SearchPage() {
         {list.first?.warning && <Notice tone="warning">{list.first.warning}</Notice>}
         <Card flush>
           <PagedTable
+            key={query}
+            holdStill
             label="Workflows"
             list={list}
             columns={[

@@ -6,7 +6,14 @@ import { StatusBadge, WorkflowLink } from '../common';
 export type WorkflowRow = Schemas['WorkflowSummary'];
 
 export const workflowColumns: Column<WorkflowRow>[] = [
-  { header: 'Workflow ID', cell: (row) => <WorkflowLink of={row} /> },
+  {
+    header: 'Workflow ID',
+    cell: (row) => (
+      <div className="workflow-id truncate" title={row.workflowId}>
+        <WorkflowLink of={row} />
+      </div>
+    ),
+  },
   { header: 'Status', cell: (row) => <StatusBadge status={row.status} /> },
   {
     header: 'Definition',

@@ -13,6 +13,7 @@ export function useCount(namespace: string, q: string, enabled = true) {
           path: { namespace },
           query: { q: q || undefined, after },
           signal,
+          slow: true,
         });
         total += page.count;
         after = page.next ?? undefined;

@@ -1,10 +1,10 @@
 import { useMemo, useState, type ReactNode } from 'react';
-import { Link, Navigate, useSearchParams } from 'react-router-dom';
+import { Link, Navigate, useLocation, useSearchParams } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
 import { useApi } from '../../api/queries';
 import { displayValue } from '../../lib/json';
-import { definitionLink, searchLink, workflowLink } from '../../shell/links';
+import { definitionLink, searchLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
 import {
   Badge,
@@ -194,18 +194,19 @@ function Run({ run }: { run: string }) {
 /** Redirects to the newest run of a workflow ID, so that all actions apply to the run shown. */
 function LatestRun({ workflowId }: { workflowId: string }) {
   const path = { namespace: useNamespace(), workflowId };
+  const { search } = useLocation();
   const { data, error, isFetching } = useApi('/v1/namespaces/{namespace}/workflows/{workflowId}', {
     path,
   });
   if (error) return <Missing error={error} />;
   return (
     <Loaded query={{ data: isFetching ? undefined : data, error }}>
-      {({ run }) => <Navigate replace to={workflowLink(path.namespace, workflowId, run)} />}
+      {({ run }) => <Navigate replace to={`${search}&run=${run}`} />}
     </Loaded>
   );
 }
 
-export default function WorkflowPage() {
+export function WorkflowPage() {
   const [params] = useSearchParams();
   const [run, id] = [params.get('run'), params.get('id')];
   if (run) return <Run key={run} run={run} />;

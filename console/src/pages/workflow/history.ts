@@ -13,6 +13,8 @@ export interface History {
   previous: string | null;
   next: string | null;
   truncated: boolean;
+  /** The status of the run after the last of these events. */
+  status: Schemas['WorkflowStatus'];
 }
 
 type ReadPage = (range: { before?: string; after?: string }) => Promise<Schemas['History']>;
@@ -30,7 +32,7 @@ const numbered = (events: Schemas['HistoryEvent'][], first: number) =>
 async function withLater(known: History, read: ReadPage): Promise<History> {
   const after = known.next ?? undefined;
   let page = await read({ after });
-  const { next } = page;
+  const { next, status } = page;
   let later = page.events;
   while (page.previous) {
     page = await read({ after, before: page.previous });
@@ -38,14 +40,14 @@ async function withLater(known: History, read: ReadPage): Promise<History> {
   }
   if (later.length === 0) return known;
   const first = (known.events.at(-1)?.key ?? -1) + 1;
-  return { ...known, next, events: known.events.concat(numbered(later, first)) };
+  return { ...known, next, status, events: known.events.concat(numbered(later, first)) };
 }
 
 /** Returns `known` with all later events and one more earlier page; itself if nothing is new. */
 export async function extendHistory(known: History | undefined, read: ReadPage): Promise<History> {
   if (!known?.next) {
-    const { events, previous, next, truncated } = await read({});
-    return { events: numbered(events, 0), previous, next, truncated };
+    const { events, previous, next, truncated, status } = await read({});
+    return { events: numbered(events, 0), previous, next, truncated, status };
   }
   const history = await withLater(known, read);
   if (!history.previous || !hasEarlier(history)) return history;

@@ -45,13 +45,13 @@ export function useHistory(path: RunPath, status: Status) {
         api.get('/v1/namespaces/{namespace}/runs/{run}/history', { path, query, signal }),
       ),
     refetchInterval: (query) =>
-      refetchInterval(hasEarlier(query.state.data) && !query.state.error ? 50 : pollMs(status))(
-        query,
-      ),
+      refetchInterval(
+        hasEarlier(query.state.data) && !query.state.error ? 50 : pollMs(query.state.data?.status),
+      )(query),
     structuralSharing: false,
     gcTime: 0,
   });
-  // Polling ends with the run, so read its last events when the status changes.
+  // The stream closes when the run finishes, possibly before it has announced the last events.
   const { refetch } = query;
   useEffect(() => void refetch(), [status, refetch]);
   return query;
