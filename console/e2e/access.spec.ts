@@ -1,0 +1,51 @@
+import { expect, expectAccessible, test } from './fixtures';
+import { button, submit, why, workflowUrl } from './support/pages';
+
+test('the link of pawl dev logs in once', async ({ page, cluster }) => {
+  await page.context().clearCookies();
+  await page.goto(cluster.loginUrl);
+  await expect(page.getByLabel('Namespace')).toBeVisible();
+  await button(page, 'Log out').click();
+  await expect(page.getByLabel('Token')).toBeVisible();
+  await page.goto(cluster.loginUrl);
+  await expect(page.getByText('This login link has expired')).toBeVisible();
+  await page.getByLabel('Token').fill('not a token');
+  await button(page, 'Log in').click();
+  await expect(page.getByRole('alert')).toBeVisible();
+  await expectAccessible(page);
+});
+
+test('a reader sees actions disabled with the reason, until it is revoked', async ({
+  page,
+  cluster,
+}) => {
+  await page.goto('/n/shop/credentials');
+  await button(page, 'Create credential').click();
+  await page.getByRole('dialog').getByLabel('Name', { exact: true }).fill('reader');
+  await button(page, 'Create').click();
+  const token = await page.getByRole('group', { name: 'Token' }).innerText();
+  await submit(page, 'Done');
+
+  await page.context().clearCookies();
+  await page.goto(workflowUrl('shop', 'refund-3'));
+  await page.getByLabel('Token').fill(token);
+  await button(page, 'Log in').click();
+  const retry = button(why(page), 'Retry');
+  await expect(retry).toBeDisabled();
+  await expect(retry).toHaveAccessibleDescription(
+    'The credential "reader" does not have the control permission in namespace "shop".',
+  );
+  await retry.press('Enter');
+  await expect(page.getByRole('dialog')).toBeHidden();
+  await expect(button(page, 'Start again')).toHaveAccessibleDescription(/the start permission/);
+  expect(await page.evaluate(() => document.cookie + JSON.stringify(localStorage))).not.toContain(
+    token,
+  );
+  await page.getByRole('link', { name: 'Audit log' }).click();
+  await expect(page.getByRole('main')).toContainText('does not have the admin permission');
+
+  await page.getByRole('link', { name: 'Workers' }).click();
+  await expect(button(page, 'Drain payment')).toBeDisabled();
+  await cluster.api('DELETE', '/v1/credentials/reader');
+  await expect(page.getByLabel('Token')).toBeVisible();
+});

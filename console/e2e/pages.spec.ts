@@ -1,0 +1,55 @@
+import { expect, expectAccessible, test } from './fixtures';
+import { button, DEMO_PAGES, submit, visit } from './support/pages';
+
+test('every page shows the demo, is accessible and fits 768 pixels', async ({ page }) => {
+  await page.setViewportSize({ width: 768, height: 800 });
+  await page.goto('/n/shop/audit');
+  await expect(page.getByRole('heading', { name: 'Audit log' })).toBeVisible();
+  for (const [name, url, text] of DEMO_PAGES) {
+    await visit(page, url, text);
+    await expectAccessible(page);
+    const overflow = await page
+      .getByRole('main')
+      .evaluate((main) => main.scrollWidth - main.clientWidth);
+    expect(overflow, name).toBe(0);
+  }
+});
+
+test('schedules, limits, workers and nodes can be controlled', async ({ page }) => {
+  const row = (text: string) => page.getByRole('row').filter({ hasText: text });
+  const confirm = async (verb: string, subject: string) => {
+    await button(page, `${verb} ${subject}`).click();
+    await submit(page, verb);
+  };
+  await page.goto('/n/shop/schedules');
+  await confirm('Pause', 'the schedule of restock');
+  await expect(row('restock')).toContainText('Paused');
+  const lastRun = row('restock').getByRole('link', { name: 'Open' });
+  const before = await lastRun.getAttribute('href');
+  await confirm('Trigger', 'the schedule of restock');
+  await expect(lastRun).not.toHaveAttribute('href', before ?? '');
+
+  await page.getByRole('link', { name: 'Limits' }).click();
+  await button(page, 'Set limits').click();
+  await page.getByLabel('Step type').fill('fax/send');
+  await page.getByLabel('Rate limit').fill('often');
+  await button(page, 'Save').click();
+  await expect(page.getByRole('dialog').getByRole('alert')).toContainText('rate');
+  await page.getByLabel('Rate limit').fill('5/m');
+  await submit(page, 'Save');
+  await expect(row('fax/send')).toContainText('5/m');
+  await confirm('Remove', 'the limits of fax/send');
+  await expect(row('fax/send')).toBeHidden();
+
+  await page.getByRole('link', { name: 'Workers' }).click();
+  await confirm('Drain', 'inventory');
+  await expect(row('inventory.count')).toContainText('Drained');
+  await confirm('Resume', 'inventory');
+
+  await page.getByRole('link', { name: 'Nodes' }).click();
+  const follower = row('Follower').first().getByRole('button');
+  const name = await follower.innerText();
+  await follower.click();
+  await confirm('Transfer leadership', `to ${name}`);
+  await expect(row('Leader').getByRole('button')).toHaveText(name);
+});

@@ -1,0 +1,46 @@
+/** Saves every page of the demo to build/screenshots, to review the design: npm run screenshots */
+
+import { join } from 'node:path';
+import { expect, test } from './fixtures';
+import { ROOT } from './support/cluster';
+import { button, DEMO_PAGES, visit, workflowUrl } from './support/pages';
+
+const VARIANTS = [
+  ['light', 1280],
+  ['dark', 768],
+] as const;
+
+test('screenshots', async ({ page }) => {
+  await page.goto('/n/shop/audit');
+  await expect(page.getByRole('heading', { name: 'Audit log' })).toBeVisible();
+  const save = async (name: string) => {
+    for (const [colorScheme, width] of VARIANTS) {
+      await page.emulateMedia({ colorScheme });
+      await page.setViewportSize({ width, height: 800 });
+      await page.screenshot({ path: join(ROOT, `build/screenshots/${name}-${colorScheme}.png`) });
+    }
+  };
+  for (const [name, url, text] of DEMO_PAGES) {
+    await visit(page, url, text);
+    if (name === 'overview') await expect(page.getByText('Measuring…')).toBeHidden();
+    await save(name);
+  }
+  const dialogs = [
+    ['edit-data', workflowUrl('shop', 'refund-2'), 'Edit data', 'Change a value'],
+    ['retry', workflowUrl('shop', 'refund-3'), 'Retry', 'Status'],
+    ['signal', workflowUrl('shop', 'refund-1'), 'Send signal', 'Approved'],
+    ['start', '/n/shop/definition?name=refund', 'Start', 'Amount'],
+    ['bulk', '/n/shop/workflows?q=status+%3D+failed', 'Bulk action', 'The query matches'],
+    ['credential', '/n/shop/credentials', 'Create credential', 'Permissions'],
+  ] as const;
+  for (const [name, url, action, text] of dialogs) {
+    await page.goto(url);
+    await button(page, action).click();
+    await expect(page.getByRole('dialog')).toContainText(text);
+    await save(`dialog-${name}`);
+  }
+  await page.context().clearCookies();
+  await page.reload();
+  await expect(page.getByLabel('Token')).toBeVisible();
+  await save('login');
+});

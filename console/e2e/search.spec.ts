@@ -1,0 +1,51 @@
+import { expect, expectAccessible, test } from './fixtures';
+import { button, submit } from './support/pages';
+
+test('a search is completed, kept in the URL, and changed in bulk', async ({ page, cluster }) => {
+  const definition = `
+document: { dsl: '1.0.3', namespace: bulk, name: idle, version: '1.0.0' }
+do: [{ rest: { wait: P1D } }]
+`;
+  await cluster.api('POST', '/v1/namespaces/bulk/definitions', definition);
+  await Promise.all(
+    Array.from({ length: 60 }, (_, n) =>
+      cluster.api('POST', '/v1/namespaces/bulk/workflows', {
+        definition: 'idle',
+        workflowId: `idle-${n}`,
+        attributes: { region: n % 2 ? 'north "1"' : 'south' },
+      }),
+    ),
+  );
+  await page.goto('/n/shop/workflows');
+  await page.getByLabel('Namespace').selectOption('bulk');
+  const rows = page.getByRole('row').filter({ hasText: 'idle-' });
+  await expect(rows).toHaveCount(50);
+  await button(page, 'Show more').click();
+  await expect(rows).toHaveCount(60);
+
+  const query = page.getByRole('combobox', { name: 'Query' });
+  await query.fill('status = sleeping');
+  await query.press('Enter');
+  await expect(page.getByRole('alert')).toContainText('sleeping');
+  await page.goBack();
+  await expect(query).toHaveValue('');
+
+  await query.pressSequentially('reg');
+  await expectAccessible(page);
+  for (const key of ['ArrowDown', 'Enter', 'ArrowDown', 'Tab', 'n']) await query.press(key);
+  await page.getByRole('option', { name: /north/ }).click();
+  await query.press('Enter');
+  await expect(rows).toHaveCount(30);
+  await page.reload();
+  await expect(query).toHaveValue('region = "north \\"1\\""');
+
+  await button(page, 'Bulk action').click();
+  await page.getByRole('dialog').getByLabel('Action').selectOption('Cancel');
+  await submit(page, 'Cancel 30 workflows');
+  await expect(page.getByRole('heading', { name: /Cancel\s+Completed/ })).toBeVisible();
+  await expect(page.getByRole('progressbar')).toHaveAttribute('value', '30');
+  const count = (q: string) =>
+    cluster.api('GET', `/v1/namespaces/bulk/workflow-count?q=${encodeURIComponent(q)}`);
+  expect(await count('status = cancelled')).toMatchObject({ count: 30 });
+  expect(await count('status = waiting and region = south')).toMatchObject({ count: 30 });
+});

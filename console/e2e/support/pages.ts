@@ -1,0 +1,59 @@
+import { expect, type Locator, type Page } from '@playwright/test';
+
+export const workflowUrl = (namespace: string, id: string) =>
+  `/n/${namespace}/workflow?id=${encodeURIComponent(id)}`;
+
+export const button = (scope: Page | Locator, name: string | RegExp) =>
+  scope.getByRole('button', { name, exact: true });
+
+export const why = (page: Page) => page.getByRole('region', { name: 'Why' });
+
+/** A task in the diagram. */
+export const task = (page: Page, name: string) => page.locator(`[data-task$="/${name}"]`);
+
+export async function expectStatus(page: Page, status: string): Promise<void> {
+  await expect(page.locator('.page-head .badge').first()).toHaveText(status);
+}
+
+/** Opens an operation from the workflow's menu and returns its dialog. */
+export async function openAction(page: Page, name: string): Promise<Locator> {
+  await button(page, 'Actions').click();
+  await page.getByRole('menuitem', { name, exact: true }).click();
+  return page.getByRole('dialog');
+}
+
+/** Submits the open dialog, which enables its button only after a successful dry run. */
+export async function submit(page: Page, name: string | RegExp): Promise<void> {
+  await button(page.getByRole('dialog'), name).click();
+  await expect(page.getByRole('dialog')).toBeHidden();
+}
+
+/** The pages of the demo, each with a text that shows that its data has arrived. */
+export const DEMO_PAGES: [name: string, url: string, text: string | RegExp][] = [
+  ['overview', '/n/shop', 'voucher.issue'],
+  ['workflows', '/n/shop/workflows', /country: \w+/],
+  ['workflow', workflowUrl('shop', 'refund-2'), 'attempt 3, failed'],
+  ['history', `${workflowUrl('shop', 'refund-1')}&tab=history`, 'Listen started'],
+  ['data', `${workflowUrl('shop', 'refund-3')}&tab=data`, '"ordr-903"'],
+  ['incidents', '/n/shop/incidents', 'refund-2'],
+  ['batches', '/n/shop/batches', 'Remaining'],
+  ['schedules', '/n/shop/schedules', 'restock'],
+  ['workers', '/n/shop/workers', 'No worker'],
+  ['limits', '/n/shop/limits', '4 at once'],
+  ['definitions', '/n/shop/definitions', 'restock'],
+  ['definition', '/n/shop/definition?name=order', 'inventory.reserve'],
+  ['source', '/n/shop/definition?name=refund&tab=source', '# A refund.'],
+  ['compare', '/n/shop/definition?name=restock&tab=diff', 'Stock report'],
+  ['nodes', '/n/shop/nodes', 'Commit index'],
+  ['credentials', '/n/shop/credentials', 'Revoke'],
+  ['audit', '/n/shop/audit', 'Definition deployed'],
+];
+
+/** Navigates without loading the application again, as the browser's Back button does. */
+export async function visit(page: Page, url: string, text: string | RegExp): Promise<void> {
+  await page.evaluate((url) => {
+    history.pushState(null, '', url);
+    dispatchEvent(new PopStateEvent('popstate'));
+  }, url);
+  await expect(page.getByRole('main').getByText(text).first()).toBeVisible();
+}
