@@ -20,6 +20,8 @@ export default defineConfig({
     target: 'es2022',
     assetsInlineLimit: 0,
     reportCompressedSize: false,
+    // Before compression; the first page may have 200 kB after it.
+    chunkSizeWarningLimit: 620,
     rollupOptions: {
       // TanStack Query marks its modules with "use client", which only a server renderer reads.
       onwarn: (warning, warn) => warning.code === 'MODULE_LEVEL_DIRECTIVE' || warn(warning),
