@@ -4,6 +4,7 @@ import argparse
 import json
 import resource
 import statistics
+import subprocess
 import sys
 import time
 
@@ -61,7 +62,10 @@ def measure_steps(options: argparse.Namespace) -> Figures:
 
 def is_parked(setup: GatewayCluster) -> bool:
     pawl = (PAWL, '-n', NAMESPACE, '-o', 'json')
-    started = setup.run_json(*pawl, 'wf', 'count', 'definition = blocked')['count']
+    # Without the count's hint about indexes, which it prints on standard error.
+    words = [*map(str, pawl), 'wf', 'count', 'definition = blocked']
+    counted = subprocess.run(words, env=setup.environment, capture_output=True, check=True)
+    started = json.loads(counted.stdout)['count']
     workers = setup.run_json(*pawl, 'worker', 'ls')['workers']
     return bool(started == PARKED_REQUESTS and len(workers) == POLLING_WORKERS)
 
