@@ -137,15 +137,18 @@ static enum pawl_error signals_watch(struct process *process, struct pawl_diag *
     return loop_watch(&process->gateway.loop, &process->signals, EPOLLIN);
 }
 
-static enum pawl_error handlers_bind(struct gateway *gateway)
+static enum pawl_error handlers_bind(struct gateway *gateway, struct pawl_diag *diag)
 {
     struct api *api = &gateway->api;
     gateway->fallback = console_serve;
     gateway->endpoints = arena_array(&api->arena, api->operation_count, sizeof(struct endpoint));
     if (gateway->endpoints == NULL)
         return PAWL_E_NO_MEMORY;
-    for (uint32_t i = 0; i < api->operation_count; i++)
+    for (uint32_t i = 0; i < api->operation_count; i++) {
         gateway->endpoints[i].handler = binding_find(api->operations[i].id);
+        if (gateway->endpoints[i].handler == NULL)
+            return diag_fail(diag, PAWL_E_INTERNAL, "%s has no handler", api->operations[i].id);
+    }
     return PAWL_OK;
 }
 
@@ -179,7 +182,7 @@ static enum pawl_error process_open(struct process *process, struct pawl_diag *d
              strrchr(gateway->config->cluster, '=') + 1);
     gateway->link_issued_after_ms = ticket_now_ms() - 1;
     TRY(api_init(&gateway->api, api_fragments, diag));
-    TRY(handlers_bind(gateway));
+    TRY(handlers_bind(gateway, diag));
     TRY(metrics_init(&gateway->metrics, &gateway->api));
     TRY(pawl_loop_new(&gateway->pawl_loop, diag));
     process->cluster =
@@ -199,6 +202,7 @@ static void process_close(struct process *process)
     callers_done(&gateway->callers);
     pawl_loop_free(gateway->pawl_loop);
     metrics_done(&gateway->metrics);
+    buffer_done(&gateway->published);
     api_done(&gateway->api);
     tls_release(gateway->tls);
     if (process->signals.fd >= 0)

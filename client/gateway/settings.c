@@ -58,7 +58,7 @@ static enum pawl_error rate_read(const struct arguments *arguments, enum option 
 static uint32_t number_read(const struct arguments *arguments, enum option option,
                             uint32_t otherwise)
 {
-    enum { NUMBER_MAX = 1 << 30 }; /* twelve days; two of them can be added */
+    enum { NUMBER_MAX = 1 << 30 }; /* as milliseconds, twelve days */
     const uint32_t number = option_number(arguments, option);
     return number == 0 ? otherwise : number < NUMBER_MAX ? number : NUMBER_MAX;
 }

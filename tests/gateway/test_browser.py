@@ -111,7 +111,8 @@ def test_console_files(test):
     check_problem(gateway.get('/workflows', headers={'Accept': 'application/json'}), 404,
                   'NOT_FOUND')
     for path in ('/../outside.txt', '/assets/../../outside.txt', '/%2e%2e/outside.txt',
-                 '/assets/..%2f..%2foutside.txt', '/.env', '/assets', '/' + test.path('outside.txt')):
+                 '/assets/..%2f..%2foutside.txt', '/.env', '/assets',
+                 '/' + test.path('outside.txt')):
         assert 'private' not in gateway.get(path).text
 
     os.remove(test.path('dist/index.html'))

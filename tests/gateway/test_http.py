@@ -87,6 +87,7 @@ def test_framing_and_sizes(test):
     check_problem(start(gateway, 'echo', input='x' * 2 * MIB).response(), 413, 'LIMIT')
     assert start(gateway, 'await', input='x' * (MIB // 2)).response().status == 201
     check_problem(gateway.post(f'{SHOP}/workflows', body='[' * 100000, headers=JSON), 413, 'LIMIT')
+    check_problem(gateway.post('/v1/login', {'token': 'x' * 20000}), 413, 'LIMIT', '16 KiB')
     check_problem(gateway.get('/livez', headers={'X-Large': 'x' * 9000}), 431, 'LIMIT')
     check_problem(gateway.get('/livez?' + 'x' * 9000), 414, 'LIMIT')
     assert gateway.get('/livez', headers={'Cookie': 'x=' + 'x' * 7000}).status == 200

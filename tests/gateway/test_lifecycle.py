@@ -53,7 +53,8 @@ def test_while_the_cluster_is_down(test):
     wait_until('readiness to fail', lambda: gateway.get('/readyz').status == 503)
     pending = [start(gateway, 'echo'), start(late, 'echo'), late.send('GET', '/readyz'),
                late.send('GET', '/v1/whoami', token=f'{0:042}A')]
-    for request, code in zip(pending, ('NO_LEADER', 'NO_LEADER', 'NOT_READY', 'NO_LEADER')):
+    codes = ('NO_LEADER', 'NO_LEADER', 'NOT_READY', 'NO_LEADER')
+    for request, code in zip(pending, codes, strict=True):
         problem = check_problem(request.response(), 503, code)
         assert problem['retryable'] and problem['outcome'] == 'none'
     for path in ('/livez', '/metrics', '/v1/openapi.json', '/'):

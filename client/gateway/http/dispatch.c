@@ -12,7 +12,7 @@
 
 enum {
     CLIENT_CLOSED_REQUEST = 499,
-    SMALL_BODY_BYTES = 16 << 10, /* always accepted */
+    SMALL_BODY_BYTES = 16 << 10, /* the most that a request without a token may have */
     UNTRUSTED_BODIES_BYTES = 64 << 20,
     ALL_BODIES_BYTES = 512 << 20,
 };
@@ -155,7 +155,6 @@ static const char *header_find(void *user, const char *name)
 static void handler_run(struct request *request)
 {
     struct exchange *exchange = exchange_of(request);
-    const request_handler handler = request->gateway->endpoints[request->operation->index].handler;
     const struct message message = {.query = exchange->query,
                                     .header = header_find,
                                     .user = request,
@@ -171,11 +170,7 @@ static void handler_run(struct request *request)
     request->media_type = exchange->input.media_type;
     if (exchange->input.body.size > 0)
         request->body = buffer_bytes(&exchange->input.body);
-    if (handler != NULL)
-        handler(request);
-    else
-        reject(exchange, PAWL_E_UNSUPPORTED, MHD_HTTP_NOT_IMPLEMENTED,
-               "this build has no handler for the operation");
+    request->gateway->endpoints[request->operation->index].handler(request);
 }
 
 static bool is_probe(const struct exchange *exchange)
@@ -228,6 +223,8 @@ void exchange_dispatch(struct exchange *exchange)
         unrouted_answer(exchange);
     else if (!request->operation->is_public)
         authenticate(exchange, handler_run);
+    else if (request->raw_body.size > SMALL_BODY_BYTES)
+        reject(exchange, PAWL_E_LIMIT, 0, "the body is larger than 16 KiB");
     else if (is_open_to_any_host(exchange) || browser_admit(exchange))
         handler_run(request);
 }

@@ -177,6 +177,12 @@ enum pawl_error server_open(struct gateway *gateway, struct pawl_diag *diag)
 {
     const struct config *config = gateway->config;
     const bool has_tls = gateway->tls != NULL;
+    /* Ends a stream whose client has stopped reading. Otherwise the deadline comes first. */
+    const unsigned silence_s =
+        (config->idle_timeout_ms > config->read_timeout_ms ? config->idle_timeout_ms
+                                                           : config->read_timeout_ms) /
+            1000 +
+        2;
     int fd = -1;
     TRY(http_listen(gateway, &fd, diag));
     /* clang-format off */
@@ -192,8 +198,7 @@ enum pawl_error server_open(struct gateway *gateway, struct pawl_diag *diag)
         MHD_OPTION_SIGPIPE_HANDLED_BY_APP, 1,
         MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_BYTES,
         MHD_OPTION_CONNECTION_LIMIT, config->connections_max + SURPLUS_CONNECTIONS,
-        /* Ends a stream whose client has stopped reading; the deadline covers the rest. */
-        MHD_OPTION_CONNECTION_TIMEOUT, (config->idle_timeout_ms + config->read_timeout_ms) / 1000 + 1,
+        MHD_OPTION_CONNECTION_TIMEOUT, silence_s,
         has_tls ? MHD_OPTION_HTTPS_CERT_CALLBACK : MHD_OPTION_END, certificate_refuse,
         MHD_OPTION_HTTPS_PRIORITIES, "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2",
         MHD_OPTION_END);

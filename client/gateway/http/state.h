@@ -23,8 +23,8 @@ struct readiness {
 };
 
 struct endpoint {
-    request_handler handler; /* NULL if the operation has none */
-    bool has_warned;         /* of a field that its response schema does not know */
+    request_handler handler;
+    bool has_warned; /* of a field that its response schema does not know */
 };
 
 struct gateway {
@@ -33,6 +33,7 @@ struct gateway {
     struct pawl_loop *pawl_loop;
     struct log log;
     struct api api;
+    struct buffer published;    /* the document as JSON, once it has been requested */
     struct endpoint *endpoints; /* by the index of the operation */
     request_handler fallback;   /* for paths outside /v1 that have no operation */
     struct callers callers;

@@ -21,9 +21,13 @@ static void buffer_reply(struct request *request, const char *content_type, stru
 
 void service_openapi(struct request *request)
 {
-    struct buffer json = {0};
-    document_published(request->gateway->api.document, JSON_COMPACT, &json);
-    buffer_reply(request, "application/json", &json);
+    struct buffer *json = &request->gateway->published;
+    if (json->size == 0)
+        document_published(request->gateway->api.document, JSON_COMPACT, json);
+    if (json->is_failed)
+        buffer_reply(request, NULL, json);
+    else
+        request_reply_bytes(request, 200, "application/json", buffer_bytes(json));
 }
 
 void service_metrics(struct request *request)

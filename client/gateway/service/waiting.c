@@ -109,7 +109,7 @@ void service_result(struct request *request)
     result_ask(request, wait_ms);
 }
 
-/* Packs the cluster's answer to the start with a status, and with the output or fault of `result`. */
+/* Packs the answer to the start with a status, and with the output or fault of `result`. */
 static void started_pack(const struct request *request, struct bytes status, struct bytes result,
                          struct buffer *out)
 {
@@ -144,7 +144,7 @@ static void started_stop_waiting(struct request *request)
     started_conclude(request, BYTES_LITERAL("running"), value_empty_map);
 }
 
-/* The start has taken effect, so a failure of the wait must not look like a failure of the start. */
+/* The start has taken effect, so a failed wait must not look like a failed start. */
 static void started_waited(struct request *request, struct pawl_answer *answer)
 {
     const enum pawl_error error = pawl_answer_error(answer);
