@@ -117,3 +117,4 @@ def test_console_files(test):
 
     os.remove(test.path('dist/index.html'))
     assert 'The console is not installed' in gateway.get('/').text
+    assert gateway.stop() == 0

@@ -55,10 +55,15 @@ def test_routing_and_validation(test):
     # HEAD has no body, and the connection stays usable after it and after an error.
     connection = gateway.socket()
     for method, path, status in (('HEAD', '/v1/whoami', 200), ('GET', '/v1/nothing', 404),
-                                 ('HEAD', '/v1/backup', 200), ('GET', '/v1/whoami', 200)):
+                                 ('GET', '/v1/whoami', 200)):
         connection.sendall(f'{method} {path} HTTP/1.1\r\nHost: localhost\r\n'
                            f'authorization: bearer {gateway.token} \r\n\r\n'.encode())
         assert read_response(connection, method).status == status
+    for path in ('/v1/backup', f'{SHOP}/events'):
+        streamed = send(gateway, f'HEAD {path} HTTP/1.1', 'Host: localhost', 'Connection: close',
+                        f'Authorization: Bearer {gateway.token}',
+                        'Accept: text/event-stream, */*').makefile('rb').read()
+        assert streamed.startswith(b'HTTP/1.1 200') and streamed.split(b'\r\n\r\n')[1:] == [b'']
 
 
 def test_framing_and_sizes(test):
@@ -91,6 +96,8 @@ def test_framing_and_sizes(test):
     check_problem(gateway.get('/livez', headers={'X-Large': 'x' * 9000}), 431, 'LIMIT')
     check_problem(gateway.get('/livez?' + 'x' * 9000), 414, 'LIMIT')
     assert gateway.get('/livez', headers={'Cookie': 'x=' + 'x' * 7000}).status == 200
+    endless.close()
+    assert gateway.stop() == 0
 
 
 def test_slow_and_surplus_clients(test):

@@ -88,6 +88,7 @@ def test_the_event_stream_resumes_after_any_event(test):
     assert (last['event'], last['data']['code']) == ('problem', 'UNAUTHENTICATED')
     check_problem(gateway.get(f'{SHOP}/events?after=x', headers={'Accept': 'text/event-stream'}),
                   400, 'INVALID')
+    assert gateway.stop() == 0
 
 
 def test_streams_wait_for_a_slow_client(test):

@@ -160,8 +160,12 @@ void stream_begin(struct exchange *exchange)
         return;
     exchange->status = MHD_HTTP_OK;
     exchange->phase = PHASE_STREAMING;
-    response_queue(exchange, MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, STREAM_BLOCK_BYTES,
-                                                               stream_read, exchange, NULL));
+    struct MHD_Response *response = MHD_create_response_from_callback(
+        MHD_SIZE_UNKNOWN, STREAM_BLOCK_BYTES, stream_read, exchange, NULL);
+    /* With chunked encoding, the library would send a last chunk even in response to HEAD. */
+    if (response != NULL && strcmp(exchange->method, "HEAD") == 0)
+        (void)MHD_set_response_options(response, MHD_RF_HTTP_VERSION_1_0_ONLY, MHD_RO_END);
+    response_queue(exchange, response);
 }
 
 void stream_flush(struct exchange *exchange, request_handler on_empty)
