@@ -1,5 +1,5 @@
 import { redo, undo } from '@codemirror/commands';
-import { useRef, useState } from 'react';
+import { useState } from 'react';
 import { useNavigate } from 'react-router-dom';
 import { stringAt } from '../diagram/graph';
 import { download } from '../lib/files';
@@ -8,9 +8,10 @@ import { Badge, Button, Menu, toast, useTitle, type MenuItem } from '../ui';
 import { DeployDialog } from './DeployDialog';
 import { draftOf, emptyDefinition, isStored, type Draft } from './drafts';
 import { DraftsDialog } from './DraftsDialog';
-import { hasMixedLineEnds, readTextFile } from './edit/encoding';
+import { hasMixedLineEnds } from './edit/encoding';
 import { styleOf } from './edit/render';
 import type { Editor, Snapshot } from './editor';
+import { pickFile } from './pickFile';
 import type { Lint } from './useLint';
 
 interface ToolbarProps {
@@ -37,7 +38,6 @@ export function Toolbar({
   const name = stringAt(good.value, ['document', 'name']) || 'untitled';
   const version = stringAt(good.value, ['document', 'version']);
   const [dialog, setDialog] = useState<'drafts' | 'deploy'>();
-  const picker = useRef<HTMLInputElement>(null);
   const navigate = useNavigate();
   const denial = useDenial('deploy', namespace);
   const hasErrors =
@@ -48,19 +48,14 @@ export function Toolbar({
     setDialog(undefined);
     navigate({ search: `draft=${id}` });
   };
-  const importFile = async (file: File) => {
-    try {
-      const text = await readTextFile(file);
-      if (hasMixedLineEnds(text)) {
-        toast(
-          `${file.name} has mixed line ends. Editing it changes them all to the first.`,
-          'warning',
-        );
-      }
-      open(draftOf(draft.namespace, text));
-    } catch (error) {
-      toast(error instanceof Error ? error.message : String(error), 'danger');
+  const importFile = (text: string, fileName: string) => {
+    if (hasMixedLineEnds(text)) {
+      toast(
+        `${fileName} has mixed line ends. Editing it changes them all to the first.`,
+        'warning',
+      );
     }
+    open(draftOf(draft.namespace, text));
   };
   const menu: MenuItem[] = [
     {
@@ -69,7 +64,7 @@ export function Toolbar({
       onSelect: () => open(draftOf(draft.namespace, emptyDefinition(draft.namespace))),
     },
     { label: 'Open a draft', icon: 'file', onSelect: () => setDialog('drafts') },
-    { label: 'Import', icon: 'upload', onSelect: () => picker.current?.click() },
+    { label: 'Import', icon: 'upload', onSelect: () => pickFile(importFile) },
     {
       label: 'Download',
       icon: 'download',
@@ -114,17 +109,6 @@ export function Toolbar({
       >
         Deploy
       </Button>
-      <input
-        ref={picker}
-        type="file"
-        accept=".yaml,.yml,.json"
-        hidden
-        onChange={({ target }) => {
-          const file = target.files?.[0];
-          target.value = '';
-          if (file) void importFile(file);
-        }}
-      />
       {dialog === 'drafts' && (
         <DraftsDialog current={draft} onOpen={open} onClose={() => setDialog(undefined)} />
       )}

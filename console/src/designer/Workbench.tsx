@@ -106,6 +106,7 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
     (parent: HTMLElement | null) => parent?.append(editor.view.dom),
     [editor],
   );
+  const showError = () => editor.goTo(source.error?.offset ?? 0);
   const showTab = (next: typeof tab) => {
     setTab(next);
     if (next === 'test') setTesting(true);
@@ -157,7 +158,7 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
                 tone="warning"
                 title="The diagram shows the last valid text"
                 actions={
-                  <Button small onClick={() => editor.goTo(source.error?.offset ?? 0)}>
+                  <Button small onClick={showError}>
                     Show
                   </Button>
                 }
@@ -195,7 +196,7 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
                 onChange={(change) => save({ setup: { ...draft.setup, ...change } })}
               />
             ) : (
-              <Inspector task={task} isDisabled={source.error !== undefined} />
+              <Inspector task={task} onShowError={source.error && showError} />
             )}
           </Tabs>
         </div>

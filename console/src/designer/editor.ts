@@ -9,6 +9,7 @@ import {
   undoDepth,
 } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
+import { indentService } from '@codemirror/language';
 import { lintGutter, lintKeymap } from '@codemirror/lint';
 import { search, searchKeymap } from '@codemirror/search';
 import { Annotation, StateEffect, StateField, type Extension } from '@codemirror/state';
@@ -66,6 +67,14 @@ const selectedLines = StateField.define<DecorationSet>({
     return Decoration.set(starts.map((start) => selectedLine.range(start)));
   },
   provide: (field) => EditorView.decorations.from(field),
+});
+
+// The YAML mode would align the line after `- name:` with the name instead of nesting it.
+const indentTaskBody = indentService.of((context, position) => {
+  const dash = /^( *- +)[^#]*: *$/.exec(context.lineAt(position, -1).text)?.[1];
+  return dash !== undefined && context.simulatedBreak === position
+    ? dash.length + context.unit
+    : undefined;
 });
 
 /** Returns the one replacement that turns `before` into `after` and keeps their common ends. */
@@ -126,6 +135,7 @@ export function createEditor(
     extensions: [
       editorAppearance,
       yaml(),
+      indentTaskBody,
       lineNumbers(),
       lintGutter(),
       history(),

@@ -10,6 +10,8 @@ export interface Template {
   body: Members;
 }
 
+export const STANDARD_ERRORS = 'https://serverlessworkflow.io/spec/1.0.0/errors/';
+
 const timeout = { after: 'PT30S' };
 
 function template(label: string, kind: Kind, name: string, hint: string, body: Members): Template {
@@ -21,12 +23,12 @@ export type TemplateGroups = Record<string, Template[]>;
 const builtIn = (namespace: string): TemplateGroups => ({
   Actions: [
     template('Call', 'call', 'step', 'Dispatch a step to a worker', { call: 'step.type', timeout }),
-    template('HTTP', 'call', 'request', 'Send an HTTP request through a connector', {
+    template('HTTP', 'call', 'request', 'Send an HTTP request', {
       call: 'http',
       with: { method: 'get', endpoint: 'https://example.com/' },
       timeout,
     }),
-    template('Shell', 'run', 'command', 'Run a command through a connector', {
+    template('Shell', 'run', 'command', 'Run a shell command', {
       run: { shell: { command: 'echo hello' } },
       timeout,
     }),
@@ -50,7 +52,7 @@ const builtIn = (namespace: string): TemplateGroups => ({
   Errors: [
     template('Try', 'try', 'attempt', 'Retry tasks or handle their errors', { try: [], catch: {} }),
     template('Raise', 'raise', 'fail', 'Fail with an error', {
-      raise: { error: { type: 'runtime', status: 500 } },
+      raise: { error: { type: `${STANDARD_ERRORS}runtime`, status: 500 } },
     }),
     template('Compensate', 'compensate', 'compensate', 'Reverse the completed steps', {
       call: 'pawl.compensate',
@@ -86,7 +88,7 @@ function stepTemplates(stepTypes: readonly string[]): Template[] {
     .map((type) => ({
       id: `step:${type}`,
       label: type,
-      hint: `Dispatch ${type} to a connected worker`,
+      hint: 'A connected worker serves this step',
       kind: 'call',
       name: /(\w[\w-]*)(?::.*)?$/.exec(type)?.[1] ?? 'step',
       body: { call: type, timeout },

@@ -206,9 +206,7 @@ export function connect(from: Task, caseIndex: number | undefined, to: Task | 'e
   const switchCase = from.cases[caseIndex ?? -1];
   if (!switchCase && from.kind === 'switch') return addCase(from, target);
   const path = [...(switchCase?.path ?? from.path), 'then'];
-  const isNext = !switchCase && to !== 'end' && to.index === from.index + 1;
-  const removal: Change[] = 'then' in from.body ? [{ op: 'remove', path }] : [];
-  return { changes: isNext ? removal : [{ op: 'set', path, value: target }], select: from.pointer };
+  return { changes: [{ op: 'set', path, value: target }], select: from.pointer };
 }
 
 /** Puts a task into a new `try` with a retry policy, which takes over its place in the flow. */

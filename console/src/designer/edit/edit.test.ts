@@ -114,7 +114,7 @@ describe('flow directives', () => {
 
   test('are drawn from a task, a case and the head of a switch', () => {
     expect(edit(text, (task) => connect(task('a'), undefined, task('b')))).toBe(
-      text.replace(', then: c', ''),
+      text.replace('then: c', 'then: b'),
     );
     expect(edit(text, (task) => connect(task('s'), 0, 'end'))).toBe(
       text.replace('then: b', 'then: end'),

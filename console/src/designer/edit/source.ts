@@ -121,7 +121,7 @@ export function nodeEnd(text: string, node: ParsedNode): number {
   if (!isFlow(node)) {
     const [entry, item] = [isMap(node) && node.items.at(-1), isSeq(node) && node.items.at(-1)];
     if (entry) return entryEnd(text, entry);
-    if (item) return nodeEnd(text, item as ParsedNode);
+    if (item) return nodeEnd(text, item);
   }
   let end = node.range[1];
   while (end > 0 && ' \t\n'.includes(text.charAt(end - 1))) end--;

@@ -207,13 +207,26 @@ function TaskForm({ task }: { task: Task }) {
   );
 }
 
-export function Inspector({ task, isDisabled }: { task?: Task; isDisabled: boolean }) {
+interface InspectorProps {
+  task?: Task;
+  /** Present while the text has a syntax error, which disables the form. */
+  onShowError?: () => void;
+}
+
+export function Inspector({ task, onShowError }: InspectorProps) {
   const [previewed, preview] = useState<string>();
   // The key leaves out the name, so that renaming a task keeps the focus in its form.
   const key = task && `${task.list.pointer}/${task.index}`;
   return (
     <FormContext value={{ task, previewed, preview }}>
-      <fieldset className="designer-form" aria-label="Inspector" disabled={isDisabled}>
+      {onShowError && (
+        <div className="designer-form">
+          <Button icon="alert" onClick={onShowError}>
+            Fix the syntax error to use this form
+          </Button>
+        </div>
+      )}
+      <fieldset className="designer-form" aria-label="Inspector" disabled={Boolean(onShowError)}>
         {task ? <TaskForm key={key} task={task} /> : <WorkflowForm />}
       </fieldset>
     </FormContext>

@@ -2,6 +2,7 @@
 import {
   createContext,
   useContext,
+  useEffect,
   useId,
   useState,
   type KeyboardEvent,
@@ -67,6 +68,11 @@ export function TextField({
       setEdit({ ...pending, error: error.message });
     }
   };
+  // Closing or reloading the page does not blur the field.
+  useEffect(() => {
+    window.addEventListener('pagehide', commit);
+    return () => window.removeEventListener('pagehide', commit);
+  });
   const control = {
     className: props.isCode ? 'mono' : undefined,
     value: text,

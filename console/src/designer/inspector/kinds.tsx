@@ -5,6 +5,7 @@ import { isObject } from '../../lib/json';
 import { Button } from '../../ui';
 import { useDesigner } from '../context';
 import { addCase, renameCase } from '../edit/actions';
+import { STANDARD_ERRORS } from '../templates';
 import { FlagField, TextField, ValueField } from './fields';
 import { RetryFields, ThenField } from './policies';
 
@@ -21,8 +22,7 @@ const ERROR_TYPES = [
   'configuration',
   'authentication',
   'authorization',
-  'outcome-unknown',
-];
+].map((word) => STANDARD_ERRORS + word);
 const HTTP_METHODS = ['get', 'post', 'put', 'patch', 'delete', 'head'];
 
 function CallForm({ task: { path: base, body } }: FormProps) {
@@ -176,7 +176,7 @@ function TryForm({ task }: FormProps) {
         label="Catch errors of type"
         base={base}
         path={['errors', 'with', 'type']}
-        suggestions={ERROR_TYPES}
+        suggestions={[...ERROR_TYPES, 'outcome-unknown', 'breaker-open']}
         placeholder="Any"
         hint={ignores && 'Without retries or tasks in the catch, these errors are ignored.'}
       />
@@ -218,16 +218,15 @@ function RaiseForm({ task: { path, body } }: FormProps) {
   }
   return (
     <>
-      <div className="field-pair">
-        <ValueField
-          label="Error type"
-          base={base}
-          path={['type']}
-          isRequired
-          suggestions={ERROR_TYPES}
-        />
-        <ValueField label="Status" base={base} path={['status']} type="number" isRequired />
-      </div>
+      <ValueField
+        label="Error type"
+        base={base}
+        path={['type']}
+        isRequired
+        suggestions={ERROR_TYPES}
+      />
+      <ValueField label="Status" base={base} path={['status']} type="number" isRequired />
+
       <ValueField label="Title" base={base} path={['title']} place="task" />
       <ValueField label="Detail" base={base} path={['detail']} place="task" />
     </>

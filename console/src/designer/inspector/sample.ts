@@ -4,6 +4,7 @@ import { api } from '../../api/client';
 import { lineage, stringAt, valueAt, type Members, type Task } from '../../diagram/graph';
 import { isObject, stringifyJson } from '../../lib/json';
 import { applyToValue, type Change } from '../edit/changes';
+import { STANDARD_ERRORS } from '../templates';
 import { scenarioOf, type TestSetup } from '../testing/setup';
 
 /** Where an expression is evaluated: before `input.from`, after it, or on the task's result. */
@@ -18,7 +19,7 @@ const BEFORE = 'designer.before';
 const AFTER = 'designer.after';
 
 const SAMPLE_ERROR = {
-  type: 'https://serverlessworkflow.io/spec/1.0.0/errors/communication',
+  type: `${STANDARD_ERRORS}communication`,
   status: 500,
   title: 'Sample error',
 };

@@ -1,11 +1,12 @@
-import { useMemo, useRef } from 'react';
+import { useMemo } from 'react';
 import { stringAt } from '../../diagram/graph';
 import { download } from '../../lib/files';
 import { taskName } from '../../lib/format';
-import { Badge, Button, Field, Input, Select, TextArea, toast } from '../../ui';
+import { Badge, Button, Field, Input, Select, TextArea } from '../../ui';
 import { useDesigner } from '../context';
-import { normalize, readTextFile } from '../edit/encoding';
+import { normalize } from '../edit/encoding';
 import { renderLines } from '../edit/render';
+import { pickFile } from '../pickFile';
 import { mockableTypes, mockOf, OUTCOMES, scenarioOf, type Mock, type TestSetup } from './setup';
 import type { TestRun } from './useTestRun';
 
@@ -126,12 +127,6 @@ function MockForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
 
 function FileForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
   const { setup } = useDesigner();
-  const picker = useRef<HTMLInputElement>(null);
-  const importFile = (file: File) =>
-    readTextFile(file).then(
-      (text) => onChange({ file: normalize(text) }),
-      (error: Error) => toast(error.message, 'danger'),
-    );
   return (
     <>
       <div className="scenarios">
@@ -158,20 +153,9 @@ function FileForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
           onChange={({ target }) => onChange({ file: target.value })}
         />
       </Field>
-      <Button icon="upload" onClick={() => picker.current?.click()}>
+      <Button icon="upload" onClick={() => pickFile((text) => onChange({ file: normalize(text) }))}>
         Import a scenario file
       </Button>
-      <input
-        ref={picker}
-        type="file"
-        accept=".yaml,.yml,.json"
-        hidden
-        onChange={({ target }) => {
-          const file = target.files?.[0];
-          target.value = '';
-          if (file) void importFile(file);
-        }}
-      />
     </>
   );
 }

@@ -20,6 +20,18 @@ export interface TestRun {
   error: Error | null;
 }
 
+/** Returns the tasks whose errors were caught: the last of a `try` before its `catch` began. */
+function caughtTasks(path: string[]): string[] {
+  return [...new Set(path)].flatMap((pointer) =>
+    [...pointer.matchAll(/\/catch\/do\/0\//g)].flatMap(({ index }) => {
+      const attempt = `${pointer.slice(0, index)}/try/`;
+      return (
+        path.slice(0, path.indexOf(pointer)).findLast((each) => each.startsWith(attempt)) ?? []
+      );
+    }),
+  );
+}
+
 function overlayOf(result: TestResult, setup: TestSetup): Overlay {
   const { status, path, steps, task, error } = result;
   const tasksOf = (list: typeof steps) => list.flatMap((step) => step.task ?? []);
@@ -29,7 +41,11 @@ function overlayOf(result: TestResult, setup: TestSetup): Overlay {
     ['fail', 'hang'].includes(mockOf(setup, type).outcome);
   const failedAt = task ?? stringAt(error, ['instance']);
   const current = status === 'blocked' ? path.slice(-1) : [];
-  const failed = [...(failedAt ? [failedAt] : []), ...tasksOf(steps.filter(isMockedFailure))];
+  const failed = [
+    ...(failedAt ? [failedAt] : []),
+    ...tasksOf(steps.filter(isMockedFailure)),
+    ...caughtTasks(path),
+  ];
   return {
     path,
     current,
