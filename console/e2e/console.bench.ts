@@ -97,6 +97,9 @@ test('diagram', async ({ page, cluster }) => {
       '[data-task="/do/49/group49/try/4/last"][data-state=visited]',
   });
   await expect(page.locator('[data-task]')).toHaveCount(500);
+  await measure(page, '/n/bench/designer?definition=wide', {
+    'designer with 500 tasks: canvas and text': '[data-task="/do/49/group49/try/4/last"]',
+  });
 });
 
 test('history', async ({ page, cluster }) => {

@@ -1,0 +1,298 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Locator, Page } from '@playwright/test';
+import { parse } from 'yaml';
+import type { Schemas } from '../src/api/client';
+import { expect, expectAccessible, test } from './fixtures';
+import { ROOT } from './support/cluster';
+import { button, expectStatus, submit, task, why } from './support/pages';
+
+const ORDER = readFileSync(join(ROOT, 'examples/order/order.yaml'), 'utf8');
+
+const palette = (page: Page, name: string) =>
+  button(page.getByRole('toolbar', { name: 'Palette' }), name);
+const slot = (page: Page, where: string) => button(page, `Add a task ${where}`);
+const field = (scope: Page | Locator, label: string) => scope.getByLabel(label, { exact: true });
+const problems = (page: Page) => page.getByRole('region', { name: 'Problems' });
+const section = (page: Page, title: string) =>
+  page.locator('summary').getByText(title, { exact: true });
+
+async function fill(page: Page, values: Record<string, string>): Promise<void> {
+  for (const [label, value] of Object.entries(values)) {
+    await field(page, label).fill(value);
+    await page.keyboard.press('Control+Enter');
+  }
+}
+
+/** The target may be out of view, so it is scrolled to while the mouse button is down. */
+async function drag(page: Page, source: Locator, target: Locator): Promise<void> {
+  await source.hover();
+  await page.mouse.down();
+  const box = await source.boundingBox();
+  if (box) await page.mouse.move(box.x + box.width / 2 + 6, box.y + box.height / 2 + 6);
+  await target.hover({ force: true });
+  await target.hover({ force: true });
+  await page.mouse.up();
+}
+
+async function menu(page: Page, item: string): Promise<void> {
+  await button(page, 'File').click();
+  await page.getByRole('menuitem', { name: item }).click();
+}
+
+async function importFile(page: Page, content: string | Buffer): Promise<void> {
+  const chooser = page.waitForEvent('filechooser');
+  await menu(page, 'Import');
+  await (
+    await chooser
+  ).setFiles({ name: 'import.yaml', mimeType: 'text/yaml', buffer: Buffer.from(content) });
+}
+
+async function downloaded(page: Page): Promise<string> {
+  const download = page.waitForEvent('download');
+  await menu(page, 'Download');
+  return readFileSync(await (await download).path(), 'utf8');
+}
+
+test('the order saga is built by dragging, tested, deployed, broken and repaired', async ({
+  page,
+}) => {
+  await page.goto('/n/shop/designer');
+  await fill(page, { Name: 'designed' });
+
+  await test.step('build', async () => {
+    await drag(page, palette(page, 'Try'), slot(page, 'in the workflow'));
+    await fill(page, { Name: 'order' });
+    await drag(page, palette(page, 'inventory.reserve'), slot(page, 'in order'));
+    await fill(page, { Arguments: 'orderId: ${ .orderId }\nitems: []' });
+    await section(page, 'Compensation').click();
+    await fill(page, {
+      'Compensating step': 'inventory.release',
+      'Compensation arguments': 'reservationId: ${ $output.reservationId }',
+    });
+
+    await drag(page, palette(page, 'shipping.book'), slot(page, 'after order'));
+    await fill(page, { Arguments: '${ $workflow.input }' });
+    await expect(problems(page)).toContainText('1 error');
+    await expect(task(page, 'book')).toHaveAttribute('data-severity', 'error');
+    await fill(page, {
+      Arguments: 'orderId: ${ $workflow.input.orderId }\naddress: home',
+      Timeout: 'PT1M',
+    });
+    await drag(page, task(page, 'book'), slot(page, 'after reserve'));
+    await expect(task(page, 'order/try/1/book')).toBeVisible();
+
+    await drag(page, palette(page, 'payment.charge'), slot(page, 'after reserve'));
+    await fill(page, {
+      Arguments:
+        'orderId: ${ $workflow.input.orderId }\ncard: ${ .card // $workflow.input.card }\namount: ${ $workflow.input.total }',
+    });
+    await section(page, 'Compensation').click();
+    await fill(page, { 'Compensating step': 'payment.refund' });
+    await section(page, 'Retries').click();
+    await button(page, 'Add retries').click();
+    await fill(page, { 'Maximum retries': '1', 'First delay': 'PT0.01S' });
+    await task(page, 'chargeWithRetries').click();
+    await field(page, 'Open an incident instead of failing').check();
+
+    await drag(page, palette(page, 'Switch'), slot(page, 'after chargeWithRetries'));
+    await drag(page, palette(page, 'Listen'), slot(page, 'after choice'));
+    await fill(page, { Name: 'review', 'Event type': 'order.approved' });
+    await drag(page, task(page, 'choice').locator('[data-port="0"]'), task(page, 'book'));
+    await drag(page, task(page, 'choice').locator('[data-port=""]'), task(page, 'review'));
+    await field(page.getByRole('group', { name: 'Case review' }), 'When').fill(
+      '$workflow.input.total > 1000',
+    );
+    await drag(page, task(page, 'review').locator('[data-port]'), task(page, 'book'));
+    await drag(page, palette(page, 'Compensate'), slot(page, 'in the catch of order'));
+    await expect(problems(page)).toHaveText('No problems');
+  });
+
+  await test.step('test', async () => {
+    const result = page.getByRole('region', { name: 'Test result' });
+    await button(page, 'Run test').click();
+    await field(page, 'Input').fill('{"orderId": "o-1", "card": "c-1", "total": 40}');
+    await field(page, 'Output of inventory.reserve').fill('reservationId: r-1');
+    await expect(result).toContainText('reserve → charge → choice → book');
+    await field(page, 'Outcome of shipping.book').selectOption('Fails');
+    await expect(result).toContainText('payment.refund → inventory.release');
+    await expect(task(page, 'book')).toHaveAttribute('data-state', 'failed');
+    await expect(task(page, 'reserve')).toHaveAttribute('data-state', 'compensated');
+    await expect(task(page, 'review')).not.toHaveAttribute('data-state');
+    await expectAccessible(page);
+
+    const download = page.waitForEvent('download');
+    await button(page, 'Download as a scenario file').click();
+    const scenarios = readFileSync(await (await download).path(), 'utf8');
+    await field(page, 'Test with').selectOption('A scenario file');
+    await field(page, 'Scenario file').fill(scenarios);
+    await expect(button(page, 'Passed recorded')).toBeVisible();
+
+    await task(page, 'reserve').click();
+    await field(page, 'Compensation arguments').fill(
+      'ids: ${ [$output.reservationId, .orderId] | join("+") }',
+    );
+    await expect(page.getByRole('group', { name: 'Preview' })).toContainText('"ids": "r-1+o-1"');
+    await page.keyboard.press('Escape');
+  });
+
+  await test.step('deploy and start', async () => {
+    await button(page, 'Deploy').click();
+    await button(page, 'Deploy 1.0.0').click();
+    await button(page, 'Start a workflow').click();
+    await field(page.getByRole('dialog'), 'Input').fill(
+      '{"orderId": "d-1", "card": "declined-1", "total": 40}',
+    );
+    await submit(page, 'Start');
+  });
+
+  await test.step('repair', async () => {
+    await expect(why(page)).toContainText('Incident at');
+    await button(why(page), 'Edit data').click();
+    await page.getByRole('dialog').getByLabel('Input of the task').fill('{"card": "good-1"}');
+    await submit(page, 'Save');
+    await button(why(page), 'Retry').click();
+    await submit(page, 'Retry');
+    await expectStatus(page, 'Completed');
+    await expect(task(page, 'book')).toHaveAttribute('data-state', 'visited');
+  });
+});
+
+test('tasks are added, moved, connected and deleted by keyboard', async ({ page }) => {
+  const press = async (...keys: string[]) => {
+    for (const key of keys) await page.keyboard.press(key);
+  };
+  const tabTo = async (target: Locator, key = 'Tab') => {
+    for (
+      let left = 30;
+      left > 0 && !(await target.evaluate((it) => it === document.activeElement));
+      left--
+    )
+      await press(key);
+    await expect(target).toBeFocused();
+  };
+  const add = async (search: string) => {
+    await press('Enter');
+    await page.keyboard.type(search);
+    await press('Enter');
+  };
+  await page.goto('/n/keys/designer');
+  await button(page, 'Deploy').focus();
+  await press('Tab', 'ArrowDown', 'ArrowUp', 'Enter', 'Tab');
+  await expect(task(page, 'step')).toBeFocused();
+  await press('ArrowDown');
+  await add('fork');
+  await expect(task(page, 'parallel')).toBeFocused();
+  await press('ArrowDown');
+  await add('wait');
+  await press('End');
+  await add('for');
+  await press('Alt+ArrowUp');
+  await expect(task(page, '1/loop')).toBeFocused();
+
+  await press('Home', 'ArrowDown');
+  await tabTo(field(page, 'Name'));
+  await page.keyboard.type('<img src=x onerror=alert(1)>');
+  await tabTo(section(page, 'Flow'));
+  await press('Enter');
+  await tabTo(field(page, 'Move to the end of'));
+  await page.keyboard.type('loop');
+  await press('Tab', 'Enter');
+  await expect(page.locator('[data-task]:focus')).toContainText('<img src=x onerror=alert(1)>');
+  await expect(page.getByRole('main').locator('img')).toHaveCount(0);
+
+  await press('ArrowUp', 'ArrowUp');
+  await tabTo(section(page, 'Flow'));
+  await press('Enter');
+  await tabTo(field(page, 'Next'));
+  await page.keyboard.type('End');
+  await tabTo(task(page, 'loop'), 'Shift+Tab');
+  await press('Delete');
+  await expect(task(page, 'loop')).toBeHidden();
+  await press('Control+z');
+  await expect(task(page, 'loop')).toBeVisible();
+
+  expect((parse(await downloaded(page)) as { do: unknown }).do).toEqual([
+    {
+      loop: {
+        for: { each: 'item', in: '.items' },
+        do: [
+          { '<img src=x onerror=alert(1)>': { call: 'step.type', timeout: { after: 'PT30S' } } },
+        ],
+        then: 'end',
+      },
+    },
+    { parallel: { fork: { branches: [{ pause: { wait: 'PT1M' } }] } } },
+  ]);
+});
+
+test('a draft keeps its bytes through edits, two tabs, a reload and a failed deployment', async ({
+  page,
+  context,
+  cluster,
+}) => {
+  const original = `\ufeff${ORDER.replace('namespace: shop', 'namespace: drafts').replaceAll('\n', '\r\n')}`;
+  const definitions = '/v1/namespaces/drafts/definitions';
+  await cluster.api('POST', definitions, original);
+  await page.goto('/n/drafts/designer');
+  await importFile(page, Buffer.from(ORDER, 'utf16le'));
+  await expect(page.getByText('import.yaml is not UTF-8 text')).toBeVisible();
+  await importFile(page, original);
+  await task(page, 'review').click();
+  await field(page, 'Name').fill('approval');
+  await page.reload();
+  await task(page, 'approval').click();
+  const edited = original
+    .replace('then: review', 'then: approval')
+    .replace('- review:', '- approval:');
+
+  const other = await context.newPage();
+  await other.goto(page.url());
+  await task(other, 'approval').click();
+  await fill(other, { Timeout: 'P9D' });
+  await expect(field(page, 'Timeout')).toHaveValue('P9D');
+  await other.close();
+  await button(page, 'Undo').click();
+
+  // Typing shares the history with the forms, and the diagram outlasts a syntax error.
+  await page.getByRole('textbox', { name: 'YAML' }).focus();
+  await page.keyboard.type('[');
+  await expect(page.getByText('The diagram shows the last valid text')).toBeVisible();
+  await expect(problems(page)).toContainText('1 error');
+  await expect(page.locator('.cm-lintRange-error, .cm-lintPoint-error').first()).toBeAttached();
+  await expect(task(page, 'approval')).toBeVisible();
+  await expect(button(page, 'Deploy')).toBeDisabled();
+  await expectAccessible(page);
+  await button(page, 'Undo').click();
+  await page.reload();
+  expect(await downloaded(page)).toBe(edited);
+
+  const dialog = page.getByRole('dialog');
+  await button(page, 'Deploy').click();
+  await expect(dialog.getByRole('list', { name: 'Changed tasks' })).toContainText('Addedapproval');
+  await expect(field(dialog, 'Version')).toHaveValue('1.1.0');
+  await expectAccessible(page);
+
+  // A colleague takes the version just before the request arrives.
+  await page.route(
+    `**${definitions}`,
+    async (route) => {
+      await cluster.api('POST', definitions, original.replace("'1.0.0'", "'1.1.0'"));
+      await route.continue();
+    },
+    { times: 1 },
+  );
+  await button(dialog, 'Deploy 1.1.0').click();
+  await expect(dialog.getByRole('alert')).toContainText('Your draft is unchanged');
+  await page.reload();
+  expect(await downloaded(page)).toBe(edited);
+
+  await button(page, 'Deploy').click();
+  await button(dialog, 'Deploy 1.2.0').click();
+  await expect(dialog).toContainText('Deployed order 1.2.0');
+  await page.keyboard.press('Escape');
+  const final = edited.replace("'1.0.0'", "'1.2.0'");
+  expect(await downloaded(page)).toBe(final);
+  const { source } = await cluster.api<Schemas['Definition']>('GET', `${definitions}/order`);
+  expect(source?.replace('\ufeff', '')).toBe(final.slice(1));
+});
