@@ -1,7 +1,7 @@
 import type { Request } from '@playwright/test';
 import type { Schemas } from '../src/api/client';
 import { expect, test } from './fixtures';
-import { button, expectStatus, openAction, submit, task, workflowUrl } from './support/pages';
+import { button, openAction, submit, task, workflowUrl } from './support/pages';
 
 const definition = `
 document: { dsl: '1.0.3', namespace: recovery, name: relay, version: '1.0.0' }
@@ -84,6 +84,15 @@ test('an open page recovers after the leader, the quorum and the gateway are los
     expect(await cluster.api('GET', '/v1/namespaces/recovery/workflows/relay')).toMatchObject({
       position: '/do/3/four',
     });
-    await expectStatus(page, 'Waiting');
+  });
+
+  await test.step('a skip does not hit the next task if the workflow advances meanwhile', async () => {
+    await expectAt('four');
+    const dialog = await openAction(page, 'Skip');
+    await expect(button(dialog, 'Skip')).toBeEnabled();
+    await cluster.api('POST', '/v1/namespaces/recovery/workflows/relay/skip', {});
+    await expectAt('five');
+    await expect(dialog.getByRole('region', { name: 'Dry run' })).toContainText('four');
+    await expect(button(dialog, 'Skip')).toBeDisabled();
   });
 });

@@ -6,12 +6,13 @@ interface JsonFieldProps {
   label: string;
   hint?: ReactNode;
   required?: boolean;
+  autoFocus?: boolean;
   text: string;
   onChange: (text: string) => void;
 }
 
 /** A text area for JSON. While the text is invalid, its form cannot be submitted. */
-export function JsonField({ label, hint, required, text, onChange }: JsonFieldProps) {
+export function JsonField({ label, hint, required, autoFocus, text, onChange }: JsonFieldProps) {
   const { error } = tryParseJson(text);
   return (
     <Field label={label} hint={hint} error={error}>
@@ -20,6 +21,7 @@ export function JsonField({ label, hint, required, text, onChange }: JsonFieldPr
         className="mono"
         rows={Math.min(14, Math.max(3, text.split('\n').length))}
         required={required}
+        autoFocus={autoFocus}
         value={text}
         onChange={(event) => onChange(event.target.value)}
       />

@@ -23,7 +23,7 @@ function ChoiceControl({ field, value, onChange }: ControlProps) {
         value={value === undefined ? '' : stringifyJson(value)}
         onChange={(event) => onChange(tryParseJson(event.target.value).value)}
       >
-        <option value="" />
+        <option value="">{field.required ? 'Choose…' : 'Not specified'}</option>
         {choices.map((choice, index) => (
           <option key={index} value={stringifyJson(choice)}>
             {isBoolean ? (choice ? 'Yes' : 'No') : displayValue(choice)}

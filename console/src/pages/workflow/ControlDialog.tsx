@@ -77,22 +77,27 @@ function useDryRun(workflow: Workflow, operation: Operation, body: ControlBody |
   return settled === text ? query : undefined;
 }
 
-function TaskField({
-  tasks,
-  value,
-  onChange,
-}: {
+const TASK_HINTS: Partial<Record<Operation, string>> = {
+  retry: 'An at-most-once step that may have run is repeated only if you choose it.',
+  skip: 'The task to continue without.',
+  set: 'The task whose input you edit.',
+  move: 'A task in the current list or in an enclosing one.',
+};
+
+interface TaskFieldProps {
   tasks: readonly string[];
+  hint?: string;
   value?: string;
   onChange: (task?: string) => void;
-}) {
+}
+
+function TaskField({ tasks, hint, value = '', onChange }: TaskFieldProps) {
   return (
-    <Field label="Task">
-      <Select value={value ?? ''} onChange={(event) => onChange(event.target.value || undefined)}>
-        <option value="" />
-        {tasks.map((task) => (
+    <Field label="Task" hint={hint}>
+      <Select value={value} onChange={(event) => onChange(event.target.value || undefined)}>
+        {[...new Set(['', ...tasks, value])].map((task) => (
           <option key={task} value={task}>
-            {taskName(task)} ({task})
+            {task ? `${taskName(task)} (${task})` : 'Not specified'}
           </option>
         ))}
       </Select>
@@ -115,9 +120,14 @@ export function ControlDialog({
     operation === 'move',
     operation === 'migrate',
   ];
-  const choosesTask =
-    isMove || (['retry', 'skip', 'set'].includes(operation) && current.length > 1);
-  const [form, setForm] = useState<Form>({ task: choosesTask ? task : undefined });
+  const hasBranches = current.length > 1;
+  const choosesTask = isSet ? hasBranches : operation in TASK_HINTS;
+  // A skip names its task, so that it cannot hit the next one if the workflow advances meanwhile.
+  // A retry does not, because naming an at-most-once step is the consent to run it again.
+  const initialTask = operation === 'skip' && !hasBranches ? current[0] : task;
+  const [form, setForm] = useState<Form>({
+    task: choosesTask && operation !== 'retry' ? initialTask : undefined,
+  });
   const [reason, setReason] = useState('');
   const [variables] = useState(workflow.variables ?? {});
   const currentInput = useCurrentInput(workflow, form.task, isSet);
@@ -168,6 +178,7 @@ export function ControlDialog({
       {choosesTask && (
         <TaskField
           tasks={isMove ? [...buildGraph(document).tasks.keys()] : current}
+          hint={TASK_HINTS[operation]}
           value={form.task}
           onChange={(task) => setForm({ ...form, task, input: isSet ? undefined : form.input })}
         />
@@ -192,6 +203,7 @@ export function ControlDialog({
             key={name}
             label={label}
             hint={hint}
+            autoFocus={isSet && name === 'input'}
             text={text}
             onChange={(text) => setForm({ ...form, [name]: text })}
           />
