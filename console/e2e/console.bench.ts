@@ -143,9 +143,14 @@ test('list', async ({ page, cluster }) => {
     }
   };
   await Promise.all(Array.from({ length: 8 }, fill));
-  await expect
-    .poll(() => cluster.api('GET', `${N}/workflows?status=running&limit=1`))
-    .toMatchObject({ workflows: [] });
+  const stored = async (after = ''): Promise<number> => {
+    const { count, next } = await cluster.api<Schemas['WorkflowCount']>(
+      'GET',
+      `${N}/workflow-count?definition=leaf${after}`,
+    );
+    return count + (next ? await stored(`&after=${encodeURIComponent(next)}`) : 0);
+  };
+  await expect.poll(stored).toBe(WORKFLOWS);
   const among = `among ${WORKFLOWS.toLocaleString('en-US')} workflows`;
   const row = 'table[aria-label=Workflows] tbody tr';
   await measure(page, '/n/bench/workflows', { [`list ${among}: newest`]: row });

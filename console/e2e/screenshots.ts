@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect, test } from './fixtures';
 import { ROOT } from './support/cluster';
-import { button, DEMO_PAGES, visit, workflowUrl } from './support/pages';
+import { button, DEMO_PAGES, task, visit, workflowUrl } from './support/pages';
 
 const VARIANTS = [
   ['light', 1280],
@@ -25,6 +25,9 @@ test('screenshots', async ({ page }) => {
     if (name === 'overview') await expect(page.getByText('Measuring…')).toBeHidden();
     await save(name);
   }
+  await page.goto('/n/shop/designer?definition=order&version=1.0.0');
+  await task(page, 'charge').click();
+  await save('designer');
   const dialogs = [
     ['edit-data', workflowUrl('shop', 'refund-2'), 'Edit data', 'Change a value'],
     ['retry', workflowUrl('shop', 'refund-3'), 'Retry', 'Status'],
