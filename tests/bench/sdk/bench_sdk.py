@@ -27,6 +27,7 @@ PROGRAMS: dict[str, list[object]] = {
     'python': [sys.executable, HERE / 'python_worker.py'],
 }
 WARM_UP_SECONDS = 3  # as for Restate; JavaScript needs it
+RESTATE_SECONDS_MIN = 10
 
 Figures = dict[str, float]
 
@@ -55,12 +56,15 @@ def measure_rates(options: argparse.Namespace) -> Figures:
         load = c_load(options) if language == 'python' else PROGRAMS[language] + client
         with served(language) as (setup, _):
             results[language] = setup.run_json(*load)
-    has_restate = (ROOT / 'build' / 'restate' / 'node_modules').exists()
-    if has_restate and 'typescript' in options.languages:
+    if options.restate:
+        # Restate needs several seconds to reach its rate.
         words = [ROOT / 'scripts' / 'bench', 'restate', '--runs', 1, '--json']
-        for name in ('concurrency', 'seconds', 'payload'):
-            words += [f'--{name}', getattr(options, name)]
-        results['restate'] = json.loads(subprocess.check_output([str(word) for word in words]))
+        words += ['--seconds', max(options.seconds, RESTATE_SECONDS_MIN)]
+        words += ['--concurrency', options.concurrency, '--payload', options.payload]
+        try:
+            results['restate'] = json.loads(subprocess.check_output(list(map(str, words))))
+        except subprocess.CalledProcessError:
+            print('scripts/bench: Restate failed; continuing without it', file=sys.stderr)
     return {f'{name}_steps_per_s': result['steps_per_s'] for name, result in results.items()}
 
 
@@ -99,9 +103,13 @@ def main() -> None:
     if min(options.concurrency, options.seconds) < 1 or min(options.runs, options.memory) < 0:
         parser.error('--concurrency and --seconds must be positive, the others not negative')
     options.languages = options.languages or list(PROGRAMS)
-    runs = [measure_rates(options) for _ in range(options.runs)]
-    names = runs[0] if runs else ()
-    figures = {name: statistics.median(run[name] for run in runs) for name in names}
+    has_restate = (ROOT / 'build' / 'restate' / 'node_modules').exists()
+    options.restate = has_restate and 'typescript' in options.languages
+    rates: dict[str, list[float]] = {}
+    for _ in range(options.runs):
+        for name, rate in measure_rates(options).items():
+            rates.setdefault(name, []).append(rate)
+    figures = {name: statistics.median(values) for name, values in rates.items()}
     for language in options.languages if options.memory else ():
         figures |= measure_memory(options, language)
     if options.json:
