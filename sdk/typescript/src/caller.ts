@@ -78,6 +78,9 @@ export class Caller {
     }
     if (signal) setMaxListeners(0, signal);
     const target = (path.startsWith('/') ? path : this.#base + path) + queryText(call.query);
+    if (!/^[A-Z]+$/.test(method) || !/^[!-~]+$/.test(target)) {
+      throw invalid('the method must be in upper case, and the path must be percent-encoded');
+    }
     const attempt = { method, path: target, headers, body: bodyText(call), signal, timeoutMs: 0 };
     return (await this.#retry(attempt, call, key)) as Response;
   }

@@ -105,7 +105,7 @@ export class Client {
     return this.#caller.call(method, path, options);
   }
 
-  /** Closes the connections. Idle connections do not keep a process alive, so this is optional. */
+  /** Closes the idle connections. They do not keep a process alive, so this is optional. */
   close(): void {
     this.#caller.gateways.close();
   }

@@ -1,15 +1,12 @@
-/** Single HTTP attempts. `node:http` costs a fraction of `fetch` per request. */
-import http from 'node:http';
-import https from 'node:https';
-import type { Socket } from 'node:net';
-import { urlToHttpOptions } from 'node:url';
-
-import type { Connection } from './connection.js';
+/** Single HTTP attempts. */
+import type { Connection, TlsOptions } from './connection.js';
 import { messageOf, PawlError, type Problem, WorkflowFailedError } from './errors.js';
 import { parse } from './json.js';
+import { Link, type Reply } from './link.js';
 
 const CONNECT_TIMEOUT_MS = 5000;
 
+/** The caller ensures that no member but `body` contains a control character. */
 export interface Attempt {
   method: string;
   path: string;
@@ -21,20 +18,16 @@ export interface Attempt {
 
 interface Gateway {
   url: string;
+  address: URL;
   prefix: string;
-  secure: boolean;
-  options: http.RequestOptions;
-}
-
-interface Reply {
-  status: number;
-  retryAfter: string | undefined;
-  text: string;
+  /** The end of the request line, and the headers that all requests have. */
+  head: string;
+  idle: Link[];
 }
 
 function errorOf(url: string, reply: Reply, body: unknown): PawlError {
   const response = body as Problem | null | undefined;
-  const retryAfterMs = Number(reply.retryAfter) * 1000 || undefined;
+  const retryAfterMs = Number(/\nretry-after: *(\d+)/i.exec(reply.head)?.[1]) * 1000 || undefined;
   if (typeof response?.code !== 'string') {
     // A proxy answered, or a server that is not a gateway.
     const transient = reply.status >= 500 || [408, 429].includes(reply.status);
@@ -66,21 +59,26 @@ function bodyOf(url: string, reply: Reply): unknown {
   return body;
 }
 
+function requestText(gateway: Gateway, { method, path, headers = {}, body = '' }: Attempt): string {
+  let text = `${method} ${gateway.prefix}${path}${gateway.head}`;
+  for (const name in headers) text += `${name}: ${headers[name]}\r\n`;
+  if (body && !headers['Content-Type']) text += 'Content-Type: application/json\r\n';
+  if (body || method !== 'GET') text += `Content-Length: ${Buffer.byteLength(body)}\r\n`;
+  return `${text}\r\n${body}`;
+}
+
 /** The gateways of one client or worker. Requests go to one of them until it fails. */
 export class Gateways {
   readonly #gateways: Gateway[];
-  readonly #authorization: string;
+  readonly #tls: TlsOptions;
   #current = 0;
 
   constructor({ urls, token, tls }: Connection) {
-    this.#authorization = `Bearer ${token}`;
-    const pooling = { keepAlive: true, maxFreeSockets: 1024 };
+    this.#tls = tls;
     this.#gateways = urls.map((url) => {
-      const { protocol, hostname, port, path } = urlToHttpOptions(new URL(url));
-      const secure = protocol === 'https:';
-      const agent = secure ? new https.Agent({ ...pooling, ...tls }) : new http.Agent(pooling);
-      const prefix = path?.replace(/\/$/, '') ?? '';
-      return { url, prefix, secure, options: { hostname, port, agent } };
+      const address = new URL(url);
+      const head = ` HTTP/1.1\r\nHost: ${address.host}\r\nAuthorization: Bearer ${token}\r\n`;
+      return { url, address, prefix: address.pathname.replace(/\/$/, ''), head, idle: [] };
     });
   }
 
@@ -105,72 +103,39 @@ export class Gateways {
     return Math.min(25 * 2 ** rounds, 1000) * (0.5 + Math.random() / 2);
   }
 
-  /** Closes all connections. */
+  /** Closes the idle connections. */
   close(): void {
-    for (const { options } of this.#gateways) (options.agent as http.Agent).destroy();
+    for (const { idle } of this.#gateways) for (const link of idle.splice(0)) link.close();
+  }
+
+  #link(gateway: Gateway): Link {
+    for (let link; (link = gateway.idle.pop());) if (link.open) return link;
+    return new Link(gateway.address, this.#tls, CONNECT_TIMEOUT_MS);
   }
 
   #exchange(gateway: Gateway, attempt: Attempt): Promise<Reply> {
-    const { method, body, signal, timeoutMs } = attempt;
+    const { signal, timeoutMs } = attempt;
+    const link = this.#link(gateway);
     return new Promise((resolve, reject) => {
-      const request = (gateway.secure ? https : http).request({
-        ...gateway.options,
-        method,
-        path: gateway.prefix + attempt.path,
-        headers: {
-          Authorization: this.#authorization,
-          ...(body === undefined ? undefined : { 'Content-Type': 'application/json' }),
-          ...attempt.headers,
-        },
-      });
-      let connected = false;
-      let connectTimer: NodeJS.Timeout | undefined;
-      const settle = (): void => {
+      let code = 'NETWORK';
+      const timer = setTimeout(() => {
+        if (link.connected) code = 'TIMEOUT';
+        link.close(new Error(`no response within ${Math.round(timeoutMs)} ms`));
+      }, timeoutMs);
+      const abort = (): void => {
+        code = 'CANCELLED';
+        link.close(new Error('the call was aborted', { cause: signal?.reason }));
+      };
+      signal?.addEventListener('abort', abort);
+      link.send(requestText(gateway, attempt), (result) => {
         clearTimeout(timer);
-        clearTimeout(connectTimer);
-        signal?.removeEventListener('abort', onAbort);
-      };
-      const fail = (code: string, reason: string, cause?: unknown): void => {
-        settle();
-        request.destroy();
-        const outcome = connected ? 'unknown' : 'none';
-        const details = { code, outcome, retryable: true, cause } as const;
-        reject(new PawlError(`${gateway.url}: ${reason}`, details));
-      };
-      const onError = (error: Error): void => {
-        fail('NETWORK', messageOf(error), error);
-      };
-      const onAbort = (): void => {
-        fail('CANCELLED', 'the call was aborted', signal?.reason);
-      };
-      const onTimeout = (): void => {
-        if (connected) fail('TIMEOUT', `no response within ${Math.round(timeoutMs)} ms`);
-        else fail('NETWORK', 'connecting timed out');
-      };
-      const timer = setTimeout(onTimeout, timeoutMs);
-      signal?.addEventListener('abort', onAbort);
-      request.on('error', onError);
-      request.on('socket', (socket: Socket) => {
-        connected = request.reusedSocket;
-        if (connected) return;
-        connectTimer = setTimeout(onTimeout, CONNECT_TIMEOUT_MS);
-        socket.once(gateway.secure ? 'secureConnect' : 'connect', () => {
-          connected = true;
-          clearTimeout(connectTimer);
-        });
+        signal?.removeEventListener('abort', abort);
+        if (link.open) gateway.idle.push(link);
+        if (!(result instanceof Error)) return resolve(result);
+        const outcome = link.connected ? 'unknown' : 'none';
+        const details = { code, outcome, retryable: true, cause: result } as const;
+        reject(new PawlError(`${gateway.url}: ${messageOf(result)}`, details));
       });
-      request.on('response', (response) => {
-        const chunks: Buffer[] = [];
-        response.on('error', onError);
-        response.on('data', (chunk: Buffer) => chunks.push(chunk));
-        response.on('end', () => {
-          settle();
-          const status = response.statusCode ?? 0;
-          const retryAfter = status < 300 ? undefined : response.headers['retry-after'];
-          resolve({ status, retryAfter, text: Buffer.concat(chunks).toString() });
-        });
-      });
-      request.end(body);
     });
   }
 }
