@@ -171,3 +171,12 @@ def test_nothing_is_kept_of_finished_steps(client, deploy, wait_until):
         gc.collect()
         assert sum(isinstance(item, Step) and item.type == "echo" for item in gc.get_objects()) < 20
     wait_until(lambda: set(threading.enumerate()) <= before)
+
+
+def test_functions_run_concurrently(client, deploy):
+    deploy("meet")
+    worker, barrier = Worker(concurrency=40), threading.Barrier(40)
+    worker.step("meet")(lambda step: barrier.wait())
+    workflows = [client.start("meet") for _ in range(40)]
+    with worker:
+        assert sorted(workflow.result() for workflow in workflows) == list(range(40))

@@ -1,6 +1,7 @@
 """Runs handlers, on threads or on an event loop, and turns what they do into reports."""
 
 import asyncio
+import contextlib
 import inspect
 import logging
 import math
@@ -123,6 +124,7 @@ class Executor:
         self._concurrency = concurrency
         self._loop = loop
         self._queue: queue.SimpleQueue[Job | None] = queue.SimpleQueue()
+        self._lock = threading.Lock()
         self._thread_count = 0
         self._slots = asyncio.Semaphore(concurrency)
         self._tasks: set[asyncio.Task[None]] = set()
@@ -138,14 +140,25 @@ class Executor:
             assert self._loop
             self._loop.call_soon_threadsafe(self._create_tasks, coroutines)
         if len(coroutines) < len(jobs):
-            while self._thread_count < min(len(self._held), self._concurrency):
-                threading.Thread(target=self._run_functions, name="pawl-step", daemon=True).start()
-                self._thread_count += 1
+            self._add_thread()
 
     def close(self) -> None:
         self._queue.put(None)
 
+    def _add_thread(self) -> None:
+        """Start a thread if one is missing. That thread starts the next one.
+
+        Among CPU-bound handlers, starting them all here would delay the next poll past the lease.
+        """
+        with self._lock:
+            if self._thread_count >= min(len(self._held), self._concurrency):
+                return
+            self._thread_count += 1
+        threading.Thread(target=self._run_functions, name="pawl-step", daemon=True).start()
+
     def _run_functions(self) -> None:
+        with contextlib.suppress(RuntimeError):  # At the thread limit, `submit` reports the error.
+            self._add_thread()
         while job := self._queue.get():
             if self._held.begin(job):
                 report: bytes | None
