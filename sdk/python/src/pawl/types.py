@@ -105,6 +105,9 @@ class Explanation(TypedDict):
     waits: list[Wait]
 
 
+Attributes = dict[str, Any]
+
+
 HistoryEventType = Literal[
     "workflow-started", "workflow-completed", "workflow-faulted", "workflow-terminated",
     "workflow-cancelled", "workflow-paused", "workflow-resumed", "task-completed",
@@ -119,15 +122,15 @@ HistoryEventType = Literal[
 ]
 
 
-Attributes = dict[str, Any]
-
-
 class FeedEvent(TypedDict):
     id: str
     namespace: NotRequired[str]
     workflowId: NotRequired[str]
     run: NotRequired[str]
     definition: NotRequired[str]
+    version: NotRequired[str]
+    attributes: NotRequired[Attributes]
+    startedAt: NotRequired[str]
     event: HistoryEventType
     time: str
     task: NotRequired[str]
@@ -139,9 +142,6 @@ class FeedEvent(TypedDict):
     value: NotRequired[Any]
     dueAt: NotRequired[str]
     assignee: NotRequired[str]
-    version: NotRequired[str]
-    startedAt: NotRequired[str]
-    attributes: NotRequired[Attributes]
     traceparent: NotRequired[str]
     fence: NotRequired[str]
     valueOmitted: NotRequired[bool]
@@ -159,9 +159,6 @@ class HistoryEvent(TypedDict):
     value: NotRequired[Any]
     dueAt: NotRequired[str]
     assignee: NotRequired[str]
-    version: NotRequired[str]
-    startedAt: NotRequired[str]
-    attributes: NotRequired[Attributes]
     traceparent: NotRequired[str]
     fence: NotRequired[str]
 
