@@ -22,24 +22,32 @@ class Load:
         self.workers = [self.start_worker(), self.start_worker()]
         self.client = self.sdk.client(120_000)
         self.client.deploy('chain')
-        self.starts, self.begins_before = [], 0
+        self.starts, self.held = [], []
 
     def start_worker(self):
         return self.sdk.worker(concurrency=4, drain_ms=50)
 
     def start_workflows(self, count):
         # Without a workflow ID, only the idempotency key keeps a retry from starting another.
-        self.begins_before = len(self.sdk.begins())
         self.starts += [self.client.send('start', definition='chain') for _ in range(count)]
 
-    def is_under_way(self):
-        return len(self.sdk.begins()) >= self.begins_before + WORKFLOWS_PER_ROUND
+    def hold_steps(self, until):
+        """Start workflows whose first, or at-most-once, step runs until the file exists."""
+        self.held = [self.client.send('start', definition='chain',
+                                      inputJson=json.dumps({step: until}))
+                     for step in ('first', 'once')]
+        self.starts += self.held
 
-    def replace_worker(self, stop):
-        worker = self.workers.pop(0)
-        assert worker.is_running(), worker.log()
-        stop(worker)
-        self.workers.append(self.start_worker())
+    def is_holding(self):
+        keys = [{line['idempotencyKey'] for line in self.sdk.begins(start.value()['workflowId'])}
+                for start in self.held]
+        return len(keys[0]) >= 1 and len(keys[1]) >= 2
+
+    def replace_workers(self, stop):
+        for worker in self.workers:
+            assert worker.is_running(), worker.log()
+            stop(worker)
+        self.workers = [self.start_worker(), self.start_worker()]
 
     def evidence(self):
         started = [start.value()['workflowId'] for start in self.starts]
@@ -68,24 +76,31 @@ def test_the_promises_hold_under_faults(test):
 
     def replace_workers(stop):
         for load in loads:
-            load.replace_worker(stop)
+            load.replace_workers(stop)
+
+    def terminate(worker):
+        worker.terminate()
+        assert worker.wait() == 0
 
     restart = None
-    for fault in (
+    for number, fault in enumerate((
         lambda: kill(gateways[0]),
         lambda: replace_workers(lambda worker: worker.kill()),
         lambda: kill(cluster.leader()),
         lambda: kill(gateways[1]),
-        lambda: replace_workers(lambda worker: worker.terminate()),
+        lambda: replace_workers(terminate),
         lambda: kill(cluster.leader()),
         lambda: None,
-    ):
+    )):
         for load in loads:
-            load.start_workflows(WORKFLOWS_PER_ROUND)
-        wait_until('steps to run', lambda: all(load.is_under_way() for load in loads))
+            load.hold_steps(test.path(f'release-{number}'))
+        wait_until('steps to be held', lambda: all(load.is_holding() for load in loads))
         if restart:
             restart()
+        for load in loads:
+            load.start_workflows(WORKFLOWS_PER_ROUND)
         restart = fault()
+        test.write(f'release-{number}', '')
 
     for load in loads:
         evidence = load.evidence()
@@ -94,8 +109,10 @@ def test_the_promises_hold_under_faults(test):
         for route in ('workflows', 'poll', 'reports'):
             assert load.proxy.faults(route) >= set(FAULTS), route
         unknown = sum(result['once'] == 'unknown' for result in evidence['results'].values())
+        repeated = len(evidence['begins']) - len({b['idempotencyKey'] for b in evidence['begins']})
         test.note(f'{load.sdk.language}: {len(evidence["results"])} workflows, {unknown} with an '
-                  f'unknown outcome, {len(evidence["begins"])} handler calls')
+                  f'unknown outcome, {repeated} repeated steps')
+        assert unknown >= 2 and repeated >= 2, 'the faults did not interrupt any step'
 
 
 def test_the_ledger_check_can_fail(test):

@@ -1,15 +1,16 @@
-# Three steps. The result holds the fence under which each one completed.
+# Three steps. The result holds the fence under which each one completed. The input may name a file
+# for which one of the first two waits.
 document: { dsl: '1.0.3', namespace: default, name: chain, version: '1.0.0' }
 do:
   - first:
-      call: record
-      with: { sleepMs: 20 }
+      call: hold
+      with: { until: '${ $workflow.input.first // "/" }' }
       export: { as: '{ first: .fence }' }
   - guard:
       try:
         - once:
-            call: record
-            with: { sleepMs: 100 }
+            call: hold
+            with: { until: '${ $workflow.input.once // "/" }' }
             metadata: { pawl: { atMostOnce: true } }
       catch:
         errors: { with: { type: outcome-unknown } }
@@ -18,6 +19,6 @@ do:
       export: { as: '$context + { once: .fence }' }
   - last:
       call: record
-      with: { sleepMs: 0 }
+      with: { sleepMs: 50 }
   - result:
       set: '${ $context + { last: .fence } }'
