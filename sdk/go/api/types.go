@@ -26,7 +26,7 @@ type CloudEvent struct {
 	Dataschema      string `json:"dataschema,omitempty"`
 	// With "source", it identifies duplicates (default: generated).
 	ID string `json:"id,omitempty"`
-	// A URI reference (default: "/NAMESPACE").
+	// A URI reference (default: from the namespace).
 	Source string `json:"source,omitempty"`
 	// Must be "1.0", which is the default.
 	Specversion string     `json:"specversion,omitempty"`
@@ -157,7 +157,7 @@ type FeedEvent struct {
 	ID        string `json:"id"`
 	Namespace string `json:"namespace,omitempty"`
 	Run       string `json:"run,omitempty"`
-	// In the feed, at the end.
+	// Present at the end of a run.
 	StartedAt *time.Time `json:"startedAt,omitempty"`
 	Step      int64      `json:"step,omitempty"`
 	// The path of the task.
@@ -171,7 +171,7 @@ type FeedEvent struct {
 	Value json.RawMessage `json:"value,omitempty"`
 	// The value did not fit; read the history.
 	ValueOmitted bool `json:"valueOmitted,omitempty"`
-	// The version, at the start and the end of a run.
+	// Present at the start and the end of a run.
 	Version    string `json:"version,omitempty"`
 	WorkflowID string `json:"workflowId,omitempty"`
 }
@@ -253,17 +253,14 @@ type HistoryEvent struct {
 	// The credential that made the request.
 	Actor string `json:"actor,omitempty"`
 	// The "sessionId" of the step's worker, or the ID of its child workflow.
-	Assignee   string           `json:"assignee,omitempty"`
-	Attempt    int64            `json:"attempt,omitempty"`
-	Attributes Attributes       `json:"attributes,omitempty"`
-	Detail     string           `json:"detail,omitempty"`
-	DueAt      *time.Time       `json:"dueAt,omitempty"`
-	Event      HistoryEventType `json:"event"`
+	Assignee string           `json:"assignee,omitempty"`
+	Attempt  int64            `json:"attempt,omitempty"`
+	Detail   string           `json:"detail,omitempty"`
+	DueAt    *time.Time       `json:"dueAt,omitempty"`
+	Event    HistoryEventType `json:"event"`
 	// The fence of a dispatch.
 	Fence string `json:"fence,omitempty"`
-	// In the feed, at the end.
-	StartedAt *time.Time `json:"startedAt,omitempty"`
-	Step      int64      `json:"step,omitempty"`
+	Step  int64  `json:"step,omitempty"`
 	// The path of the task.
 	Task string     `json:"task,omitempty"`
 	Time *time.Time `json:"time"`
@@ -273,8 +270,6 @@ type HistoryEvent struct {
 	Type string `json:"type,omitempty"`
 	// The input, output, error or event.
 	Value json.RawMessage `json:"value,omitempty"`
-	// The version, at the start and the end of a run.
-	Version string `json:"version,omitempty"`
 }
 
 // HistoryEventType is a schema of the HTTP API.
@@ -400,9 +395,9 @@ type Problem struct {
 	Run string `json:"run,omitempty"`
 	// The HTTP status code.
 	Status int64 `json:"status"`
-	// A short summary of the kind of error.
+	// The name of the HTTP status.
 	Title string `json:"title"`
-	// A URI that identifies the kind of error.
+	// Always "about:blank"; use "code".
 	Type string `json:"type"`
 	// The workflow that failed or is blocked.
 	WorkflowID string `json:"workflowId,omitempty"`
