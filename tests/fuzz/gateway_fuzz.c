@@ -5,8 +5,11 @@
 #include "client/gateway/base/fields.h"
 #include "client/gateway/openapi/document.h"
 #include "client/gateway/openapi/input.h"
+#include "client/gateway/workers/report_repair.h"
 #include "client/shell/ticket.h"
 #include "proto/base/utf8.h"
+#include "proto/messages/fence_text.h"
+#include "proto/text/json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -30,10 +33,12 @@ static void field_parse(char *value)
 {
     static const uint8_t key[TICKET_KEY_BYTES];
     struct ticket ticket;
+    struct msg_fence fence;
     assert(field_weight(value, "application/json") <= 1000);
     assert(field_bearer(value).size <= strlen(value));
     assert(field_host_name(value).size <= strlen(value));
     assert(!ticket_read(field_cookie(value, "session"), TICKET_SESSION, key, &ticket));
+    (void)fence_parse(bytes_string(value), &fence);
     (void)field_wait_s(value);
     (void)field_is_token(value);
     tokens_mask(value);
@@ -45,6 +50,19 @@ static void input_check(const struct route *route, const struct input *input)
         assert(input->parameters[i] != NULL || !route->operation->parameters[i].is_required);
         assert(utf8_is_valid(bytes_string(input->parameters[i])));
     }
+}
+
+/* The repair of a batch of reports changes nothing in a body that needs none. */
+static void repair_check(struct bytes body, struct arena *arena)
+{
+    struct report_repairs repairs = {.body = {0}};
+    struct buffer value = {0};
+    report_repair(body, arena, &repairs);
+    if (json_read(body, NULL, &value, NULL) == PAWL_OK &&
+        memmem(body.data, body.size, "\\u0000", strlen("\\u0000")) == NULL)
+        assert(bytes_equal(buffer_bytes(&repairs.body), body));
+    buffer_done(&repairs.body);
+    buffer_done(&value);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -73,6 +91,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
             input_check(&route, &input);
     }
     assert(error == PAWL_OK || (pawl_error_http(error) / 100 == 4 && diag.text[0] != '\0'));
+    repair_check(rest, &arena);
     input_done(&input);
     arena_done(&arena);
     return 0;

@@ -148,6 +148,7 @@ def start_workflows(balancer, name, stop):
     return started
 
 
+@pytest.mark.slow
 @pytest.mark.random
 def case_nothing_is_lost_or_repeated_behind_nginx(test):
     cluster = test.cluster(3, worker_lease='5m', **SHIPPED).form()

@@ -157,6 +157,21 @@ def check_leaving_costs_no_attempt(shop):
     assert Worker(shop.gateways, once.type).take()[0]['workflowId'] == 'once-1'
 
 
+def check_each_outcome_has_its_effect(shop):
+    worker = shop.serve('outcome')
+    shop.start('outcome')
+    fences = set()
+    for outcome in ('returned', 'handed-over'):
+        [step] = worker.take()
+        fences.add(step['fence'])
+        assert worker.report(report_of(step, outcome), report_of(step, outcome)) == ['OK', 'STALE']
+    [step] = worker.take()
+    assert (step['attempt'], len(fences | {step['fence']})) == (1, 3)
+    error = {'type': 'https://example.com/declined', 'title': 'No', 'detail': 'é', 'status': 402}
+    assert worker.report(report_of(step, 'failed', error={**error, 'retryable': False})) == ['OK']
+    assert error.items() <= shop.result('outcome-0')['error'].items()
+
+
 def check_one_bad_report_does_not_affect_the_others(shop):
     worker = shop.serve('bad', **AT_MOST_ONCE)
     outputs = [
