@@ -26,9 +26,10 @@ static enum pawl_error list_new(struct arena *arena, size_t count, size_t elemen
                                 struct list *list_out, struct pawl_diag *diag)
 {
     *list_out = (struct list){arena_array(arena, count, element_bytes), count};
-    if (list_out->elements == NULL && count > 0)
-        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a call");
-    return PAWL_OK;
+    if (list_out->elements != NULL || count == 0)
+        return PAWL_OK;
+    (void)diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a call");
+    return PAWL_E_NO_MEMORY;
 }
 
 static enum pawl_error fences_read(const struct pawl_fence *given, size_t count,

@@ -25,20 +25,17 @@ void leaves_init(struct partition *partition, uint64_t map_seed)
     partition->leaves.departure_map.seed = map_seed;
 }
 
-static void departure_drop_oldest(struct leaves *leaves)
+static void departure_drop(struct leaves *leaves, struct departure *departure)
 {
-    struct departure *oldest = leaves->departures.first;
-    LIST_REMOVE(&leaves->departures, oldest, link);
-    id_map_remove(&leaves->departure_map, oldest->session);
-    free(oldest);
+    LIST_REMOVE(&leaves->departures, departure, link);
+    id_map_remove(&leaves->departure_map, departure->session);
+    free(departure);
 }
 
 static enum pawl_error departure_add(struct leaves *leaves, struct id128 session, uint64_t sequence)
 {
     if (id_map_get(&leaves->departure_map, session) != NULL)
         return PAWL_OK;
-    if (leaves->departure_map.count == DEPARTURES_MAX)
-        departure_drop_oldest(leaves);
     struct departure *departure = malloc(sizeof *departure);
     if (departure == NULL || !id_map_put(&leaves->departure_map, session, departure)) {
         free(departure);
@@ -46,6 +43,8 @@ static enum pawl_error departure_add(struct leaves *leaves, struct id128 session
     }
     *departure = (struct departure){.session = session, .sequence = sequence};
     LIST_APPEND(&leaves->departures, departure, link);
+    if (leaves->departure_map.count > DEPARTURES_MAX)
+        departure_drop(leaves, leaves->departures.first);
     return PAWL_OK;
 }
 
@@ -118,11 +117,15 @@ void leaves_end(struct partition *partition)
 {
     struct leaves *leaves = &partition->leaves;
     const uint64_t map_seed = leaves->departure_map.seed;
-    while (leaves->waiting.first != NULL)
-        connection_respond(partition->replica, request_finish(leaves, leaves->waiting.first),
-                           PAWL_E_UNKNOWN_OUTCOME, bytes_of(NULL, 0), bytes_of(NULL, 0), 0);
-    while (leaves->departures.first != NULL)
-        departure_drop_oldest(leaves);
+    for (struct leave_request *at = leaves->waiting.first, *next; at != NULL; at = next) {
+        next = at->link.next;
+        connection_respond(partition->replica, request_finish(leaves, at), PAWL_E_UNKNOWN_OUTCOME,
+                           bytes_of(NULL, 0), bytes_of(NULL, 0), 0);
+    }
+    for (struct departure *at = leaves->departures.first, *next; at != NULL; at = next) {
+        next = at->link.next;
+        departure_drop(leaves, at);
+    }
     id_map_done(&leaves->departure_map);
     leaves_init(partition, map_seed);
 }

@@ -28,34 +28,34 @@ enum {
 
 /* ---- arrival ---- */
 
-static enum pawl_error worker_find(struct partition *partition,
-                                   const struct client_connection *connection,
-                                   const struct msg_poll *poll, struct remote_worker **worker_out,
-                                   struct pawl_diag *diag)
+static enum pawl_error poll_check(const struct partition *partition, struct id128 id,
+                                  uint64_t sequence, struct pawl_diag *diag)
 {
-    const struct id128 id = remote_session_id(partition->replica, connection, &poll->worker);
-    struct client_session *session = session_find(partition, id);
-    TRY(leaves_check_poll(partition, id, poll->sequence, diag));
+    const struct client_session *session = session_find(partition, id);
+    TRY(leaves_check_poll(partition, id, sequence, diag));
     if (session != NULL && (session->is_lost || session->attachment != 0))
         return PAWL_E_BUSY; /* a new session can begin when that one has ended */
-    if (session != NULL && session->remote != NULL) {
-        *worker_out = session->remote;
-        if (poll->sequence > session->remote->sequence)
-            return PAWL_OK;
+    if (session != NULL && session->remote != NULL && sequence <= session->remote->sequence)
         return diag_fail(diag, PAWL_E_STALE,
                          "poll %" PRIu64 " is not newer than poll %" PRIu64
                          " of this worker; poll again with a higher sequence",
-                         poll->sequence, session->remote->sequence);
-    }
+                         sequence, session->remote->sequence);
     if (session == NULL && partition->remote.count >= REMOTE_WORKERS_MAX)
         return diag_fail(diag, PAWL_E_QUOTA,
                          "the cluster has reached its limit of %d HTTP workers; stop some, and "
                          "make sure that each keeps one worker ID while it runs",
                          REMOTE_WORKERS_MAX);
-    if (session == NULL)
-        session = session_new(partition, id);
-    *worker_out = session != NULL ? remote_new(partition, session, &connection->caller) : NULL;
-    return *worker_out != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
+}
+
+/* Creates what is missing. Returns NULL if there is no memory. */
+static struct remote_worker *worker_get(struct partition *partition, struct id128 id,
+                                        const struct caller *caller)
+{
+    struct client_session *session = session_find(partition, id);
+    if (session == NULL && (session = session_new(partition, id)) == NULL)
+        return NULL;
+    return session->remote != NULL ? session->remote : remote_new(partition, session, caller);
 }
 
 /* Most polls repeat the previous offer, which then costs the dispatcher nothing. */
@@ -93,8 +93,11 @@ enum pawl_error polls_take(struct partition *partition, const struct client_conn
                                        .arrived_us = partition->replica->now_us,
                                        .until_us = remote_timer_us(partition, wait_ms * 1000),
                                        .index = raft_last_index(partition->raft)};
-    struct remote_worker *worker = NULL;
-    TRY(worker_find(partition, connection, poll, &worker, diag));
+    const struct id128 id = remote_session_id(partition->replica, connection, &poll->worker);
+    TRY(poll_check(partition, id, poll->sequence, diag));
+    struct remote_worker *worker = worker_get(partition, id, &connection->caller);
+    if (worker == NULL)
+        return PAWL_E_NO_MEMORY;
     TRY(offer_keep(partition, worker, poll));
     if (!remote_poll_open(partition, worker, &poll->held, &opened))
         return PAWL_E_NO_MEMORY;

@@ -180,7 +180,8 @@ void reports_answer(struct partition *partition)
 void reports_end(struct partition *partition)
 {
     partition->reports.is_due = false;
-    while (partition->reports.open.first != NULL)
-        batch_finish(partition, partition->reports.open.first, PAWL_E_UNKNOWN_OUTCOME,
-                     bytes_of(NULL, 0));
+    for (struct report_batch *b = partition->reports.open.first, *next; b != NULL; b = next) {
+        next = b->link.next;
+        batch_finish(partition, b, PAWL_E_UNKNOWN_OUTCOME, bytes_of(NULL, 0));
+    }
 }

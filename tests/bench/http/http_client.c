@@ -44,7 +44,7 @@ void http_connect(struct http_connection *connection,
         load_die("cannot connect to the gateway", strerror(errno));
 }
 
-void http_send(struct http_connection *connection, const char *path, const struct bytes *body,
+void http_send(struct http_connection *connection, const char *path, const struct buffer *body,
                bool should_wait)
 {
     char head[512];
@@ -56,7 +56,7 @@ void http_send(struct http_connection *connection, const char *path, const struc
         body != NULL ? "POST" : "GET", path, token, should_wait ? "Prefer: wait=60\r\n" : "",
         body != NULL ? "Content-Type: application/json\r\n" : "", body_bytes);
     struct iovec parts[] = {{head, (size_t)head_bytes},
-                            {body != NULL ? (void *)(uintptr_t)body->data : NULL, body_bytes}};
+                            {body != NULL ? body->data : NULL, body_bytes}};
     const struct msghdr message = {.msg_iov = parts, .msg_iovlen = 2};
     if (sendmsg(connection->fd, &message, MSG_NOSIGNAL) != (ssize_t)(parts[0].iov_len + body_bytes))
         load_die("cannot send a request", strerror(errno));

@@ -16,7 +16,7 @@ struct http_connection {
 void http_connect(struct http_connection *connection,
                   void (*answered)(struct http_connection *, int, const char *));
 /* `path` follows /v1/namespaces/bench/. Sends a GET if body is NULL, and otherwise a POST. */
-void http_send(struct http_connection *connection, const char *path, const struct bytes *body,
+void http_send(struct http_connection *connection, const char *path, const struct buffer *body,
                bool should_wait);
 /* Handles the responses that arrive within a tenth of a second. */
 void http_run(void);

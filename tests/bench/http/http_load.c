@@ -32,6 +32,14 @@ static void *must(void *allocated)
     return allocated;
 }
 
+static struct buffer body_of(const char *text)
+{
+    struct buffer body = {0};
+    buffer_append(&body, text, strlen(text));
+    (void)must(body.data);
+    return body;
+}
+
 static void latency_add(struct latencies *latencies, uint64_t begin_us)
 {
     const uint64_t us = load_now_us() - begin_us;
@@ -71,10 +79,9 @@ static struct {
 
 static void workflow_start(struct starter *starter)
 {
-    const struct bytes body = buffer_bytes(&steps.start);
     starter->begin_us = load_now_us();
     steps.open_count++;
-    http_send(&starter->connection, "workflows", &body, true);
+    http_send(&starter->connection, "workflows", &steps.start, true);
 }
 
 static void workflow_ended(struct http_connection *connection, int status, const char *body)
@@ -139,7 +146,7 @@ static void single_answered(struct http_connection *connection, int status, cons
 }
 
 static void http_time(struct http_connection *connection, const char *path,
-                      const struct bytes *body, struct latencies *latencies)
+                      const struct buffer *body, struct latencies *latencies)
 {
     const uint64_t begin_us = load_now_us();
     is_answered = false;
@@ -158,7 +165,7 @@ static void latency_measure(unsigned count)
         .size = sizeof first, .definition = "empty", .workflow_id = "first"};
     const struct pawl_start start = {.size = sizeof start, .definition = "empty"};
     const struct pawl_target target = {.size = sizeof target, .workflow_id = "first"};
-    const struct bytes start_body = BYTES_LITERAL("{\"definition\":\"empty\"}");
+    struct buffer start_body = body_of("{\"definition\":\"empty\"}");
     enum { START, NATIVE_START, SHOW, NATIVE_SHOW, KINDS };
     struct latencies latencies[KINDS] = {{0}};
     struct http_connection connection;
@@ -187,6 +194,7 @@ static void latency_measure(unsigned count)
         percentile_ms(&latencies[START], 0.5), percentile_ms(&latencies[NATIVE_START], 0.5),
         percentile_ms(&latencies[SHOW], 0.5), percentile_ms(&latencies[NATIVE_SHOW], 0.5));
     pawl_close(pawl);
+    buffer_done(&start_body);
 }
 
 /* ---- parked requests ---- */
@@ -200,7 +208,7 @@ static void parked_answered(struct http_connection *connection, int status, cons
 
 static _Noreturn void park(unsigned request_count, unsigned worker_count)
 {
-    const struct bytes body = BYTES_LITERAL("{\"definition\":\"blocked\"}");
+    const struct buffer body = body_of("{\"definition\":\"blocked\"}");
     for (unsigned i = 0; i < request_count; i++) {
         struct http_connection *connection = must(malloc(sizeof *connection));
         http_connect(connection, parked_answered);

@@ -34,10 +34,9 @@ static void append_text(struct buffer *buffer, const char *text)
 static void body_send(struct http_connection *connection, const char *path, struct buffer *body)
 {
     append_text(body, "]}");
-    const struct bytes bytes = buffer_bytes(body);
     if (body->is_failed)
         load_die("out of memory", "");
-    http_send(connection, path, &bytes, false);
+    http_send(connection, path, body, false);
     buffer_reset(body);
 }
 

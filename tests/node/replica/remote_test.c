@@ -21,8 +21,8 @@ static const char once[] =
 
 static void connect_all(struct single *single)
 {
-    for (uint8_t connection = STARTER; connection <= OTHER_GATEWAY; connection++)
-        single_attach(single, connection, connection, 1);
+    for (uint64_t connection = STARTER; connection <= OTHER_GATEWAY; connection++)
+        single_attach(single, connection, (uint8_t)connection, 1);
 }
 
 static int begin_with(void **state, void (*begin_single)(struct single *))
