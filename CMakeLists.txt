@@ -20,7 +20,7 @@ include(cmake/package.cmake)
 # What a user runs; the tests are built by `all`.
 add_custom_target(programs DEPENDS pawld pawl_command pawl_connector order-payment order-inventory
                                    order-shipping order-review order-feed order-audit
-                                   pawl_gateway_program)
+                                   pawl_gateway_program pawl_stats_program)
 if(PAWL_FAILPOINTS)
   add_dependencies(programs client_live_cases) # a process test runs it
 endif()

@@ -37,7 +37,7 @@ set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "The header of libpawl, and its page
 
 # What is installed beside the programs.
 install(FILES packaging/pawld.service packaging/pawl-connect@.service packaging/pawl-gateway.service
-  DESTINATION lib/systemd/system COMPONENT node)
+  packaging/pawl-stats.service DESTINATION lib/systemd/system COMPONENT node)
 install(FILES packaging/pawld.schema.json DESTINATION share/pawl COMPONENT node)
 # The manual keeps its place relative to the examples and the header, to which it links.
 install(DIRECTORY docs examples DESTINATION share/doc/pawl USE_SOURCE_PERMISSIONS COMPONENT node

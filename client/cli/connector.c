@@ -1,4 +1,4 @@
-/* pawl connect, pawl gateway: programs of their own, since only they need the HTTP libraries. */
+/* pawl connect, gateway and stats: programs of their own, since only they need their libraries. */
 #include <stdio.h>
 
 #include "client/cli/commands.h"
@@ -23,4 +23,9 @@ enum exit_code connector_become(const struct arguments *arguments)
 enum exit_code gateway_become(const struct arguments *arguments)
 {
     return become(arguments, (char[]){"pawl-gateway"});
+}
+
+enum exit_code stats_become(const struct arguments *arguments)
+{
+    return become(arguments, (char[]){"pawl-stats"});
 }

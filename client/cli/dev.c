@@ -551,8 +551,8 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count)
     context_begin(dev);
     enum pawl_error error = child_start(dev, 0, connector_child, &dev->connector);
     if (error == PAWL_OK)
-        error = dev_gateway_start(&dev->gateway, &dev->place, dev->arguments->values[OPTION_LISTEN],
-                                  &dev->diag);
+        error = dev_gateway_start(&dev->gateway, &dev->place, dev->pawl,
+                                  dev->arguments->values[OPTION_LISTEN], &dev->diag);
     pthread_mutex_unlock(&dev->mutex);
     TRY(error);
     ready_print(dev);

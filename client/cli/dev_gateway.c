@@ -15,7 +15,7 @@
 #include "client/shell/ticket.h"
 #include "proto/text/json.h"
 
-enum { PATH_BYTES = DEV_PATH_BYTES + 32, COOKIE_KEY_BYTES = 2 * 32 + 1 };
+enum { PATH_BYTES = DEV_PATH_BYTES + 32, KEY_HEX_BYTES = 2 * KEY_BYTES + 1 };
 
 static const char hello[] =
     "document: { dsl: '1.0.3', namespace: default, name: hello, version: '0.1.0' }\n"
@@ -42,20 +42,25 @@ static enum pawl_error file_write(const struct dev_gateway *gateway, const char 
     return is_written ? PAWL_OK : PAWL_E_IO;
 }
 
-/* Derived from the credential, so that a browser's session survives a restart with --data. */
-static void cookie_key_derive(const struct dev_place *place, char text_out[COOKIE_KEY_BYTES])
+/* Derived from the credential, so that sessions and credentials survive a restart with --data. */
+static void key_derive(const struct dev_place *place, const char *label, uint8_t key_out[KEY_BYTES])
 {
-    static const uint8_t label[] = "pawl dev cookie key";
-    uint8_t key[32];
-    (void)crypto_generichash(key, sizeof key, label, sizeof label, place->line.secret, KEY_BYTES);
-    (void)sodium_bin2hex(text_out, COOKIE_KEY_BYTES, key, sizeof key);
+    (void)crypto_generichash(key_out, KEY_BYTES, (const uint8_t *)label, strlen(label) + 1,
+                             place->line.secret, KEY_BYTES);
 }
 
-static _Noreturn void gateway_exec(const struct dev_gateway *gateway, const char *address,
-                                   int output_fd)
+static void key_text_derive(const struct dev_place *place, const char *label,
+                            char text_out[KEY_HEX_BYTES])
 {
-    char listen[192], connection[PATH_BYTES], key[PATH_BYTES], log[PATH_BYTES];
-    snprintf(listen, sizeof listen, "--listen=%s", address);
+    uint8_t key[KEY_BYTES];
+    key_derive(place, label, key);
+    (void)sodium_bin2hex(text_out, KEY_HEX_BYTES, key, sizeof key);
+}
+
+static void http_exec(const struct dev_gateway *gateway, char *listen)
+{
+    char connection[PATH_BYTES], key[PATH_BYTES], stats[192], stats_key[PATH_BYTES];
+    snprintf(stats, sizeof stats, "--stats=%s", gateway->stats.address);
     char *const words[] = {(char[]){"pawl-gateway"},
                            (char[]){"gateway"},
                            (char[]){"--output=json"},
@@ -64,12 +69,40 @@ static _Noreturn void gateway_exec(const struct dev_gateway *gateway, const char
                            path_of(gateway, "connection", connection),
                            (char[]){"--cookie-key"},
                            path_of(gateway, "cookie-key", key),
+                           gateway->stats.address[0] != '\0' ? stats : NULL,
+                           (char[]){"--stats-key"},
+                           path_of(gateway, "stats-key", stats_key),
                            NULL};
-    dev_child_log(path_of(gateway, "gateway.log", log));
-    if (dup2(output_fd, STDOUT_FILENO) >= 0)
-        sibling_become(words);
-    _exit(PAWLD_NOT_INSTALLED);
+    sibling_become(words);
 }
+
+static void stats_exec(const struct dev_gateway *gateway, char *listen)
+{
+    char connection[PATH_BYTES], key[PATH_BYTES], data[PATH_BYTES];
+    char *const words[] = {(char[]){"pawl-stats"},
+                           (char[]){"stats"},
+                           (char[]){"--output=json"},
+                           listen,
+                           (char[]){"--connection"},
+                           path_of(gateway, "stats-connection", connection),
+                           (char[]){"--key"},
+                           path_of(gateway, "stats-key", key),
+                           (char[]){"--data"},
+                           path_of(gateway, "stats", data),
+                           NULL};
+    sibling_become(words);
+}
+
+struct server_program {
+    const char *file, *title, *log;
+    const char *address_member; /* of the line that it prints once it listens */
+    void (*exec)(const struct dev_gateway *gateway, char *listen);
+};
+
+static const struct server_program http_program = {"pawl-gateway", "gateway", "gateway.log", "url",
+                                                   http_exec};
+static const struct server_program stats_program = {"pawl-stats", "statistics reader", "stats.log",
+                                                    "address", stats_exec};
 
 /* Copies a string member of a line of JSON; "" if there is none. */
 static void member_read(const char *line, const char *key, char *out, size_t size)
@@ -82,44 +115,70 @@ static void member_read(const char *line, const char *key, char *out, size_t siz
     buffer_done(&value);
 }
 
-/* A gateway that cannot start prints a problem object as its last line. */
-static enum pawl_error failure_explain(struct dev_gateway *gateway, struct pawl_diag *diag)
+/* A server that cannot start prints a problem object as its last line. */
+static enum pawl_error failure_explain(const struct dev_gateway *gateway, struct dev_server *server,
+                                       const struct server_program *program, struct pawl_diag *diag)
 {
     char path[PATH_BYTES], line[2048] = "", detail[sizeof diag->text];
     int status = 0;
-    (void)waitpid(gateway->pid, &status, 0);
-    gateway->pid = 0;
+    (void)waitpid(server->pid, &status, 0);
+    server->pid = 0;
     if (WIFEXITED(status) && WEXITSTATUS(status) == PAWLD_NOT_INSTALLED)
-        return diag_fail(diag, PAWL_E_NOT_FOUND, "pawl-gateway was not found");
-    FILE *log = fopen(path_of(gateway, "gateway.log", path), "r");
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "%s was not found", program->file);
+    FILE *log = fopen(path_of(gateway, program->log, path), "r");
     while (log != NULL && fgets(line, sizeof line, log) != NULL)
         continue;
     if (log != NULL)
         fclose(log);
     member_read(line, "detail", detail, sizeof detail);
-    return diag_fail(diag, PAWL_E_IO, "the gateway did not start: %s",
+    return diag_fail(diag, PAWL_E_IO, "the %s did not start: %s", program->title,
                      detail[0] != '\0' ? detail : line);
 }
 
-static enum pawl_error gateway_run(struct dev_gateway *gateway, const char *address,
-                                   struct pawl_diag *diag)
+static enum pawl_error server_run(const struct dev_gateway *gateway, struct dev_server *server,
+                                  const struct server_program *program, const char *address,
+                                  struct pawl_diag *diag)
 {
-    char line[256] = "", url[sizeof gateway->url];
+    char line[256] = "", listen[192], log[PATH_BYTES];
     int output[2];
+    snprintf(listen, sizeof listen, "--listen=%s", address);
     if (pipe2(output, O_CLOEXEC) != 0)
         return diag_fail(diag, PAWL_E_IO, "cannot create a pipe: %s", strerror(errno));
-    const enum pawl_error error = dev_child_fork(&gateway->pid, diag);
-    if (error == PAWL_OK && gateway->pid == 0)
-        gateway_exec(gateway, address, output[1]);
+    const enum pawl_error error = dev_child_fork(&server->pid, diag);
+    if (error == PAWL_OK && server->pid == 0) {
+        dev_child_log(path_of(gateway, program->log, log));
+        if (dup2(output[1], STDOUT_FILENO) >= 0)
+            program->exec(gateway, listen);
+        _exit(PAWLD_NOT_INSTALLED);
+    }
     close(output[1]);
     const bool has_line = read(output[0], line, sizeof line - 1) > 0;
     close(output[0]);
     TRY(error);
     if (!has_line)
-        return failure_explain(gateway, diag);
-    member_read(line, "url", url, sizeof url);
-    memcpy(gateway->url, url, sizeof url);
+        return failure_explain(gateway, server, program, diag);
+    member_read(line, program->address_member, server->address, sizeof server->address);
     return PAWL_OK;
+}
+
+static enum pawl_error stats_start(struct dev_gateway *gateway, struct pawl *admin,
+                                   struct pawl_diag *diag)
+{
+    struct connection_line line = gateway->place->line;
+    char text[CONNECTION_LINE_BYTES];
+    uint8_t public_key[KEY_BYTES];
+    const struct pawl_credential credential = {
+        .size = sizeof credential, .name = "statistics", .key = public_key, .can = "*/read"};
+    key_derive(gateway->place, "pawl dev statistics credential", line.secret);
+    (void)crypto_scalarmult_base(public_key, line.secret);
+    const enum pawl_error error = pawl_credential_create(admin, &credential, NULL, diag);
+    if (error != PAWL_E_EXISTS)
+        TRY(error);
+    connection_line_write(&line, text);
+    TRY(file_write(gateway, "stats-connection", text, diag));
+    key_text_derive(gateway->place, "pawl dev statistics key", text);
+    TRY(file_write(gateway, "stats-key", text, diag));
+    return server_run(gateway, &gateway->stats, &stats_program, "127.0.0.1:0", diag);
 }
 
 static void login_url_write(struct dev_gateway *gateway, const char *cookie_key)
@@ -130,22 +189,25 @@ static void login_url_write(struct dev_gateway *gateway, const char *cookie_key)
     memcpy(ticket.secret, gateway->place->line.secret, KEY_BYTES);
     ticket_key_derive(bytes_string(cookie_key), key);
     ticket_write(&ticket, TICKET_LINK, key, text);
-    snprintf(gateway->login_url, sizeof gateway->login_url, "%s/v1/login?ticket=%s", gateway->url,
-             text);
+    snprintf(gateway->login_url, sizeof gateway->login_url, "%s/v1/login?ticket=%s",
+             gateway->http.address, text);
 }
 
 enum pawl_error dev_gateway_start(struct dev_gateway *gateway, const struct dev_place *place,
-                                  const char *address, struct pawl_diag *diag)
+                                  struct pawl *admin, const char *address, struct pawl_diag *diag)
 {
-    char cookie_key[COOKIE_KEY_BYTES];
+    char cookie_key[KEY_HEX_BYTES];
     gateway->place = place;
     key_format(place->line.secret, gateway->token);
-    cookie_key_derive(place, cookie_key);
+    key_text_derive(place, "pawl dev cookie key", cookie_key);
     TRY(file_write(gateway, "cookie-key", cookie_key, diag));
     TRY(file_write(gateway, "hello.yaml", hello, diag));
-    enum pawl_error error = gateway_run(gateway, address != NULL ? address : GATEWAY_ADDRESS, diag);
+    if (stats_start(gateway, admin, diag) != PAWL_OK)
+        fprintf(stderr, "warning: %s, so there are no statistics\n", diag->text);
+    enum pawl_error error = server_run(gateway, &gateway->http, &http_program,
+                                       address != NULL ? address : GATEWAY_ADDRESS, diag);
     if (error == PAWL_E_IO && address == NULL)
-        error = gateway_run(gateway, "127.0.0.1:0", diag);
+        error = server_run(gateway, &gateway->http, &http_program, "127.0.0.1:0", diag);
     if (error == PAWL_E_NOT_FOUND && address == NULL) {
         fprintf(stderr, "warning: %s, so there is no HTTP API and no console\n", diag->text);
         return PAWL_OK;
@@ -155,28 +217,44 @@ enum pawl_error dev_gateway_start(struct dev_gateway *gateway, const struct dev_
     return error;
 }
 
+static enum pawl_error server_keep(const struct dev_gateway *gateway, struct dev_server *server,
+                                   const struct server_program *program, struct pawl_diag *diag)
+{
+    const char *scheme_end = strstr(server->address, "://");
+    if (server->pid <= 0 || waitpid(server->pid, NULL, WNOHANG) != server->pid)
+        return PAWL_OK;
+    server->pid = 0;
+    fprintf(stderr, "the %s exited and is being restarted\n", program->title);
+    return server_run(gateway, server, program,
+                      scheme_end != NULL ? scheme_end + 3 : server->address, diag);
+}
+
 enum pawl_error dev_gateway_keep(struct dev_gateway *gateway, struct pawl_diag *diag)
 {
-    if (gateway->pid <= 0 || waitpid(gateway->pid, NULL, WNOHANG) != gateway->pid)
-        return PAWL_OK;
-    gateway->pid = 0;
-    fprintf(stderr, "the gateway exited and is being restarted\n");
-    return gateway_run(gateway, strstr(gateway->url, "://") + 3, diag);
+    if (server_keep(gateway, &gateway->stats, &stats_program, diag) != PAWL_OK)
+        fprintf(stderr, "warning: %s, so there are no statistics\n", diag->text);
+    return server_keep(gateway, &gateway->http, &http_program, diag);
+}
+
+static void server_kill(const struct dev_server *server)
+{
+    if (server->pid <= 0)
+        return;
+    (void)kill(server->pid, SIGKILL);
+    (void)waitpid(server->pid, NULL, 0);
 }
 
 void dev_gateway_kill(struct dev_gateway *gateway)
 {
-    if (gateway->pid <= 0)
-        return;
-    (void)kill(gateway->pid, SIGKILL);
-    (void)waitpid(gateway->pid, NULL, 0);
+    server_kill(&gateway->http);
+    server_kill(&gateway->stats);
 }
 
 void dev_gateway_explain(const struct dev_gateway *gateway)
 {
     char path[PATH_BYTES];
     struct buffer quoted = {0};
-    if (gateway->url[0] == '\0')
+    if (gateway->http.address[0] == '\0')
         return;
     for (const char *at = path_of(gateway, "hello.yaml", path); *at != '\0'; at++)
         buffer_append(&quoted, *at == '\'' ? "'\\''" : at, *at == '\'' ? 4 : 1);
@@ -192,14 +270,14 @@ void dev_gateway_explain(const struct dev_gateway *gateway)
         "       -d '{\"definition\":\"hello\",\"workflowId\":\"first\","
         "\"input\":{\"name\":\"Ada\"}}' $PAWL_URL/v1/namespaces/default/workflows\n\n"
         "the console is at this link, which logs you in once:\n\n  %s\n\n",
-        gateway->url, gateway->token, (int)quoted.size, (const char *)quoted.data,
+        gateway->http.address, gateway->token, (int)quoted.size, (const char *)quoted.data,
         gateway->login_url);
     buffer_done(&quoted);
 }
 
 void dev_gateway_pack(const struct dev_gateway *gateway, struct buffer *out)
 {
-    pack_pair_string(out, "url", bytes_string(gateway->url));
+    pack_pair_string(out, "url", bytes_string(gateway->http.address));
     pack_pair_string(out, "token", bytes_string(gateway->token));
     pack_pair_string(out, "loginUrl", bytes_string(gateway->login_url));
 }

@@ -1,26 +1,31 @@
-/* The HTTP gateway of `pawl dev`. */
+/* The HTTP gateway of `pawl dev`, and its statistics reader. */
 #ifndef PAWL_CLI_DEV_GATEWAY_H
 #define PAWL_CLI_DEV_GATEWAY_H
 
 #include <sys/types.h>
 
 #include "client/cli/dev_place.h"
+#include "client/pawl.h"
+
+struct dev_server {
+    pid_t pid;
+    char address[160]; /* as the program printed it; "" if it is not installed */
+};
 
 /* A zeroed one does not run. */
 struct dev_gateway {
     const struct dev_place *place;
-    pid_t pid;
-    char url[160]; /* "" if pawl-gateway is not installed */
+    struct dev_server http, stats;
     char token[KEY_TEXT_BYTES];
     char login_url[320];
 };
 
 /* Returns once the gateway listens. address NULL: the usual one, or else a free port. A missing
- * pawl-gateway is only a warning. */
+ * pawl-gateway is only a warning, and so is a statistics reader that does not start. */
 MUST_USE enum pawl_error dev_gateway_start(struct dev_gateway *gateway,
-                                           const struct dev_place *place, const char *address,
-                                           struct pawl_diag *diag);
-/* Restarts the gateway at the same URL if it has exited. */
+                                           const struct dev_place *place, struct pawl *admin,
+                                           const char *address, struct pawl_diag *diag);
+/* Restarts either program at the same address if it has exited. */
 MUST_USE enum pawl_error dev_gateway_keep(struct dev_gateway *gateway, struct pawl_diag *diag);
 void dev_gateway_kill(struct dev_gateway *gateway);
 

@@ -6,6 +6,7 @@
 #include "client/cli/workflow/commands.h"
 #include "client/exec/connect_command.h"
 #include "client/exec/gateway_command.h"
+#include "client/shell/stats_command.h"
 
 #define REQUEST_OPTION                                                                             \
     OPT(REQUEST, "Request ID; a command repeated with the same ID is applied at most once")
@@ -48,6 +49,7 @@ const struct noun nouns[] = {
     {"cluster", "Create, resize, inspect", "cluster"},
     {"node", "Drain, defragment a node", "cluster"},
     {"gateway", "Serve HTTP and the console", "cluster"},
+    {"stats", "Compute statistics", "cluster"},
     {"top", "Show live activity", "cluster"},
     {"backup", "Create, verify, restore", "cluster"},
     {"offline", "Recover a stopped node", "cluster"},

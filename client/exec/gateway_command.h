@@ -32,6 +32,8 @@
              OPT(COOKIE_KEY, "File with the key of session cookies (default: a new key)"),         \
              OPT(SESSION_TTL, "Lifetime of a console session (default: 12h)"),                     \
              OPT(CONSOLE, "Serve the console from DIR (default: the installed one)"),              \
+             OPT(STATS, "Address of the statistics reader; see pawl stats"),                       \
+             OPT(STATS_KEY, "File with the key of the statistics reader"),                         \
              OPT(ACCESS_LOG, "Requests to log (default: all)"),                                    \
              OPT(LOG_FORMAT, "Format of the log on standard error (default: text)")),              \
      .details = "The gateway takes only the addresses and the cluster key from the connection.\n"  \

@@ -12,7 +12,7 @@ pawl_room(gateway
   FOLDERS base openapi http routes workers authoring service .
   SOURCES ${embedded}
   ROOMS admin authoring exec shell client tasks definition time regex proto
-  LIBRARIES m PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SODIUM)
+  LIBRARIES m PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SODIUM Threads::Threads)
 
 add_executable(pawl_gateway_program main.c)
 set_target_properties(pawl_gateway_program PROPERTIES OUTPUT_NAME pawl-gateway

@@ -1,37 +1,14 @@
 #include "client/gateway/settings.h"
 
-#include <ctype.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "client/exec/gateway_command.h"
 #include "client/gateway/base/fields.h"
+#include "client/shell/environment.h"
 #include "client/shell/session.h"
 #include "client/shell/sibling.h"
-
-static enum pawl_error variable_take(struct arguments *arguments, enum option option,
-                                     struct pawl_diag *diag)
-{
-    const struct option_row *row = &option_rows[option];
-    struct pawl_diag why = {0};
-    char name[64];
-    snprintf(name, sizeof name, "PAWL_GATEWAY_%s", row->name);
-    for (char *at = name; *at != '\0'; at++)
-        *at = *at == '-' ? '_' : (char)toupper(*at);
-    const char *value = getenv(name);
-    if (arguments->values[option] != NULL || value == NULL || value[0] == '\0')
-        return PAWL_OK;
-    if (row->kind == KIND_FLAG) {
-        if (!list_has("true,false,1,0", bytes_string(value)))
-            return diag_fail(diag, PAWL_E_INVALID, "%s must be true or false", name);
-        value = list_has("true,1", bytes_string(value)) ? "" : NULL;
-    } else if (option_value_check(row, value, &why) != PAWL_OK) {
-        return diag_fail(diag, PAWL_E_INVALID, "%s: %s", name, why.text);
-    }
-    arguments->values[option] = value;
-    return PAWL_OK;
-}
+#include "proto/messages/address.h"
 
 static enum pawl_error cluster_read(const struct arguments *arguments, struct config *config,
                                     struct pawl_diag *diag)
@@ -97,12 +74,23 @@ static enum pawl_error console_find(const char *given, const char **folder_out,
     return PAWL_OK;
 }
 
+static enum pawl_error stats_read(const struct arguments *arguments, struct config *config,
+                                  struct pawl_diag *diag)
+{
+    const char *address = arguments->values[OPTION_STATS];
+    const char *key = arguments->values[OPTION_STATS_KEY];
+    if ((address == NULL) != (key == NULL))
+        return diag_fail(diag, PAWL_E_INVALID, "statistics need both --stats and --stats-key");
+    if (address != NULL && !address_is_sound(bytes_string(address)))
+        return diag_fail(diag, PAWL_E_INVALID, "--stats must be HOST:PORT, such as 127.0.0.1:4781");
+    config->stats_address = address;
+    return key != NULL ? stats_key_read(key, config->stats_key, diag) : PAWL_OK;
+}
+
 enum pawl_error config_read(struct arguments *arguments, struct config *config_out,
                             struct pawl_diag *diag)
 {
-    for (const struct command_option *at = arguments->command->options; at->help != NULL; at++)
-        TRY(variable_take(arguments, at->option, diag));
-    TRY(variable_take(arguments, OPTION_TIMEOUT, diag));
+    TRY(options_from_environment(arguments, "PAWL_GATEWAY", diag));
     TRY(options_refuse(arguments, (const enum option[]){OPTION_NAMESPACE, OPTION_COUNT}, "gateway",
                        diag));
     const char *const *values = arguments->values;
@@ -134,5 +122,6 @@ enum pawl_error config_read(struct arguments *arguments, struct config *config_o
     TRY(rate_read(arguments, OPTION_AUTH_FAILURE_RATE, "300/m", &config->failure_rate, diag));
     TRY(origins_check(config->cors_origins, diag));
     TRY(console_find(values[OPTION_CONSOLE], &config->console, diag));
+    TRY(stats_read(arguments, config, diag));
     return cluster_read(arguments, config, diag);
 }

@@ -73,6 +73,8 @@ ARROWS = {
                         "workflow/definition", "client/admin", "client/authoring", "workflow/time",
                         "workflow/tasks", "workflow/expression", "workflow/trial"],
                        ["microhttpd", "gnutls", "sodium"]),
+    "client/export/stats": (["proto", "client", "client/shell", "workflow/time"],
+                            ["lmdb", "sodium"]),
 }
 
 # Files of a room that call each other in a ring by their nature, and why.

@@ -6,6 +6,7 @@ import uuid
 from cluster import SUPPORT, wait_until
 from contract import Api
 from gateway import Gateway
+from stats import Stats
 
 TRIP = '''# Books a room, charges a card and waits for approval.
 document:
@@ -398,7 +399,7 @@ def test_every_operation(test):
     cluster.nodes[0].start()
     test.pawl_ok('cluster', 'init', '--voters', '1', at=cluster.nodes[0])
     cluster.enter(cluster.nodes[0])
-    gateway = Gateway(test).start()
+    gateway = Gateway(test, *Stats(test).start().gateway_options).start()
     api = Api(gateway)
     deploy_definitions(api)
     for by in ('Workflow', 'Run'):
@@ -408,6 +409,8 @@ def test_every_operation(test):
     resolve_incidents(api)
     search_and_batch(api)
     read_the_feed(api)
+    api.getNamespaceStatistics()
+    api.getDefinitionStatistics(name='trip', attribute='customer')
     change_schedules(api)
     limit_and_drain(api)
     set_quota_and_retention(api)

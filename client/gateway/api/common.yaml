@@ -27,6 +27,7 @@ tags:
   - {name: events, description: Send CloudEvents to workflows and read the event feed.}
   - {name: incidents, description: List and resolve the incidents that block workflows.}
   - {name: batches, description: Apply one operation to all workflows that match a query.}
+  - {name: statistics, description: 'Volume, outcomes and durations of workflows and tasks.'}
   - {name: schedules, description: Control the definitions that start on a schedule.}
   - {name: workers, description: 'Run workers, and inspect workers and their queues.'}
   - {name: limits, description: 'Concurrency limits, rate limits and circuit breakers.'}

@@ -4,6 +4,7 @@
 
 #include "client/pawl.h"
 #include "client/shell/rate.h"
+#include "client/shell/stats_channel.h"
 
 enum {
     HEAD_BYTES_MAX = 8 << 10, /* request line and headers */
@@ -32,6 +33,8 @@ struct config {
     const char *cookie_key;
     uint64_t session_ms;
     const char *console;
+    const char *stats_address;
+    uint8_t stats_key[STATS_KEY_BYTES];
     enum access_log access_log;
     bool logs_json;
 };

@@ -62,7 +62,8 @@ ASKING = {
 OTHERS = {'cluster init', 'cluster join', 'cluster status', 'backup inspect', 'backup verify',
           'backup restore', 'offline check', 'offline recover', 'def lint', 'def test', 'def graph',
           'def diff', 'def schema', 'context add', 'context use', 'context ls', 'context show',
-          'context rm', 'expr', 'version', 'dev', 'offline import', 'auth token', 'gateway'}
+          'context rm', 'expr', 'version', 'dev', 'offline import', 'auth token', 'gateway',
+          'stats'}
 
 
 def _create(test, name, *words, namespace):

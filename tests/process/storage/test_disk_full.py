@@ -2,7 +2,6 @@
 
 The nodes live on a small file system of their own, mounted where no other process sees it.
 """
-import ctypes
 import errno
 import os
 import shutil
@@ -11,41 +10,9 @@ import pytest
 
 from cluster import SUPPORT, Failed, wait_until
 from shop import Ledger
+from small_disk import fill, mount
 
-CLONE_NEWNS = 0x00020000
-MS_REC_PRIVATE = 0x4000 | 0x40000
 MIB = 1 << 20
-
-
-def _check_call(result, what):
-    if result != 0:
-        raise OSError(ctypes.get_errno(), f'{what}: {os.strerror(ctypes.get_errno())}')
-
-
-def _mount(path, size):
-    libc = ctypes.CDLL(None, use_errno=True)
-    _check_call(libc.unshare(CLONE_NEWNS), 'unshare')
-    _check_call(libc.mount(b'none', b'/', None, ctypes.c_ulong(MS_REC_PRIVATE), None),
-                'make mounts private')
-    _check_call(libc.mount(b'tmpfs', path.encode(), b'tmpfs', ctypes.c_ulong(0),
-                           f'size={size}'.encode()), 'mount')
-    return lambda: libc.umount2(path.encode(), 2)
-
-
-def _free_bytes(path):
-    space = os.statvfs(path)
-    return space.f_bavail * space.f_frsize
-
-
-def _fill(path):
-    """The nodes write as well, so the last bytes may be theirs."""
-    with open(os.path.join(path, 'ballast'), 'ab', buffering=0) as ballast:
-        while _free_bytes(path) > 0:
-            try:
-                ballast.write(b'\xff' * (64 << 10))
-            except OSError as error:
-                if error.errno != errno.ENOSPC:
-                    raise
 
 
 def _start(test, workflow, text, timeout='5s'):
@@ -92,7 +59,7 @@ def _run(test, directory):
         test.check(f'start {i} with free space is taken',
                    _start(test, f'run-{i}', 'short', '30s').code == 0)
         kept.append(f'run-{i}')
-    _fill(directory)
+    fill(directory)
     refused = _start_until_refused(test, kept)
     test.note(f'{len(kept)} starts were taken before the first refusal')
     test.check('a start is refused because the disk is full',
@@ -137,7 +104,7 @@ def _run_start(test, directory):
     test.check('a start is taken', _start(test, 'before', 'short', '30s').code == 0)
     node.stop()
     shutil.rmtree(node.path('store'))
-    _fill(directory)
+    fill(directory)
     node.start()
     status = wait_until('it to answer', node.status)
     test.check('a node that starts on a full disk waits, and says for what',
@@ -173,7 +140,7 @@ def _run_recovery(test, directory):
     cluster.wait_level()
     for node in cluster.nodes:
         node.kill()
-    _fill(directory)
+    fill(directory)
     left = cluster.nodes[0]
     words = ('offline', 'recover', '--data', left.data, '--abandon', old)
     before = sorted(os.listdir(left.data))
@@ -191,7 +158,7 @@ def _on_small_disk(test, size, run):
     directory = test.path('small')
     os.mkdir(directory)
     try:
-        unmount = _mount(directory, size)
+        unmount = mount(directory, size)
     except PermissionError as error:
         pytest.skip(f'cannot mount a small file system: {error}')
     test.defer(unmount)

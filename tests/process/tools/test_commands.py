@@ -9,6 +9,7 @@ import pytest
 from cluster import ORDER, SUPPORT, wait_until
 from gateway import Gateway
 from stub import Stub
+from stats import Stats
 
 
 class Story:
@@ -176,7 +177,9 @@ do: [ { write: { set: '${ "written" }' } } ]
 
 def _gateway(story, test, token):
     story.tell(['gateway'])
-    gateway = Gateway(test).start()
+    story.tell(['stats'])
+    gateway = Gateway(test, *Stats(test).start().gateway_options).start()
+    test.check('stats', gateway.get('/v1/namespaces/shop/statistics', token=token).status == 200)
     listed = gateway.get('/v1/namespaces/shop/events', token=token)
     test.check('gateway', listed.status == 200 and gateway.stop() == 0, listed)
 

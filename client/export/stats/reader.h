@@ -1,0 +1,32 @@
+/* The state that the thread that follows the feed shares with the threads that answer queries. */
+#ifndef PAWL_STATS_READER_H
+#define PAWL_STATS_READER_H
+
+#include <pthread.h>
+
+#include "client/export/stats/report.h"
+#include "client/export/stats/store.h"
+#include "client/pawl.h"
+#include "client/shell/stats_channel.h"
+
+struct reader {
+    struct store store;
+    struct pawl *pawl; /* without a namespace */
+    uint64_t retention_ms;
+    char cluster[PAWL_CONNECTION_BYTES]; /* a connection string without a secret */
+    uint8_t key[STATS_KEY_BYTES];
+    int listener;
+
+    pthread_mutex_t mutex; /* protects the following members */
+    struct freshness freshness;
+    uint32_t connection_count;
+};
+
+/* Follows the feed, and returns only an error that needs an operator. */
+MUST_USE enum pawl_error follow_feed(struct reader *reader, struct pawl_diag *diag);
+
+/* Listens, and answers gateways on other threads. Returns the port. */
+MUST_USE enum pawl_error serve_start(struct reader *reader, const char *address, unsigned *port_out,
+                                     struct pawl_diag *diag);
+
+#endif

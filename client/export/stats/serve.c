@@ -1,0 +1,136 @@
+/* Answers the queries of gateways, each connection on a thread of its own. */
+#include <errno.h>
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "client/export/stats/reader.h"
+#include "client/shell/session.h"
+#include "client/shell/ticket.h"
+
+enum { THREADS_MAX = 64, QUERY_MS = 5000, REPLY_MS = 30000, ACCEPT_RETRY_MS = 100 };
+
+struct connection {
+    struct reader *reader;
+    int fd;
+};
+
+static enum pawl_error query_answer(struct reader *reader, struct bytes query,
+                                    struct buffer *report, struct pawl_diag *diag)
+{
+    struct transaction transaction;
+    /* The gateway has checked the caller's permission in its own cluster. */
+    if (!bytes_equal(value_map_string(query, BYTES_LITERAL("cluster")),
+                     stats_cluster_key(reader->cluster)))
+        return diag_fail(diag, PAWL_E_WRONG_CLUSTER,
+                         "the statistics reader follows another cluster than the gateway");
+    pthread_mutex_lock(&reader->mutex);
+    struct freshness freshness = reader->freshness; /* first, so that the rows are no older */
+    pthread_mutex_unlock(&reader->mutex);
+    freshness.now_ms = ticket_now_ms();
+    enum pawl_error error = transaction_begin(&transaction, &reader->store, false);
+    if (error == PAWL_OK)
+        error = report_pack(&transaction.rows, query, &freshness, report, diag);
+    return transaction_end(&transaction, error, diag);
+}
+
+static void exchange_run(struct reader *reader, int fd)
+{
+    struct stats_channel channel = {.fd = fd, .key = reader->key};
+    struct buffer query = {0}, reply = {0};
+    struct pawl_diag diag = {0};
+    if (stats_receive(&channel, STATS_QUERY_BYTES_MAX, QUERY_MS, &query) == PAWL_OK) {
+        pack_map(&reply, 1);
+        pack_text(&reply, "report");
+        const enum pawl_error error = query_answer(reader, buffer_bytes(&query), &reply, &diag);
+        if (error != PAWL_OK) {
+            buffer_reset(&reply);
+            pack_map(&reply, 2);
+            pack_pair_unsigned(&reply, "error", error);
+            pack_pair_string(&reply, "detail",
+                             bytes_string(diag.text[0] ? diag.text : pawl_error_text(error)));
+        }
+        /* If this fails, the gateway reports it. */
+        (void)stats_send(&channel, &reply, REPLY_MS);
+    }
+    buffer_done(&query);
+    buffer_done(&reply);
+}
+
+static void connection_free(struct connection *connection)
+{
+    pthread_mutex_lock(&connection->reader->mutex);
+    connection->reader->connection_count--;
+    pthread_mutex_unlock(&connection->reader->mutex);
+    close(connection->fd);
+    free(connection);
+}
+
+static void *connection_serve(void *user)
+{
+    struct connection *connection = user;
+    exchange_run(connection->reader, connection->fd);
+    connection_free(connection);
+    return NULL;
+}
+
+static void connection_start(struct reader *reader, int fd)
+{
+    struct connection *connection = malloc(sizeof *connection);
+    pthread_t thread;
+    if (connection == NULL) {
+        close(fd);
+        return;
+    }
+    *connection = (struct connection){reader, fd};
+    pthread_mutex_lock(&reader->mutex);
+    const bool is_allowed = ++reader->connection_count <= THREADS_MAX;
+    pthread_mutex_unlock(&reader->mutex);
+    if (is_allowed && pthread_create(&thread, NULL, connection_serve, connection) == 0)
+        pthread_detach(thread);
+    else
+        connection_free(connection);
+}
+
+static void *connections_accept(void *user)
+{
+    struct reader *reader = user;
+    for (;;) {
+        const int fd = accept4(reader->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+        if (fd >= 0)
+            connection_start(reader, fd);
+        else
+            pause_ms(ACCEPT_RETRY_MS);
+    }
+    return NULL;
+}
+
+enum pawl_error serve_start(struct reader *reader, const char *address, unsigned *port_out,
+                            struct pawl_diag *diag)
+{
+    const int on = 1;
+    struct addrinfo *addresses = NULL;
+    union {
+        struct sockaddr any;
+        struct sockaddr_in v4;
+        struct sockaddr_in6 v6;
+    } bound = {.v6 = {0}};
+    socklen_t size = sizeof bound;
+    pthread_t thread;
+    TRY(stats_address_resolve(address, &addresses, diag));
+    const int fd = socket(addresses->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    const bool is_listening = fd >= 0 &&
+                              setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
+                              bind(fd, addresses->ai_addr, addresses->ai_addrlen) == 0 &&
+                              listen(fd, SOMAXCONN) == 0 && getsockname(fd, &bound.any, &size) == 0;
+    const int failure = errno;
+    freeaddrinfo(addresses);
+    reader->listener = fd;
+    if (!is_listening)
+        return diag_fail(diag, PAWL_E_IO, "cannot listen on %s: %s", address, strerror(failure));
+    *port_out = ntohs(bound.any.sa_family == AF_INET ? bound.v4.sin_port : bound.v6.sin6_port);
+    if (pthread_create(&thread, NULL, connections_accept, reader) != 0)
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");
+    pthread_detach(thread);
+    return PAWL_OK;
+}
