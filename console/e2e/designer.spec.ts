@@ -84,8 +84,11 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
 
     await drag(page, palette(page, 'payment.charge'), slot(page, 'after reserve'));
     await fill(page, {
-      Arguments:
-        'orderId: ${ $workflow.input.orderId }\ncard: ${ .card // $workflow.input.card }\namount: ${ $workflow.input.total }',
+      Arguments: [
+        'orderId: ${ $workflow.input.orderId }',
+        'card: ${ .card // $workflow.input.card }',
+        'amount: ${ $workflow.input.total }',
+      ].join('\n'),
     });
     await section(page, 'Compensation').click();
     await fill(page, { 'Compensating step': 'payment.refund' });
@@ -231,7 +234,9 @@ test('a draft keeps its bytes through edits, two tabs, a reload and a failed dep
   context,
   cluster,
 }) => {
-  const original = `\ufeff${ORDER.replace('namespace: shop', 'namespace: drafts').replaceAll('\n', '\r\n')}`;
+  const original = `\ufeff${ORDER}`
+    .replace('namespace: shop', 'namespace: drafts')
+    .replaceAll('\n', '\r\n');
   const definitions = '/v1/namespaces/drafts/definitions';
   await cluster.api('POST', definitions, original);
   await page.goto('/n/drafts/designer');

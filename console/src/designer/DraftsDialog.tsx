@@ -49,7 +49,7 @@ export function DraftsDialog({ current, onOpen, onClose }: DraftsDialogProps) {
                 <span className="small">{formatRelative(draft.changedAt, Date.now())}</span>
               </Button>
               {draft.id === current.id ? (
-                <Badge tone="accent">Open</Badge>
+                <Badge tone="accent">Current</Badge>
               ) : (
                 <Button
                   small

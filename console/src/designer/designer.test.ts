@@ -75,7 +75,7 @@ test.each([
   ['doc', 'document'],
   ['do:\n  - a:\n      call: x\n      ti', 'timeout'],
   [
-    'do:\n- a:\n    try:\n    - b:\n        set: {}\n    # note\n    catch:\n      retry:\n        ba',
+    'do:\n- a:\n    try:\n    - b:\n        set: {}\n    #\n    catch:\n      retry:\n        ba',
     'backoff',
   ],
   ['do:\n  - a:\n      switch:\n        - x:\n            wh', 'when'],

@@ -22,7 +22,8 @@ function pathOf({ points, hasArrow }: Edge): string {
     }
     const [x, y] = point;
     const [dx, dy] = [Math.sign(before[0] - x) * ARROW, Math.sign(before[1] - y) * ARROW];
-    const head = `M${x + dx - dy * 0.8},${y + dy - dx * 0.8}L${x},${y}l${dx + dy * 0.8},${dy + dx * 0.8}`;
+    const barb = (side: number) => `M${x},${y}l${dx + dy * side},${dy + dx * side}`;
+    const head = barb(0.8) + barb(-0.8);
     return `L${x},${y}${hasArrow ? head : ''}`;
   });
   return parts.join('');

@@ -42,7 +42,10 @@ export function describeTask(task: Task): string {
   switch (task.kind) {
     case 'call':
       if (body.call !== 'http') return text('call');
-      return `${text('with', 'method').toUpperCase()} ${text('with', 'endpoint') || text('with', 'endpoint', 'uri')}`;
+      return [
+        text('with', 'method').toUpperCase(),
+        text('with', 'endpoint') || text('with', 'endpoint', 'uri'),
+      ].join(' ');
     case 'set':
       return `set ${isObject(body.set) ? Object.keys(body.set).join(', ') : text('set')}`;
     case 'wait':

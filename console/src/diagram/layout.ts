@@ -62,7 +62,7 @@ export interface Scene {
   slots: (Slot & { at: Point })[];
 }
 
-/** A measured part of the diagram. The flow enters at the top and leaves at the bottom of its axis. */
+/** A measured part of the diagram. The flow runs along its axis, from top to bottom. */
 interface Block {
   left: number;
   right: number;

@@ -40,7 +40,7 @@ export interface Progress {
   taken: Set<Transition>;
 }
 
-/** Finds the transitions from a task to an accepted target, passing only tasks that `if` can skip. */
+/** Finds the transitions from a task to an accepted target, through tasks that `if` can skip. */
 function route(from: Task, accepts: (to: Transition['to']) => boolean): Transition[] {
   const candidates = from.transitions.filter(({ cause }) => cause !== 'skipped');
   const direct = candidates.filter(({ to }) => accepts(to));

@@ -25,7 +25,7 @@ export type Change =
   | { op: 'move'; path: Path; to: Path; index: number };
 
 const SHARED =
-  'This part is shared through a YAML anchor, so the change would affect other parts. Edit it in the YAML.';
+  'Other parts share this one through an anchor, so they would change too. Edit it in the YAML.';
 
 function update(value: unknown, [key, ...rest]: Path, change: (old: unknown) => unknown): unknown {
   if (key === undefined) return change(value);

@@ -167,8 +167,11 @@ describe('a value', () => {
 });
 
 describe('anchors', () => {
-  const text =
-    'do:\n  - a: { set: &box { w: 2 } }\n  - b: { set: { <<: *box, h: 9 } }\n  - c: { set: *box }\n';
+  const text = `do:
+  - a: { set: &box { w: 2 } }
+  - b: { set: { <<: *box, h: 9 } }
+  - c: { set: *box }
+`;
 
   test('survive an edit of another part', () => {
     expect(set(text, ['do', 1, 'b', 'set', 'w'], 3)).toBe(text.replace('h: 9', 'h: 9, w: 3'));

@@ -18,7 +18,7 @@ export function hasMixedLineEnds(file: string): boolean {
 
 const FILE_BYTES_MAX = 256 * 1024;
 
-/** Reads a file that the user chose, or throws an error whose message says why it cannot be used. */
+/** Reads a file that the user chose, or throws an error that says why it cannot be used. */
 export async function readTextFile(file: Blob & { name: string }): Promise<string> {
   if (file.size > FILE_BYTES_MAX) throw new Error(`${file.name} is larger than 256 KiB.`);
   const bytes = await file.arrayBuffer();

@@ -1,4 +1,4 @@
-// Changes the text of one node, and leaves all other bytes as they are. Each function expects a text
+// Changes the text of one node and leaves all other bytes alone. Each function expects a text
 // that ends with a line break and returns the new text. `applyChanges` verifies the results.
 import { CST, isMap, isScalar, isSeq, Lexer, type ParsedNode, type YAMLSeq } from 'yaml';
 import type { Path } from '../../diagram/graph';
@@ -115,7 +115,7 @@ function flowRemove(text: string, node: ParsedNode, index: number): string {
 
 // Block style.
 
-/** Returns the end of the line at `offset`, or of the comments below it that are deeper than `column`. */
+/** Returns the end of the line at `offset`, or of the comments below it deeper than `column`. */
 function blockEnd(text: string, offset: number, column: number): number {
   const deeperComment = new RegExp(`(?:\\n *)*\\n {${column + 1},}#.*`, 'y');
   let end = lineEnd(text, offset);

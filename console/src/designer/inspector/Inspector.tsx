@@ -77,7 +77,7 @@ function WorkflowForm() {
   );
 }
 
-/** Moves a task to another list without dragging. Arrow keys change a closed select, hence the button. */
+/** Moves a task without dragging. It needs a button because arrow keys change a closed select. */
 function MoveField({ task }: { task: Task }) {
   const { graph, attempt } = useDesigner();
   const [chosen, choose] = useState('');

@@ -68,7 +68,12 @@ export function TestOutcome({ run: { shown, error, isCurrent } }: { run: TestRun
       aria-busy={!isCurrent}
       tabIndex={0}
     >
-      {error && <ErrorState error={error} title="The test cannot run" />}
+      {error && (
+        <ErrorState
+          error={error.message.replace(/^(?:source|scenarios):(\d+):\d+/, 'line $1')}
+          title="The test cannot run"
+        />
+      )}
       {shown && <Result result={shown} />}
       {!shown && !error && (
         <span className="muted">
