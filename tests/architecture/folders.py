@@ -23,6 +23,7 @@ ORDER = {
     "client": "core lib worker .",
     "client/cli": "workflow definition admin .",
     "client/connect": "call http openapi .",
+    "client/gateway": "base openapi http routes workers authoring service .",
 }
 
 # Headers that lower sub-folders include for their types and constants, as they may any header
