@@ -34,6 +34,7 @@ const PAGES: Record<string, ComponentType> = {
   credentials: CredentialsPage,
   audit: AuditPage,
   designer: lazy(() => import('./designer/DesignerPage')),
+  statistics: lazy(() => import('./measure/StatisticsPage')),
 };
 
 const notFound = (

@@ -44,6 +44,8 @@ export const DEMO_PAGES: [name: string, url: string, text: string | RegExp][] = 
   ['definition', '/n/shop/definition?name=order', 'inventory.reserve'],
   ['source', '/n/shop/definition?name=refund&tab=source', '# A refund.'],
   ['compare', '/n/shop/definition?name=restock&tab=diff', 'Stock report'],
+  ['statistics', '/n/shop/statistics', 'receipt'],
+  ['heat', '/n/shop/statistics?name=order&tab=tasks', 'inventory.reserve'],
   ['nodes', '/n/shop/nodes', 'Commit index'],
   ['credentials', '/n/shop/credentials', 'Revoke'],
   ['audit', '/n/shop/audit', 'Definition deployed'],

@@ -26,6 +26,7 @@ const NAVIGATION: Record<string, [page: string, label: string, icon: IconName][]
     ['definitions', 'Definitions', 'file'],
     ['designer', 'Designer', 'edit'],
   ],
+  Measure: [['statistics', 'Statistics', 'chart']],
   Cluster: [
     ['nodes', 'Nodes', 'server'],
     ['credentials', 'Credentials', 'key'],

@@ -214,6 +214,10 @@ function Version({ name, versions, latest }: { name: string; versions: Versions;
           <Link className="button" to={searchLink(namespace, `definition = ${literal(name)}`)}>
             Workflows
           </Link>
+          <Link className="button" to={pageLink(namespace, 'statistics', { name })}>
+            <Icon name="chart" />
+            Statistics
+          </Link>
           <Link className="button" to={designerLink(namespace, name, version)}>
             <Icon name="edit" />
             Edit

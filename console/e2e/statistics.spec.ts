@@ -1,0 +1,73 @@
+import { readFileSync } from 'node:fs';
+import { expect, expectAccessible, test } from './fixtures';
+import { button, task } from './support/pages';
+
+const quote = (version: string) => `
+document: { dsl: '1.0.3', namespace: measure, name: quote, version: '${version}' }
+do:
+  - size:
+      switch:
+        - large: { when: .total > 100, then: reject }
+        - usual: { then: accept }
+  - reject: { raise: { error: { type: 'https://example.com/too-large', status: 400 } } }
+  - accept: { set: { ok: true } }
+`;
+const FORMULA = '=1+1 <b>"*"</b>';
+
+test('statistics lead to their workflows and download as CSV', async ({ page, cluster }) => {
+  const base = '/v1/namespaces/measure';
+  for (const version of ['1.0.0', '2.0.0'])
+    await cluster.api('POST', `${base}/definitions`, quote(version));
+  await page.goto('/n/measure/definition?name=quote');
+  await page.getByRole('main').getByRole('link', { name: 'Statistics' }).click();
+  await expect(page.getByText('No workflows started in this period')).toBeVisible();
+
+  for (const [version, total, customer] of [
+    ['1.0.0', 10, 'acme'],
+    ['1.0.0', 20, FORMULA],
+    ['1.0.0', 30, FORMULA],
+    ['1.0.0', 500, FORMULA],
+    ['2.0.0', 40, 'acme'],
+  ] as const)
+    await cluster.api('POST', `${base}/workflows`, {
+      definition: 'quote',
+      version,
+      workflowId: `quote-${total}`,
+      input: { total },
+      attributes: { customer, total },
+    });
+  await expect(page.getByRole('link', { name: 'Success rate 80%' })).toBeVisible();
+  await expect(page.getByText(/^Lag /)).toHaveCount(4);
+  await expectAccessible(page);
+
+  await page.getByRole('tab', { name: 'Tasks' }).click();
+  await expect(task(page, 'size')).toContainText('25%');
+  await page.getByLabel('Heat', { exact: true }).selectOption('Failures');
+  await expect(task(page, 'reject').locator('.diagram-badge')).toHaveText('1');
+  await expectAccessible(page);
+
+  await page.getByRole('tab', { name: 'Versions' }).click();
+  await expect(page.getByRole('row', { name: /^Success rate/ })).toContainText('+25 points');
+  await expectAccessible(page);
+
+  await page.getByRole('tab', { name: 'Attributes' }).click();
+  const row = page.getByRole('row').filter({ hasText: FORMULA });
+  await expect(row).toContainText('550');
+  await expectAccessible(page);
+  const download = page.waitForEvent('download');
+  await button(page, 'Download "By attribute" as CSV').click();
+  expect(readFileSync(await (await download).path(), 'utf8')).toContain(
+    `"customer","'=1+1 <b>""*""</b>",false,3,2,1,`,
+  );
+  await row.getByRole('link', { name: '2', exact: true }).click();
+  await expect(page.getByRole('link', { name: /^quote-\d/ })).toHaveText(['quote-30', 'quote-20']);
+
+  const restart = cluster.kill('stats');
+  try {
+    await page.goto('/n/measure/statistics');
+    await expect(page.getByText('Statistics need a reader')).toBeVisible();
+  } finally {
+    restart();
+  }
+  await expect(page.getByRole('link', { name: 'Started 5' })).toBeVisible();
+});

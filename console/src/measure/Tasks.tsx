@@ -1,0 +1,172 @@
+import { useMemo, useState } from 'react';
+import { Link } from 'react-router-dom';
+import type { Schemas } from '../api/client';
+import { useDefinition } from '../api/definitions';
+import { Diagram, type Overlay } from '../diagram/Diagram';
+import { formatDuration, formatNumber, taskName } from '../lib/format';
+import { useSearchParam } from '../lib/hooks';
+import { Empty, Loaded, Table, type Column } from '../ui';
+import { Bar, Choice, Figure, type FigureData } from './Figure';
+import {
+  durationCells,
+  formatMs,
+  formatShare,
+  linkTo,
+  tasksOf,
+  type Statistics,
+} from './statistics';
+
+type Task = Schemas['TaskStatistics'];
+
+interface Measure {
+  id: string;
+  label: string;
+  of: (task: Task) => number | undefined;
+  format: (value: number) => string;
+}
+
+const COUNT: Measure = { id: 'count', label: 'Count', of: (t) => t.count, format: formatNumber };
+const MEASURES: Measure[] = [
+  COUNT,
+  { id: 'failures', label: 'Failures', of: (t) => t.failures, format: formatNumber },
+  { id: 'queue', label: 'Mean queue time', of: (t) => t.queueTime?.meanMs, format: formatDuration },
+  { id: 'work', label: 'Mean work time', of: (t) => t.workTime?.meanMs, format: formatDuration },
+];
+
+function overlayOf(tasks: Task[], measure: Measure): Overlay {
+  const peak = Math.max(1, ...tasks.map((task) => measure.of(task) ?? 0));
+  const heat = tasks.flatMap((task) => {
+    const value = measure.of(task);
+    if (value === undefined || (value === 0 && measure.format === formatNumber)) return [];
+    // The root keeps the other tasks visible next to one that dominates.
+    return [[task.task, { value: Math.sqrt(value / peak), label: measure.format(value) }] as const];
+  });
+  const shares = tasks
+    .filter(({ branches }) => branches.length > 0)
+    .map(({ task, count, branches }) => {
+      const cases = branches.map((branch) => [branch.name, branch.count / count] as const);
+      return [task, Object.fromEntries(cases)] as const;
+    });
+  return { heat: Object.fromEntries(heat), shares: Object.fromEntries(shares) };
+}
+
+const times = (durations: Task['workTime']) =>
+  durations ? `${formatMs(durations.p50Ms)} / ${formatMs(durations.p95Ms)}` : '–';
+
+const quiet = (count: number) => (count ? formatNumber(count) : <span className="muted">0</span>);
+
+const taskRows = (tasks: Task[]) =>
+  tasks.map(({ version, task, count, failures, compensations, queueTime, workTime }) => ({
+    version,
+    task,
+    count,
+    failures,
+    compensations,
+    ...durationCells('queue', queueTime),
+    ...durationCells('work', workTime),
+  }));
+
+function Branches({ tasks, ...data }: FigureData & { tasks: Task[] }) {
+  const rows = tasks.flatMap(({ task, count: total, branches }) =>
+    branches.map(({ name, count }) => ({ task, case: name, count, share: count / total })),
+  );
+  if (rows.length === 0) return null;
+  return (
+    <Figure {...data} title="Branch shares" rows={() => rows} flush>
+      <Table
+        label="Branch shares"
+        rows={rows}
+        rowKey={(row) => `${row.task} ${row.case}`}
+        columns={[
+          { header: 'Switch', cell: ({ task }) => <span title={task}>{taskName(task)}</span> },
+          { header: 'Case', cell: (row) => row.case },
+          { header: 'Count', right: true, cell: ({ count }) => formatNumber(count) },
+          { header: 'Share', right: true, cell: ({ share }) => formatShare(share) },
+          { header: 'Bar', hideHeader: true, cell: ({ share }) => <Bar share={share} /> },
+        ]}
+      />
+    </Figure>
+  );
+}
+
+/** Task paths differ between versions, so this shows one version. */
+export function Tasks(props: FigureData<Statistics> & { name: string; version: string }) {
+  const { report, name, version } = props;
+  const data = { report, scope: { ...props.scope, version } };
+  const definition = useDefinition(data.scope.namespace, name, version);
+  const [measureId, setMeasure] = useSearchParam('heat', COUNT.id);
+  const [selected, setSelected] = useState<string | null>(null);
+  const measure = MEASURES.find(({ id }) => id === measureId) ?? COUNT;
+  const tasks = useMemo(() => tasksOf(report, version), [report, version]);
+  const overlay = useMemo(() => overlayOf(tasks, measure), [tasks, measure]);
+  const columns: Column<Task>[] = [
+    {
+      header: 'Task',
+      cell: ({ task }) => (
+        <button
+          type="button"
+          className="link"
+          title={task}
+          aria-pressed={task === selected}
+          onClick={() => setSelected(task)}
+        >
+          {taskName(task) || 'The workflow'}
+        </button>
+      ),
+    },
+    { header: 'Count', right: true, cell: ({ count }) => quiet(count) },
+    { header: 'Failures', right: true, cell: ({ failures }) => quiet(failures) },
+    { header: 'Compensated', right: true, cell: ({ compensations }) => quiet(compensations) },
+    { header: 'Queue p50 / p95', right: true, cell: ({ queueTime }) => times(queueTime) },
+    { header: 'Work p50 / p95', right: true, cell: ({ workTime }) => times(workTime) },
+  ];
+  return (
+    <div className="measure-tasks">
+      <Figure
+        {...data}
+        title={`Heat map of ${version}`}
+        rows={() => taskRows(tasks)}
+        controls={
+          <Choice label="Heat" value={measure.id} options={MEASURES} onChange={setMeasure} />
+        }
+        flush
+      >
+        <div className={`measure-diagram heat-${measure.id}`}>
+          <Loaded query={definition}>
+            {({ definition }) => (
+              <Diagram
+                document={definition}
+                overlay={overlay}
+                selected={selected}
+                onSelect={setSelected}
+                label={`Heat map of ${name}`}
+              />
+            )}
+          </Loaded>
+        </div>
+      </Figure>
+      <div className="measure-stack">
+        <Figure
+          {...data}
+          title="Tasks"
+          rows={() => taskRows(tasks)}
+          controls={
+            <Link className="button small" to={linkTo(data.scope)}>
+              Workflows
+            </Link>
+          }
+          flush
+        >
+          <Table
+            label="Tasks"
+            rows={tasks}
+            rowKey={({ task }) => task}
+            columns={columns}
+            empty={<Empty title="No task of this version ran in this period" />}
+          />
+        </Figure>
+        <Branches {...data} tasks={tasks} />
+      </div>
+    </div>
+  );
+}

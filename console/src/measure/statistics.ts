@@ -1,0 +1,140 @@
+/** Reading the statistics, and what several figures derive from them. */
+
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { api, type Schemas } from '../api/client';
+import { refetchInterval } from '../api/queries';
+import { formatDuration, formatNumber } from '../lib/format';
+import { literal } from '../pages/search/completion';
+import { searchLink } from '../shell/links';
+
+export type Runs = Schemas['RunStatistics'];
+export type Counts = Omit<Runs, 'duration'>;
+export type Durations = Schemas['DurationSummary'];
+export type Statistics = Schemas['DefinitionStatistics'];
+export type Report = Omit<Schemas['NamespaceStatistics'], 'definitions'>;
+
+const POLL_MS = 5000;
+const HOUR_MS = 3_600_000;
+
+export const RANGES = [
+  { id: '15m', label: 'Last 15 minutes', ms: HOUR_MS / 4 },
+  { id: '1h', label: 'Last hour', ms: HOUR_MS },
+  { id: '24h', label: 'Last 24 hours', ms: 24 * HOUR_MS },
+  { id: '7d', label: 'Last 7 days', ms: 7 * 24 * HOUR_MS },
+  { id: '30d', label: 'Last 30 days', ms: 30 * 24 * HOUR_MS },
+  { id: '90d', label: 'Last 90 days', ms: 90 * 24 * HOUR_MS },
+];
+
+function useReport<T>(
+  key: unknown[],
+  rangeMs: number,
+  read: (from: string, signal: AbortSignal) => Promise<T>,
+) {
+  return useQuery({
+    queryKey: ['api', 'statistics', rangeMs, ...key],
+    queryFn: ({ signal }) => read(new Date(Date.now() - rangeMs).toISOString(), signal),
+    refetchInterval: refetchInterval(POLL_MS),
+    placeholderData: keepPreviousData,
+  });
+}
+
+export function useNamespaceStatistics(namespace: string, rangeMs: number) {
+  return useReport([namespace], rangeMs, (from, signal) =>
+    api.get('/v1/namespaces/{namespace}/statistics', {
+      path: { namespace },
+      query: { from },
+      signal,
+    }),
+  );
+}
+
+export interface Selection {
+  namespace: string;
+  name: string;
+  rangeMs: number;
+  version?: string;
+  attribute?: string;
+}
+
+/** The result names its version and attribute, because it stays while another selection loads. */
+export function useStatistics({ namespace, name, rangeMs, version, attribute }: Selection) {
+  return useReport([namespace, name, version, attribute], rangeMs, async (from, signal) => ({
+    version,
+    attribute,
+    ...(await api.get('/v1/namespaces/{namespace}/statistics/{name}', {
+      path: { namespace, name },
+      query: { from, version, attribute },
+      signal,
+    })),
+  }));
+}
+
+/** The workflows that a report covers. */
+export interface Scope {
+  namespace: string;
+  name?: string;
+  version?: string;
+  from: string;
+  until: string;
+}
+
+/** Links to the search for the scope's workflows that meet the conditions. */
+export function linkTo(scope: Scope, ...conditions: string[]): string {
+  const all = [
+    scope.name && `definition = ${literal(scope.name)}`,
+    scope.version && `version = ${literal(scope.version)}`,
+    ...conditions,
+    `started >= ${scope.from.replace(':00.000Z', 'Z')}`,
+    `started < ${scope.until.replace(':00.000Z', 'Z')}`,
+  ];
+  return searchLink(scope.namespace, all.filter(Boolean).join(' and '));
+}
+
+export const COMPLETED = 'status = completed';
+export const FAILED = 'status = failed';
+export const FINISHED = 'status in (completed, failed)';
+export const STOPPED = 'status in (cancelled, terminated)';
+export const OPEN = 'status in (running, waiting, paused)';
+
+export function successRate({ completed, faulted }: Counts): number | undefined {
+  return completed + faulted > 0 ? completed / (completed + faulted) : undefined;
+}
+
+/** Shows 0% and 100% only if they are exact. */
+export function formatShare(share: number | undefined): string {
+  if (share === undefined) return '–';
+  const percent = share > 0 && share < 1 ? Math.min(99.9, Math.max(0.1, share * 100)) : share * 100;
+  return `${formatNumber(percent)}%`;
+}
+
+export function formatMs(ms: number | undefined): string {
+  return ms === undefined ? '–' : formatDuration(ms);
+}
+
+export function countCells(counts: Counts) {
+  const { started, completed, faulted, cancelled, terminated, open } = counts;
+  const rate = successRate(counts);
+  return { started, completed, failed: faulted, cancelled, terminated, open, success_rate: rate };
+}
+
+export function durationCells(name: string, durations: Durations) {
+  return {
+    [`${name}_mean_ms`]: durations?.meanMs,
+    [`${name}_p50_ms`]: durations?.p50Ms,
+    [`${name}_p90_ms`]: durations?.p90Ms,
+    [`${name}_p95_ms`]: durations?.p95Ms,
+    [`${name}_p99_ms`]: durations?.p99Ms,
+  };
+}
+
+export function runCells(runs: Runs) {
+  return { ...countCells(runs), ...durationCells('duration', runs.duration) };
+}
+
+/** Returns the tasks of a version in the order of the definition. */
+export function tasksOf({ tasks }: Statistics, version: string) {
+  const position = (task: string) => task.replaceAll('/catch/', '/try/catch/');
+  return tasks
+    .filter((task) => task.version === version)
+    .sort((a, b) => position(a.task).localeCompare(position(b.task), 'en', { numeric: true }));
+}
