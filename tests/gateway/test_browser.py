@@ -92,8 +92,9 @@ def test_console_files(test):
     gateway = open_shop(test, '--console', test.path('dist'))
 
     nonces = set()
-    for path in ('/', '/index.html', '/shop/workflows/a%2Fb.c?q=1'):
-        page = gateway.get(path, token=None)
+    for path, accept in (('/', '*/*'), ('/index.html', '*/*'),
+                         ('/shop/workflows/a%2Fb.c?q=1', 'text/html,*/*;q=0.8')):
+        page = gateway.get(path, token=None, headers={'Accept': accept})
         policy = page.headers['Content-Security-Policy']
         [nonce] = re.findall(r"style-src 'self' 'nonce-(\w{32})'", policy)
         assert page.text.count(nonce) == 2 and page.headers['Cache-Control'] == 'no-store'

@@ -39,6 +39,9 @@ def test_routing_and_validation(test):
         check_problem(gateway.get(f'{SHOP}/workflows/{escape}'), 400, 'INVALID', 'segment 5')
 
     check_problem(gateway.get('/v1/nothing'), 404, 'NOT_FOUND', '/v1/openapi.json')
+    check_problem(gateway.get('//v1/whoami'), 404, 'NOT_FOUND', 'two slashes')
+    check_problem(gateway.get('/namespaces/shop/workflows', headers={'Accept': '*/*'}), 404,
+                  'NOT_FOUND', 'under /v1')
     wrong = gateway.put(f'{SHOP}/workflows', {})
     check_problem(wrong, 405, 'INVALID')
     assert set(wrong.headers['Allow'].split(', ')) == {'GET', 'HEAD', 'POST'}

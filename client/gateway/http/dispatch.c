@@ -195,6 +195,9 @@ static void unrouted_answer(struct exchange *exchange)
         request_add_header(request, "Allow", allowed);
         (void)diag_fail(&request->diag, PAWL_E_INVALID, "this path allows only %s", allowed);
         reject(exchange, PAWL_E_INVALID, MHD_HTTP_METHOD_NOT_ALLOWED, request->diag.text);
+    } else if (bytes_have_prefix(exchange->path, BYTES_LITERAL("//v1/"))) {
+        reject(exchange, PAWL_E_NOT_FOUND, 0,
+               "the path starts with two slashes; remove the final '/' from the gateway's URL");
     } else if (!is_read || strcmp(exchange->route.segments[0], "v1") == 0) {
         reject(exchange, PAWL_E_NOT_FOUND, 0,
                "the API has no such path; /v1/openapi.json lists the operations");

@@ -131,6 +131,16 @@ static void page_serve(struct request *request)
     request_reply_bytes(request, 200, html, bytes_of(NULL, 0));
 }
 
+/* A browser names HTML when it navigates. A program that accepts anything has mistyped a path of
+ * the API, and must not get a 200. */
+static bool wants_page(struct request *request, struct bytes path)
+{
+    const char *accept = request_header(request, "Accept");
+    const bool names_html = accept != NULL && strcasestr(accept, "text/html") != NULL;
+    return field_weight(accept, "text/html") > 0 &&
+           (names_html || text_is(path, "/") || text_is(path, "/index.html"));
+}
+
 void console_serve(struct request *request)
 {
     const struct bytes path = exchange_of(request)->path;
@@ -138,7 +148,7 @@ void console_serve(struct request *request)
     const bool is_asset = bytes_have_prefix(path, BYTES_LITERAL("/assets/"));
     if (is_file_name(name) && !text_is(path, "/index.html") && file_serve(request, name, is_asset))
         return;
-    if (is_asset || field_weight(request_header(request, "Accept"), "text/html") == 0)
+    if (is_asset || !wants_page(request, path))
         request_fail(request, PAWL_E_NOT_FOUND, "there is no such file; the API is under /v1");
     else
         page_serve(request);
