@@ -211,6 +211,7 @@ def check_mistakes_are_named(shop):
         ('reports', {'reports': [{**report, 'outptu': 1}]}, 'output'),
         ('reports', {'reports': [{**report, 'run': 'x'}]}, 'run ID'),
         ('reports', {'reports': [report] * 257}, '256'),
+        ('poll', {'sequence': 1, 'types': ['a', 'b\n'], 'slots': 1}, 'types[1]'),
         ('leave', {'sequence': 1}, 'started'),
     ]:
         response = worker.post(action, json=body)

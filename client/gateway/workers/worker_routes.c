@@ -1,6 +1,7 @@
 /* The routes through which a worker polls, reports and leaves. The leader holds the session, and
  * its answers already have their public shape. */
 #include "client/gateway/base/config.h"
+#include "client/gateway/base/fields.h"
 #include "client/gateway/base/members.h"
 #include "client/gateway/http/request.h"
 #include "client/gateway/workers/report_repair.h"
@@ -86,9 +87,15 @@ static enum pawl_error types_read(struct request *request, struct pawl_remote_po
     const char **types = arena_array(&request->arena, at.count + 1, sizeof *types);
     if (types == NULL)
         return PAWL_E_NO_MEMORY;
-    while (members_next(&at))
-        if ((types[at.taken - 1] = arena_string(&request->arena, string_of(at.value))) == NULL)
+    while (members_next(&at)) {
+        const struct bytes type = string_of(at.value);
+        if (text_trim(type).size < type.size) /* the worker would wait forever */
+            return diag_fail(&request->diag, PAWL_E_INVALID,
+                             "'types[%u]' in the body starts or ends with white space; remove it",
+                             at.taken - 1);
+        if ((types[at.taken - 1] = arena_string(&request->arena, type)) == NULL)
             return PAWL_E_NO_MEMORY;
+    }
     poll->types = types;
     poll->type_count = at.count;
     return PAWL_OK;
