@@ -72,6 +72,20 @@ def test_while_the_cluster_is_down(test):
             re.findall(r'# TYPE (\w+)', metrics))
 
 
+def test_an_unknown_outcome_says_whether_a_retry_is_safe(test):
+    gateway = open_shop(test, '--timeout', '3s')
+    test.pawl_ok('def', 'deploy', '-', stdin=(
+        'document: {dsl: 1.0.3, namespace: shop, name: heavy, version: 1.0.0}\n'
+        "do: [count: {set: '${ last(repeat(1)) }'}]\n"))
+    wait_until('a first answer', lambda: gateway.get('/v1/whoami').status == 200)
+    test.nodes[0].failpoints.pause_at('computing')
+    pending = {'with the same Idempotency-Key': start(gateway, 'heavy', key='once'),
+               'can apply it twice': start(gateway, 'heavy')}
+    for advice, request in pending.items():
+        assert check_problem(request.response(), 504, 'TIMEOUT', advice)['outcome'] == 'unknown'
+    test.nodes[0].failpoints.resume('computing')
+
+
 def test_settings(test):
     node = test.cluster(1).form().nodes[0]
     with open(test.environment['PAWL_CONNECTION']) as file:

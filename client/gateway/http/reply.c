@@ -202,13 +202,40 @@ static void quota_describe(struct request *request, struct bytes answer, struct 
     buffer_done(&json);
 }
 
+static const char *repeat_advice(struct request *request)
+{
+    const struct operation *operation = request->operation;
+    for (uint32_t i = 0; i < operation->parameter_count; i++)
+        if (strcmp(operation->parameters[i].name, "Idempotency-Key") == 0)
+            return request_text(request, "Idempotency-Key") != NULL
+                       ? "repeat the request with the same Idempotency-Key"
+                       : "the request had no Idempotency-Key, so a retry can apply it twice";
+    return "repeat the request";
+}
+
+/* The cluster's remedies name the request ID. An HTTP caller can repeat that ID only by having sent
+ * an Idempotency-Key. */
+static const char *remedy_translate(struct request *request, enum pawl_error error,
+                                    const char *detail)
+{
+    static const char reused[] = "the request id was used";
+    if (error == PAWL_E_CONFLICT && strncmp(detail, reused, strlen(reused)) == 0)
+        return "the Idempotency-Key was used for a different request; nothing was changed; use "
+               "another key";
+    if (pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN || !pawl_error_is_retryable(error))
+        return detail;
+    (void)diag_fail(&request->diag, error, "%.*s; %s", (int)strcspn(detail, ";"), detail,
+                    repeat_advice(request));
+    return request->diag.text;
+}
+
 bool request_relay_error(struct request *request, struct pawl_answer *answer)
 {
     struct problem problem = {.error = pawl_answer_error(answer)};
     struct buffer members = {0};
     if (problem.error == PAWL_OK)
         return false;
-    problem.detail = pawl_answer_detail(answer);
+    problem.detail = remedy_translate(request, problem.error, pawl_answer_detail(answer));
     if ((problem.error == PAWL_E_QUOTA || problem.error == PAWL_E_QUOTA_PAYLOAD) &&
         member_of(answer_value(answer), "quota").size > 0)
         quota_describe(request, answer_value(answer), &problem, &members);
