@@ -38,6 +38,7 @@ def test_deploying(api):
         assert 400 <= api.request('deployDefinition', body=text.encode(),
                                   headers={'Content-Type': 'application/yaml'}).status < 500
 
+    assert '--data-binary' in api.deploy(ECHO.replace('\n', ''), status=400)['detail']
     assert '/v1/namespaces/shop/definitions' in api.deploy(ECHO, namespace='other',
                                                            status=400)['detail']
     assert 'application/yaml' in api.deployDefinition(body=ECHO.encode(), headers=FORM,
@@ -96,6 +97,13 @@ def test_cloudevents(api):
         assert hint in api.publishEvent(body=body, headers=headers, status=status)['detail']
 
 
+def test_a_credential_lifetime_cannot_overflow(api):
+    request = {'permissions': ['shop/read'], 'ttlMs': 2**63 - 1}
+    assert 'ttlMs' in api.createCredential(request, status=400)['detail']
+    century = api.createCredential({**request, 'ttlMs': 100 * 365 * 24 * 3600 * 1000})
+    assert api.whoami(token=century['token'])['expiresAt'] > '2100'
+
+
 def test_idempotency_keys(api):
     api.deploy(pathlib.Path(SUPPORT, 'hold.yaml').read_text())
     api.deploy(ECHO)
@@ -108,6 +116,7 @@ def test_idempotency_keys(api):
         assert call(body, **options) == first
         rejected = api.request(operation, changed, **options)
         assert (rejected.status, rejected.json['outcome']) == (409, 'none')
+        assert 'Idempotency-Key' in rejected.json['detail']
         return first
 
     start = {'definition': 'hold', 'input': {'amount': 1}}

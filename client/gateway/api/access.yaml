@@ -180,6 +180,7 @@ components:
           type: integer
           format: int64
           minimum: 1
+          maximum: 3153600000000 # 100 years
           description: 'The lifetime (default: unlimited).'
       example: {name: till-3, kind: service, namespace: shop, permissions: [start, read]}
     NewCredential:

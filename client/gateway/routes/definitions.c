@@ -43,6 +43,13 @@ static enum pawl_error describe_findings(const struct findings *findings, enum p
     return otherwise;
 }
 
+/* curl -d removes the line breaks of a file, and leaves its indentation. */
+static bool has_lost_line_breaks(const struct request *request)
+{
+    const char *text = (const char *)request->raw_body.data;
+    return strpbrk(text, "\r\n") == NULL && text[0] != '{' && strstr(text, "  ") != NULL;
+}
+
 /* Fails the request with everything that the linter finds. */
 static void reject(struct request *request, enum pawl_error error, const char *detail)
 {
@@ -56,6 +63,10 @@ static void reject(struct request *request, enum pawl_error error, const char *d
         error = describe_findings(&findings, error, &request->diag);
         pack_findings(&findings, &members);
     }
+    if (error == PAWL_E_INVALID && has_lost_line_breaks(request))
+        (void)diag_fail(&request->diag, error,
+                        "the definition is invalid and has no line breaks; with curl, send a file "
+                        "with --data-binary instead of -d");
     const struct problem problem = {.error = error,
                                     .detail = request->diag.text,
                                     .members = members.is_failed ? bytes_of(NULL, 0)
