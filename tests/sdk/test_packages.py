@@ -1,4 +1,4 @@
-"""The TypeScript and Go SDKs install outside the checkout, and the examples of their guides work."""
+"""The TypeScript and Go SDKs install outside the checkout, and their guides' examples work."""
 import json
 import os
 import pathlib
@@ -23,7 +23,7 @@ def run(test, folder, *words):
 
 
 def write_examples(test, guide, name):
-    """Write each code block that starts with a file name into a new project, and return its path."""
+    """Write the code blocks that start with a file name into a new project. Return its path."""
     text = pathlib.Path(ROOT, 'docs/guides', guide).read_text()
     project = pathlib.Path(test.path(name))
     for path, code in re.findall(r'^```\w+\n// (\S+)\n(.*?)^```$', text, re.S | re.M):
@@ -52,7 +52,8 @@ def dev(test):
     test.environment.update(HOME=os.environ['HOME'], TMPDIR=test.directory, npm_config_offline='1',
                             PATH=':'.join([*programs, os.environ['PATH']]))
     program = test.spawn('dev', test.words('dev', '--listen', '127.0.0.1:0', '-o', 'json'))
-    ready = json.loads(wait_until('pawl dev', lambda: re.search(r'^\{.*\n', program.log(), re.M))[0])
+    line = wait_until('pawl dev', lambda: re.search(r'^\{.*\n', program.log(), re.M))
+    ready = json.loads(line[0])
     test.pawl_ok('def', 'deploy', f'{ROOT}/examples/hello/hello.yaml')
     test.environment.update(PAWL_URL=ready['url'], PAWL_TOKEN=ready['token'])
 
