@@ -112,5 +112,5 @@ def test_go(test, dev):
             run(test, project, 'go', 'mod', 'edit', '-replace', f'pawl.example/pawl={source}')
         run(test, project, 'go', 'mod', 'tidy')
         run(test, project, 'go', 'build', '-o', 'bin/', './...')
-        run_hello(test, [project / 'bin/worker'], [project / 'bin/client'])
+        run_hello(test, [project / 'bin/worker'], [project / 'bin/starter'])
     assert run(test, project, 'go', 'test', '-v', './worker').count('--- PASS') == 2

@@ -165,7 +165,7 @@ components:
           maxItems: 32
           description: >-
             `start`, `signal`, `control`, `read`, `deploy`, `serve:TYPE` or `admin`, optionally
-            after `NAMESPACE/`. Namespaces and step types can end in `*`.
+            after `<namespace>/`. Namespaces and step types can end in `*`.
           items: {type: string, minLength: 1}
         namespace:
           type: string
