@@ -41,9 +41,9 @@ enum pawl_error links_open(struct links *links, const struct links_options *opti
                                       .records = links->records,
                                       .plaintext = &plaintext_client};
     TRY(wire_new(&wire, &links->wire, diag));
+    TRY(open_local_socket(links, diag)); /* first, so that an open port implies the socket */
     TRY(wire_listen(links->wire, options->peer_listen, LINK_PEER_PORT, NULL, diag));
-    TRY(wire_listen(links->wire, options->client_listen, LINK_CLIENT_PORT, NULL, diag));
-    return open_local_socket(links, diag);
+    return wire_listen(links->wire, options->client_listen, LINK_CLIENT_PORT, NULL, diag);
 }
 
 void links_close(struct links *links)
