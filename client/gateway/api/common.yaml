@@ -76,6 +76,7 @@ components:
       description: >-
         Makes the request safe to repeat for 24 hours with the same credential. If the key was used
         with other content, a start or an event is rejected, and any other request counts as new.
+        The content of a start is its `definition`, `version`, `workflowId` and `input`.
       schema: {type: string, minLength: 1, maxLength: 255}
     Prefer:
       name: Prefer
@@ -125,7 +126,9 @@ components:
         outcome:
           type: string
           enum: [none, unknown]
-          description: '`none`: the request had no effect. `unknown`: it may have taken effect.'
+          description: >-
+            `none`: the request had no effect, except that a start that responds with 424 has
+            started its run. `unknown`: the request may have taken effect.
         retryable: {type: boolean, description: The same request may succeed later.}
         namespace: {type: string, description: The namespace of the workflow concerned.}
         workflowId: {type: string, description: The workflow that failed or is blocked.}
