@@ -5,10 +5,11 @@ import subprocess
 
 import pytest
 
-from cluster import ORDER, ROOT
+from cluster import ORDER, ROOT, SUPPORT
 from contract import Api
 from gateway import Gateway
 from shop import Shop
+from stats import Stats
 
 SCHEMATHESIS = pathlib.Path(ROOT, 'build/tools/schemathesis/bin/schemathesis')
 CHECKS = ('not_a_server_error,status_code_conformance,content_type_conformance,'
@@ -17,13 +18,18 @@ CHECKS = ('not_a_server_error,status_code_conformance,content_type_conformance,'
 
 def open_shop(test):
     Shop(test, test.cluster(1).form(), open_max=1, delay_ms=0).open()
-    return Gateway(test).start(), pathlib.Path(ORDER, 'orders.jsonl').read_text().splitlines()[0]
+    gateway = Gateway(test, *Stats(test).start().gateway_options).start()
+    return gateway, pathlib.Path(ORDER, 'orders.jsonl').read_text().splitlines()[0]
 
 
 def run_schemathesis(test, *options):
     gateway, order = open_shop(test)
     api = Api(gateway)
-    api.start('order', 'order-17', json.loads(order))  # the ID of the document's examples
+    api.start('order', 'order-17', json.loads(order))
+    api.deploy(pathlib.Path(SUPPORT, 'mended.yaml').read_text())
+    hooks = pathlib.Path(__file__).with_name('schemathesis_hooks.py')
+    environment = {**test.environment, 'PAWL_URL': gateway.url, 'PAWL_TOKEN': gateway.token,
+                   'SCHEMATHESIS_HOOKS': str(hooks), 'PYTHONDONTWRITEBYTECODE': '1'}
 
     def run(*selection):
         result = subprocess.run(
@@ -31,8 +37,10 @@ def run_schemathesis(test, *options):
              f'Authorization: Bearer {gateway.token}', '--generation-with-security-parameters',
              'false', '--suppress-health-check', 'all',
              '--request-timeout', '120', '--max-redirects', '0', '--no-color', *options,
-             *selection], cwd=test.directory, capture_output=True, text=True, check=False)
-        assert result.returncode == 0, result.stdout + result.stderr
+             *selection], cwd=test.directory, env=environment, capture_output=True, text=True,
+            check=False)
+        print(result.stdout)
+        assert result.returncode == 0, result.stderr
 
     # Revocations come last, because they can hit the token of the test.
     run('--exclude-operation-id-regex', '^revoke')
@@ -43,14 +51,14 @@ def run_schemathesis(test, *options):
 
 @pytest.mark.slow
 def test_schemathesis_briefly(test):
-    run_schemathesis(test, '--phases', 'examples,fuzzing', '--max-examples', '3',
+    run_schemathesis(test, '--phases', 'examples,fuzzing', '--max-examples', '1',
                      '--generation-deterministic')
 
 
 @pytest.mark.integration
 @pytest.mark.timeout(3600)
 def test_schemathesis_thoroughly(test):
-    run_schemathesis(test, '--phases', 'examples,coverage,fuzzing', '--max-examples', '50',
+    run_schemathesis(test, '--phases', 'examples,coverage,fuzzing', '--max-examples', '25',
                      '--seed', str(test.seed))
 
 

@@ -9,7 +9,8 @@ info:
     - Each request acts with the permissions of its bearer token. `x-permission` names the
       permission that an operation requires.
     - Errors are `application/problem+json`. If `outcome` is `unknown`, the request may have taken
-      effect; repeat it with the same `Idempotency-Key`.
+      effect; repeat it with the same `Idempotency-Key`. Only malformed HTTP and an oversized URL or
+      header section are rejected without a problem body.
     - IDs, cursors, log indexes and fences are strings. Timestamps are RFC 3339 in UTC. Durations
       are milliseconds.
     - Responses are open: a later release can add fields and enum values, and clients must accept
