@@ -8,11 +8,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "client/admin/ticket.h"
 #include "client/cli/admin/pawld.h"
 #include "client/cli/dev_child.h"
 #include "client/exec/gateway_command.h"
 #include "client/shell/sibling.h"
-#include "client/shell/ticket.h"
 #include "proto/text/json.h"
 
 enum { PATH_BYTES = DEV_PATH_BYTES + 32, KEY_HEX_BYTES = 2 * KEY_BYTES + 1 };

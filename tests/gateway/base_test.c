@@ -8,10 +8,10 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "client/admin/ticket.h"
 #include "client/gateway/base/bucket.h"
 #include "client/gateway/base/fields.h"
 #include "client/gateway/base/loop.h"
-#include "client/shell/ticket.h"
 
 #define TOKEN "jIEOnOlw4dm1LjCoVtE2T8-CopV9iXMXU6XKNGYK_CI"
 

@@ -2,10 +2,10 @@
  * so each event counts exactly once wherever the process dies. */
 #include <stdio.h>
 
+#include "client/admin/ticket.h"
 #include "client/export/stats/fold.h"
 #include "client/export/stats/reader.h"
 #include "client/shell/session.h"
-#include "client/shell/ticket.h"
 #include "proto/base/failpoint.h"
 
 /* Polling, unlike a waiting read, bounds the commit rate, and each answer proves the lag. */

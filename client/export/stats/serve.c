@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "client/admin/ticket.h"
 #include "client/export/stats/reader.h"
 #include "client/shell/session.h"
-#include "client/shell/ticket.h"
 
 enum { THREADS_MAX = 64, QUERY_MS = 5000, REPLY_MS = 30000, ACCEPT_RETRY_MS = 100 };
 

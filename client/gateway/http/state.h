@@ -2,12 +2,12 @@
 #ifndef PAWL_GATEWAY_STATE_H
 #define PAWL_GATEWAY_STATE_H
 
+#include "client/admin/ticket.h"
 #include "client/gateway/base/config.h"
 #include "client/gateway/base/log.h"
 #include "client/gateway/http/callers.h"
 #include "client/gateway/http/metrics.h"
 #include "client/gateway/http/request.h"
-#include "client/shell/ticket.h"
 
 struct connection;
 struct exchange;

@@ -1,4 +1,4 @@
-#include "client/shell/ticket.h"
+#include "client/admin/ticket.h"
 
 #include <assert.h>
 #include <sodium.h>
