@@ -17,6 +17,8 @@ EXEMPT_COMMIT = "337e0ff2"
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build" / "sim"
 VENV = ROOT / "build" / "tools" / "venv" / "bin"
+CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
+STAMPS = CACHE / "pawl" / "clang-tidy"  # shared by all clones, like the compiler cache
 
 Tool = collections.namedtuple("Tool", "command wrong_name wrong_text finding")
 TOOLS = {
@@ -99,10 +101,10 @@ def run_clang_tidy(path):
             for header in re.findall(r'^#include "(.+)"', texts[name], re.M):
                 waiting += [header, os.path.join(os.path.dirname(name), header)]
     digest = hashlib.sha256(repr((path, sorted(texts.items()))).encode()).hexdigest()
-    stamp = ROOT / "build" / "clang-tidy" / digest
+    stamp = STAMPS / digest
     findings = "" if stamp.exists() else run("clang-tidy", [path])
     if not findings:
-        stamp.parent.mkdir(exist_ok=True)
+        STAMPS.mkdir(parents=True, exist_ok=True)
         stamp.touch()
     return findings
 
