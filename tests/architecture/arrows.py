@@ -73,7 +73,7 @@ ARROWS = {
                         "workflow/definition", "client/admin", "client/authoring", "workflow/time",
                         "workflow/tasks", "workflow/expression", "workflow/trial"],
                        ["microhttpd", "gnutls", "sodium"]),
-    "client/export/stats": (["proto", "client", "client/shell", "workflow/time"],
+    "client/export/stats": (["proto", "client", "client/shell", "client/admin", "workflow/time"],
                             ["lmdb", "sodium"]),
 }
 
