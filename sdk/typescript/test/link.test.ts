@@ -53,7 +53,10 @@ test('TLS verifies the server, and a path cannot add a header', { timeout: 60_00
     response.end();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => {
+    server.close();
+    server.closeAllConnections();
+  });
   const options = { url: `https://127.0.0.1:${server.address().port}/prefix`, token: 't' };
 
   const refusal = new Client({ ...options, timeoutMs: 3000 }).request('POST', '/a');
