@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -53,26 +54,32 @@ func queryOf(pairs ...string) url.Values {
 }
 
 func (c *call) attempt() (attempt, error) {
-	a := attempt{method: c.method, path: c.path, header: http.Header{}}
+	a := attempt{method: c.method, path: c.path}
 	if !isPrintable(c.key) || !isPrintable(c.traceparent) {
 		return a, invalid("an idempotency key or a traceparent must be printable ASCII")
 	}
+	if line := c.method + c.path; !isPrintable(line) || strings.Contains(line, " ") {
+		return a, invalid("the method must be one word, and the path must be percent-encoded")
+	}
 	if c.method != http.MethodGet {
-		c.key = firstOf(c.key, newUUID())
-		a.header["Idempotency-Key"] = []string{c.key}
+		if c.key == "" {
+			c.key = newUUID()
+		}
+		a.headers += "Idempotency-Key: " + c.key + "\r\n"
 	}
 	if c.traceparent != "" {
-		a.header["Traceparent"] = []string{c.traceparent}
+		a.headers += "Traceparent: " + c.traceparent + "\r\n"
 	}
 	if c.wait > 0 {
-		a.header["Prefer"] = []string{"wait=" + strconv.Itoa(int(c.wait/time.Second))}
+		a.headers += "Prefer: wait=" + strconv.Itoa(int(c.wait/time.Second)) + "\r\n"
 	}
 	if len(c.query) > 0 {
 		a.path += "?" + c.query.Encode()
 	}
 	if c.yaml != nil {
-		a.body, a.header["Content-Type"] = c.yaml, []string{"application/yaml"}
+		a.body, a.headers = c.yaml, a.headers+"Content-Type: application/yaml\r\n"
 	} else if c.body != nil {
+		a.headers += jsonHeader
 		var err error
 		if a.body, err = json.Marshal(c.body); err != nil {
 			return a, invalid("the request cannot be serialised: " + err.Error())

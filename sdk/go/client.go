@@ -38,7 +38,7 @@ func NewClient(options ClientOptions) (*Client, error) {
 }
 
 // Close closes the idle connections.
-func (c *Client) Close() { c.gateways.transport.CloseIdleConnections() }
+func (c *Client) Close() { c.gateways.closeIdle() }
 
 // Deploy deploys the YAML or JSON text of a definition.
 func (c *Client) Deploy(ctx context.Context, source []byte) (*api.Deployment, error) {

@@ -4,15 +4,10 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"encoding/hex"
-	"net"
-	"net/http"
 	"net/url"
 	"os"
 	"strings"
-	"time"
 )
-
-const connectTimeout = 5 * time.Second
 
 // Connection selects the gateways, the credential and the namespace.
 type Connection struct {
@@ -39,19 +34,19 @@ func isPrintable(text string) bool {
 	return strings.IndexFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) < 0
 }
 
-func parseURLs(list string) ([]string, error) {
-	var urls []string
+func parseURLs(list string) ([]*url.URL, error) {
+	var urls []*url.URL
 	for _, text := range strings.Split(list, ",") {
 		if text = strings.TrimSpace(text); text == "" {
 			continue
 		}
 		// The text is not repeated: a pasted connection string contains a secret.
-		parsed, err := url.Parse(text)
+		parsed, err := url.Parse(strings.TrimRight(text, "/"))
 		if err != nil || (parsed.Scheme != "http" && parsed.Scheme != "https") ||
 			parsed.Host == "" || strings.ContainsAny(text, "?#@") {
 			return nil, invalid("a gateway URL must look like http://HOST:PORT or https://HOST:PORT")
 		}
-		urls = append(urls, strings.TrimRight(text, "/"))
+		urls = append(urls, parsed)
 	}
 	if len(urls) == 0 {
 		return nil, invalid("no gateway URL; set PAWL_URL or Connection.URL")
@@ -73,20 +68,15 @@ func (c Connection) open() (*gateways, error) {
 		return nil, invalid("the token contains invalid characters")
 	}
 	namespace := firstOf(c.Namespace, os.Getenv("PAWL_NAMESPACE"), "default")
-	return &gateways{
-		urls:          urls,
-		authorization: "Bearer " + token,
-		base:          "/v1/namespaces/" + segment(namespace) + "/",
-		transport: &http.Transport{
-			Proxy:               http.ProxyFromEnvironment,
-			DialContext:         (&net.Dialer{Timeout: connectTimeout}).DialContext,
-			TLSClientConfig:     c.TLS,
-			TLSHandshakeTimeout: connectTimeout,
-			MaxIdleConnsPerHost: 1024,
-			IdleConnTimeout:     30 * time.Second,
-			DisableCompression:  true,
-		},
-	}, nil
+	g := &gateways{token: token, base: "/v1/namespaces/" + segment(namespace) + "/"}
+	if c.TLS != nil {
+		c.TLS = c.TLS.Clone()
+		c.TLS.NextProtos = nil // a configuration shared with net/http may offer HTTP/2
+	}
+	for _, address := range urls {
+		g.pools = append(g.pools, &links{url: address, tls: c.TLS})
+	}
+	return g, nil
 }
 
 // segment encodes an ID as one path segment. Proxies remove "." and "..", so these get a prefix.

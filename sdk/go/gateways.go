@@ -4,11 +4,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"io"
 	"math/rand"
 	"net/http"
-	"net/http/httptrace"
+	"net/url"
+	"os"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -19,96 +20,76 @@ import (
 
 // gateways makes single HTTP attempts. Requests go to one gateway until it fails.
 type gateways struct {
-	urls          []string
-	authorization string
-	base          string // the path of the namespace
-	transport     *http.Transport
-	current       atomic.Int32
+	pools   []*links
+	token   string
+	base    string // the path of the namespace
+	current atomic.Int32
 }
 
+// attempt is one request. Only its body may contain control characters.
 type attempt struct {
 	method  string
 	path    string // relative to the namespace unless it starts with a slash
-	header  http.Header
+	headers string // lines that end in CRLF
 	body    []byte
 	timeout time.Duration
 }
 
+const jsonHeader = "Content-Type: application/json\r\n"
+
 // send decodes the body of a successful response into out, unless out is nil.
 func (g *gateways) send(ctx context.Context, a attempt, out any) *Error {
 	index := g.current.Load()
-	failure := g.exchange(ctx, g.urls[index], a, out)
+	failure := g.exchange(ctx, g.pools[index], a, out)
 	if failure != nil && failure.Retryable && ctx.Err() == nil {
-		g.current.CompareAndSwap(index, (index+1)%int32(len(g.urls)))
+		g.current.CompareAndSwap(index, (index+1)%int32(len(g.pools)))
 	}
 	return failure
 }
 
-func (g *gateways) newRequest(ctx context.Context, url string, a attempt) (*http.Request, error) {
+func (g *gateways) closeIdle() {
+	for _, pool := range g.pools {
+		pool.closeIdle()
+	}
+}
+
+func (g *gateways) requestText(pool *links, a attempt) []byte {
+	prefix := pool.url.EscapedPath()
 	if !strings.HasPrefix(a.path, "/") {
-		url += g.base
+		prefix += g.base
 	}
-	request, err := http.NewRequestWithContext(ctx, a.method, url+a.path, bytes.NewReader(a.body))
-	if err != nil {
-		return nil, err
-	}
-	request.Header["Authorization"] = []string{g.authorization}
-	if a.body != nil {
-		request.Header["Content-Type"] = []string{"application/json"}
-	}
-	for name, values := range a.header {
-		request.Header[name] = values
-	}
-	return request, nil
+	const format = "%s %s%s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\n" +
+		"%sContent-Length: %d\r\n\r\n"
+	text := fmt.Appendf(make([]byte, 0, 384+len(a.body)), format,
+		a.method, prefix, a.path, pool.url.Host, g.token, a.headers, len(a.body))
+	return append(text, a.body...)
 }
 
-func (g *gateways) exchange(parent context.Context, url string, a attempt, out any) *Error {
-	ctx, cancel := context.WithTimeout(parent, a.timeout)
-	defer cancel()
-	// The transport may resend a request by itself, so its last error or response does not show
-	// the outcome. The request may have taken effect on every connection that it got.
-	var connections atomic.Int32
-	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connections.Add(1) }}
-	request, err := g.newRequest(httptrace.WithClientTrace(ctx, trace), url, a)
-	if err != nil {
-		return invalid(err.Error())
-	}
-	response, err := g.transport.RoundTrip(request)
-	var body []byte
+func (g *gateways) exchange(ctx context.Context, pool *links, a attempt, out any) *Error {
+	code, outcome, deadline := "NETWORK", OutcomeNone, time.Now().Add(a.timeout)
+	var l *link
+	err := ctx.Err()
 	if err == nil {
-		body, err = readBody(response)
+		l, err = pool.take(ctx, deadline)
 	}
 	if err == nil {
-		failure := decodeResponse(url, response, body, out)
-		if failure != nil && connections.Load() > 1 && failure.Code != "WORKFLOW_FAILED" {
-			failure.Outcome = OutcomeUnknown
+		var response *http.Response
+		var body []byte
+		if response, body, err = pool.roundTrip(ctx, l, g.requestText(pool, a), deadline); err == nil {
+			return decodeResponse(pool.url, response, body, out)
 		}
-		return failure
+		if outcome = OutcomeUnknown; errors.Is(err, os.ErrDeadlineExceeded) {
+			code = "TIMEOUT"
+		}
 	}
-	failure := &Error{Code: "NETWORK", Outcome: OutcomeNone, Retryable: true, cause: err}
-	if connections.Load() > 0 {
-		failure.Outcome = OutcomeUnknown
+	if ctx.Err() != nil {
+		code, err = "CANCELLED", ctx.Err()
 	}
-	if parent.Err() != nil {
-		failure.Code, failure.cause = "CANCELLED", parent.Err()
-	} else if ctx.Err() != nil && connections.Load() > 0 {
-		failure.Code = "TIMEOUT"
-	}
-	failure.Message = url + ": " + failure.cause.Error()
-	return failure
+	message := fmt.Sprintf("%s: %v", pool.url, err)
+	return &Error{Code: code, Message: message, Outcome: outcome, Retryable: true, cause: err}
 }
 
-func readBody(response *http.Response) ([]byte, error) {
-	defer response.Body.Close()
-	if response.ContentLength < 0 || response.ContentLength > 16<<20 {
-		return io.ReadAll(response.Body)
-	}
-	body := make([]byte, response.ContentLength)
-	_, err := io.ReadFull(response.Body, body)
-	return body, err
-}
-
-func decodeResponse(url string, response *http.Response, body []byte, out any) *Error {
+func decodeResponse(url *url.URL, response *http.Response, body []byte, out any) *Error {
 	status := response.StatusCode
 	if status < 300 && (out == nil || status == http.StatusNoContent || decode(body, out) == nil) {
 		return nil
@@ -150,11 +131,11 @@ func decode(data []byte, out any) error {
 
 // backoff is the pause after this many consecutive failures. Each gateway is tried once without one.
 func (g *gateways) backoff(failures int) time.Duration {
-	if failures%len(g.urls) != 0 {
+	if failures%len(g.pools) != 0 {
 		return 0
 	}
 	pause := time.Second
-	if rounds := failures / len(g.urls); rounds < 6 {
+	if rounds := failures / len(g.pools); rounds < 6 {
 		pause = 25 * time.Millisecond << rounds
 	}
 	return pause/2 + time.Duration(rand.Int63n(int64(pause/2)))

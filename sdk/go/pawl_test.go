@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"runtime"
 	"strings"
 	"sync"
@@ -58,6 +60,29 @@ func TestOptions(t *testing.T) {
 		}
 	}
 	wantCode(t, pawl.NewWorker(pawl.WorkerOptions{}).Run(ctx), "INVALID")
+}
+
+func TestTLS(t *testing.T) {
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.(http.Flusher).Flush() // a chunked response
+		fmt.Fprintf(w, "%q", r.URL.Path)
+	}))
+	defer server.Close()
+	options := pawl.ClientOptions{Timeout: 2 * time.Second}
+	options.URL, options.Token = server.URL+"/prefix", "t"
+	err := must(pawl.NewClient(options)).Request(ctx, "POST", "/a", nil, nil)
+	if wantCode(t, err, "NETWORK").Outcome != pawl.OutcomeNone {
+		t.Fatalf("a request to an untrusted server may have been sent: %v", err)
+	}
+	options.TLS, options.Timeout = server.Client().Transport.(*http.Transport).TLSClientConfig, 0
+	client := must(pawl.NewClient(options))
+	for _, path := range []string{"/a", "/b"} {
+		var got string
+		if must(0, client.Request(ctx, "GET", path, nil, &got)); got != "/prefix"+path {
+			t.Fatalf("got %q for %s", got, path)
+		}
+	}
+	wantCode(t, client.Request(ctx, "GET", "/c\r\nHost:x", nil, nil), "INVALID")
 }
 
 type key struct{}

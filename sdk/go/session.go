@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"os"
+	"runtime"
 	"sort"
 	"sync"
 	"time"
@@ -108,7 +109,10 @@ func (s *session) run(serving context.Context) error {
 
 func (s *session) post(route string, body any, timeout time.Duration) attempt {
 	text, _ := json.Marshal(body)
-	return attempt{method: http.MethodPost, path: s.path + route, body: text, timeout: timeout}
+	return attempt{
+		method: http.MethodPost, path: s.path + route, headers: jsonHeader, body: text,
+		timeout: timeout,
+	}
 }
 
 // poll polls until ctx is done, or returns the error with which the cluster rejects the worker.
@@ -160,6 +164,7 @@ func (s *session) report(ctx context.Context) {
 	for {
 		select {
 		case <-s.reportable:
+			runtime.Gosched() // handlers that are about to return join this batch
 			s.deliver(ctx, s.takeReports())
 		case <-ctx.Done():
 			return

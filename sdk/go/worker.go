@@ -76,6 +76,6 @@ func (w *Worker) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer gateways.transport.CloseIdleConnections()
+	defer gateways.closeIdle()
 	return newSession(w, gateways).run(ctx)
 }
