@@ -33,7 +33,7 @@ static struct bytes parse(struct arena *arena, const char *text)
 
 static enum pawl_error load(void *user, const char *uri, struct api_document *document_out)
 {
-    assert_string_equal(uri, "https://a.example/shared/common.yaml");
+    assert_string_equal(uri, "https://a.example/common/common.yaml");
     document_out->uri = uri;
     document_out->root =
         parse(user, "{ alias: { $ref: '#/limit' }, limit: { name: n, in: query },"
@@ -235,10 +235,10 @@ static void test_references_and_paths(void **state)
         {USING("#/paths/~1q~1%7Ba%7D/parameters/1") ", '/q/{a}': {parameters: [{}, {name: n, in: "
                                                     "query}]}",
          "{n: 1}", "/p?n=1"},
-        {USING("../shared/common.yaml#/alias"), "{n: 1}", "/p?n=1"},
+        {USING("../common/common.yaml#/alias"), "{n: 1}", "/p?n=1"},
         {USING("#/nothing"), "{}", "!'#/nothing': its target does not exist"},
         {USING("#/paths/~1p/get/parameters/0"), "{}", "!cycle"},
-        {"/p: {$ref: '../shared/common.yaml#/item'}", "{}", "https://a.example/shared/v2/p"},
+        {"/p: {$ref: '../common/common.yaml#/item'}", "{}", "https://a.example/common/v2/p"},
         {"/q: {$ref: other.yaml}, /r: {$ref: '#/nothing'}, /p: {get: {operationId: o}}", "{}",
          "/p"},
         {"/p: {$ref: '#/nothing'}", "{}", "!no operation 'o'; cannot resolve"},
