@@ -41,7 +41,8 @@ install(FILES packaging/pawld.service packaging/pawl-connect@.service packaging/
 install(FILES packaging/pawld.schema.json DESTINATION share/pawl COMPONENT node)
 # The manual keeps its place relative to the examples and the header, to which it links.
 install(DIRECTORY docs examples DESTINATION share/doc/pawl USE_SOURCE_PERMISSIONS COMPONENT node
-  PATTERN CMakeLists.txt EXCLUDE)
+  PATTERN CMakeLists.txt EXCLUDE PATTERN node_modules EXCLUDE PATTERN dist EXCLUDE
+  PATTERN __pycache__ EXCLUDE)
 install(FILES README.md DESTINATION share/doc/pawl COMPONENT node)
 install(FILES client/pawl.h DESTINATION share/doc/pawl/client COMPONENT node)
 install(FILES packaging/pawld.yaml DESTINATION /etc/pawl COMPONENT node
