@@ -31,6 +31,14 @@ class Record:
         return set(self.ids) - {instance['workflowId'] for instance in listed}
 
 
+def _formed(test):
+    """Return three nodes whose stores list all voters. Before that, a node without its log knows
+    only the founder, and refuses to start."""
+    cluster = test.cluster(3).form()
+    cluster.wait_level()
+    return cluster
+
+
 def _written_bytes(path):
     """How much of a segment holds records; zeros follow."""
     with open(path, 'rb') as file:
@@ -105,7 +113,7 @@ def _check_withheld_and_filled(test, cluster, record, node, what, damage):
 @pytest.mark.random
 @pytest.mark.slow
 def case_truncated_log(test):
-    cluster = test.cluster(3).form()
+    cluster = _formed(test)
     record = Record(test)
     record.add(12)
     for kind in ('in the records', 'behind the records', 'before the records'):
@@ -130,7 +138,7 @@ def case_truncated_log(test):
 
 @pytest.mark.random
 def case_changed_log(test):
-    cluster = test.cluster(3).form()
+    cluster = _formed(test)
     record = Record(test)
     record.add(12)
     for _ in range(2):
@@ -151,7 +159,7 @@ def case_changed_log(test):
 def case_truncated_leader_of_all(test):
     """Everything stops at once, and the log of one node, whichever it was, is shorter
     afterwards."""
-    cluster = test.cluster(3).form()
+    cluster = _formed(test)
     record = Record(test)
     record.add(8)
     for _ in range(2):
@@ -179,7 +187,7 @@ def _refuses(test, node, what, words):
 @pytest.mark.slow
 def case_several_segments(test):
     """A log of several files: catching up over them, also when the older ones are damaged."""
-    cluster = test.cluster(3).form()
+    cluster = _formed(test)
     record = Record(test)
     large = test.write('large.json', '{"card":"4000","note":"%s"}' % ('x' * 900000))
     record.add(20, '-i', f'@{large}')
@@ -222,7 +230,7 @@ def case_several_segments(test):
 
 def case_unreadable_log(test):
     """Both copies of a segment's header are gone: this is for a person."""
-    cluster = test.cluster(3).form()
+    cluster = _formed(test)
     record = Record(test)
     record.add(5)
     node = cluster.followers()[0]
@@ -242,7 +250,7 @@ def case_unreadable_log(test):
 def case_missing_log(test):
     """A node without its log is filled like one whose log is damaged, also when its store is gone
     as well."""
-    cluster = test.cluster(3).form()
+    cluster = _formed(test)
     record = Record(test)
     record.add(5)
     node = cluster.followers()[0]
@@ -259,7 +267,7 @@ def case_missing_log(test):
 
 def case_missing_store(test):
     """The store is made again from the log."""
-    cluster = test.cluster(3).form()
+    cluster = _formed(test)
     record = Record(test)
     record.add(12)
     before = test.pawl_ok('-o', 'json', 'wf', 'history', 'kept-3', namespace='shop').json
@@ -323,7 +331,7 @@ def _rot(path, test, bit_count):
 @pytest.mark.random
 def case_changed_store(test):
     """Damaged rows are never served, and none is said to be absent that was acknowledged."""
-    cluster = test.cluster(3).form()
+    cluster = _formed(test)
     record = Record(test)
     record.add(24)
     for bit_count in (12, 12, 12, 400):
@@ -360,7 +368,7 @@ def _change_key(node, workflow):
 @pytest.mark.quick
 def case_damaged_node_is_filled(test):
     """One of three finds that its store is damaged, and the others give it another one."""
-    cluster = test.cluster(3).form()
+    cluster = _formed(test)
     record = Record(test)
     record.add(12)
     cluster.wait_level()
@@ -411,7 +419,7 @@ def case_changed_store_of_the_only_node(test):
 def case_shrunk_store(test):
     """A node that runs cannot read its store any more: it says so and begins again without it, as
     the same process, and the others fill it."""
-    cluster = test.cluster(3).form()
+    cluster = _formed(test)
     record = Record(test)
     record.add(12)
     cluster.wait_level()

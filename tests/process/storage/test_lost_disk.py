@@ -108,6 +108,7 @@ def case_wiped_parts(test):
     """Any of the files of a node, in every combination, beside a member that has missed what was
     acknowledged."""
     cluster = test.cluster(3).form()
+    cluster.wait_level()  # until then, a node without its log knows only the founder
     record = Record(test)
     for count in range(1, len(PARTS) + 1):
         for parts in itertools.combinations(PARTS, count):
