@@ -50,7 +50,8 @@ enum {
     LEVEL_SERIAL_BACKFILL = 7,
     LEVEL_QUARANTINE = 7,
     LEVEL_REMOTE_WORKERS = 8,
-    RELEASE_LEVEL = 8,
+    LEVEL_EVENT_BUDGET = 9,
+    RELEASE_LEVEL = 9,
 };
 
 struct msg_peer_hello {
