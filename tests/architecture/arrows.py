@@ -73,8 +73,10 @@ ARROWS = {
                         "workflow/definition", "client/admin", "client/authoring", "workflow/time",
                         "workflow/tasks", "workflow/expression", "workflow/trial"],
                        ["microhttpd", "gnutls", "sodium"]),
-    "client/export/stats": (["proto", "client", "client/shell", "client/admin", "workflow/time"],
-                            ["lmdb", "sodium"]),
+    "client/export/common": (["proto", "client", "client/shell", "client/admin", "workflow/time"],
+                             ["microhttpd"]),
+    "client/export/stats": (["proto", "client", "client/shell", "client/admin", "workflow/time",
+                             "client/export/common"], ["lmdb", "sodium"]),
 }
 
 # Files of a room that call each other in a ring by their nature, and why.
