@@ -77,7 +77,8 @@ def tools_for(path):
     if path.endswith((".c", ".h")):
         return ["clang-tidy"]
     if path.endswith(".py") or b"python" in interpreter:
-        return ["ruff"] if "/tests/" in f"/{path}" else ["ruff", "mypy"]
+        is_test = "/tests/" in f"/{path}" and not path.startswith("tests/bench/driver/")
+        return ["ruff"] if is_test else ["ruff", "mypy"]
     return ["shellcheck"] if path.endswith(".sh") or interpreter.endswith(b"sh") else []
 
 

@@ -18,6 +18,7 @@ enum {
     CONCURRENCY_MAX = 4096,
     LATENCIES_MAX = 1 << 22,
     READ_BYTES = 1 << 16,
+    LATE_START_S_MAX = 30,
 };
 
 struct options {
@@ -324,6 +325,9 @@ struct calls_figures calls_measure(const struct calls_kind *kind, int argc, char
     struct run run = {.kind = kind, .options = read_options(kind, argc, argv)};
     open_all(&run);
     run_for(&run, kind->warm_up_s);
+    /* A server that is still starting gets more time, so that its start is not measured. */
+    for (int s = 0; s < LATE_START_S_MAX && run.done_count < run.options.load.concurrency; s++)
+        run_for(&run, 1);
     run.is_counting = true;
     const struct sample begin = take_sample(&run);
     run_for(&run, run.options.seconds);

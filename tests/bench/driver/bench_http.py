@@ -1,32 +1,31 @@
 """Measure the gateway against libpawl: throughput, latency, and the cost of waiting requests."""
 
 import argparse
-import json
 import resource
 import statistics
-import subprocess
-import sys
 import time
 
-from gateway_setup import (
+from figures import Figures, report
+from harness import (
     HTTP_LOAD,
     NAMESPACE,
     PAWL,
+    BenchError,
     GatewayCluster,
     background,
+    build,
     cluster,
     cpu_seconds,
     gateway_cluster,
     status_number,
 )
+from options import add_json, add_shared
 
 LATENCY_REQUESTS = 300
 PARKED_REQUESTS = 5000
 POLLING_WORKERS = 1000
 IDLE_SECONDS = 10  # two periods of the workers' polls
 PARKING_DEADLINE_SECONDS = 40
-
-Figures = dict[str, float]
 
 
 def children_cpu_seconds() -> float:
@@ -62,10 +61,7 @@ def measure_steps(options: argparse.Namespace) -> Figures:
 
 def is_parked(setup: GatewayCluster) -> bool:
     pawl = (PAWL, '-n', NAMESPACE, '-o', 'json')
-    # Without the count's hint about indexes, which it prints on standard error.
-    words = [*map(str, pawl), 'wf', 'count', 'definition = blocked']
-    counted = subprocess.run(words, env=setup.environment, capture_output=True, check=True)
-    started = json.loads(counted.stdout)['count']
+    started = setup.run_json(*pawl, 'wf', 'count', 'definition = blocked')['count']
     workers = setup.run_json(*pawl, 'worker', 'ls')['workers']
     return bool(started == PARKED_REQUESTS and len(workers) == POLLING_WORKERS)
 
@@ -76,13 +72,13 @@ def measure_parked(setup: GatewayCluster) -> Figures:
         deadline = time.monotonic() + PARKING_DEADLINE_SECONDS
         while not is_parked(setup):
             if load.poll() is not None or time.monotonic() > deadline:
-                sys.exit('scripts/bench: the requests could not be parked')
+                raise BenchError('the requests could not be parked')
             time.sleep(0.2)
         time.sleep(1)  # the last starts become waits
         before = cpu_seconds(setup.gateway_pid)
         time.sleep(IDLE_SECONDS)
         if load.poll() is not None:
-            sys.exit('scripts/bench: the requests did not stay parked')
+            raise BenchError('the requests did not stay parked')
         return {
             'parked_requests': PARKED_REQUESTS,
             'polling_workers': POLLING_WORKERS,
@@ -106,26 +102,17 @@ one request on an idle cluster, median
 {parked_cpu_percent:.2f} % of a core"""
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(prog='scripts/bench http', description=__doc__)
-    parser.add_argument('--concurrency', type=int, default=256, help='open workflows')
-    parser.add_argument('--workers', type=int, default=1, help='HTTP workers')
-    parser.add_argument('--seconds', type=int, default=4, help='of each throughput run')
-    parser.add_argument('--payload', type=int, default=200, help='bytes of each step')
-    parser.add_argument('--runs', type=int, default=3, help='throughput runs')
-    parser.add_argument('--json', action='store_true')
-    options = parser.parse_args()
-    if min(options.concurrency, options.workers, options.seconds, options.runs) < 1:
-        parser.error('--concurrency, --workers, --seconds and --runs must be at least 1')
+def add_options(parser: argparse.ArgumentParser) -> None:
+    add_shared(parser, concurrency=256, workers=1, seconds=4, payload=200, runs=3)
+    add_json(parser)
+
+
+def main(options: argparse.Namespace) -> None:
+    build('programs', 'steps', 'http_load')
     runs = [measure_steps(options) for _ in range(options.runs)]
     figures: Figures = {'concurrency': options.concurrency, 'runs': options.runs}
     figures |= {name: statistics.median(run[name] for run in runs) for name in runs[0]}
     with gateway_cluster() as setup:
         figures |= setup.run_json(HTTP_LOAD, 'latency', LATENCY_REQUESTS)
         figures |= measure_parked(setup)
-    figures = {name: round(value, 3) for name, value in figures.items()}
-    print(json.dumps(figures) if options.json else REPORT.format(**figures))
-
-
-if __name__ == '__main__':
-    main()
+    report(options, {name: round(value, 3) for name, value in figures.items()}, REPORT)

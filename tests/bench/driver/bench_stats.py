@@ -3,14 +3,13 @@
 import argparse
 import json
 import os
-import sys
-import tempfile
 import time
 import urllib.request
-from pathlib import Path
 from typing import Any
 
-from gateway_setup import NAMESPACE, PAWL, Cluster, background, cluster, cpu_seconds
+from figures import report
+from harness import NAMESPACE, PAWL, BenchError, Cluster, background, build, cluster, cpu_seconds
+from options import add_json, add_shared
 
 DEADLINE_SECONDS = 60
 CURRENT_LAG_MS = 500
@@ -32,15 +31,16 @@ def wait_current(url: str, token: str) -> Any:
     begin = time.monotonic()
     while (waited := time.monotonic() - begin) < DEADLINE_SECONDS:
         with urllib.request.urlopen(request) as response:
-            report = json.load(response)
-        lag_ms = report['freshness']['lagMs']
+            answer = json.load(response)
+        lag_ms = answer['freshness']['lagMs']
         if lag_ms is not None and lag_ms < min(waited * 1000, CURRENT_LAG_MS):
-            return report
+            return answer
         time.sleep(0.02)
-    sys.exit('scripts/bench: the reader did not catch up')
+    raise BenchError('the reader did not catch up')
 
 
-def measure(nodes: Cluster, directory: Path, options: argparse.Namespace) -> dict[str, float]:
+def measure(nodes: Cluster, options: argparse.Namespace) -> dict[str, float]:
+    directory = nodes.directory
     load = (options.concurrency, options.seconds, options.payload)
     key = directory / 'key'
     key.write_bytes(os.urandom(32))
@@ -75,19 +75,13 @@ def measure(nodes: Cluster, directory: Path, options: argparse.Namespace) -> dic
             }
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(prog='scripts/bench stats', description=__doc__)
-    parser.add_argument('--concurrency', type=int, default=64, help='open workflows')
-    parser.add_argument('--seconds', type=int, default=4, help='of each load')
-    parser.add_argument('--payload', type=int, default=200, help='bytes of each step')
-    parser.add_argument('--json', action='store_true')
-    options = parser.parse_args()
-    if min(options.concurrency, options.seconds) < 1:
-        parser.error('--concurrency and --seconds must be at least 1')
-    with cluster() as nodes, tempfile.TemporaryDirectory(prefix='pawl-bench.') as directory:
-        figures = measure(nodes, Path(directory), options)
-    print(json.dumps(figures) if options.json else REPORT.format(**figures))
+def add_options(parser: argparse.ArgumentParser) -> None:
+    add_shared(parser, concurrency=64, seconds=4, payload=200)
+    add_json(parser)
 
 
-if __name__ == '__main__':
-    main()
+def main(options: argparse.Namespace) -> None:
+    build('programs', 'steps')
+    with cluster() as nodes:
+        figures = measure(nodes, options)
+    report(options, figures, REPORT)

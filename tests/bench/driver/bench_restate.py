@@ -1,0 +1,65 @@
+"""Measure three durable steps on one Restate server with its default settings.
+
+The handler is a process with Restate's JavaScript SDK."""
+
+import argparse
+import shutil
+
+import peers
+from figures import Figures, median, report
+from harness import ROOT, BenchError, build, free_ports, server, work_directory
+from options import add_json, add_shared, given
+
+INSTALLED = ROOT / 'build' / 'restate'
+MODULES = INSTALLED / 'node_modules'
+
+REPORT = """\
+c={concurrency}: {steps_per_s} steps/s, {workflows_per_s} workflows/s; \
+workflow p50 {p50_ms} p99 {p99_ms} ms (medians of {runs} runs)
+  CPU us/step: server {cpu_us_per_step[server]}, \
+worker (its SDK, JavaScript) {cpu_us_per_step[worker]}, client {cpu_us_per_step[client]}"""
+
+
+def is_installed() -> bool:
+    return (MODULES / '.package-lock.json').exists()
+
+
+def measure(seconds: int, *words: object) -> Figures:
+    ingress, admin, cluster, handler = free_ports(4)
+    restate = next(MODULES.glob('@restatedev/restate-server-linux-*/bin/restate-server'))
+    node = next(MODULES.glob('node-linux-*/bin/node'))
+    # The handler must be next to the modules that it imports.
+    script = shutil.copy(ROOT / 'tests' / 'bench' / 'rivals' / 'restate' / 'worker.mjs', INSTALLED)
+
+    def register() -> int | None:
+        answer = peers.fetch(admin, '/deployments', {'uri': f'http://127.0.0.1:{handler}'})
+        return None if answer is None else ingress
+
+    with (
+        work_directory() as directory,
+        server(
+            [restate, '--base-dir', directory / 'data', '--node-name', 'bench'],
+            directory / 'server.log',
+            RESTATE_INGRESS__BIND_ADDRESS=f'127.0.0.1:{ingress}',
+            RESTATE_ADMIN__BIND_ADDRESS=f'127.0.0.1:{admin}',
+            RESTATE_BIND_ADDRESS=f'127.0.0.1:{cluster}',
+            RESTATE_LISTEN_MODE='tcp',
+            RESTATE_DISABLE_TELEMETRY='true',
+        ) as server_pid,
+        server([node, script, handler], directory / 'worker.log', RESTATE_LOGGING='ERROR') as pid,
+    ):
+        port = peers.wait_for_port('Restate', register, directory)
+        return peers.load('restate_steps', port, [server_pid, pid], seconds, *words)
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    add_shared(parser, concurrency=64, seconds=4, payload=None, runs=5)
+    add_json(parser)
+
+
+def main(options: argparse.Namespace) -> None:
+    if not is_installed():
+        raise BenchError('Restate is not installed; run scripts/install --restate')
+    build('restate_steps')
+    words = given(options, 'concurrency', 'payload')
+    report(options, median([measure(options.seconds, *words) for _ in range(options.runs)]), REPORT)

@@ -1,0 +1,115 @@
+"""Measure the SDKs against libpawl and Restate, or the memory of their workers."""
+
+import argparse
+import contextlib
+import dataclasses
+import json
+import statistics
+import sys
+from collections.abc import Callable, Iterator
+from functools import partial
+
+import bench_restate
+import bench_steps
+from figures import Figures, alternate
+from harness import (
+    HTTP_LOAD,
+    NAMESPACE,
+    ROOT,
+    BenchError,
+    GatewayCluster,
+    background,
+    build,
+    gateway_cluster,
+    run,
+    status_number,
+)
+from options import add_json, add_number, add_shared, given
+
+HERE = ROOT / 'tests' / 'bench' / 'sdk'
+PROGRAMS: dict[str, list[object]] = {
+    'typescript': ['node', HERE / 'load.mjs'],
+    'go': [ROOT / 'build' / 'sdk' / 'go-bench'],
+    'python': [sys.executable, HERE / 'python_worker.py'],
+}
+WARM_UP_SECONDS = 3  # as for Restate; JavaScript needs it
+RESTATE_SECONDS_MIN = 10  # Restate needs several seconds to reach its rate
+
+
+@contextlib.contextmanager
+def served(language: str) -> Iterator[tuple[GatewayCluster, int]]:
+    """Starts a cluster, a gateway and one worker. Yields the set-up and the worker's pid."""
+    with gateway_cluster() as setup:
+        added = {'PAWL_NAMESPACE': NAMESPACE, 'PYTHONPATH': str(ROOT / 'sdk' / 'python' / 'src')}
+        setup = dataclasses.replace(setup, environment=setup.environment | added)
+        with background(PROGRAMS[language], setup.environment) as worker:
+            yield setup, worker.pid
+
+
+def c_load(options: argparse.Namespace) -> list[object]:
+    return [HTTP_LOAD, 'steps', options.concurrency, 0, options.seconds, options.payload]
+
+
+def measure_rate(options: argparse.Namespace, language: str) -> Figures:
+    client = [options.concurrency, WARM_UP_SECONDS, options.seconds, options.payload]
+    load = c_load(options) if language == 'python' else PROGRAMS[language] + client
+    with served(language) as (setup, _):
+        return dict(setup.run_json(*load))
+
+
+def measure_rates(options: argparse.Namespace, languages: list[str]) -> Figures:
+    load = (options.concurrency, options.seconds, options.payload, 1)
+    systems: dict[str, Callable[[], Figures]] = {'native': partial(bench_steps.measure, *load)}
+    systems |= {language: partial(measure_rate, options, language) for language in languages}
+    if bench_restate.is_installed() and 'typescript' in languages:
+        build('restate_steps')
+        seconds = max(options.seconds, RESTATE_SECONDS_MIN)
+        words = given(options, 'concurrency', 'payload')
+        systems['restate'] = partial(bench_restate.measure, seconds, *words)
+    results, errors = alternate('', options.runs, systems)
+    if errors.keys() - {'restate'}:
+        raise BenchError('a run of pawl failed')
+    return {
+        f'{name}_steps_per_s': statistics.median(figures['steps_per_s'] for figures in runs)
+        for name, runs in results.items()
+    }
+
+
+def measure_memory(options: argparse.Namespace, language: str) -> Figures:
+    """Returns the worker's resident size after a third of the steps, and after all of them."""
+    steps, figures = 0, {}
+    with served(language) as (setup, pid):
+        for name, target in (('early', options.memory // 3), ('final', options.memory)):
+            while steps < target:
+                steps += setup.run_json(*c_load(options))['steps']
+            figures[f'{language}_{name}_memory_mb'] = status_number(pid, 'VmRSS') * 1024 / 1e6
+    return figures
+
+
+def describe(figures: Figures, name: str) -> str:
+    if not name.endswith('_steps_per_s'):
+        return f'{name:<28}{figures[name]:8.0f}'
+    bases = [base for base in ('native', 'restate') if f'{base}_steps_per_s' in figures]
+    ratios = (f'{figures[name] / figures[f"{base}_steps_per_s"]:6.2f} x {base}' for base in bases)
+    return f'{name:<28}{figures[name]:8.0f}  ' + '  '.join(ratios)
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument('--language', choices=PROGRAMS, action='append', dest='languages')
+    add_shared(parser, concurrency=256, seconds=4, payload=200)
+    add_number(parser, 'runs', 3, 'runs that measure rates', zero=True)
+    add_number(parser, 'memory', 1_000_000, "steps before a worker's size is read", zero=True)
+    add_json(parser)
+
+
+def main(options: argparse.Namespace) -> None:
+    build('programs', 'steps', 'http_load')
+    run(ROOT / 'scripts' / 'build-sdks')
+    languages = options.languages or list(PROGRAMS)
+    figures = measure_rates(options, languages)
+    for language in languages if options.memory else ():
+        figures |= measure_memory(options, language)
+    if options.json:
+        print(json.dumps({name: round(value) for name, value in figures.items()}))
+    else:
+        print('\n'.join(describe(figures, name) for name in figures))

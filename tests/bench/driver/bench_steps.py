@@ -1,0 +1,37 @@
+"""Measure the throughput, latency and CPU time of three-step workflows through libpawl."""
+
+import argparse
+
+from figures import Figures, median, report
+from harness import build, cluster
+from options import add_json, add_shared
+
+REPORT = """\
+c={concurrency}, {workers} workers: {steps_per_s} steps/s, {workflows_per_s} workflows/s; \
+workflow p50 {p50_ms} p99 {p99_ms} p99.9 {p999_ms} ms (medians of {runs} runs)
+  CPU us/step: all servers {cpu_us_per_step[servers]} (leader {cpu_us_per_step[leader]}, \
+followers {cpu_us_per_step[followers]}), client with worker {cpu_us_per_step[client]}
+  log syncs on the node asked: {syncs_per_s}/s, {syncs_per_step} a step; \
+{commits_per_step} commits/step, {lost} lost
+  p99 is at most {tail_ratio_max} times p50 in a run"""
+
+
+def measure(concurrency: int, seconds: int, payload: int, workers: int, nodes: int = 3) -> Figures:
+    with cluster(nodes) as started:
+        return dict(started.native_steps(concurrency, seconds, payload, workers))
+
+
+def combine(runs: list[Figures]) -> Figures:
+    ratio = max(run['p99_ms'] / run['p50_ms'] if run['p50_ms'] else 0 for run in runs)
+    return median(runs) | {'tail_ratio_max': round(ratio, 2)}
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    add_shared(parser, nodes=3, concurrency=64, workers=1, seconds=4, payload=200, runs=5)
+    add_json(parser)
+
+
+def main(options: argparse.Namespace) -> None:
+    build('programs', 'steps')
+    load = (options.concurrency, options.seconds, options.payload, options.workers, options.nodes)
+    report(options, combine([measure(*load) for _ in range(options.runs)]), REPORT)

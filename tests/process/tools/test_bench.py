@@ -1,0 +1,92 @@
+"""The logic of scripts/bench. Nothing here is timed."""
+
+import json
+import os
+import subprocess
+import xml.etree.ElementTree as ET
+
+import bench_budget
+import bench_compare
+import pytest
+from figures import median
+from harness import ROOT, BenchError
+
+
+def bench(*words, **variables):
+    return subprocess.run([ROOT / 'scripts' / 'bench', *words], env=os.environ | variables,
+                          capture_output=True, text=True, check=False)
+
+
+def steps(rate):
+    return {'steps_per_s': rate, 'p50_ms': 2.0, 'p99_ms': rate / 100, 'syncs_per_step': 0.1,
+            'cpu_us_per_step': {'servers': 30, 'client': 4}, 'lost': 0}
+
+
+def answers(*results):
+    remaining = list(results)
+
+    def measure():
+        result = remaining.pop(0)
+        if isinstance(result, str):
+            raise BenchError(result)
+        return result
+    return measure
+
+
+def test_a_failed_peer_is_reported_and_the_comparison_continues(capsys):
+    puts = {'puts_per_s': 100, 'p50_ms': 1, 'p99_ms': 2, 'cpu_us_per_put': {'servers': 9}}
+    row = bench_compare.compare(16, 3, {
+        'steps': answers(steps(500), steps(300), steps(400)),
+        'etcd': answers('too late', puts, puts),
+        'restate': answers('down', 'down', 'down'),
+    })
+    assert (row['steps']['steps_per_s'], row['steps']['tail_ratio_max']) == (400, 2.5)
+    assert (row['etcd']['runs'], row['of_etcd']) == (2, 4)
+    assert 'restate' not in row
+    assert row['failed'] == {'etcd': ['too late'], 'restate': ['down'] * 3}
+    progress = capsys.readouterr()
+    assert progress.out == ''
+    assert 'c=16, run 1 of 3: etcd failed: too late' in progress.err
+    assert 'c=16, run 3 of 3: steps, 400 steps per s' in progress.err
+
+    lines = bench_compare.describe([row], 3).splitlines()
+    assert lines[2].split()[:4] == ['16', '-', '-', '400']
+    assert lines[2].split()[-4:] == ['failed'] * 4
+    assert lines[3] == 'c=16: etcd failed in 1 of 3 runs: too late'
+    bars = ET.fromstring(bench_compare.draw([row])).findall('{*}rect[@x]')
+    assert [int(bar.get('width')) for bar in bars] == [440, 110]
+
+
+def test_medians_are_taken_per_figure_and_losses_are_added():
+    runs = [{'a': a, 'cpu': {'b': b}, 'lost': n} for a, b, n in [(1, 9, 0), (3, 8, 2), (2, 7, 0)]]
+    assert median(runs) == {'a': 2, 'cpu': {'b': 8}, 'lost': 2, 'runs': 3}
+
+
+def test_the_budget_rejects_excess_unlisted_and_missing_figures():
+    limits = {'within': '2', 'over': '2', 'gone': '1'}
+    assert bench_budget.violations({'within': 2.0, 'over': 2.5, 'new': 1.0}, limits) == [
+        'gone has a limit and is not measured',
+        'over is 2.5 a step; its limit is 2',
+        'new has no limit (measured: 1.0)',
+    ]
+
+
+@pytest.mark.parametrize(('words', 'message'), [
+    ([], 'BENCHMARK'),
+    (['stepz'], "invalid choice: 'stepz'"),
+    (['steps', '--runs', '0'], '--runs: must be at least 1'),
+    (['compare', '--concurrency', '1,,2'], "'' is not a whole number"),
+])
+def test_wrong_arguments_are_rejected_before_anything_is_built(words, message):
+    result = bench(*words, PAWL_BUILD='/nonexistent')
+    assert (result.returncode, result.stdout) == (2, '')
+    assert message in result.stderr
+
+
+@pytest.mark.release
+def test_steps_prints_the_released_json_fields():
+    result = bench('steps', '--nodes', '1', '--runs', '1', '--seconds', '1', '--json')
+    assert result.returncode == 0, result.stderr
+    assert json.loads(result.stdout).keys() >= {
+        'concurrency', 'workers', 'steps_per_s', 'workflows_per_s', 'p50_ms', 'p99_ms', 'p999_ms',
+        'cpu_us_per_step', 'syncs_per_s', 'syncs_per_step', 'commits_per_step', 'lost', 'runs'}
