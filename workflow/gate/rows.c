@@ -1,6 +1,8 @@
 /* How gates and their rules are written down. */
 #include "workflow/gate/gate.h"
 
+#include "proto/codec/codec_loops.h"
+
 static const struct field breaker_rule_fields[] = {
     FIELD(struct breaker_rule, failures, 1, FIELD_U32),
     FIELD(struct breaker_rule, share, 2, FIELD_U32),
@@ -22,8 +24,9 @@ static const struct field gate_rule_fields[] = {
     FIELD(struct gate_rule, burst, 5, FIELD_U32),
     FIELD(struct gate_rule, breaker, 6, FIELD_MESSAGE, .schema = &schema_breaker_rule),
 };
+SCHEMA_LOOPS(gate_rule)
 static const struct schema schema_gate_rule =
-    SCHEMA("gate-rule", struct gate_rule, gate_rule_fields);
+    SCHEMA_LOOPED("gate-rule", struct gate_rule, gate_rule);
 
 static const struct field exception_fields[] = {
     FIELD(struct limit_exception, key, 1, FIELD_STRING),
@@ -56,7 +59,8 @@ static const struct field limit_fields[] = {
     FIELD(struct limit, declared, 12, FIELD_MESSAGE, .is_list = true, .schema = &schema_declared),
     FIELD(struct limit, shut_us, 13, FIELD_U64),
 };
-const struct schema schema_limit = SCHEMA("limit", struct limit, limit_fields);
+SCHEMA_LOOPS(limit)
+const struct schema schema_limit = SCHEMA_LOOPED("limit", struct limit, limit);
 
 static const struct field gate_fields[] = {
     FIELD(struct gate, running, 1, FIELD_U32),
@@ -76,7 +80,8 @@ static const struct field gate_fields[] = {
     FIELD(struct gate, error, 15, FIELD_STRING),
     FIELD(struct gate, left_us, 16, FIELD_U64),
 };
-static const struct schema schema_gate = SCHEMA("gate", struct gate, gate_fields);
+SCHEMA_LOOPS(gate)
+static const struct schema schema_gate = SCHEMA_LOOPED("gate", struct gate, gate);
 
 static const struct field lane_fields[] = {
     FIELD(struct gate_lane, gate, 1, FIELD_MESSAGE, .schema = &schema_gate),
@@ -86,7 +91,8 @@ static const struct field lane_fields[] = {
     FIELD(struct gate_lane, turn, 5, FIELD_U64),
     FIELD(struct gate_lane, took_us, 6, FIELD_U64),
 };
-const struct schema schema_lane = SCHEMA("lane", struct gate_lane, lane_fields);
+SCHEMA_LOOPS(lane)
+const struct schema schema_lane = SCHEMA_LOOPED("lane", struct gate_lane, lane);
 
 static const struct field queued_fields[] = {
     FIELD(struct queued, key, 1, FIELD_STRING),
@@ -101,4 +107,5 @@ static const struct field queued_fields[] = {
     FIELD(struct queued, slow_timer, 10, FIELD_U32),
     FIELD(struct queued, slow_us, 11, FIELD_U64),
 };
-const struct schema schema_queued = SCHEMA("queued", struct queued, queued_fields);
+SCHEMA_LOOPS(queued)
+const struct schema schema_queued = SCHEMA_LOOPED("queued", struct queued, queued);

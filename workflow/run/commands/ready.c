@@ -2,25 +2,14 @@
 #include "workflow/rows/planted.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/eval/priority.h"
-#include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/throttle/turns.h"
-#include "workflow/run/throttle/verdict.h"
 
 /* How a step leaves a queue of a type that has limits. */
 struct leaving {
     const struct queues *queues;
     struct queued queued;
 };
-
-static enum pawl_error queue_leave(struct decide *decide, struct run *run, struct token *token,
-                                   struct leaving *leaving, struct step_row *step)
-{
-    TRY(wf_limit_extend(decide, run, token, step->ready_us));
-    step->deadline_us = wf_limit_first_us(token);
-    TRY(wf_verdict_expect(decide, run, leaving->queues, &leaving->queued));
-    return wf_queued_put(decide, &leaving->queued, step);
-}
 
 /* ready: key of the step's row in TABLE_READY. */
 static enum pawl_error ready_open(struct decide *decide, struct bytes ready, struct run *run_out,
@@ -53,7 +42,7 @@ static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
     if (!WF_MUTANT(STEP_HANDED_OUT_TWICE))
         TRY(wf_ready_delete(decide, &step, arena_copy(decide->arena, ready)));
     if (leaving != NULL)
-        TRY(queue_leave(decide, &run, token, leaving, &step));
+        TRY(wf_step_admit(decide, &run, token, leaving->queues, &leaving->queued, &step));
     else
         step.queued = bytes_of(NULL, 0); /* the limits that there were are gone */
     TRY(wf_step_hand_out(decide, &run, token, &step, session));

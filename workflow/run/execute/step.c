@@ -259,6 +259,26 @@ static enum pawl_error way_look(struct decide *decide, struct bytes type, bool i
     return PAWL_OK;
 }
 
+enum pawl_error wf_step_admit(struct decide *decide, struct run *run, struct token *token,
+                              const struct queues *queues, struct queued *queued,
+                              struct step_row *step)
+{
+    TRY(wf_limit_extend(decide, run, token, step->ready_us));
+    step->deadline_us = wf_limit_first_us(token);
+    TRY(wf_verdict_expect(decide, run, queues, queued));
+    return wf_queued_put(decide, queued, step);
+}
+
+/* Counts the step against the limits of its type without queueing it. */
+static enum pawl_error queue_bypass(struct decide *decide, struct run *run, struct token *token,
+                                    struct queues *queues, struct step_row *step)
+{
+    struct queued queued = {.out_us = decide->context->now_us};
+    queued.is_probe = gate_take(&queues->limit.whole, &queues->whole.gate, queued.out_us);
+    TRY(wf_queues_put(decide, queues));
+    return wf_step_admit(decide, run, token, queues, &queued, step);
+}
+
 /* Nobody takes it at once, or limits or priorities may have a say. */
 static enum pawl_error offer_slowly(struct decide *decide, struct run *run, struct token *token,
                                     struct bytes type, bool can_go, struct step_row *step)
@@ -271,9 +291,13 @@ static enum pawl_error offer_slowly(struct decide *decide, struct run *run, stru
         TRY(wf_queues_get(decide, type, &queues, &is_limited));
     if (can_go && !is_limited)
         TRY(way_look(decide, type, step_priority(&run->row, step) == PRIORITY_USUAL, &is_free));
-    if (is_free && dispatch_pick_new(dispatch, type, &decide->decision->draft, &session))
-        return wf_step_hand_out(decide, run, token, step, session);
-    return ready_put(decide, run, token, type, is_limited ? &queues : NULL, step);
+    else if (can_go)
+        is_free = wf_queues_are_clear(decide, &queues);
+    if (!is_free || !dispatch_pick_new(dispatch, type, &decide->decision->draft, &session))
+        return ready_put(decide, run, token, type, is_limited ? &queues : NULL, step);
+    if (is_limited)
+        TRY(queue_bypass(decide, run, token, &queues, step));
+    return wf_step_hand_out(decide, run, token, step, session);
 }
 
 enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct token *token,

@@ -29,8 +29,14 @@ MUST_USE enum pawl_error wf_step_offer(struct decide *decide, struct run *run, s
 MUST_USE enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run,
                                           struct token *token, struct step_row *step,
                                           struct id128 session);
-/* The token's step is ready, and goes to the queue of the key that it has by the limits of now. */
 struct queues;
+struct queued;
+/* Prepares the assignment of a step that has passed the limits of its type: resumes its timeouts
+ * and records what the limiter must know when the step ends. */
+MUST_USE enum pawl_error wf_step_admit(struct decide *decide, struct run *run, struct token *token,
+                                       const struct queues *queues, struct queued *queued,
+                                       struct step_row *step);
+/* The token's step is ready, and goes to the queue of the key that it has by the limits of now. */
 MUST_USE enum pawl_error wf_step_requeue(struct decide *decide, struct run *run,
                                          struct token *token, struct queues *queues);
 /* What says that the step waits goes. key: of its row in TABLE_READY, in the arena. */

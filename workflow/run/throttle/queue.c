@@ -176,6 +176,15 @@ struct gate_room wf_queues_room(const struct decide *decide, const struct queues
     return gate_room(&queues->limit.whole, &queues->whole.gate, decide->context->now_us);
 }
 
+/* Keys and probes are left to the dispatch command, which also deletes the rows of idle keys and
+ * fails the steps that must not wait for a breaker. */
+bool wf_queues_are_clear(const struct decide *decide, const struct queues *queues)
+{
+    const struct limit *limit = &queues->limit;
+    return !queues->whole.is_waiting && limit->key.size == 0 && !limit->is_removed &&
+           queues->whole.gate.breaker == BREAKER_CLOSED && wf_queues_room(decide, queues).count > 0;
+}
+
 enum pawl_error wf_queued_put(struct decide *decide, const struct queued *queued,
                               struct step_row *step)
 {

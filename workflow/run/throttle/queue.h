@@ -55,6 +55,9 @@ MUST_USE enum pawl_error wf_lane_get(struct decide *decide, const struct queues 
 MUST_USE enum pawl_error wf_lane_settle(struct decide *decide, const struct queues *queues,
                                         struct bytes key, struct gate_lane *lane);
 
+/* Returns true if a new step would leave its queue immediately and affect only the type's gate, so
+ * that it need not join the queue. */
+bool wf_queues_are_clear(const struct decide *decide, const struct queues *queues);
 /* The step begins to wait, in the queue of its key. arguments: its own. */
 MUST_USE enum pawl_error wf_queue_join(struct decide *decide, struct queues *queues,
                                        struct bytes arguments, struct step_row *step);
