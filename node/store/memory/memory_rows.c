@@ -269,13 +269,13 @@ bool memory_version_put_under(struct memory *memory, struct memory_row *row, boo
     return true;
 }
 
+/* Starts at the oldest version: a row that every step writes, such as a limiter's, has one version
+ * for each uncommitted entry. */
 void memory_versions_cut(struct memory *memory, struct memory_row *row, uint64_t index)
 {
-    struct memory_version *version = row->versions.first;
-    while (version != NULL && version->index > index)
-        version = version->link.next;
-    while (version != NULL && version->link.next != NULL)
-        version_remove(memory, version->link.next);
+    while (row->versions.last != row->versions.first &&
+           row->versions.last->link.previous->index <= index)
+        version_remove(memory, row->versions.last);
 }
 
 void memory_row_forget(struct memory *memory, struct memory_row *row)
