@@ -105,7 +105,9 @@ enum pawl_error wal_retire(struct wal *wal, size_t position, struct pawl_diag *d
 {
     TRY(wal_summary_remove(&wal->options.disk, wal->segments.segment[position].header.sequence,
                            diag));
-    return wal_segments_retire(&wal->segments, position, wal->options.spare_segments, diag);
+    /* A spare is replaced as soon as it is taken, which is before its predecessor is retired.
+     * Without room for one more blank, every segment would be deleted and allocated again. */
+    return wal_segments_retire(&wal->segments, position, wal->options.spare_segments + 1, diag);
 }
 
 /* --- appending --- */
