@@ -1,7 +1,9 @@
 /* What a step costs, without a clock: the three-step workflow on a cluster without machines
  * (cluster.h), a fixed number of them, everything counted that can be counted.
  *
- *   budget [--concurrency C] [--workflows N] [--payload BYTES] [--json]
+ *   budget [--concurrency C] [--workflows N] [--payload BYTES] [--running N] [--json]
+ *
+ * --running N puts a concurrency limit of N on each step type.
  *
  * Prints a name and a number a line; all numbers are per step. It measures from the end of one
  * flush of the leader to the end of a later one, at least N workflows. Under callgrind, with
@@ -27,7 +29,7 @@ enum {
 };
 
 struct options {
-    unsigned concurrency, workflows, payload_bytes;
+    unsigned concurrency, workflows, payload_bytes, running;
     bool is_json;
 };
 
@@ -117,6 +119,8 @@ static void warm_up(struct budget *budget)
     const unsigned concurrency = budget->options.concurrency;
     struct cluster *cluster = &budget->cluster;
     cluster_client_begin(cluster->client, concurrency, budget->options.payload_bytes);
+    if (budget->options.running > 0)
+        cluster_client_limit(cluster->client, budget->options.running);
     while (!cluster->client->is_deployed)
         run_round(budget);
     cluster->round_us = ROUND_US + ROUND_US_PER_WORKFLOW * concurrency;
@@ -268,6 +272,8 @@ static struct options read_options(int argc, char **argv)
             options.workflows = (unsigned)strtoul(argv[++i], NULL, 10);
         else if (strcmp(argv[i], "--payload") == 0)
             options.payload_bytes = (unsigned)strtoul(argv[++i], NULL, 10);
+        else if (strcmp(argv[i], "--running") == 0)
+            options.running = (unsigned)strtoul(argv[++i], NULL, 10);
         else
             die("unknown option", argv[i]);
     }

@@ -281,6 +281,7 @@ static void open_replica(struct cluster_node *node, const struct replica_restore
         .cluster = cluster_id,
         .node = node->id,
         .name = bytes_string(names[node->id - 1]),
+        .level = RELEASE_LEVEL,
         .member_count = CLUSTER_NODES,
         .clock = {node, monotonic_us, wall_us},
         .entropy = {node, entropy_fill},

@@ -7,7 +7,9 @@
 #include "proto/value/value.h"
 #include "tests/sim/must.h"
 
-enum { BODIES_BYTES_MAX = 1 << 28, TOKEN_KINDS = 8 };
+enum { BODIES_BYTES_MAX = 1 << 28, TOKEN_KINDS = 256, STEP_TYPES = 3 };
+
+static const char *const step_types[STEP_TYPES] = {"bench.a", "bench.b", "bench.c"};
 
 static const char definition[] =
     "document: { dsl: '1.0.3', namespace: bench, name: steps, version: '1.0.0' }\n"
@@ -99,7 +101,7 @@ static void answered(struct cluster_client *client, const struct client_output *
         await_result(client, answer);
     } else if (kind == REQUEST_REPORT) {
         client->acknowledged++;
-    } else {
+    } else if (kind == REQUEST_RESULT) {
         client->ended++;
         start_one(client);
     }
@@ -253,17 +255,35 @@ void cluster_client_begin(struct cluster_client *client, unsigned concurrency,
                           unsigned payload_bytes)
 {
     const struct msg_deploy deploy = {.source = bytes_string(definition)};
-    struct bytes types[] = {BYTES_LITERAL("bench.a"), BYTES_LITERAL("bench.b"),
-                            BYTES_LITERAL("bench.c")};
+    struct bytes types[STEP_TYPES];
+    for (size_t i = 0; i < STEP_TYPES; i++)
+        types[i] = bytes_string(step_types[i]);
     struct client_input offer = {.kind = CLIENT_IN_WORKER};
     offer.worker.types = types;
-    offer.worker.type_count = sizeof types / sizeof types[0];
+    offer.worker.type_count = STEP_TYPES;
     offer.worker.credit = concurrency;
     offer.worker.namespace_name = BYTES_LITERAL("bench");
     input(client, offer);
     fill_input(client, payload_bytes);
     ask(client, (struct client_request){.kind = REQUEST_DEPLOY, .request = request_id(client)},
         &schema_deploy, &deploy);
+}
+
+void cluster_client_limit(struct cluster_client *client, unsigned running)
+{
+    struct buffer document = {0};
+    pack_map(&document, 1);
+    pack_text(&document, "running");
+    pack_integer(&document, running);
+    for (size_t i = 0; i < STEP_TYPES; i++) {
+        const struct msg_limit limit = {.namespace_name = BYTES_LITERAL("bench"),
+                                        .type = bytes_string(step_types[i]),
+                                        .act = LIMIT_SET,
+                                        .document = buffer_bytes(&document)};
+        ask(client, (struct client_request){.kind = REQUEST_LIMIT, .request = request_id(client)},
+            &schema_limit_act, &limit);
+    }
+    buffer_done(&document);
 }
 
 void cluster_client_start(struct cluster_client *client, unsigned count)

@@ -36,6 +36,8 @@ void cluster_client_free(struct cluster_client *client);
 /* Deploy, and offer to work on this many steps at once. */
 void cluster_client_begin(struct cluster_client *client, unsigned concurrency,
                           unsigned payload_bytes);
+/* Sets a concurrency limit on each step type. */
+void cluster_client_limit(struct cluster_client *client, unsigned running);
 /* Open so many workflows more in the next turn; each is followed by another when it ends. */
 void cluster_client_start(struct cluster_client *client, unsigned count);
 /* One turn. */

@@ -113,6 +113,7 @@ def write_limits(counts: Counts) -> None:
 def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, concurrency=None, payload=None)
     add_number(parser, 'workflows', None, 'workflows to count')
+    add_number(parser, 'running', None, 'concurrency limit on each step type (default: none)')
     parser.add_argument('--profile', type=Path, metavar='FILE', help="keep callgrind's output")
     form = parser.add_mutually_exclusive_group()
     form.add_argument('--json', action='store_true', help='print the figures as JSON')
@@ -124,7 +125,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 def main(options: argparse.Namespace) -> None:
     require('valgrind', 'scripts/install --tests')
     build('budget')
-    words = given(options, 'concurrency', 'payload', 'workflows')
+    words = given(options, 'concurrency', 'payload', 'workflows', 'running')
     with work_directory() as directory:
         profile = options.profile or directory / 'profile'
         output = run(
