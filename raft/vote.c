@@ -152,6 +152,19 @@ static void give_way(struct raft *raft)
     raft_arm_election(raft);
 }
 
+/* A candidate asks a learner only if the candidate's log promotes it. If the learner's log is newer
+ * and lacks that entry, the promotion was superseded. The candidate then needs a vote that it cannot
+ * get, while its longer log may stop every other voter from winning. The learner breaks this
+ * deadlock: it campaigns, replaces the stale entry, and transfers leadership to a voter. */
+static bool must_learner_campaign(const struct raft *raft, const struct raft_message *message)
+{
+    return message->previous_index > 0 && !is_log_good_enough(raft, message) &&
+           (raft_voters(raft) & raft_slots_of(raft->self)) == 0 &&
+           raft_configuration_has(&raft->settled.configuration, raft->options.self) &&
+           raft->role == RAFT_FOLLOWER && !raft_is_leader_live(raft) && !raft->is_vote_withheld &&
+           !raft->has_resigned && !raft_is_removed(raft) && !is_removed(raft, message);
+}
+
 enum raft_error raft_take_pre_vote(struct raft *raft, const struct raft_message *message)
 {
     bool is_granted = message->term > raft->hard.term && !raft->is_vote_withheld &&
@@ -163,6 +176,8 @@ enum raft_error raft_take_pre_vote(struct raft *raft, const struct raft_message 
     answer->is_removed = is_removed(raft, message);
     if (is_granted)
         answer->term = message->term;
+    else if (must_learner_campaign(raft, message))
+        raft_campaign(raft);
     return RAFT_OK;
 }
 
