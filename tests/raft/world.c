@@ -552,6 +552,8 @@ static void fill(struct world *world, const struct world_event *event)
         event->snapshot < log->base_index || event->snapshot > log->last_index)
         return;
     crash(world, event->to);
+    if (world->is_healed) /* a long restart is a fault, and one could follow each snapshot */
+        node->up_at_ms = world->now_ms;
     world->counts.snapshots++;
     if (!host_fill(&node->host, log, event->snapshot))
         return;
