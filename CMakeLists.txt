@@ -8,6 +8,7 @@ set(CMAKE_SKIP_INSTALL_ALL_DEPENDENCY ON) # what is packaged needs no tests
 # Rooms in the order of their arrows: a room links only what stands above it.
 add_subdirectory(raft)
 add_subdirectory(proto)
+add_subdirectory(runtime)
 add_subdirectory(workflow)
 add_subdirectory(wire)
 add_subdirectory(node)

@@ -17,6 +17,9 @@
 #include "node/storage/system.h"
 #include "proto/messages/redact.h"
 #include "proto/text/json.h"
+#include "runtime/init_process.h"
+#include "runtime/log.h"
+#include "runtime/variables.h"
 
 enum { EXIT_USAGE = 2 };
 
@@ -33,6 +36,9 @@ static const char help_end[] =
     "  --check-config      Validate the configuration, print the effective settings and exit\n"
     "  --version, --help\n"
     "\n"
+    "Each option can also be set in the environment: PAWLD_LISTEN_PEER for --listen-peer, and so\n"
+    "on. An option overrides a variable, and a variable overrides the configuration file.\n"
+    "\n"
     "A new node waits for `pawl cluster init` or `pawl cluster join`. Its identity and state are\n"
     "in its data directory; after a crash, restart it with the same command. If its data is lost,\n"
     "rejoin it with `pawl cluster join`, or restore its identity.json; it cannot vote until it "
@@ -46,13 +52,17 @@ static void error_print(enum pawl_error error, const char *what)
     char text[1024];
     snprintf(text, sizeof text, "%s", what);
     secrets_redact(text);
-    fprintf(stderr, "error[PAWL_%s]: %s\n", pawl_error_name(error), text);
+    if (log_is_json())
+        log_failure(error, text, NULL);
+    else
+        fprintf(stderr, "error[PAWL_%s]: %s\n", pawl_error_name(error), text);
 }
 
 static int refuse(enum pawl_error error, const char *what)
 {
     error_print(error, what);
-    fputs("hint: pawld --help\n", stderr);
+    if (!log_is_json())
+        fputs("hint: pawld --help\n", stderr);
     return EXIT_USAGE;
 }
 
@@ -246,6 +256,19 @@ static int check_config(const struct settings *settings)
     return EXIT_SUCCESS;
 }
 
+/* Adds the environment and the file to the options, and selects the log format. */
+static enum pawl_error settings_complete(struct command_line *line, struct pawl_diag *diag)
+{
+    char name[VARIABLE_NAME_BYTES];
+    const char *file = line->config != NULL ? line->config : variable_get("PAWLD", "config", name);
+    enum pawl_error error = settings_environment(&line->settings, diag);
+    if (error == PAWL_OK && file != NULL)
+        error = settings_read(&line->settings, file, diag);
+    log_use_json(strcmp(line->settings.options.log_format, "json") == 0);
+    settings_warn_unknown();
+    return error;
+}
+
 static int run(struct command_line *line, int argc, char **argv)
 {
     struct pawl_diag diag = {0};
@@ -255,11 +278,9 @@ static int run(struct command_line *line, int argc, char **argv)
         return code;
     if (optind < argc)
         return usage("unexpected argument; pawld takes options only");
-    if (line->config != NULL) {
-        const enum pawl_error error = settings_read(&line->settings, line->config, &diag);
-        if (error != PAWL_OK)
-            return refuse(error, diag.text);
-    }
+    const enum pawl_error error = settings_complete(line, &diag);
+    if (error != PAWL_OK)
+        return refuse(error, diag.text);
     const char *problem = problem_of(line);
     if (problem != NULL)
         return usage(problem);
@@ -277,6 +298,7 @@ static int run(struct command_line *line, int argc, char **argv)
 int main(int argc, char **argv)
 {
     struct command_line line = {0};
+    init_process_split();
     settings_begin(&line.settings);
     const int code = run(&line, argc, argv);
     arena_done(&line.settings.arena);

@@ -11,6 +11,7 @@
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
 #include "proto/text/yaml.h"
+#include "runtime/variables.h"
 #include "workflow/time/duration.h"
 
 enum { FILE_BYTES_MAX = 64 << 10, HELP_COLUMN = 22 };
@@ -20,6 +21,7 @@ enum { FILE_BYTES_MAX = 64 << 10, HELP_COLUMN = 22 };
 #define OFFSET_TEXT(member)     offsetof(struct daemon_options, member)
 #define OFFSET_ADDRESS(member)  OFFSET_TEXT(member)
 #define OFFSET_REACHED(member)  OFFSET_TEXT(member)
+#define OFFSET_CHOICE(member)   OFFSET_TEXT(member)
 #define OFFSET_FLAG(member)     OFFSET_TEXT(member)
 #define OFFSET_DURATION(member) OFFSET_TEXT(timing.member)
 #define SETTING(name, kind, member, argument, preset, help)                                        \
@@ -85,12 +87,24 @@ static bool is_any_address(const char *address)
     return false;
 }
 
+static bool is_choice(const char *choices, const char *value)
+{
+    for (size_t size; *choices != '\0'; choices += size + (choices[size] == '|')) {
+        size = strcspn(choices, "|");
+        if (bytes_equal(bytes_of(choices, size), bytes_string(value)))
+            return true;
+    }
+    return false;
+}
+
 /* What the value is not; NULL: it is sound. An empty text is as if nothing was said. */
 static const char *problem_of(const struct setting *setting, const char *value)
 {
     const struct bytes text = bytes_string(value);
     if (setting->kind == SETTING_TEXT || setting->kind == SETTING_FLAG || text.size == 0)
         return NULL;
+    if (setting->kind == SETTING_CHOICE)
+        return is_choice(setting->argument, value) ? NULL : setting->argument;
     uint32_t ms;
     if (setting->kind == SETTING_DURATION)
         return parse_duration_ms(value, &ms) ? NULL : DURATION_FORM;
@@ -135,6 +149,42 @@ enum pawl_error settings_option(struct settings *settings, size_t number, const 
                          problem);
     put(settings, number, value != NULL ? value : "", SETTING_OPTION);
     return PAWL_OK;
+}
+
+/* ---- the environment ---- */
+
+static enum pawl_error variable_take(struct settings *settings, size_t number,
+                                     struct pawl_diag *diag)
+{
+    const struct setting *setting = &setting_table[number];
+    char name[VARIABLE_NAME_BYTES];
+    bool is_on = true;
+    const char *value = variable_get("PAWLD", setting->name, name);
+    if (value == NULL || settings->lines[number] == SETTING_OPTION)
+        return PAWL_OK;
+    if (setting->kind == SETTING_FLAG)
+        TRY(variable_flag(name, value, &is_on, diag));
+    const char *problem = problem_of(setting, value);
+    if (problem != NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "%s: \"%s\" is not %s", name, value, problem);
+    put(settings, number, is_on ? value : NULL, SETTING_VARIABLE);
+    return PAWL_OK;
+}
+
+enum pawl_error settings_environment(struct settings *settings, struct pawl_diag *diag)
+{
+    TRY(variable_take(settings, SETTING_NUMBER_OF_log_format, diag)); /* for the other errors */
+    for (size_t i = 0; i < SETTING_COUNT; i++)
+        TRY(variable_take(settings, i, diag));
+    return PAWL_OK;
+}
+
+void settings_warn_unknown(void)
+{
+    const char *names[SETTING_COUNT + 2] = {"config"};
+    for (size_t i = 0; i < SETTING_COUNT; i++)
+        names[i + 1] = setting_table[i].name;
+    variables_warn_unknown("PAWLD", names);
 }
 
 /* ---- the file ---- */
@@ -225,7 +275,7 @@ static enum pawl_error take_pair(const struct reading *reading, struct value_cur
     TRY(value_take(cursor, &value));
     (void)value_string(key_node, &key);
     TRY(find(reading, key_node, key, &number));
-    if (reading->settings->lines[number] == SETTING_OPTION)
+    if (reading->settings->lines[number] < SETTING_PRESET)
         return PAWL_OK;
     return setting_table[number].kind == SETTING_FLAG ? take_flag(reading, number, value)
                                                       : take_text(reading, number, value);
@@ -332,6 +382,8 @@ void settings_write(const struct settings *settings, struct buffer *out)
         char from[32] = "preset";
         if (settings->lines[i] == SETTING_OPTION)
             snprintf(from, sizeof from, "option");
+        else if (settings->lines[i] == SETTING_VARIABLE)
+            snprintf(from, sizeof from, "environment");
         else if (settings->lines[i] != SETTING_PRESET)
             snprintf(from, sizeof from, "line %d", settings->lines[i]);
         write_text(out, setting_table[i].name);

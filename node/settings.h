@@ -1,6 +1,7 @@
-/* What a node is told: by its command line, and by one YAML file. settings.def has all of it.
+/* What a node is told: by its command line, its environment and one YAML file. settings.def has
+ * all of it.
  *
- * 1. An option wins over the file, and the file over the preset.
+ * 1. An option wins over a variable, that over the file, and the file over the preset.
  * 2. A key that is not known is an error: a setting that does nothing is worse than none.
  * 3. Nothing is opened or made here but the file, which is read.
  */
@@ -15,6 +16,7 @@ enum setting_kind {
     SETTING_ADDRESS,
     SETTING_REACHED,
     SETTING_FLAG,
+    SETTING_CHOICE,
     SETTING_DURATION
 };
 
@@ -39,17 +41,21 @@ struct settings {
     struct daemon_options options; /* texts are borrowed from options, presets and the arena */
     struct arena arena;
     const char *file;         /* that was read; NULL: none */
-    int lines[SETTING_COUNT]; /* of the file; SETTING_PRESET, SETTING_OPTION */
+    int lines[SETTING_COUNT]; /* of the file; or one of the following */
 };
-enum { SETTING_PRESET = 0, SETTING_OPTION = -1 };
+enum { SETTING_PRESET = 0, SETTING_OPTION = -1, SETTING_VARIABLE = -2 };
 
 /* Presets alone. Its arena is the caller's to give back. */
 void settings_begin(struct settings *settings);
 /* An option of the command line; of a flag value is NULL. PAWL_E_INVALID. */
 MUST_USE enum pawl_error settings_option(struct settings *settings, size_t number,
                                          const char *value, struct pawl_diag *diag);
-/* The file, for all that no option has said yet. Errors begin with the file's name and the place in
- * it. PAWL_E_INVALID, PAWL_E_IO, PAWL_E_LIMIT, PAWL_E_NO_MEMORY. */
+/* Takes each setting that no option has set from its PAWLD_ variable. PAWL_E_INVALID. */
+MUST_USE enum pawl_error settings_environment(struct settings *settings, struct pawl_diag *diag);
+/* Logs a warning for each PAWLD_ variable that is not a setting. */
+void settings_warn_unknown(void);
+/* The file, for all that no option or variable has said yet. Errors begin with the file's name
+ * and the place in it. PAWL_E_INVALID, PAWL_E_IO, PAWL_E_LIMIT, PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error settings_read(struct settings *settings, const char *path,
                                        struct pawl_diag *diag);
 /* All of them as such a file, each with where it comes from. */

@@ -10,6 +10,7 @@ enum exit_code context_ls(const struct arguments *arguments);
 enum exit_code context_rm(const struct arguments *arguments);
 enum exit_code context_show(const struct arguments *arguments);
 enum exit_code dev_run(const struct arguments *arguments);
+enum exit_code health_show(const struct arguments *arguments);
 enum exit_code worker_run(const struct arguments *arguments);
 enum exit_code connector_become(const struct arguments *arguments);
 enum exit_code gateway_become(const struct arguments *arguments);

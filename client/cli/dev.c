@@ -19,13 +19,13 @@
 #include "client/cli/dev_child.h"
 #include "client/cli/dev_demo.h"
 #include "client/cli/dev_gateway.h"
-#include "client/exec/init_process.h"
 #include "client/shell/context_files.h"
 #include "client/shell/session.h"
 #include "client/shell/sibling.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/join_token.h"
 #include "proto/value/value.h"
+#include "runtime/variables.h"
 
 enum { PATIENCE_MS = 30 * 1000, LOOK_MS = 5, AGAIN_MS = 1000 };
 
@@ -540,7 +540,9 @@ static enum pawl_error nodes_begin(struct dev *dev, uint32_t node_count)
 
 static enum pawl_error run(struct dev *dev, uint32_t node_count)
 {
-    init_process_split();
+    /* These settings are meant for one node or connector, as in a container image. */
+    variables_remove("PAWLD");
+    variables_remove("PAWL_CONNECT");
     TRY(signals_take(dev));
     TRY(nodes_begin(dev, node_count));
     TRY(cluster_begin(dev));

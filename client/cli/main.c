@@ -7,6 +7,7 @@
 #include "client/cli/help.h"
 #include "client/cli/table.h"
 #include "client/shell/print.h"
+#include "runtime/init_process.h"
 
 static enum exit_code usage_fail(const struct arguments *arguments, const char *text)
 {
@@ -47,6 +48,7 @@ static enum exit_code run(int count, char **texts, char **given)
 
 int main(int count, char **texts)
 {
+    init_process_split();
     char **given = calloc((size_t)count + 1, sizeof *given);
     if (given == NULL)
         return EXIT_FAILED;

@@ -8,8 +8,10 @@
 #include "client/exec/program.h"
 #include "client/exec/serving.h"
 #include "client/exec/step_program.h"
+#include "client/shell/environment.h"
 #include "proto/base/arena.h"
 #include "proto/base/limits.h"
+#include "runtime/log.h"
 
 struct runner {
     char *const *words;
@@ -74,17 +76,22 @@ static enum pawl_error types_split(char *list, const char *types_out[SESSION_TYP
 /* A step type may contain these characters, but they are more likely meant as a list or pattern. */
 static void types_warn(const char *const *types)
 {
+    static const char advice[] =
+        "\" is served as one step type with exactly that name; separate types with commas";
     for (; *types != NULL; types++) {
         if (strpbrk(*types, " ;|?[") == NULL)
             continue;
+        if (log_is_json()) {
+            log_print("warn", "\"%s%s", *types, advice);
+            continue;
+        }
         fputs("warning: \"", stderr);
         text_print(stderr, bytes_string(*types));
-        fputs("\" is served as one step type with exactly that name; separate types with commas\n",
-              stderr);
+        fprintf(stderr, "%s\n", advice);
     }
 }
 
-enum exit_code worker_run(const struct arguments *arguments)
+static enum exit_code types_serve(const struct arguments *arguments)
 {
     struct runner runner = {.words = arguments->rest, .running = RUNNING_LIST_EMPTY};
     const char *given = arguments->values[OPTION_TYPE], *types[SESSION_TYPES_MAX + 1];
@@ -114,4 +121,14 @@ enum exit_code worker_run(const struct arguments *arguments)
     if (error != PAWL_OK)
         return error_print(arguments, error, diag.text, NULL);
     return serving_run(arguments, &serving);
+}
+
+enum exit_code worker_run(const struct arguments *arguments)
+{
+    struct arguments complete = *arguments;
+    struct pawl_diag diag = {0};
+    if (service_begin(&complete, "PAWL_RUN", &diag) == PAWL_OK)
+        return types_serve(&complete);
+    (void)error_print(arguments, PAWL_E_INVALID, diag.text, NULL);
+    return EXIT_USAGE;
 }

@@ -6,6 +6,7 @@
 #include "client/cli/workflow/commands.h"
 #include "client/exec/connect_command.h"
 #include "client/exec/gateway_command.h"
+#include "client/shell/health.h"
 #include "client/shell/stats_command.h"
 
 #define REQUEST_OPTION                                                                             \
@@ -50,6 +51,7 @@ const struct noun nouns[] = {
     {"node", "Drain, defragment a node", "cluster"},
     {"gateway", "Serve HTTP and the console", "cluster"},
     {"stats", "Compute statistics", "cluster"},
+    {"health", "Check a program's health", "cluster"},
     {"top", "Show live activity", "cluster"},
     {"backup", "Create, verify, restore", "cluster"},
     {"offline", "Recover a stopped node", "cluster"},

@@ -35,10 +35,10 @@
              OPT(STATS, "Address of the statistics reader; see pawl stats"),                       \
              OPT(STATS_KEY, "File with the key of the statistics reader"),                         \
              OPT(ACCESS_LOG, "Requests to log (default: all)"),                                    \
-             OPT(LOG_FORMAT, "Format of the log on standard error (default: text)")),              \
+             LOG_FORMAT_OPTION),                                                                   \
      .details = "The gateway takes only the addresses and the cluster key from the connection.\n"  \
                 "Each request acts with its own bearer token; see pawl auth token. --timeout\n"    \
-                "limits each call to the cluster. SIGHUP reloads the certificates and keys.\n"     \
+                "limits each call to the cluster. Changed certificates and keys are reloaded.\n"   \
                 "\n"                                                                               \
                 "Each option can also be set in the environment: PAWL_GATEWAY_TLS_CERT for\n"      \
                 "--tls-cert, and so on.\n"}

@@ -14,6 +14,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "runtime/log.h"
+
 /* Our ends of the two pipes; -1: closed. */
 struct pipes {
     int output, errors;
@@ -114,6 +116,36 @@ static void output_read(int *fd, struct buffer *into)
         close_end(fd);
 }
 
+static void line_log(struct buffer *line)
+{
+    struct log log = {0};
+    const bool is_empty = line->size == 0;
+    buffer_append(line, "", 1);
+    if (!is_empty && !line->is_failed) {
+        log_begin(&log, "info", (const char *)line->data);
+        log_text(&log, "source", "step");
+        log_end(&log);
+        log_done(&log);
+    }
+    buffer_reset(line);
+}
+
+/* In a JSON log, each line becomes a record. */
+static void errors_forward(struct program *program, struct bytes text)
+{
+    enum { LINE_BYTES_MAX = 16 << 10 };
+    if (!log_is_json()) {
+        fwrite(text.data, 1, text.size, stderr);
+        return;
+    }
+    for (size_t i = 0; i < text.size; i++) {
+        const bool is_separator = text.data[i] == '\n' || text.data[i] == '\0';
+        if (is_separator || program->line.size >= LINE_BYTES_MAX)
+            line_log(&program->line);
+        buffer_append(&program->line, &text.data[i], !is_separator);
+    }
+}
+
 /* Of what it says to people, the worker's own standard error gets all and the report the end. */
 static void errors_read(int *fd, struct program *program)
 {
@@ -123,7 +155,7 @@ static void errors_read(int *fd, struct program *program)
         program->errors_bytes_kept > 0 ? program->errors_bytes_kept : ERRORS_BYTES_KEPT;
     output_read(fd, into);
     if (into->size > before && !program->keeps_errors)
-        fwrite(into->data + before, 1, into->size - before, stderr);
+        errors_forward(program, bytes_of(into->data + before, into->size - before));
     if (into->size <= kept)
         return;
     memmove(into->data, into->data + into->size - kept, kept);
@@ -207,6 +239,8 @@ static enum pawl_error run_to_end(struct program *program, struct streams *strea
     enum pawl_error error = attend(program, pid, &pipes, diag);
     close_end(&pipes.output);
     close_end(&pipes.errors);
+    line_log(&program->line);
+    buffer_done(&program->line);
     return error;
 }
 

@@ -26,6 +26,7 @@ struct program {
 
     struct buffer output; /* whole */
     struct buffer errors; /* the last of them, as they came */
+    struct buffer line;   /* of its errors, until it is complete and becomes a log record */
     int exit_code;        /* 128 + n: ended by signal n */
     int signal;           /* 0: it ended by itself */
 };

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "client/exec/init_process.h"
+#include "runtime/log.h"
 
 enum {
     GRACE_MS = 25000, /* less than what most who stop a service wait for */
@@ -56,12 +56,12 @@ static void greeting_answered(struct pawl_answer *answer, void *user)
     if (error == PAWL_E_CANCELLED || exit_code_of(error) == EXIT_DENIED)
         return; /* the worker is told itself */
     if (error == PAWL_OK) {
-        fprintf(stderr, "serving %s in namespace %s; Ctrl-C stops after the running steps finish\n",
-                server->types, pawl_namespace(server->session.pawl));
+        log_plain("info", "serving %s in namespace %s; Ctrl-C stops after the running steps finish",
+                  server->types, pawl_namespace(server->session.pawl));
         return;
     }
     if (strcmp(detail, server->trouble) != 0)
-        fprintf(stderr, "not serving %s yet: %s\n", server->types, detail);
+        log_plain("warn", "not serving %s yet: %s", server->types, detail);
     snprintf(server->trouble, sizeof server->trouble, "%s", detail);
     if (pawl_error_is_retryable(error))
         greeting_ask(server);
@@ -153,7 +153,6 @@ enum exit_code serving_run(const struct arguments *arguments, const struct servi
         snprintf(server.types + size, sizeof server.types - size, "%s%s", size > 0 ? ", " : "",
                  *type);
     }
-    init_process_split();
     signals_take(&server.awaited);
     enum exit_code code = session_open(&server.session, arguments);
     if (code != EXIT_OK)

@@ -18,12 +18,14 @@
 #include "client/gateway/service/console.h"
 #include "client/shell/print.h"
 
-enum { COOKIE_KEY_BYTES_MIN = 32 };
+enum { COOKIE_KEY_BYTES_MIN = 32, SECRET_FILE_COUNT = 4, ROTATION_CHECK_MS = 1000 };
 
 struct process {
     struct gateway gateway;
     struct watch signals, cluster;
     struct timer shutdown; /* the delay before the drain, then the grace period */
+    struct timer rotation;
+    struct file_version secret_versions[SECRET_FILE_COUNT];
     bool is_finished;
 };
 
@@ -83,6 +85,37 @@ static enum pawl_error secrets_load(struct gateway *gateway, struct pawl_diag *d
     return PAWL_OK;
 }
 
+static void secrets_reload(struct gateway *gateway)
+{
+    struct pawl_diag diag = {0};
+    if (secrets_load(gateway, &diag) == PAWL_OK)
+        log_message(&gateway->log, "info", "reloaded the certificates and the cookie key");
+    else
+        log_message(&gateway->log, "error", "reload failed, and nothing was changed: %s",
+                    diag.text);
+}
+
+/* Returns whether a file has changed since the last call. */
+static bool secrets_have_changed(struct process *process)
+{
+    const struct config *config = process->gateway.config;
+    const char *const paths[SECRET_FILE_COUNT] = {config->tls_certificate, config->tls_key,
+                                                  config->tls_client_ca, config->cookie_key};
+    bool has_changed = false;
+    for (size_t i = 0; i < SECRET_FILE_COUNT; i++)
+        has_changed |= paths[i] != NULL && file_has_changed(paths[i], &process->secret_versions[i]);
+    return has_changed;
+}
+
+/* Nothing sends a signal when a mounted secret is replaced. */
+static void rotation_check(struct timer *timer)
+{
+    struct process *process = timer->user;
+    if (secrets_have_changed(process))
+        secrets_reload(&process->gateway);
+    loop_timer_start(&process->gateway.loop, timer, ROTATION_CHECK_MS);
+}
+
 static void shutdown_advance(struct timer *timer)
 {
     struct process *process = timer->user;
@@ -102,7 +135,6 @@ static void signal_received(struct watch *watch, uint32_t events)
     struct process *process = watch->user;
     struct gateway *gateway = &process->gateway;
     struct signalfd_siginfo info;
-    struct pawl_diag diag = {0};
     (void)events;
     if (read(watch->fd, &info, sizeof info) != sizeof info)
         return;
@@ -112,11 +144,9 @@ static void signal_received(struct watch *watch, uint32_t events)
         loop_timer_start(&gateway->loop, &process->shutdown,
                          gateway->is_stopping ? 0 : gateway->config->shutdown_delay_ms);
         gateway->is_stopping = true;
-    } else if (secrets_load(gateway, &diag) == PAWL_OK) {
-        log_message(&gateway->log, "info", "reloaded the certificates and the cookie key");
     } else {
-        log_message(&gateway->log, "error", "reload failed, and nothing was changed: %s",
-                    diag.text);
+        (void)secrets_have_changed(process);
+        secrets_reload(gateway);
     }
 }
 
@@ -176,6 +206,9 @@ static enum pawl_error process_open(struct process *process, struct pawl_diag *d
     TRY(loop_init(&gateway->loop, diag));
     TRY(signals_watch(process, diag));
     randombytes_buf(gateway->cookie_key, sizeof gateway->cookie_key);
+    process->rotation = (struct timer){.fired = rotation_check, .user = process};
+    if (secrets_have_changed(process)) /* there are files */
+        loop_timer_start(&gateway->loop, &process->rotation, ROTATION_CHECK_MS);
     TRY(secrets_load(gateway, diag));
     /* Browsers share cookies between the ports of a host, so each cluster has its own name. */
     snprintf(gateway->cookie_name, sizeof gateway->cookie_name, "pawl_session_%.8s",
@@ -244,7 +277,6 @@ enum pawl_error gateway_serve(struct config *config, bool prints_json, struct pa
         return PAWL_E_NO_MEMORY;
     struct gateway *gateway = &process->gateway;
     gateway->config = config;
-    gateway->log.is_json = config->logs_json;
     gateway->loop.fd = process->signals.fd = -1;
     process->shutdown = (struct timer){.fired = shutdown_advance, .user = process};
     descriptors_raise(config, &gateway->log);

@@ -3,14 +3,19 @@
 #include <stdio.h>
 
 #include "client/exec/gateway_command.h"
-#include "client/exec/init_process.h"
 #include "client/gateway/authoring/child.h"
+#include "client/gateway/health_tls.h"
 #include "client/gateway/lifecycle.h"
 #include "client/gateway/openapi/document.h"
 #include "client/gateway/settings.h"
 #include "client/shell/print.h"
 
-static const struct command commands[] = {GATEWAY_COMMAND(NULL), {0}};
+static enum exit_code health_run(const struct arguments *arguments)
+{
+    return health_check(arguments, health_tls_exchange);
+}
+
+static const struct command commands[] = {GATEWAY_COMMAND(NULL), HEALTH_COMMAND(health_run), {0}};
 
 static enum exit_code document_print(void)
 {
@@ -45,11 +50,11 @@ int main(int argc, char **argv)
         fprintf(stderr, "pawl-gateway is started by pawl; see pawl gateway --help\n");
         return EXIT_USAGE;
     }
+    if (arguments.command->run != NULL)
+        return arguments.command->run(&arguments);
     enum pawl_error error = config_read(&arguments, &config, &diag);
-    if (error == PAWL_OK) {
-        init_process_split();
+    if (error == PAWL_OK)
         error = gateway_serve(&config, wants_json(&arguments), &diag);
-    }
     if (error == PAWL_OK)
         return EXIT_OK;
     const enum exit_code code =

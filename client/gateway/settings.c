@@ -84,13 +84,14 @@ static enum pawl_error stats_read(const struct arguments *arguments, struct conf
     if (address != NULL && !address_is_sound(bytes_string(address)))
         return diag_fail(diag, PAWL_E_INVALID, "--stats must be HOST:PORT, such as 127.0.0.1:4781");
     config->stats_address = address;
+    config->stats_key_path = key;
     return key != NULL ? stats_key_read(key, config->stats_key, diag) : PAWL_OK;
 }
 
 enum pawl_error config_read(struct arguments *arguments, struct config *config_out,
                             struct pawl_diag *diag)
 {
-    TRY(options_from_environment(arguments, "PAWL_GATEWAY", diag));
+    TRY(service_begin(arguments, "PAWL_GATEWAY", diag));
     TRY(options_refuse(arguments, (const enum option[]){OPTION_NAMESPACE, OPTION_COUNT}, "gateway",
                        diag));
     const char *const *values = arguments->values;
@@ -113,8 +114,7 @@ enum pawl_error config_read(struct arguments *arguments, struct config *config_o
         .grace_ms = number_read(arguments, OPTION_GRACE, 25 * 1000),
         .cookie_key = values[OPTION_COOKIE_KEY],
         .session_ms = session_ms != 0 ? session_ms : 12 * 3600 * 1000,
-        .access_log = (enum access_log)option_choice(arguments, OPTION_ACCESS_LOG),
-        .logs_json = option_choice(arguments, OPTION_LOG_FORMAT) == 1};
+        .access_log = (enum access_log)option_choice(arguments, OPTION_ACCESS_LOG)};
     if ((config->tls_certificate == NULL) != (config->tls_key == NULL) ||
         (config->tls_client_ca != NULL && config->tls_key == NULL))
         return diag_fail(diag, PAWL_E_INVALID, "TLS needs both --tls-cert and --tls-key");

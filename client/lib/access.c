@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 static const char usual_socket[] = "/var/lib/pawl/pawl.sock";
@@ -75,20 +76,37 @@ static enum pawl_error socket_take(const char *path, struct access *access, stru
     return PAWL_OK;
 }
 
+/* A secret that Kubernetes, Docker or systemd mounts has the owner and mode that they chose, and
+ * the mount decides who sees it. */
+static bool is_mounted_read_only(int fd)
+{
+    struct statvfs mount;
+    return fstatvfs(fd, &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0;
+}
+
+/* A umask never produces a file that its user cannot write, so the group may read it on purpose. */
+static bool is_shared_with_group(const struct stat *file)
+{
+    return (file->st_mode & 077) == S_IRGRP &&
+           ((file->st_mode & S_IWUSR) == 0 || file->st_uid != geteuid());
+}
+
 /* Who can read a credential has it. */
 static enum pawl_error owner_check(int fd, const char *path, bool is_secret, struct pawl_diag *diag)
 {
     struct stat file;
     if (fstat(fd, &file) != 0 || !S_ISREG(file.st_mode))
         return diag_fail(diag, PAWL_E_INVALID, "%s is neither a file nor a node's socket", path);
+    if (is_mounted_read_only(fd))
+        return PAWL_OK;
     if (file.st_uid != geteuid() && file.st_uid != 0)
         return diag_fail(diag, PAWL_E_INVALID,
                          "%s belongs to another user and cannot be trusted; make your own copy",
                          path);
-    if (is_secret && (file.st_mode & 077) != 0)
+    if (is_secret && (file.st_mode & 077) != 0 && !is_shared_with_group(&file))
         return diag_fail(diag, PAWL_E_INVALID,
                          "other users can read the credential %s; run chmod 600 %s, and replace "
-                         "the credential if it may have leaked",
+                         "the credential if it may have leaked; in a container, mount it read-only",
                          path, path);
     return PAWL_OK;
 }

@@ -90,6 +90,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_CONSOLE] = {"console", 0, KIND_TEXT, 0, "DIR"},
     [OPTION_ACCESS_LOG] = {"access-log", 0, KIND_CHOICE, 0, "all|errors|off"},
     [OPTION_LOG_FORMAT] = {"log-format", 0, KIND_CHOICE, 0, "text|json"},
+    [OPTION_LIVE] = {"live", 0, KIND_FLAG, 0, NULL},
     [OPTION_STATS] = {"stats", 0, KIND_TEXT, 0, "HOST:PORT"},
     [OPTION_STATS_KEY] = {"stats-key", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_KEY] = {"key", 0, KIND_TEXT, 0, "FILE"},

@@ -37,6 +37,7 @@ struct command {
     enum exit_code (*run)(const struct arguments *arguments);
     const struct command_option *options; /* in addition to global_options; may be NULL */
     const char *details;                  /* further lines of help; may be NULL */
+    const char *words_setting; /* the setting whose variable can replace the words; may be NULL */
 };
 
 /* For the rows of a table. */
@@ -45,6 +46,7 @@ struct command {
 #define OPTIONS(...)              .options = (const struct command_option[]){__VA_ARGS__, {0}}
 #define OPT(name, help)           {OPTION_##name, NULL, help}
 #define OPT_AS(name, value, help) {OPTION_##name, value, help}
+#define LOG_FORMAT_OPTION OPT(LOG_FORMAT, "Format of the log on standard error (default: text)")
 /* clang-format on */
 
 /* Every command accepts these. */

@@ -7,6 +7,7 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/redact.h"
 #include "proto/text/json.h"
+#include "runtime/log.h"
 
 bool wants_json(const struct arguments *arguments)
 {
@@ -156,6 +157,10 @@ enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_
     text = redacted;
     if (wants_json(arguments)) {
         problem_print(error, text, advice, outcome);
+        return exit_code_of(error);
+    }
+    if (log_is_json()) {
+        log_failure(error, text, advice);
         return exit_code_of(error);
     }
     fprintf(stderr, "error[PAWL_%s]: ", pawl_error_name(error));

@@ -10,6 +10,7 @@
 
 #include "client/open.h"
 #include "client/shell/context_files.h"
+#include "runtime/log.h"
 
 enum pawl_error session_options(const struct arguments *arguments, char path[ACCESS_PATH_BYTES],
                                 struct pawl_options *options_out, struct pawl_diag *diag)
@@ -59,7 +60,8 @@ static void probe_answered(struct pawl_answer *answer, void *user)
 static void probe_start(const struct session *session)
 {
     enum { PROBE_MS = 2000 };
-    if (session->timeout_ms != 0 || wants_json(session->arguments) || !isatty(STDERR_FILENO))
+    if (session->timeout_ms != 0 || wants_json(session->arguments) || log_is_json() ||
+        !isatty(STDERR_FILENO))
         return;
     const enum pawl_error ignored =
         pawl_whoami_async(session->pawl, PROBE_MS, probe_answered, NULL, NULL);

@@ -6,6 +6,7 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -45,6 +46,15 @@ enum pawl_error stats_key_read(const char *path, uint8_t key_out[STATS_KEY_BYTES
     (void)crypto_generichash(key_out, STATS_KEY_BYTES, text, size, label, sizeof label);
     sodium_memzero(text, sizeof text);
     return PAWL_OK;
+}
+
+void stats_key_refresh(const char *path, uint8_t key[STATS_KEY_BYTES])
+{
+    struct stat file;
+    if (stat(path, &file) != 0 || !S_ISREG(file.st_mode))
+        return;
+    const enum pawl_error ignored = stats_key_read(path, key, NULL);
+    (void)ignored;
 }
 
 struct bytes stats_cluster_key(const char *connection)

@@ -24,6 +24,8 @@ struct stats_channel {
 /* Derives the key from a file. Returns PAWL_E_INVALID if it is unreadable or too short. */
 MUST_USE enum pawl_error stats_key_read(const char *path, uint8_t key_out[STATS_KEY_BYTES],
                                         struct pawl_diag *diag);
+/* Reads a key that may have been rotated. Keeps `key` unless the path is a file with a key. */
+void stats_key_refresh(const char *path, uint8_t key[STATS_KEY_BYTES]);
 /* Returns the cluster's public key in a result of pawl_connection_public. */
 struct bytes stats_cluster_key(const char *connection);
 /* Resolves HOST:PORT, and may block. The caller frees the result with freeaddrinfo. */

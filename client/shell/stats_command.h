@@ -15,7 +15,8 @@
              OPT(KEY, "File with the key that the gateways have as --stats-key (required)"),       \
              OPT(LISTEN, "Address for gateways; port 0 is any free port (default: "                \
                          STATS_ADDRESS ")"),                                                       \
-             OPT(RETENTION, "How long to keep the sums (default: 90d)")),                          \
+             OPT(RETENTION, "How long to keep the sums (default: 90d)"),                           \
+             LOG_FORMAT_OPTION),                                                                   \
      .details = "The credential needs the permission */read. Generate a key with:\n"               \
                 "  head -c 32 /dev/urandom | base64 > stats.key\n"                                 \
                 "\n"                                                                               \

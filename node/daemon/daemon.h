@@ -19,6 +19,7 @@ struct daemon_options {
     const char *join;         /* a token, to join with it without being asked; "": none */
     const char *http_address; /* of health and metrics; "": they are not served */
     bool is_debug;            /* its log says more */
+    const char *log_format;   /* "text" or "json" */
     struct timing timing;
 };
 

@@ -37,6 +37,8 @@ struct report *health_report(const struct health_source *source)
             report, "member",
             BYTES_LITERAL("this node has no cluster yet; run pawl node status for the next step"));
     }
+    const char *lag = source->replica != NULL ? replica_lag(source->replica) : "no leader is known";
+    report_add_optional(report, "caught_up", bytes_string(lag));
     metrics_write(&figures, source->replica, &report->metrics);
     return report;
 }

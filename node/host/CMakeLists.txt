@@ -2,5 +2,5 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
 
 pawl_room(host
-  ROOMS log noise time proto
+  ROOMS log noise runtime time proto
   LIBRARIES PkgConfig::CRYPTO)

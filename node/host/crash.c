@@ -7,7 +7,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "runtime/log.h"
+
 enum { EXIT_DISK_FAILED = 70 };
+
+#define ERROR_LINE(message)                                                                        \
+    (log_is_json() ? "{\"level\":\"error\",\"msg\":\"" message "\"}\n"                             \
+                   : "level=error msg=\"" message "\"\n")
 
 const char crash_mark[] = "store/unreadable";
 static const int signals[] = {SIGBUS, SIGSEGV, SIGABRT, SIGILL, SIGFPE};
@@ -63,14 +69,13 @@ static void end(int number, siginfo_t *info, void *context)
     if (number != SIGBUS && !(is_store_blamed && can_be_store)) {
         if (!is_from_outside && note_write != NULL)
             note_write(data_dir, cause_of(number));
-        put(STDERR_FILENO,
-            "level=error msg=\"this node crashed because of a bug in pawld; exiting\"\n");
+        put(STDERR_FILENO, ERROR_LINE("this node crashed because of a bug in pawld; exiting"));
         signal(number, SIG_DFL);
         raise(number);
         return;
     }
     put(STDERR_FILENO,
-        "level=error msg=\"the store file is unreadable or corrupt; restarting without it\"\n");
+        ERROR_LINE("the store file is unreadable or corrupt; restarting without it"));
     if (forgo_store())
         begin_again();
     _exit(EXIT_DISK_FAILED);

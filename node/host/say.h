@@ -1,7 +1,7 @@
 /* The daemon's log: one logfmt line per event on standard error. Programs log, libraries do not.
  *
  * A line is `time=RFC3339 level=info msg="..." key=value ...`; values with spaces or quotes are
- * quoted.
+ * quoted. After log_use_json, a line is a JSON object with the same fields.
  *
  * Whoever reads it may stand still, and so may the disk that it goes to. A node must not: between
  * say_begin and say_end a thread of its own writes, and what finds no room is dropped and counted.

@@ -73,7 +73,13 @@ static struct http_answer probe(const struct http_request *request, const char *
     const size_t count = checks_of(strcmp(name, "readyz") == 0, report, checks);
     struct http_answer answer = {.status = OK, .type = TEXT};
     size_t told = 0;
+    bool has_unknown = request->included != NULL && report != NULL;
     for (size_t i = 0; i < count; i++) {
+        const bool is_included =
+            request->included != NULL && strcmp(request->included, checks[i].name) == 0;
+        has_unknown = has_unknown && !is_included;
+        if (checks[i].is_optional && !is_included && only[0] == '\0')
+            continue;
         /* without the loop nothing is known of the others */
         if (only[0] != '\0' && report != NULL && strcmp(only, checks[i].name) != 0)
             continue;
@@ -81,8 +87,10 @@ static struct http_answer probe(const struct http_request *request, const char *
         if (!tell(request, &checks[i], &answer.text))
             answer.status = UNAVAILABLE;
     }
-    if (told == 0)
+    if (told == 0 || has_unknown) {
+        buffer_done(&answer.text);
         return say(NOT_FOUND, "unknown check; use ?verbose to list the current checks");
+    }
     if (answer.status == OK && !request->is_verbose) {
         buffer_done(&answer.text);
         return say(OK, "ok");

@@ -2,6 +2,7 @@
  *
  * /livez and /readyz speak as etcd's and Kubernetes' do: `ok`, or 503 with a line for each check;
  * ?verbose shows them always, ?exclude=NAME passes one over, and /readyz/NAME asks for one alone.
+ * ?include=NAME adds an optional check.
  */
 #ifndef PAWL_NODE_HTTP_ANSWER_H
 #define PAWL_NODE_HTTP_ANSWER_H
@@ -16,6 +17,7 @@ struct http_request {
     bool is_verbose;
     const char *excluded[EXCLUDED_MAX];
     size_t excluded_count;
+    const char *included; /* an optional check; NULL: none */
 };
 
 struct http_answer {

@@ -120,6 +120,8 @@ static enum MHD_Result note_argument(void *user, enum MHD_ValueKind kind, const 
     (void)kind;
     if (strcmp(key, "verbose") == 0)
         request->is_verbose = true;
+    if (strcmp(key, "include") == 0)
+        request->included = value != NULL ? value : "";
     if (strcmp(key, "exclude") == 0 && value != NULL && request->excluded_count < EXCLUDED_MAX)
         request->excluded[request->excluded_count++] = value;
     return MHD_YES;

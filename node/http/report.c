@@ -28,3 +28,9 @@ void report_add(struct report *report, const char *name, struct bytes problem)
     if (problem.size > 0)
         memcpy(check->problem, problem.data, problem.size);
 }
+
+void report_add_optional(struct report *report, const char *name, struct bytes problem)
+{
+    report_add(report, name, problem);
+    report->checks[report->check_count - 1].is_optional = true;
+}

@@ -10,6 +10,7 @@ enum { REPORT_CHECKS_MAX = 8, REPORT_PROBLEM_BYTES = 256 };
 /* What must be so before clients are sent to this node. */
 struct report_check {
     const char *name;                   /* static */
+    bool is_optional;                   /* only a request that names the check runs it */
     char problem[REPORT_PROBLEM_BYTES]; /* "": it is so */
 };
 
@@ -25,5 +26,6 @@ struct report *report_new(void);
 void report_free(struct report *report);
 /* problem "": it is so. It may hold anything, and is cut. */
 void report_add(struct report *report, const char *name, struct bytes problem);
+void report_add_optional(struct report *report, const char *name, struct bytes problem);
 
 #endif

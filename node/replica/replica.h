@@ -218,6 +218,8 @@ struct replica_status {
     struct memory_figures memory;
 };
 struct replica_status replica_status(const struct replica *replica);
+/* Returns NULL if the node has caught up, and otherwise a static text with the reason. */
+const char *replica_lag(const struct replica *replica);
 /* Who belongs to the cluster by the newest configuration of this node. Texts are borrowed until the
  * next turn. */
 struct replica_members {

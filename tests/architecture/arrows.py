@@ -21,6 +21,7 @@ import tempfile
 ARROWS = {
     "raft": ([], []),
     "proto": ([], ["msgpack", "sodium", "yaml"]),
+    "runtime": (["proto"], []),
     "workflow/regex": (["proto"], ["oniguruma"]),
     "workflow/time": (["proto"], []),
     "workflow/expression": (["proto", "workflow/time", "workflow/regex"], []),
@@ -53,13 +54,13 @@ ARROWS = {
     "node/backup": (["proto", "node/store"], ["zstd", "xxhash"]),
     "node/replica": (["proto", "raft", "workflow", "node/log", "node/store", "node/backup",
                       "workflow/dispatch", "workflow/time"], []),
-    "node/host": (["proto", "workflow/time", "wire/noise", "node/log"], ["openssl"]),
+    "node/host": (["proto", "runtime", "workflow/time", "wire/noise", "node/log"], ["openssl"]),
     "node/cluster": (["proto", "wire", "node/host", "node/replica"], ["sodium"]),
     "node/http": (["proto", "node/host"], ["microhttpd"]),
     "node": (["proto", "workflow", "wire", "node/log", "node/store", "node/replica", "node/host",
-              "node/cluster", "node/backup", "node/http", "workflow/time"], ["sodium"]),
+              "node/cluster", "node/backup", "node/http", "workflow/time", "runtime"], ["sodium"]),
     "client": (["proto", "wire"], ["sodium"]),
-    "client/shell": (["proto", "wire", "client", "workflow/time"], ["sodium"]),
+    "client/shell": (["proto", "runtime", "wire", "client", "workflow/time"], ["sodium"]),
     "client/exec": (["proto", "client", "client/shell"], []),
     "client/admin": (["proto", "client"], ["sodium"]),
     "client/authoring": (["proto", "workflow/time", "workflow/definition", "workflow/expression",
@@ -210,6 +211,7 @@ def judge_include(room, header):
     """header: as a source of ours names it. None: allowed; else why not"""
     other = room_of(header)
     allowed = other is None or other == room or other in ARROWS[room][0]
+    allowed |= other == "runtime" and "client/shell" in ARROWS[room][0]  # any program may log
     return None if allowed else f"it may not enter {other}"
 
 

@@ -42,7 +42,7 @@ TYPE_HEADERS = {
     "workflow/run/eval/run.h",
 }
 
-PRODUCT = ("raft", "proto", "wire", "workflow", "node", "client")
+PRODUCT = ("raft", "proto", "runtime", "wire", "workflow", "node", "client")
 FILES_MAX = 30
 RANKS = {os.path.normpath(f"{module}/{folder}"): (module, rank)
          for module, folders in ORDER.items() for rank, folder in enumerate(folders.split())}

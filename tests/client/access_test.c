@@ -80,6 +80,8 @@ static void test_access_given_is_a_line_or_a_private_file(void **state)
     finds("pawl://a:1" KEYS, "a:1");
     finds(file_write("own", "pawl://b:1" KEYS "\n", 0600), "b:1");
     finds(file_write("own", "pawl://b:1" KEYS, 0400), "b:1");
+    finds(file_write("group", "pawl://b:1" KEYS, 0440), "b:1");
+    refuses(file_write("all", "pawl://b:1" KEYS, 0444), PAWL_E_INVALID, "chmod 600");
     refuses(file_write("own", "pawl://b:1" KEYS, 0640), PAWL_E_INVALID, "chmod 600");
     refuses(file_write("own", "pawl://b:1" KEYS, 0604), PAWL_E_INVALID, "chmod 600");
     refuses(file_write("own", "", 0600), PAWL_E_INVALID, "starts with pawl://");

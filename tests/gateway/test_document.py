@@ -53,6 +53,7 @@ COMMANDS = {
     'cluster init': "needs the node's local socket, before any credential exists",
     'cluster join': "needs the new node's local socket",
     'stats': ['getNamespaceStatistics', 'getDefinitionStatistics'],
+    'health': 'is a client of /readyz and /livez',
     'connect': 'is a worker program', 'gateway': 'is the HTTP server itself',
     **dict.fromkeys((
         'dev', 'version', 'auth token', 'context add', 'context use', 'context ls', 'context show',

@@ -64,7 +64,7 @@ def test_certificates(test):
     reload(gateway, 'reload failed')
     assert gateway.get('/livez').status == 200, 'a key that does not match changes nothing'
     mount(test, 'new-server')
-    reload(gateway, 'reloaded')
+    wait_until('a reload without a signal', lambda: 'reloaded' in gateway.log())
     with pytest.raises(ssl.SSLCertVerificationError):
         gateway.get('/livez')
     gateway.tls = client(test, 'new')
@@ -75,6 +75,11 @@ def test_certificates(test):
                      tls=client(test, 'new', 'new-client')).start()
     assert mutual.get('/v1/whoami').status == 200
     check_problem(mutual.get('/v1/whoami', token=None), 401, 'UNAUTHENTICATED')
+    test.environment.update(PAWL_GATEWAY_LISTEN=gateway.address, PAWL_GATEWAY_TLS_CERT='tls.pem')
+    assert test.pawl('health', 'gateway').code == 0
+    assert test.pawl('health', mutual.url).code == 1
+    assert test.pawl('health', mutual.url, '--tls-cert', test.path('new-client.pem'),
+                     '--tls-key', test.path('new-client.key')).code == 0
     for version in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3):
         for certificate in (None, 'old-client', 'new-server'):
             mutual.tls = client(test, 'new', certificate)

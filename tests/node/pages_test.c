@@ -34,6 +34,19 @@ static void print_cell(struct buffer *out, const char *text)
         buffer_append(out, *text == '\n' ? " " : text, 1);
 }
 
+static void print_values(struct buffer *out, const struct setting *setting)
+{
+    const bool is_flag = setting->kind == SETTING_FLAG;
+    if (!is_flag && setting->kind != SETTING_CHOICE) {
+        print(out, "%s", setting->argument);
+        return;
+    }
+    print(out, "`");
+    for (const char *at = is_flag ? "true|false" : setting->argument; *at != '\0'; at++)
+        *at == '|' ? print(out, "` or `") : print(out, "%c", *at);
+    print(out, "`");
+}
+
 /* Other pages have the words around the table. */
 static void is_page(const char *path, struct buffer *made)
 {
@@ -62,21 +75,24 @@ static void test_pages_configuration_page_is_current(void **state)
 {
     struct buffer page = {0};
     (void)state;
-    print(&page, "# pawld settings\n\n"
-                 "Each setting is a key of the configuration file and, with two leading dashes, a "
-                 "command-line\n"
-                 "option. Command-line options take precedence over the file. To validate a "
-                 "configuration, run:\n\n"
-                 "```\npawld --config /etc/pawl/pawld.yaml --check-config\n```\n\n"
-                 "The command prints the effective settings and the source of each, or the line "
-                 "and column of an\n"
-                 "error. It changes nothing. This page is generated from `node/settings.def`.\n\n"
-                 "| Key | Value | Default | Description |\n|---|---|---|---|\n");
+    print(&page,
+          "# pawld settings\n\n"
+          "Each setting is a key of the configuration file and, with two leading dashes, a "
+          "command-line\n"
+          "option. It is also an environment variable: `listen-peer` is `PAWLD_LISTEN_PEER`, "
+          "and\n`PAWLD_CONFIG` names the file. An option overrides a variable, and a "
+          "variable overrides the file.\nTo validate a configuration, run:\n\n"
+          "```\npawld --config /etc/pawl/pawld.yaml --check-config\n```\n\n"
+          "The command prints the effective settings and the source of each, or the line "
+          "and column of an\n"
+          "error. It changes nothing. This page is generated from `node/settings.def`.\n\n"
+          "| Key | Value | Default | Description |\n|---|---|---|---|\n");
     for (size_t i = 0; i < SETTING_COUNT; i++) {
         const struct setting *setting = &setting_table[i];
         const bool is_flag = setting->kind == SETTING_FLAG;
-        print(&page, "| `%s` | %s | %s%s%s | ", setting->name,
-              is_flag ? "`true` or `false`" : setting->argument, setting->preset[0] ? "`" : "",
+        print(&page, "| `%s` | ", setting->name);
+        print_values(&page, setting);
+        print(&page, " | %s%s%s | ", setting->preset[0] ? "`" : "",
               is_flag ? "`false`" : setting->preset, setting->preset[0] ? "`" : "");
         print_cell(&page, setting->help);
         print(&page, " |\n");
@@ -93,7 +109,12 @@ static void pack_setting(struct buffer *out, const struct setting *setting)
         [SETTING_DURATION] = NULL,
     };
     struct buffer help = {0};
+    char choices[64];
     const char *pattern = patterns[setting->kind];
+    if (setting->kind == SETTING_CHOICE) {
+        snprintf(choices, sizeof choices, "^(%s)?$", setting->argument);
+        pattern = choices;
+    }
     print_cell(&help, setting->help);
     pack_text(out, setting->name);
     pack_map(out, 3 + (pattern != NULL));

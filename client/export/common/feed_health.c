@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "runtime/log.h"
+
 #include "client/admin/ticket.h"
 #include "client/export/common/exposition.h"
 #include "proto/value/value.h"
@@ -56,7 +58,7 @@ void feed_health_page(struct feed_health *health, struct bytes page, uint64_t as
     health->problem.text[0] = '\0';
     pthread_mutex_unlock(&health->mutex);
     if (has_resumed)
-        fprintf(stderr, "%s: resumed\n", health->name);
+        log_print("info", "%s: resumed", health->name);
 }
 
 void feed_health_fail(struct feed_health *health, const char *problem)
@@ -67,7 +69,7 @@ void feed_health_fail(struct feed_health *health, const char *problem)
     health->error_count++;
     pthread_mutex_unlock(&health->mutex);
     if (is_new)
-        fprintf(stderr, "warning: %s: %s\n", health->name, problem);
+        log_print("warn", "%s: %s", health->name, problem);
 }
 
 bool feed_health_is_ready(struct feed_health *health, struct pawl_diag *problem_out)

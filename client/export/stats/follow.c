@@ -1,12 +1,11 @@
 /* Reads the event feed. The sums, the state of the runs and the cursor change in one transaction,
  * so each event counts exactly once wherever the process dies. */
-#include <stdio.h>
-
 #include "client/admin/ticket.h"
 #include "client/export/stats/fold.h"
 #include "client/export/stats/reader.h"
 #include "client/shell/session.h"
 #include "proto/base/failpoint.h"
+#include "runtime/log.h"
 
 /* Polling, unlike a waiting read, bounds the commit rate, and each answer proves the lag. */
 enum { POLL_MS = 250, RETRY_MS = 1000, PAGES_PER_COMMIT = 32 };
@@ -49,14 +48,16 @@ static void freshness_set(struct reader *reader, const uint64_t *caught_up_ms, c
         freshness->caught_up_ms = *caught_up_ms;
     (void)diag_fail(&freshness->problem, PAWL_OK, "%s", problem);
     pthread_mutex_unlock(&reader->mutex);
-    if (is_new)
-        fprintf(stderr, "%s%s\n", problem[0] != '\0' ? "warning: " : "counting resumed", problem);
+    if (is_new && problem[0] != '\0')
+        log_plain("warn", "%s%s", log_is_json() ? "" : "warning: ", problem);
+    else if (is_new)
+        log_plain("info", "counting resumed");
 }
 
 /* Sums cannot be taken back to a log index, so a restore starts them again. */
 static enum pawl_error rebuild_begin(struct batch *batch, uint64_t now_ms)
 {
-    fprintf(stderr, "the cluster was restored from a backup; rebuilding the statistics\n");
+    log_plain("warn", "the cluster was restored from a backup; rebuilding the statistics");
     freshness_set(batch->reader, &(uint64_t){0}, "");
     TRY(transaction_clear(&batch->transaction));
     return progress_write(&batch->transaction.rows, &(struct progress){.rebuilt_ms = now_ms});

@@ -7,6 +7,7 @@
 #include "client/shell/environment.h"
 #include "client/shell/session.h"
 #include "client/shell/stats_command.h"
+#include "runtime/log.h"
 
 #define RETENTION_MS_DEFAULT (90 * DAY_MS)
 
@@ -43,7 +44,7 @@ static void address_print(const struct arguments *arguments, const char *listen,
     struct buffer value = {0};
     snprintf(address, sizeof address, "%.*s:%u", (int)(strrchr(listen, ':') - listen), listen,
              port);
-    fprintf(stderr, "listening on %s\n", address);
+    log_plain("info", "listening on %s", address);
     pack_map(&value, 1);
     pack_pair_string(&value, "address", bytes_string(address));
     if (wants_json(arguments))
@@ -57,7 +58,7 @@ static enum pawl_error reader_run(struct arguments *arguments, struct pawl_diag 
     static struct reader reader = {.mutex = PTHREAD_MUTEX_INITIALIZER};
     const char *const *values = arguments->values;
     unsigned port;
-    TRY(options_from_environment(arguments, "PAWL_STATS", diag));
+    TRY(service_begin(arguments, "PAWL_STATS", diag));
     TRY(options_refuse(arguments, (const enum option[]){OPTION_NAMESPACE, OPTION_COUNT}, "stats",
                        diag));
     if (values[OPTION_DATA] == NULL || values[OPTION_KEY] == NULL)
@@ -67,7 +68,8 @@ static enum pawl_error reader_run(struct arguments *arguments, struct pawl_diag 
     reader.retention_ms = retention_ms != 0 ? retention_ms : RETENTION_MS_DEFAULT;
     if (reader.retention_ms < DAY_MS)
         return diag_fail(diag, PAWL_E_INVALID, "--retention must be at least a day, such as 30d");
-    TRY(stats_key_read(values[OPTION_KEY], reader.key, diag));
+    reader.key_path = values[OPTION_KEY];
+    TRY(stats_key_read(reader.key_path, reader.key, diag));
     TRY(cluster_open(arguments, &reader, diag));
     TRY(store_open(&reader.store, values[OPTION_DATA], diag));
     TRY(serve_start(&reader, listen, &port, diag));

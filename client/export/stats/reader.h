@@ -14,12 +14,13 @@ struct reader {
     struct pawl *pawl; /* without a namespace */
     uint64_t retention_ms;
     char cluster[PAWL_CONNECTION_BYTES]; /* a connection string without a secret */
-    uint8_t key[STATS_KEY_BYTES];
+    const char *key_path;
     int listener;
 
     pthread_mutex_t mutex; /* protects the following members */
     struct freshness freshness;
     uint32_t connection_count;
+    uint8_t key[STATS_KEY_BYTES]; /* the last valid content of key_path */
 };
 
 /* Follows the feed, and returns only an error that needs an operator. */

@@ -36,9 +36,14 @@ static enum pawl_error query_answer(struct reader *reader, struct bytes query,
 
 static void exchange_run(struct reader *reader, int fd)
 {
-    struct stats_channel channel = {.fd = fd, .key = reader->key};
+    uint8_t key[STATS_KEY_BYTES];
+    struct stats_channel channel = {.fd = fd, .key = key};
     struct buffer query = {0}, reply = {0};
     struct pawl_diag diag = {0};
+    pthread_mutex_lock(&reader->mutex);
+    stats_key_refresh(reader->key_path, reader->key);
+    memcpy(key, reader->key, sizeof key);
+    pthread_mutex_unlock(&reader->mutex);
     if (stats_receive(&channel, STATS_QUERY_BYTES_MAX, QUERY_MS, &query) == PAWL_OK) {
         pack_map(&reply, 1);
         pack_text(&reply, "report");

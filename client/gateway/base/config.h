@@ -33,10 +33,9 @@ struct config {
     const char *cookie_key;
     uint64_t session_ms;
     const char *console;
-    const char *stats_address;
+    const char *stats_address, *stats_key_path;
     uint8_t stats_key[STATS_KEY_BYTES];
     enum access_log access_log;
-    bool logs_json;
 };
 
 #endif

@@ -33,3 +33,15 @@ enum pawl_error file_read(const char *path, const char *what, struct buffer *out
                ? PAWL_OK
                : diag_fail(diag, PAWL_E_INVALID, "cannot read the %s %s: %s", what, path, reason);
 }
+
+bool file_has_changed(const char *path, struct file_version *version)
+{
+    struct stat file;
+    struct file_version now = {0};
+    if (stat(path, &file) == 0)
+        now = (struct file_version){file.st_dev, file.st_ino, (uint64_t)file.st_size,
+                                    (uint64_t)file.st_ctim.tv_sec, (uint64_t)file.st_ctim.tv_nsec};
+    const bool has_changed = memcmp(&now, version, sizeof now) != 0;
+    *version = now;
+    return has_changed;
+}

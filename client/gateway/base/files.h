@@ -10,4 +10,11 @@
 MUST_USE enum pawl_error file_read(const char *path, const char *what, struct buffer *out,
                                    struct pawl_diag *diag);
 
+/* All zero for a file that does not exist. */
+struct file_version {
+    uint64_t device, inode, size, changed_s, changed_ns;
+};
+/* Updates the version of the file, following links, and returns whether it differs. */
+bool file_has_changed(const char *path, struct file_version *version);
+
 #endif

@@ -4,10 +4,10 @@
 
 #include "client/admin/ticket.h"
 #include "client/gateway/base/config.h"
-#include "client/gateway/base/log.h"
 #include "client/gateway/http/callers.h"
 #include "client/gateway/http/metrics.h"
 #include "client/gateway/http/request.h"
+#include "runtime/log.h"
 
 struct connection;
 struct exchange;

@@ -18,7 +18,7 @@ struct query {
     struct loop *loop;
     struct watch finished;
     pthread_t thread;
-    const char *address;
+    const char *address, *key_path;
     uint8_t key[STATS_KEY_BYTES];
     uint32_t timeout_ms;
     struct buffer content, reply;
@@ -44,6 +44,7 @@ static void query_free(struct query *query)
 static void *query_run(void *user)
 {
     struct query *query = user;
+    stats_key_refresh(query->key_path, query->key);
     query->error = stats_ask(query->address, query->key, &query->content, query->timeout_ms,
                              &query->reply, &query->diag);
     (void)eventfd_write(query->finished.fd, 1);
@@ -108,6 +109,7 @@ static void query_start(struct request *request)
         .loop = request->loop,
         .finished = {.fd = eventfd(0, EFD_CLOEXEC), .ready = query_finished, .user = query},
         .address = config->stats_address,
+        .key_path = config->stats_key_path,
         .timeout_ms = config->request_timeout_ms};
     memcpy(query->key, config->stats_key, sizeof query->key);
     content_pack(request, &query->content);

@@ -4,6 +4,7 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/base/tally.h"
+#include "node/replica/consensus/catch_up.h"
 #include "node/replica/consensus/consensus.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/window.h"
@@ -62,6 +63,11 @@ struct replica_status replica_status(const struct replica *replica)
                                    .flush_count = partition->flush.count,
                                    .sync_count = partition->consensus.sync_count,
                                    .memory = memory_figures(partition->memory)};
+}
+
+const char *replica_lag(const struct replica *replica)
+{
+    return catch_up_problem(&replica->partition);
 }
 
 static void put_members(struct buffer *out, const struct replica *replica)

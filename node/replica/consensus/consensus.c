@@ -6,6 +6,7 @@
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/base/rounds.h"
+#include "node/replica/consensus/catch_up.h"
 #include "node/replica/consensus/filling.h"
 #include "node/replica/consensus/flows.h"
 #include "node/replica/consensus/role.h"
@@ -335,8 +336,10 @@ static void observe(struct partition *partition, const struct msg_raft *message)
     timekeeper_hear(partition, message->from, message->wall_us);
     if (message->kind == RAFT_MSG_APPEND && message->term >= raft_current_term(partition->raft))
         timekeeper_follow(partition, message);
-    if (message->kind == RAFT_MSG_APPEND && message->from == partition->role.leader)
+    if (message->kind == RAFT_MSG_APPEND && message->from == partition->role.leader) {
         filling_want(partition, message->is_filling);
+        catch_up_observe(partition, message->commit_index);
+    }
 }
 
 /* What could not be applied is not taken either: acknowledged, it could be committed, and every

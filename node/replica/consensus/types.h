@@ -23,7 +23,14 @@ struct role {
     } told; /* what role_news has said */
 };
 
+/* A follower takes the leader's commit index as its target, and the next one once it has that. */
+struct catch_up {
+    uint64_t target_index, target_us; /* the index, and when it was received; 0: never */
+    uint64_t previous_us;             /* the same time of the previous target */
+};
+
 struct consensus {
+    struct catch_up catch_up;
     bool is_vote_withheld;
     bool is_elsewhere; /* ... only because this node was started at another address */
     bool is_readmission_asked;

@@ -52,7 +52,7 @@ struct configuration configuration_first(const struct msg_member *members, size_
 /* The place of the member with this name or id; member_count: there is none. */
 size_t configuration_find(const struct configuration *configuration, struct bytes name);
 bool configuration_votes(const struct configuration *configuration, uint64_t node);
-/* Its voters change just now. For tests. */
+/* Its voters change just now. */
 bool configuration_is_joint(const struct configuration *configuration);
 size_t configuration_voter_count(const struct configuration *configuration);
 /* Of the member at this place: "voter", "learner"; while voters change "arriving" and "leaving". */

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/host/say.h"
+#include "runtime/log.h"
 
 enum { LINES = 2000, TEXT_BYTES = 1 << 20 };
 
@@ -34,6 +35,29 @@ static void test_what_others_have_sent_makes_no_line(void **state)
     assert_true(dup2(before, STDERR_FILENO) >= 0);
     assert_true(read(ends[0], line, sizeof line - 1) > 0);
     assert_non_null(strstr(line, "name=a?level=error?[31m\n"));
+    close(before);
+    close(ends[0]);
+    close(ends[1]);
+}
+
+static void test_a_value_adds_no_field_to_a_json_line(void **state)
+{
+    (void)state;
+    int ends[2];
+    char line[400] = "";
+    const int before = dup(STDERR_FILENO);
+    assert_int_equal(pipe(ends), 0);
+    assert_true(dup2(ends[1], STDERR_FILENO) >= 0);
+    log_use_json(true);
+    say(SAY_WARNING, "met", "name=%s why=\"%.*s\" id=%s ms=%lld what=inputs empty=%s", "a b=c", 6,
+        "\" x=\n\xff cut", "7", -12LL, "");
+    log_use_json(false);
+    assert_true(dup2(before, STDERR_FILENO) >= 0);
+    assert_true(read(ends[0], line, sizeof line - 1) > 0);
+    assert_string_equal(strchr(line, ','),
+                        ",\"level\":\"warn\",\"msg\":\"met\",\"name\":\"a b=c\","
+                        "\"why\":\"\\\" x=\\u000a\\u00ff\",\"id\":\"7\",\"ms\":-12,"
+                        "\"what\":\"inputs\",\"empty\":\"\"}\n");
     close(before);
     close(ends[0]);
     close(ends[1]);
@@ -67,6 +91,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_what_others_have_sent_makes_no_line),
+        cmocka_unit_test(test_a_value_adds_no_field_to_a_json_line),
         cmocka_unit_test(test_nobody_waits_for_who_reads_the_log),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -63,7 +63,7 @@ OTHERS = {'cluster init', 'cluster join', 'cluster status', 'backup inspect', 'b
           'backup restore', 'offline check', 'offline recover', 'def lint', 'def test', 'def graph',
           'def diff', 'def schema', 'context add', 'context use', 'context ls', 'context show',
           'context rm', 'expr', 'version', 'dev', 'offline import', 'auth token', 'gateway',
-          'stats'}
+          'health', 'stats'}
 
 
 def _create(test, name, *words, namespace):

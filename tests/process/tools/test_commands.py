@@ -180,6 +180,7 @@ def _gateway(story, test, token):
     story.tell(['stats'])
     gateway = Gateway(test, *Stats(test).start().gateway_options).start()
     test.check('stats', gateway.get('/v1/namespaces/shop/statistics', token=token).status == 200)
+    story(f'health {gateway.url}', '^ok')
     listed = gateway.get('/v1/namespaces/shop/events', token=token)
     test.check('gateway', listed.status == 200 and gateway.stop() == 0, listed)
 

@@ -1,4 +1,4 @@
-#include "client/gateway/base/log.h"
+#include "runtime/log.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -7,6 +7,20 @@
 
 #include "proto/base/utf8.h"
 
+enum { MESSAGE_BYTES = 1024 };
+
+static bool uses_json;
+
+void log_use_json(bool is_json)
+{
+    uses_json = is_json;
+}
+
+bool log_is_json(void)
+{
+    return uses_json;
+}
+
 static void put(struct log *log, const char *text)
 {
     buffer_append(&log->lines, text, strlen(text));
@@ -14,9 +28,9 @@ static void put(struct log *log, const char *text)
 
 static void key_put(struct log *log, const char *key)
 {
-    put(log, log->is_json ? ",\"" : " ");
+    put(log, uses_json ? ",\"" : " ");
     put(log, key);
-    put(log, log->is_json ? "\":" : "=");
+    put(log, uses_json ? "\":" : "=");
 }
 
 static void digits_put(struct log *log, uint64_t number, size_t width)
@@ -63,15 +77,21 @@ void log_text(struct log *log, const char *key, const char *text)
         quoted_put(log, bytes_string(text));
         return;
     }
-    buffer_append(&log->lines, "\"", log->is_json);
+    buffer_append(&log->lines, "\"", uses_json);
     buffer_append(&log->lines, text, size);
-    buffer_append(&log->lines, "\"", log->is_json);
+    buffer_append(&log->lines, "\"", uses_json);
 }
 
 void log_number(struct log *log, const char *key, uint64_t number)
 {
     key_put(log, key);
     digits_put(log, number, 1);
+}
+
+void log_digits(struct log *log, const char *key, const char *digits)
+{
+    key_put(log, key);
+    put(log, digits);
 }
 
 void log_begin(struct log *log, const char *level, const char *message)
@@ -83,22 +103,22 @@ void log_begin(struct log *log, const char *level, const char *message)
         log->second = now.tv_sec;
         (void)strftime(log->date, sizeof log->date, "%Y-%m-%dT%H:%M:%S.", &civil);
     }
-    put(log, log->is_json ? "{\"time\":\"" : "time=");
+    put(log, uses_json ? "{\"time\":\"" : "time=");
     put(log, log->date);
     digits_put(log, (uint64_t)now.tv_nsec / 1000000, 3);
-    put(log, log->is_json ? "Z\"" : "Z");
+    put(log, uses_json ? "Z\"" : "Z");
     log_text(log, "level", level);
     log_text(log, "msg", message);
 }
 
 void log_end(struct log *log)
 {
-    put(log, log->is_json ? "}\n" : "\n");
+    put(log, uses_json ? "}\n" : "\n");
 }
 
 void log_message(struct log *log, const char *level, const char *format, ...)
 {
-    char message[1024];
+    char message[MESSAGE_BYTES];
     va_list arguments;
     va_start(arguments, format);
     (void)vsnprintf(message, sizeof message, format, arguments);
@@ -109,7 +129,7 @@ void log_message(struct log *log, const char *level, const char *format, ...)
 
 void log_flush(struct log *log)
 {
-    for (size_t done = 0; done < log->lines.size;) {
+    for (size_t done = 0; !log->lines.is_failed && done < log->lines.size;) {
         const ssize_t count = write(STDERR_FILENO, log->lines.data + done, log->lines.size - done);
         if (count < 0 && errno != EINTR)
             break;
@@ -122,4 +142,41 @@ void log_done(struct log *log)
 {
     log_flush(log);
     buffer_done(&log->lines);
+}
+
+void log_print(const char *level, const char *format, ...)
+{
+    char message[MESSAGE_BYTES];
+    struct log log = {0};
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(message, sizeof message, format, arguments);
+    va_end(arguments);
+    log_message(&log, level, "%s", message);
+    log_done(&log);
+}
+
+void log_plain(const char *level, const char *format, ...)
+{
+    char message[MESSAGE_BYTES];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(message, sizeof message, format, arguments);
+    va_end(arguments);
+    if (uses_json)
+        log_print(level, "%s", message);
+    else
+        fprintf(stderr, "%s\n", message);
+}
+
+void log_failure(enum pawl_error error, const char *message, const char *hint)
+{
+    char code[64];
+    struct log log = {0};
+    snprintf(code, sizeof code, "PAWL_%s", pawl_error_name(error));
+    log_begin(&log, "error", message);
+    log_text(&log, "code", code);
+    log_text(&log, "hint", hint);
+    log_end(&log);
+    log_done(&log);
 }

@@ -1,4 +1,4 @@
-#include "client/exec/init_process.h"
+#include "runtime/init_process.h"
 
 #include <signal.h>
 #include <stdbool.h>
@@ -12,7 +12,8 @@ static _Noreturn void supervise(pid_t child, const sigset_t *awaited)
         int status;
         const int number = sigwaitinfo(awaited, &info);
         /* The child gets Ctrl-C from the terminal too; a second one would cut its stop short. */
-        const bool is_from_terminal = number == SIGINT && info.si_code == SI_KERNEL;
+        const bool is_from_terminal =
+            (number == SIGINT || number == SIGQUIT) && info.si_code == SI_KERNEL;
         if (number > 0 && number != SIGCHLD && !is_from_terminal)
             kill(child, number);
         for (pid_t exited; (exited = waitpid(-1, &status, WNOHANG)) > 0;)
@@ -23,7 +24,7 @@ static _Noreturn void supervise(pid_t child, const sigset_t *awaited)
 
 void init_process_split(void)
 {
-    static const int numbers[] = {SIGCHLD, SIGHUP, SIGINT, SIGTERM};
+    static const int numbers[] = {SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM};
     sigset_t awaited, before;
     if (getpid() != 1)
         return;

@@ -1,6 +1,6 @@
 /* Support for running as the first process of a container. */
-#ifndef PAWL_EXEC_INIT_PROCESS_H
-#define PAWL_EXEC_INIT_PROCESS_H
+#ifndef PAWL_RUNTIME_INIT_PROCESS_H
+#define PAWL_RUNTIME_INIT_PROCESS_H
 
 /* Does nothing unless this is process 1, which inherits every orphan. Process 1 forks, and only the
  * child returns: the parent reaps orphans, forwards signals and exits with the child's status. Call

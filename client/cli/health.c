@@ -1,0 +1,8 @@
+#include "client/shell/health.h"
+
+#include "client/cli/commands.h"
+
+enum exit_code health_show(const struct arguments *arguments)
+{
+    return health_check(arguments, NULL);
+}

@@ -1,0 +1,50 @@
+#include "node/replica/consensus/catch_up.h"
+
+#include "node/replica/base/partition.h"
+#include "node/replica/membership/members.h"
+
+enum { LAG_US_MAX = 5 * 1000 * 1000 };
+
+static bool has_target(const struct partition *partition)
+{
+    const uint64_t index = partition->consensus.catch_up.target_index;
+    return partition->window.applied_index >= index && raft_stable_index(partition->raft) >= index;
+}
+
+void catch_up_observe(struct partition *partition, uint64_t commit_index)
+{
+    struct catch_up *state = &partition->consensus.catch_up;
+    if (has_target(partition))
+        *state = (struct catch_up){commit_index, partition->replica->now_us, state->target_us};
+}
+
+static bool is_lagging(const struct partition *partition)
+{
+    const struct catch_up *state = &partition->consensus.catch_up;
+    const uint64_t as_of_us = has_target(partition) ? state->target_us : state->previous_us;
+    return as_of_us == 0 || partition->replica->now_us - as_of_us > LAG_US_MAX;
+}
+
+/* A learner in addition to a complete set of voters stays a learner. */
+static bool awaits_promotion(const struct partition *partition, const struct msg_member *self)
+{
+    const struct configuration *configuration = &partition->members.latest.is;
+    if (self->votes != 0)
+        return self->votes == MEMBER_VOTES && configuration_is_joint(configuration);
+    return members_find(partition, self->replaces) != NULL ||
+           configuration_voter_count(configuration) < configuration->voters_wanted;
+}
+
+const char *catch_up_problem(const struct partition *partition)
+{
+    const struct msg_member *self = members_find(partition, partition->replica->options.node);
+    if (partition->role.leader == 0)
+        return "no leader is known";
+    if (partition->role.kind == RAFT_LEADER ? !partition->role.is_active : is_lagging(partition))
+        return "this node does not have the entries that the leader has committed yet";
+    if (partition->consensus.is_vote_withheld)
+        return "this node is non-voting while it recovers";
+    if (self == NULL || awaits_promotion(partition, self))
+        return "this node is not a voter yet";
+    return partition->members.latest.is.is_formed ? NULL : "not all voters have joined yet";
+}
