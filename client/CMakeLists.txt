@@ -21,8 +21,10 @@ target_link_libraries(pawl_shared PRIVATE $<LINK_ONLY:pawl_client>)
 # What programs read: one header that needs no other file of ours.
 find_program(AWK awk REQUIRED)
 set(pawl_h ${CMAKE_CURRENT_BINARY_DIR}/installed/pawl.h)
-add_custom_command(OUTPUT ${pawl_h}
+set(pawl_pawl_h ${CMAKE_CURRENT_BINARY_DIR}/installed/pawl/pawl.h)
+add_custom_command(OUTPUT ${pawl_h} ${pawl_pawl_h}
   COMMAND ${AWK} -f client/pawl_h.awk client/pawl.h > ${pawl_h}
+  COMMAND ${CMAKE_COMMAND} -E copy ${pawl_h} ${pawl_pawl_h}
   DEPENDS pawl_h.awk pawl.h ../proto/base/pawl_error.h ../proto/base/errors.def
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} VERBATIM)
 add_custom_target(pawl_header ALL DEPENDS ${pawl_h})
@@ -35,11 +37,28 @@ set(pawl_pc_dir ${CMAKE_INSTALL_FULL_LIBDIR}/pkgconfig)
 set(PAWL_PC_LIBDIR ..)
 file(RELATIVE_PATH PAWL_PC_INCLUDEDIR ${pawl_pc_dir} ${CMAKE_INSTALL_FULL_INCLUDEDIR})
 configure_file(pawl.pc.in pawl.pc @ONLY)
-install(TARGETS pawl_shared LIBRARY COMPONENT library NAMELINK_COMPONENT development)
+install(TARGETS pawl_shared EXPORT pawl LIBRARY COMPONENT library NAMELINK_COMPONENT development)
 install(FILES ${pawl_h} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/pawl COMPONENT development)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/pawl.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig
   COMPONENT development)
 
+# The target pawl::pawl, both in a project that includes this one and from find_package(pawl).
+add_library(pawl::pawl ALIAS pawl_shared)
+set_target_properties(pawl_shared PROPERTIES EXPORT_NAME pawl)
+target_include_directories(pawl_shared INTERFACE
+  $<BUILD_INTERFACE:${CMAKE_CURRENT_BINARY_DIR}/installed>
+  $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>
+  $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/pawl>)
+include(CMakePackageConfigHelpers)
+write_basic_package_version_file(pawl-config-version.cmake COMPATIBILITY AnyNewerVersion)
+install(EXPORT pawl NAMESPACE pawl:: FILE pawl-config.cmake
+  DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/pawl COMPONENT development)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/pawl-config-version.cmake
+  DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/pawl COMPONENT development)
+
+if(NOT PROJECT_IS_TOP_LEVEL)
+  return()
+endif()
 add_subdirectory(shell)
 add_subdirectory(exec)
 add_subdirectory(admin)

@@ -44,6 +44,10 @@ add_compile_definitions(_GNU_SOURCE)
 add_compile_options(-Wall -Wextra -Wpedantic -Werror -Wshadow -Wconversion -Wstrict-prototypes
                     -Wmissing-prototypes -Wcast-qual -Wformat=2 -Wundef -Wvla -Wwrite-strings
                     -Wswitch-enum -Wno-sign-conversion -fno-common)
+# Another project's compiler may have more warnings, and its build type may define NDEBUG.
+if(NOT PROJECT_IS_TOP_LEVEL)
+  add_compile_options(-Wno-error -UNDEBUG)
+endif()
 if(PAWL_SANITIZE)
   add_compile_options(-fsanitize=${PAWL_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${PAWL_SANITIZE})
