@@ -162,19 +162,22 @@ static enum pawl_error remember_beginning(const struct storage *storage, struct 
 }
 
 /* As far as this node still knows; who has joined and knows nobody has others. A cluster that wants
- * more than one voter has taken no work, of which a log is cut, before it had them. */
-static size_t voter_count(const struct storage *storage, const struct replica_restored *restored)
+ * more than one voter has taken no work, of which a log is cut, before it had them. The store of a
+ * node that has just joined lists one voter too, but another node. */
+static bool is_only_voter(const struct storage *storage, const struct replica_restored *restored)
 {
     const struct identity *identity = storage->identity;
-    const bool had_others = identity->contact_count > 0 || identity->voters_wanted > 1;
-    size_t count = restored->are_members_lost && had_others ? 0 : identity->member_count;
+    const struct raft_configuration *newest = NULL;
     if (restored->configured != NULL &&
         id128_equal(restored->configuration_cluster, storage->identity->cluster))
-        count = restored->configured->configuration.voter_count;
+        newest = &restored->configured->configuration;
     for (size_t i = 0; i < (size_t)(restored->log.last_index - restored->log.base_index); i++)
         if (restored->entries[i].configuration != NULL)
-            count = restored->entries[i].configuration->voter_count;
-    return count;
+            newest = restored->entries[i].configuration;
+    if (newest != NULL)
+        return newest->voter_count == 1 && newest->voters[0] == identity->node;
+    const bool had_others = identity->contact_count > 0 || identity->voters_wanted > 1;
+    return identity->member_count == 1 && !(restored->are_members_lost && had_others);
 }
 
 /* Nothing that could still help has been touched. */
@@ -190,7 +193,7 @@ static enum pawl_error refuse_lost_store(const struct storage *storage, struct p
 static enum pawl_error check_loss(const struct storage *storage,
                                   const struct replica_restored *restored, struct pawl_diag *diag)
 {
-    if (!restored->is_vote_withheld || voter_count(storage, restored) != 1)
+    if (!restored->is_vote_withheld || !is_only_voter(storage, restored))
         return PAWL_OK;
     if (restored->is_store_lost)
         return refuse_lost_store(storage, diag);

@@ -32,8 +32,8 @@ class Record:
 
 
 def _formed(test):
-    """Return three nodes whose stores list all voters. Before that, a node without its log knows
-    only the founder, and refuses to start."""
+    """Return three nodes whose stores list all voters. Before that, the founder without its log
+    knows only itself, and refuses to start."""
     cluster = test.cluster(3).form()
     cluster.wait_level()
     return cluster

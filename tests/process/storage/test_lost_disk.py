@@ -108,7 +108,7 @@ def case_wiped_parts(test):
     """Any of the files of a node, in every combination, beside a member that has missed what was
     acknowledged."""
     cluster = test.cluster(3).form()
-    cluster.wait_level()  # until then, a node without its log knows only the founder
+    cluster.wait_level()  # until then, the founder without its log knows only itself
     record = Record(test)
     for count in range(1, len(PARTS) + 1):
         for parts in itertools.combinations(PARTS, count):
@@ -161,6 +161,21 @@ def case_only_member(test):
     node.start()
     cluster.leader()
     record.check('with its directory back')
+
+
+def case_log_lost_while_the_store_lists_one_voter(test):
+    """A node that has just joined is not the only voter, although its store lists only one."""
+    cluster = test.cluster(3).start()
+    founder, joined, last = cluster.nodes
+    test.pawl_ok('cluster', 'init', '--voters', 3, at=founder)
+    test.pawl_ok('cluster', 'join', founder.token(), at=joined)
+    cluster.wait_level([founder, joined])
+    joined.kill()
+    _lose(joined, ['log'])
+    joined.start()
+    test.pawl_ok('cluster', 'join', founder.token(), at=last)
+    wait_until('all to vote', lambda: founder.status()['formed'])
+    cluster.wait_level()
 
 
 def case_founder(test):
