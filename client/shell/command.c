@@ -43,6 +43,8 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_CAN] = {"can", 0, KIND_TEXT, 0, "PERMISSION,..."},
     [OPTION_KIND] = {"kind", 0, KIND_CHOICE, 0, "person|service|worker"},
     [OPTION_TTL] = {"ttl", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_CREDENTIAL] = {"credential", 0, KIND_PAIR, 0, "NAME=PERMISSION,..."},
+    [OPTION_KUBERNETES_SECRET] = {"kubernetes-secret", 0, KIND_TEXT, 0, "NAME"},
     [OPTION_OUT] = {"out", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_OVER] = {"over", 0, KIND_FLAG, 0, NULL},
     [OPTION_VARIABLES] = {"variables", 0, KIND_TEXT, 0, "JSON|@FILE|-"},

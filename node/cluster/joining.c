@@ -58,6 +58,11 @@ struct bytes joining_next(struct joining *joining, uint64_t now_us)
     return text_of(&joining->asked);
 }
 
+struct bytes joining_asked(const struct joining *joining)
+{
+    return text_of(&joining->asked);
+}
+
 uint64_t joining_deadline_us(const struct joining *joining)
 {
     return joining->due_us;

@@ -46,6 +46,8 @@ MUST_USE enum pawl_error joining_begin(struct joining *joining, struct bytes add
 /* The address to ask now, if it is time; size 0: not yet. It is asked then, until one of the two
  * below. */
 struct bytes joining_next(struct joining *joining, uint64_t now_us);
+/* Returns the address that was asked last. */
+struct bytes joining_asked(const struct joining *joining);
 /* When joining_next has an address, or joining_late a verdict. */
 uint64_t joining_deadline_us(const struct joining *joining);
 /* Nobody answered there. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "node/cluster/joining.h"
+#include "node/cluster/repeated.h"
 #include "node/host/say.h"
 #include "proto/base/array.h"
 #include "proto/base/failpoint.h"
@@ -34,10 +35,13 @@ struct newcomer {
     struct wire_keys keys;    /* the token's */
     struct noise_key cluster; /* whom it leads to */
     uint64_t connection;      /* over which it asks; 0: none */
+    uint64_t asked_over;      /* the connection of the last request that was sent */
     struct asker askers[ASKERS_MAX];
     size_t asker_count;
     uint64_t *met; /* connections that were welcomed */
     size_t met_count, met_capacity;
+    enum pawl_error failure; /* for newcomer_tick */
+    struct pawl_diag failure_diag;
     struct pawl_diag said; /* the last trouble that was said */
     struct arena arena;    /* of one event */
     struct buffer frame;
@@ -157,13 +161,24 @@ static void answer_all(struct newcomer *newcomer, enum request_kind kind, enum p
 
 /* ---- becoming a member ---- */
 
+static void close_question(struct newcomer *newcomer)
+{
+    if (newcomer->connection != 0)
+        wire_close(newcomer->options.wire, newcomer->connection);
+    newcomer->connection = 0;
+}
+
 static enum pawl_error become(struct newcomer *newcomer, const struct identity *identity,
                               struct pawl_diag *diag)
 {
     const struct newcomer_options *options = &newcomer->options;
     newcomer->is_joining = false;
+    close_question(newcomer);
     FAILPOINT("membership-decided");
-    TRY(identity_write(options->dir, identity, diag));
+    const enum pawl_error error = identity_write(options->dir, identity, diag);
+    if (error != PAWL_OK && options->forming != NULL)
+        newcomer->failure = diag_fail(&newcomer->failure_diag, error, "%s", diag->text);
+    TRY(error);
     FAILPOINT("membership-written");
     options->written(options->user, identity);
     TRY(options->begin(options->user, diag));
@@ -196,14 +211,31 @@ static enum pawl_error found_cluster(struct newcomer *newcomer, uint32_t voters,
     identity.voters_wanted = voters;
     options->entropy.fill(options->entropy.self, &identity.cluster, sizeof identity.cluster);
     options->entropy.fill(options->entropy.self, &secret, sizeof secret);
-    identity.cluster_key = noise_keys_of(&secret);
+    identity.cluster_key =
+        options->forming != NULL ? options->forming->cluster_key : noise_keys_of(&secret);
     return become(newcomer, &identity, diag);
+}
+
+/* The only member of a formation has nobody to ask, so it remembers a claim until it restarts. */
+static bool is_claimed(const struct newcomer *newcomer, uint64_t now_us)
+{
+    return now_us < newcomer->claimed_until_us ||
+           (newcomer->claimed_until_us != 0 && newcomer->options.forming->token.size == 0);
+}
+
+static bool may_found(const struct newcomer *newcomer, uint64_t now_us)
+{
+    const struct forming *forming = newcomer->options.forming;
+    return forming != NULL && id128_is_none(newcomer->options.identity->cluster) &&
+           founding_is_allowed(&forming->founding, is_claimed(newcomer, now_us));
 }
 
 static void found_when_ready(struct newcomer *newcomer, uint64_t now_us)
 {
     struct pawl_diag diag = {.text = ""};
     uint32_t voters = 0;
+    if (may_found(newcomer, now_us))
+        voters = (uint32_t)newcomer->options.forming->formation.member_count;
     for (size_t i = 0; i < newcomer->asker_count && voters == 0; i++)
         if (newcomer->askers[i].kind == REQUEST_INIT)
             voters = newcomer->askers[i].voters;
@@ -238,19 +270,19 @@ static void say_trouble(struct newcomer *newcomer)
     say(SAY_WARNING, "this node has not joined yet", "why=\"%s\"", trouble->text);
 }
 
-static void close_question(struct newcomer *newcomer)
-{
-    if (newcomer->connection != 0)
-        wire_close(newcomer->options.wire, newcomer->connection);
-    newcomer->connection = 0;
-}
-
 static void judge(struct newcomer *newcomer, enum joining_verdict verdict, uint64_t now_us)
 {
     close_question(newcomer);
-    say_trouble(newcomer);
+    if (newcomer->options.forming == NULL)
+        say_trouble(newcomer);
     if (verdict == JOINING_FAILED)
         joining_ended(newcomer, now_us);
+}
+
+static void unanswered(struct newcomer *newcomer, struct bytes why, uint64_t now_us)
+{
+    forming_record(newcomer->options.forming, joining_asked(&newcomer->joining), NULL, why);
+    judge(newcomer, joining_unanswered(&newcomer->joining, why, now_us), now_us);
 }
 
 /* The answer came from whom the token means; so this can only be a defect. */
@@ -276,10 +308,11 @@ static void take_joined(struct newcomer *newcomer, struct bytes body, uint64_t n
                                      .detail = BYTES_LITERAL("invalid response")};
     const enum joining_verdict verdict = joining_answered(&newcomer->joining, &joined, now_us);
     if (verdict != JOINING_IS_IN) {
+        forming_record(newcomer->options.forming, joining_asked(&newcomer->joining), &joined,
+                       bytes_of(NULL, 0));
         judge(newcomer, verdict, now_us);
         return;
     }
-    close_question(newcomer);
     identity.cluster = joined.cluster;
     identity.peer_address = newcomer->options.peer_address;
     identity.node = joined.node;
@@ -302,16 +335,15 @@ static void ask(struct newcomer *newcomer)
                                   .level = RELEASE_LEVEL,
                                   .key = own_key(newcomer)};
     send(newcomer, newcomer->connection, FRAME_PEER_JOIN, &schema_join, &join);
+    newcomer->asked_over = newcomer->connection;
 }
 
-void newcomer_tick(struct newcomer *newcomer, uint64_t now_us)
+static void ask_when_due(struct newcomer *newcomer, uint64_t now_us)
 {
-    found_when_ready(newcomer, now_us);
     if (!newcomer->is_joining || now_us < joining_deadline_us(&newcomer->joining))
         return;
     if (newcomer->connection != 0)
-        judge(newcomer, joining_unanswered(&newcomer->joining, BYTES_LITERAL("timed out"), now_us),
-              now_us);
+        unanswered(newcomer, BYTES_LITERAL("timed out"), now_us);
     const struct bytes address =
         newcomer->is_joining ? joining_next(&newcomer->joining, now_us) : (struct bytes){NULL, 0};
     if (address.size == 0)
@@ -319,9 +351,16 @@ void newcomer_tick(struct newcomer *newcomer, uint64_t now_us)
     newcomer->connection = wire_dial(newcomer->options.wire, address, newcomer->options.tag,
                                      DIAL_TIMEOUT_MS, &newcomer->keys);
     if (newcomer->connection == 0)
-        judge(newcomer,
-              joining_unanswered(&newcomer->joining, BYTES_LITERAL("invalid address"), now_us),
-              now_us);
+        unanswered(newcomer, BYTES_LITERAL("invalid address"), now_us);
+}
+
+enum pawl_error newcomer_tick(struct newcomer *newcomer, uint64_t now_us, struct pawl_diag *diag)
+{
+    found_when_ready(newcomer, now_us);
+    ask_when_due(newcomer, now_us);
+    if (newcomer->failure != PAWL_OK)
+        *diag = newcomer->failure_diag;
+    return newcomer->failure;
 }
 
 uint64_t newcomer_deadline_us(const struct newcomer *newcomer)
@@ -331,6 +370,8 @@ uint64_t newcomer_deadline_us(const struct newcomer *newcomer)
     for (size_t i = 0; i < newcomer->asker_count; i++)
         if (newcomer->askers[i].kind == REQUEST_INIT && newcomer->ready_us < deadline_us)
             deadline_us = newcomer->ready_us;
+    if (may_found(newcomer, newcomer->ready_us) && newcomer->ready_us < deadline_us)
+        deadline_us = newcomer->ready_us;
     return deadline_us;
 }
 
@@ -342,10 +383,7 @@ static void met(struct newcomer *newcomer, const struct noise_key *key, uint64_t
     if (memcmp(key, &newcomer->cluster, sizeof newcomer->cluster) == 0)
         ask(newcomer);
     else
-        judge(newcomer,
-              joining_unanswered(&newcomer->joining,
-                                 BYTES_LITERAL("the address belongs to another cluster"), now_us),
-              now_us);
+        unanswered(newcomer, BYTES_LITERAL("the address belongs to another cluster"), now_us);
 }
 
 static void dialled_event(struct newcomer *newcomer, const struct wire_event *event,
@@ -355,7 +393,7 @@ static void dialled_event(struct newcomer *newcomer, const struct wire_event *ev
         met(newcomer, &event->peer, now_us);
     } else if (event->kind == WIRE_CLOSED) {
         newcomer->connection = 0;
-        judge(newcomer, joining_unanswered(&newcomer->joining, event->reason, now_us), now_us);
+        unanswered(newcomer, event->reason, now_us);
     } else if (event->kind == WIRE_FRAME && event->type == FRAME_PEER_JOINED) {
         take_joined(newcomer, event->body, now_us);
     }
@@ -365,10 +403,25 @@ static void dialled_event(struct newcomer *newcomer, const struct wire_event *ev
 void newcomer_peer_event(struct newcomer *newcomer, const struct wire_event *event, uint64_t now_us)
 {
     arena_reset(&newcomer->arena);
-    if (event->connection == newcomer->connection)
+    if (event->connection == newcomer->connection) {
         dialled_event(newcomer, event, now_us);
-    else if (event->kind == WIRE_CLOSED && event->plane == PLANE_PEER)
+    } else if (event->kind == WIRE_CLOSED && event->plane == PLANE_PEER) {
+        if (newcomer->options.forming != NULL && newcomer->claimed_until_us == 0)
+            say(SAY_WARNING, "a running cluster has a member at this address", "name=\"%.*s\"",
+                (int)newcomer->options.name.size, (const char *)newcomer->options.name.data);
         newcomer->claimed_until_us = now_us + (uint64_t)CLAIM_MS * 1000;
+    }
+}
+
+/* A node that confirms a founding abandons its own request (founding.h). */
+static void serve_formation(struct newcomer *newcomer, const struct wire_event *event,
+                            uint64_t now_us)
+{
+    const struct newcomer_options *options = &newcomer->options;
+    const bool has_cluster = !id128_is_none(options->identity->cluster); /* and a full disk */
+    if (forming_serve(options->forming, event, has_cluster || is_claimed(newcomer, now_us)) &&
+        newcomer->connection != 0 && newcomer->connection == newcomer->asked_over)
+        judge(newcomer, joining_unanswered(&newcomer->joining, bytes_of(NULL, 0), now_us), now_us);
 }
 
 /* ---- the port for clients ---- */
@@ -379,6 +432,8 @@ static const char *waits_for(const struct newcomer *newcomer, uint64_t now_us)
     if (!id128_is_none(newcomer->options.identity->cluster))
         return "free disk space: its disk is full. No data is lost, and the node starts "
                "automatically when space is available";
+    if (newcomer->options.forming != NULL)
+        return forming_status(newcomer->options.forming, is_claimed(newcomer, now_us));
     if (newcomer->is_joining)
         return "a member of the cluster to accept its join request; see the node's log for the "
                "cause";
@@ -447,51 +502,6 @@ static enum pawl_error take_join(struct newcomer *newcomer, struct bytes body, u
     return begin_joining(newcomer, join.token, false, now_us, diag);
 }
 
-static bool has_begun_it(const struct identity *identity)
-{
-    return identity->member_count == 1 && identity->members[0].node == identity->node;
-}
-
-/* A cluster that this node has begun is what init asked for, and the one that the token means what
- * join did. */
-static bool is_so(struct newcomer *newcomer, const struct msg_request *request)
-{
-    const struct identity *identity = newcomer->options.identity;
-    struct msg_join_at join;
-    struct join_token token;
-    if (request->kind == REQUEST_INIT)
-        return has_begun_it(identity);
-    return codec_decode(&schema_join_at, request->body, &newcomer->arena, &join, NULL) == PAWL_OK &&
-           join_token_read(join.token, &newcomer->arena, &token, NULL) == PAWL_OK &&
-           memcmp(token.cluster, &identity->cluster_key.open, sizeof token.cluster) == 0;
-}
-
-/* The number of voters may have been changed since; only the cluster knows it. */
-static enum pawl_error check_voters(struct newcomer *newcomer, const struct msg_request *request,
-                                    struct pawl_diag *diag)
-{
-    const uint32_t wanted = newcomer->options.identity->voters_wanted;
-    struct msg_init init;
-    if (request->kind != REQUEST_INIT ||
-        codec_decode(&schema_init, request->body, &newcomer->arena, &init, NULL) != PAWL_OK ||
-        init.voters == 0 || init.voters == wanted)
-        return PAWL_OK;
-    return diag_fail(diag, PAWL_E_CONFLICT,
-                     "this node has already created a cluster with %u voters. Nothing was changed; "
-                     "to change the number, run pawl cluster voters %u",
-                     (unsigned)wanted, (unsigned)init.voters);
-}
-
-static enum pawl_error refuse_second(const struct newcomer *newcomer, struct pawl_diag *diag)
-{
-    char cluster[37];
-    id128_format(newcomer->options.identity->cluster, cluster);
-    return diag_fail(diag, PAWL_E_WRONG_CLUSTER,
-                     "this node already belongs to cluster %s. To use it in another cluster, "
-                     "restart it with an empty data directory",
-                     cluster);
-}
-
 void newcomer_request(struct newcomer *newcomer, uint64_t connection,
                       const struct msg_request *request, uint64_t now_us)
 {
@@ -501,15 +511,18 @@ void newcomer_request(struct newcomer *newcomer, uint64_t connection,
     struct pawl_diag diag = {.text = ""};
     enum pawl_error error = PAWL_OK;
     if (!id128_is_none(newcomer->options.identity->cluster)) {
-        error = is_so(newcomer, request) ? check_voters(newcomer, request, &diag)
-                                         : refuse_second(newcomer, &diag);
+        error = repeated_check(newcomer->options.identity, request, &newcomer->arena, &diag);
         if (error == PAWL_OK)
             answer_so(newcomer, &asker, true);
         else
             respond(newcomer, &asker, error, diag.text, none);
         return;
     }
-    if (newcomer->asker_count == ASKERS_MAX)
+    if (newcomer->options.forming != NULL)
+        error = diag_fail(&diag, PAWL_E_CONFLICT,
+                          "this node joins or forms its cluster by itself. Nothing was changed; "
+                          "see pawl node status, or restart it without --formation");
+    else if (newcomer->asker_count == ASKERS_MAX)
         error = PAWL_E_BUSY;
     else if (request->kind == REQUEST_INIT)
         error = take_init(newcomer, request->body, &asker, &diag);
@@ -525,6 +538,10 @@ void newcomer_client_event(struct newcomer *newcomer, const struct wire_event *e
                            uint64_t now_us)
 {
     struct msg_request request;
+    if (newcomer->options.forming != NULL && event->tag == newcomer->options.client_tag) {
+        serve_formation(newcomer, event, now_us);
+        return;
+    }
     if (event->kind == WIRE_CLOSED)
         forget(newcomer, event->connection);
     if (event->kind != WIRE_FRAME)

@@ -1,7 +1,7 @@
 /* A node without a cluster: a person makes one out of it, or it joins one.
  *
- * 1. A cluster begins with `pawl cluster init` at one node, which is its only member then. No node
- * does so by itself. Every other one joins.
+ * 1. A cluster begins with `pawl cluster init` at one node, which is its only member then. Only
+ * a node with a formation file does so by itself (founding.h). Every other one joins.
  * 2. What it has become is on its disk before it takes part and before anybody hears of it. Cut
  * short at any moment, the same command finishes it, and asked again it says that it is so.
  * 3. A node that a running cluster takes for a member has lost that one's data. It makes no new
@@ -10,6 +10,7 @@
 #ifndef PAWL_NODE_CLUSTER_NEWCOMER_H
 #define PAWL_NODE_CLUSTER_NEWCOMER_H
 
+#include "node/cluster/forming.h"
 #include "node/cluster/identity.h"
 #include "node/replica/base/ports.h"
 #include "wire/wire.h"
@@ -21,9 +22,11 @@ struct newcomer_options {
     const struct data_dir *dir;
     const struct identity *identity; /* the daemon's */
     struct bytes name, peer_address, client_address;
-    struct bytes join; /* a token, to join without being asked; or empty */
+    struct bytes join;       /* a token, to join without being asked; or empty */
+    struct forming *forming; /* started, and `join` is its token; or NULL */
     struct entropy_port entropy;
-    uint64_t tag; /* of the dials */
+    uint64_t tag;        /* of the dials */
+    uint64_t client_tag; /* of connections to the client port */
     /* This node's identity was written. It is borrowed. */
     void (*written)(void *user, const struct identity *identity);
     /* Begin to run, and remember it durably. Blocks. On an error the process is about to end. */
@@ -48,7 +51,9 @@ void newcomer_request(struct newcomer *newcomer, uint64_t connection,
 /* An event of a dial with our tag; while this node has no cluster also of the port for nodes. */
 void newcomer_peer_event(struct newcomer *newcomer, const struct wire_event *event,
                          uint64_t now_us);
-void newcomer_tick(struct newcomer *newcomer, uint64_t now_us);
+/* An error ends the process: a node with a formation could not store its membership. */
+MUST_USE enum pawl_error newcomer_tick(struct newcomer *newcomer, uint64_t now_us,
+                                       struct pawl_diag *diag);
 uint64_t newcomer_deadline_us(const struct newcomer *newcomer);
 
 #endif

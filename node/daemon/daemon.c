@@ -37,6 +37,7 @@ struct daemon {
     struct identity identity;
     struct zones zones;
     struct links links;
+    struct forming *forming; /* NULL: no formation file */
     struct newcomer *newcomer;
     struct http *http; /* NULL: off */
     uint64_t begun_us;
@@ -97,34 +98,18 @@ static void init_take(void *self, uint64_t connection, const struct msg_request 
 
 static enum pawl_error open_replica(struct daemon *daemon, const struct replica_restored *restored)
 {
-    struct replica_options options = {.cluster = daemon->identity.cluster,
-                                      .node = daemon->identity.node,
-                                      .name = bytes_string(daemon->options.name),
-                                      .peer_address = bytes_string(daemon->options.peer_address),
-                                      .client_address =
-                                          bytes_string(daemon->options.client_address),
-                                      .version = BYTES_LITERAL(PAWL_VERSION),
-                                      .level = RELEASE_LEVEL,
-                                      .zones = &daemon->zones,
-                                      .member_count = daemon->identity.member_count,
-                                      .voters_wanted = daemon->identity.voters_wanted,
-                                      .clock = system_clock,
-                                      .entropy = system_entropy,
-                                      .links = {.self = daemon,
-                                                .peer_send = peer_send,
-                                                .client_send = client_send,
-                                                .client_close = client_close,
-                                                .client_dial = client_dial},
-                                      .jobs = runner_port(daemon->run.runner),
-                                      .init = {.self = daemon, .take = init_take},
-                                      .defects = crash_notes_log,
-                                      .stopped = daemon->stopped,
-                                      .quarantined = daemon->run.storage.damage};
-    const struct noise_keys *keys = &daemon->identity.cluster_key;
-    memcpy(options.cluster_key.secret, &keys->secret, sizeof keys->secret);
-    memcpy(options.cluster_key.open, &keys->open, sizeof keys->open);
-    memcpy(options.members, daemon->identity.members, sizeof options.members);
-    timing_apply(&daemon->options.timing, &options);
+    struct replica_options options = {
+        .first_credentials = forming_first_credentials(daemon->forming, &daemon->identity),
+        .zones = &daemon->zones,
+        .links = {.self = daemon,
+                  .peer_send = peer_send,
+                  .client_send = client_send,
+                  .client_close = client_close,
+                  .client_dial = client_dial},
+        .init = {.self = daemon, .take = init_take},
+        .defects = crash_notes_log,
+        .stopped = daemon->stopped};
+    running_configure(&daemon->run, &daemon->options, &options);
     TRY(replica_new(&options, restored, &daemon->run.replica));
     crash_notes_open(&daemon->dir, daemon->run.replica);
     return PAWL_OK;
@@ -185,6 +170,8 @@ static void find_members(struct daemon *daemon)
         "address",
         "address=%s", daemon->options.peer_address);
     peers_call_all(daemon->run.peers, bytes_string(daemon->options.join));
+    forming_call_members(daemon->forming, daemon->run.peers, bytes_string(daemon->options.name),
+                         bytes_string(daemon->options.peer_address));
 }
 
 static enum pawl_error begin_to_run(struct daemon *daemon, struct pawl_diag *diag)
@@ -301,24 +288,12 @@ static void take_jobs(struct daemon *daemon)
     }
 }
 
-/* Events of one connection stand together. */
-static uint64_t client_count(const struct wire_event *events, size_t count)
-{
-    uint64_t clients = 0, last = 0;
-    for (size_t i = 0; i < count; i++)
-        if (events[i].kind == WIRE_FRAME && links_is_client(&events[i])) {
-            clients += events[i].connection != last;
-            last = events[i].connection;
-        }
-    return clients;
-}
-
 /* Peers and disks first: however many clients there are, the cluster's business does not wait. */
 static void take_events(struct daemon *daemon, uint64_t now_us)
 {
     const struct wire_event *events;
     const size_t count = wire_take(daemon->links.wire, &events);
-    daemon->next_turn_us = gather_turn(&daemon->gather, now_us, client_count(events, count));
+    daemon->next_turn_us = gather_turn(&daemon->gather, now_us, links_count_senders(events, count));
     daemon->inputs.count = 0;
     for (size_t i = 0; i < count; i++)
         if (!links_is_client(&events[i]) && links_take(&daemon->links, &events[i], now_us))
@@ -411,7 +386,9 @@ static uint64_t turn(struct daemon *daemon)
     const struct running *run = &daemon->run;
     notify_turn(&daemon->notify, now_us);
     take_events(daemon, now_us);
-    newcomer_tick(daemon->newcomer, now_us);
+    const enum pawl_error error = newcomer_tick(daemon->newcomer, now_us, &daemon->failure_diag);
+    if (error != PAWL_OK)
+        daemon->failure = error;
     links_tick(&daemon->links, now_us);
     if (run->replica != NULL) {
         newcomer_dismiss(daemon->newcomer);
@@ -468,21 +445,34 @@ static void written(void *user, const struct identity *identity)
     daemon->identity = identity_copy(identity, &daemon->arena);
 }
 
+static bool is_forming(const struct daemon *daemon)
+{
+    return daemon->forming != NULL && daemon->options.join[0] == '\0' &&
+           id128_is_none(daemon->identity.cluster);
+}
+
 static enum pawl_error open_newcomer(struct daemon *daemon, struct pawl_diag *diag)
 {
-    const struct newcomer_options options = {
-        .wire = daemon->links.wire,
-        .dir = &daemon->dir,
-        .identity = &daemon->identity,
-        .name = bytes_string(daemon->options.name),
-        .peer_address = bytes_string(daemon->options.peer_address),
-        .client_address = bytes_string(daemon->options.client_address),
-        .join = bytes_string(daemon->options.join),
-        .entropy = system_entropy,
-        .tag = LINK_JOIN_DIAL,
-        .written = written,
-        .begin = begin,
-        .user = daemon};
+    struct newcomer_options options = {.wire = daemon->links.wire,
+                                       .dir = &daemon->dir,
+                                       .identity = &daemon->identity,
+                                       .name = bytes_string(daemon->options.name),
+                                       .peer_address = bytes_string(daemon->options.peer_address),
+                                       .client_address =
+                                           bytes_string(daemon->options.client_address),
+                                       .join = bytes_string(daemon->options.join),
+                                       .entropy = system_entropy,
+                                       .tag = LINK_JOIN_DIAL,
+                                       .client_tag = LINK_CLIENT_PORT,
+                                       .written = written,
+                                       .begin = begin,
+                                       .user = daemon};
+    if (is_forming(daemon)) {
+        TRY(forming_start(daemon->forming, options.name, daemon->process, options.wire,
+                          &daemon->arena, diag));
+        options.forming = daemon->forming;
+        options.join = daemon->forming->token;
+    }
     return newcomer_new(&options, system_now_us(), &daemon->newcomer, diag);
 }
 
@@ -515,6 +505,8 @@ static enum pawl_error open_all(struct daemon *daemon, struct pawl_diag *diag)
 {
     system_random(&daemon->process, sizeof daemon->process);
     TRY(open_identity(daemon, diag));
+    TRY(forming_load(daemon->options.formation, &daemon->identity, &daemon->arena, &daemon->forming,
+                     diag));
     TRY(data_dir_stopped(&daemon->dir, &daemon->arena, &daemon->stopped, diag));
     TRY(open_links(daemon, diag));
     say(SAY_INFO, "listening", "name=%s peers=%s clients=%s clients_max=%zu", daemon->options.name,
@@ -524,7 +516,9 @@ static enum pawl_error open_all(struct daemon *daemon, struct pawl_diag *diag)
             (int)daemon->stopped.size, (const char *)daemon->stopped.data);
     if (!id128_is_none(daemon->identity.cluster))
         return begin_to_run(daemon, diag);
-    notify_status(&daemon->notify, "waiting for pawl cluster init or pawl cluster join");
+    notify_status(&daemon->notify, is_forming(daemon)
+                                       ? "waiting for the other initial members"
+                                       : "waiting for pawl cluster init or pawl cluster join");
     say(SAY_INFO, "this node has no cluster yet; run pawl node status for the next step", "data=%s",
         daemon->options.data_path);
     return PAWL_OK;
@@ -556,6 +550,7 @@ static void close_all(struct daemon *daemon)
     running_close(run);
     peers_free(run->peers);
     newcomer_free(daemon->newcomer);
+    forming_done(daemon->forming);
     arena_done(&daemon->arena);
     free(daemon->inputs.input);
     notify_end(&daemon->notify);

@@ -17,6 +17,7 @@ struct daemon_options {
     const char *peer_address, *client_address; /* host:port, as others dial them */
     const char *peer_listen, *client_listen;   /* where it listens for them; "": the same */
     const char *join;         /* a token, to join with it without being asked; "": none */
+    const char *formation;    /* the path of a formation file; "": none */
     const char *http_address; /* of health and metrics; "": they are not served */
     bool is_debug;            /* its log says more */
     const char *log_format;   /* "text" or "json" */

@@ -75,6 +75,18 @@ bool links_is_client(const struct wire_event *event)
            event->tag == LINK_PASSING_DIAL;
 }
 
+/* Events of one connection stand together. */
+uint64_t links_count_senders(const struct wire_event *events, size_t count)
+{
+    uint64_t clients = 0, last = 0;
+    for (size_t i = 0; i < count; i++)
+        if (events[i].kind == WIRE_FRAME && links_is_client(&events[i])) {
+            clients += events[i].connection != last;
+            last = events[i].connection;
+        }
+    return clients;
+}
+
 static void peer_arrives(struct links *links, uint64_t connection, uint64_t now_us)
 {
     if (links->peers.count == UNMET_PEERS_MAX)

@@ -49,6 +49,8 @@ void links_close(struct links *links);
 MUST_USE enum pawl_error links_meet(struct links *links, const struct identity *identity,
                                     struct pawl_diag *diag);
 bool links_is_client(const struct wire_event *event);
+/* Returns the number of clients that have a frame among these events. */
+uint64_t links_count_senders(const struct wire_event *events, size_t count);
 /* Each event, before anything else is done with it. False: it came by the wrong door, and nothing
  * else is to be done. */
 bool links_take(struct links *links, const struct wire_event *event, uint64_t now_us);

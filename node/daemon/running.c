@@ -18,6 +18,30 @@ enum pawl_error running_open(struct running *run, struct arena *arena,
     return runner_new(&options, &run->runner);
 }
 
+void running_configure(const struct running *run, const struct daemon_options *settings,
+                       struct replica_options *options)
+{
+    const struct identity *identity = run->storage.identity;
+    const struct noise_keys *keys = &identity->cluster_key;
+    options->cluster = identity->cluster;
+    options->node = identity->node;
+    options->name = bytes_string(settings->name);
+    options->peer_address = bytes_string(settings->peer_address);
+    options->client_address = bytes_string(settings->client_address);
+    options->version = BYTES_LITERAL(PAWL_VERSION);
+    options->level = RELEASE_LEVEL;
+    options->member_count = identity->member_count;
+    options->voters_wanted = identity->voters_wanted;
+    options->clock = system_clock;
+    options->entropy = system_entropy;
+    options->jobs = runner_port(run->runner);
+    options->quarantined = run->storage.damage;
+    memcpy(options->cluster_key.secret, &keys->secret, sizeof keys->secret);
+    memcpy(options->cluster_key.open, &keys->open, sizeof keys->open);
+    memcpy(options->members, identity->members, sizeof options->members);
+    timing_apply(&settings->timing, options);
+}
+
 bool running_waits(struct running *run, enum pawl_error error, const struct pawl_diag *diag)
 {
     enum { PAUSE_US = 1000 * 1000 };

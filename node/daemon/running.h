@@ -4,6 +4,7 @@
 #ifndef PAWL_NODE_RUNNING_H
 #define PAWL_NODE_RUNNING_H
 
+#include "node/daemon/daemon.h"
 #include "node/daemon/runner.h"
 #include "node/storage/compaction.h"
 #include "node/storage/storage.h"
@@ -25,6 +26,9 @@ struct running {
 MUST_USE enum pawl_error running_open(struct running *run, struct arena *arena,
                                       struct replica_restored *restored_out,
                                       struct pawl_diag *diag);
+/* Sets the options that follow from the identity, the storage and the settings. */
+void running_configure(const struct running *run, const struct daemon_options *settings,
+                       struct replica_options *options);
 /* Whether what came of opening it is waited out: a full disk, also where there must be a new store
  * before anything can run. Then it is closed. */
 bool running_waits(struct running *run, enum pawl_error error, const struct pawl_diag *diag);

@@ -4,6 +4,7 @@
 
 #include "node/replica/admin/acts.h"
 #include "node/replica/admin/changes.h"
+#include "node/replica/admin/first_credentials.h"
 #include "node/replica/admin/status.h"
 #include "node/replica/admin/surveys.h"
 #include "node/replica/admin/transfer.h"
@@ -517,7 +518,9 @@ void clients_met(struct replica *replica, uint64_t number, struct bytes key)
         return;
     if (!caller.is_local)
         memcpy(caller.key, key.data, sizeof caller.key);
-    if (client_connection_new(replica, number, &caller) == NULL)
+    /* A client that came before its prepared credential would be rejected, and would give up. */
+    const bool is_early = !caller.is_local && first_credentials_are_pending(&replica->partition);
+    if (is_early || client_connection_new(replica, number, &caller) == NULL)
         replica->options.links.client_close(replica->options.links.self, number);
 }
 

@@ -51,6 +51,7 @@ struct replica_options {
     struct cluster_key {
         uint8_t secret[32], open[32];
     } cluster_key; /* by which clients know it; who joins gets it, and every backup */
+    struct list first_credentials; /* struct msg_credential, borrowed: first_credentials.h */
     struct clock_port clock;
     struct entropy_port entropy;
     struct links_port links;

@@ -160,6 +160,9 @@ static const struct field joined_fields[] = {
           .meaning = "peer addresses of members; the leader's first"),
     FIELD(struct msg_joined, cluster_key, 6, FIELD_BINARY, .max = KEY_BYTES,
           .meaning = "secret half of the cluster's key"),
+    FIELD(struct msg_joined, name, 7, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "name of a sender that has no cluster"),
+    FIELD(struct msg_joined, process, 8, FIELD_ID, .meaning = "set by a sender that confirms"),
 };
 const struct schema schema_joined = SCHEMA("joined", struct msg_joined, joined_fields);
 

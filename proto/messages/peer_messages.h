@@ -160,6 +160,8 @@ struct msg_joined {
     struct list contacts; /* struct bytes: peer addresses of members; of a refusal: the leader's for
                              clients */
     struct bytes cluster_key; /* its secret half */
+    struct bytes name;        /* of the sender, if it has no cluster */
+    struct id128 process;     /* of the sender, if it confirms a founding */
 };
 
 /* Who belongs to the cluster; the payload of a configuration entry. */

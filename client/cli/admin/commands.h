@@ -4,6 +4,7 @@
 
 #include "client/shell/command.h"
 
+enum exit_code cluster_prepare(const struct arguments *arguments);
 enum exit_code cluster_init(const struct arguments *arguments);
 enum exit_code cluster_join(const struct arguments *arguments);
 enum exit_code cluster_remove(const struct arguments *arguments);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "node/replica/admin/acts.h"
+#include "node/replica/admin/first_credentials.h"
 #include "node/replica/admin/transfer.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/consensus.h"
@@ -329,6 +330,8 @@ void changes_due(struct partition *partition)
     const uint32_t level = members_level(partition);
     const bool is_other = level > latest->level || is_astray(partition) || is_missed(partition);
     if (configuration_voter_count(latest) == latest->member_count && !is_other)
+        return;
+    if (!first_credentials_install(partition))
         return;
     struct configuration next = *latest;
     if (level > next.level)

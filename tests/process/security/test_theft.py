@@ -59,7 +59,8 @@ ASKING = {
     'worker drain': ('honest', 'control'),
     'run': ('--type payment.charge -- cat', 'serve'), 'connect': ('http', 'serve')}
 # These ask no cluster, or a node that has none; and what a status shows says each node for itself.
-OTHERS = {'cluster init', 'cluster join', 'cluster status', 'backup inspect', 'backup verify',
+OTHERS = {'cluster prepare',
+          'cluster init', 'cluster join', 'cluster status', 'backup inspect', 'backup verify',
           'backup restore', 'offline check', 'offline recover', 'def lint', 'def test', 'def graph',
           'def diff', 'def schema', 'context add', 'context use', 'context ls', 'context show',
           'context rm', 'expr', 'version', 'dev', 'offline import', 'auth token', 'gateway',

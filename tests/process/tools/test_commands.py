@@ -51,6 +51,7 @@ def _join(story, node):
 
 def _nodes(story, cluster):
     first, second, third, spare = cluster.start().nodes
+    story(f'cluster prepare n1=n1:4770 --out {story.test.path("prepared")}', 'existing: false')
     story('cluster init --voters 1', 'name: n1', at=first)
     cluster.enter(first)
     _join(story, second)

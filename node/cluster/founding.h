@@ -1,0 +1,46 @@
+/* Decides when the first member of a formation may found a cluster. Pure.
+ *
+ * A node without a cluster asks the other initial members, in turn, to admit it (joining.h). A
+ * member that has no cluster either answers the first member with a confirmation: its name and the
+ * ID of its process.
+ *
+ * 1. Only the first member founds, so two foundings cannot race.
+ * 2. It needs two consecutive rounds of confirmations, from the same process of every other member.
+ *    A process that has a cluster never loses it, so between the rounds all members were without
+ *    one at the same instant. One round could visit each member just after its disk was replaced,
+ *    while the cluster lives on.
+ * 3. Silence and any other answer discard all confirmations, and so does a restart.
+ * 4. A member that confirms abandons its unanswered join request, so that a late answer cannot put
+ *    it into a cluster that is gone. Nothing is stored: a crash ends the request too.
+ */
+#ifndef PAWL_NODE_CLUSTER_FOUNDING_H
+#define PAWL_NODE_CLUSTER_FOUNDING_H
+
+#include "proto/messages/formation.h"
+#include "proto/messages/peer_messages.h"
+
+struct founding {
+    const struct formation *formation;
+    size_t self;          /* position among the members */
+    struct id128 process; /* generated at each start */
+    struct confirmations {
+        struct id128 process;
+        uint32_t count;
+    } of[MEMBERS_MAX];
+};
+
+/* Appends the addresses that this node asks, in the form that joining_begin takes. */
+void founding_addresses(const struct founding *founding, struct buffer *out);
+/* Returns the position of the member with this address, or the number of members. */
+size_t founding_member_at(const struct founding *founding, struct bytes address);
+
+/* Returns the answer of this node, which has no cluster, to a join request. `is_claimed`: a member
+ * of a running cluster is calling this node. If the answer has a process, it is a confirmation. */
+struct msg_joined founding_answer(const struct founding *founding, struct bytes asker,
+                                  bool is_claimed);
+/* Records the outcome of a join request to `address`. `answer` is NULL if there was none. */
+void founding_record(struct founding *founding, struct bytes address,
+                     const struct msg_joined *answer);
+bool founding_is_allowed(const struct founding *founding, bool is_claimed);
+
+#endif
