@@ -61,7 +61,7 @@ func Execute[Output any](
 	ctx context.Context, c *Client, r api.StartRequest, opts ...CallOption,
 ) (output Output, err error) {
 	request := call{method: http.MethodPost, path: "workflows", body: &r, wait: longPoll}
-	started, err := do[api.StartedWorkflow](ctx, c, request, opts...)
+	started, err := do[executeResponse](ctx, c, request, opts...)
 	if err != nil {
 		return output, err
 	}

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"reflect"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -91,7 +92,7 @@ func (g *gateways) exchange(ctx context.Context, pool *links, a attempt, out any
 
 func decodeResponse(url *url.URL, response *http.Response, body []byte, out any) *Error {
 	status := response.StatusCode
-	if status < 300 && (out == nil || status == http.StatusNoContent || decode(body, out) == nil) {
+	if status < 300 && (out == nil || status == http.StatusNoContent || decodeBody(body, out) == nil) {
 		return nil
 	}
 	seconds, _ := strconv.Atoi(response.Header.Get("Retry-After"))
@@ -120,6 +121,17 @@ func decodeResponse(url *url.URL, response *http.Response, body []byte, out any)
 		failure.Outcome = OutcomeNone
 	}
 	return failure
+}
+
+func decodeBody(body []byte, out any) error {
+	if response, ok := out.(scannable); ok {
+		if scan(body, response) {
+			return nil
+		}
+		partial := reflect.ValueOf(out).Elem()
+		partial.Set(reflect.Zero(partial.Type()))
+	}
+	return decode(body, out)
 }
 
 // decode is json.Unmarshal, but keeps the numbers in interface values exact.

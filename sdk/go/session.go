@@ -140,11 +140,7 @@ func (s *session) poll(ctx context.Context) *Error {
 }
 
 func (s *session) pollOnce(ctx context.Context) *Error {
-	var response struct {
-		Steps   []*assignment `json:"steps"`
-		Revoked []string      `json:"revoked"`
-		LeaseMs int64         `json:"leaseMs"`
-	}
+	var response pollResponse
 	// The bounds leave time to abandon a silent gateway and renew the lease through another.
 	s.request.Sequence++
 	s.request.Held, s.request.Slots = s.beginPoll()
@@ -202,11 +198,7 @@ func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Err
 	}
 	request := s.post("/reports", nil, attemptTimeout)
 	request.body = append(body[:len(body)-1], "]}"...)
-	var response struct {
-		Results []struct {
-			Retryable bool `json:"retryable"`
-		} `json:"results"`
-	}
+	var response reportsResponse
 	if failure := s.gateways.send(ctx, request, &response); failure != nil {
 		return batch, failure
 	}

@@ -29,13 +29,18 @@ type task struct {
 	report    []byte
 }
 
+// appendPlain appends a JSON string that needs no escapes.
+func appendPlain(text []byte, value string) []byte {
+	return append(append(append(text, '"'), value...), '"')
+}
+
 // encodeReport returns the report of a task. The value is the output or the problem.
 func (t *task) encodeReport(outcome string, value []byte) []byte {
 	text := make([]byte, 0, len(value)+160)
-	text = strconv.AppendQuote(append(text, `{"fence":`...), t.Fence)
-	text = strconv.AppendQuote(append(text, `,"run":`...), t.Run)
+	text = appendPlain(append(text, `{"fence":`...), t.Fence)
+	text = appendPlain(append(text, `,"run":`...), t.Run)
 	text = strconv.AppendInt(append(text, `,"step":`...), int64(t.Number), 10)
-	text = strconv.AppendQuote(append(text, `,"outcome":`...), outcome)
+	text = appendPlain(append(text, `,"outcome":`...), outcome)
 	if outcome == completed {
 		text = append(append(text, `,"output":`...), value...)
 	} else if outcome == failed {
