@@ -18,9 +18,21 @@ interface Running {
   cancelled?: 'revoked' | 'handed-over';
 }
 
+const RUNNING = Symbol('running');
+
+// All steps share one getter. A getter per step lives in V8's old generation, where it keeps the
+// step's data alive until a full collection.
+const SIGNAL = {
+  enumerable: true,
+  configurable: true,
+  get(this: { [RUNNING]: Running }): AbortSignal {
+    return (this[RUNNING].controller ??= new AbortController()).signal;
+  },
+};
+
 function stepOf(assigned: AssignedStep, running: Running): Step {
   const { input, type, namespace, workflowId, run, attempt, idempotencyKey, fence } = assigned;
-  return {
+  const step: Omit<Step, 'signal'> = {
     input,
     type,
     namespace,
@@ -31,10 +43,9 @@ function stepOf(assigned: AssignedStep, running: Running): Step {
     fence,
     deadline: assigned.deadline ? new Date(assigned.deadline) : undefined,
     traceparent: assigned.traceparent,
-    get signal() {
-      return (running.controller ??= new AbortController()).signal;
-    },
   };
+  Object.defineProperty(step, RUNNING, { value: running });
+  return Object.defineProperty(step, 'signal', SIGNAL) as Step;
 }
 
 function cancel(running: Running, reason: 'revoked' | 'handed-over'): void {
