@@ -143,7 +143,17 @@ func (ts *tasks) advance() {
 	}
 }
 
+// growStack enlarges a new goroutine's stack while it is empty. Growing it inside encoding/json,
+// which has many frames to adjust, is several times slower.
+//
+//go:noinline
+func growStack(index int) byte {
+	var frame [3072]byte
+	return frame[index]
+}
+
 func (ts *tasks) execute(ctx context.Context, t *task) {
+	growStack(0)
 	var value []byte
 	err := errExited
 	defer func() {
