@@ -90,6 +90,7 @@ static void test_a_name_and_a_key_belong_to_one_credential(void **state)
     assert_int_equal(play->world.decision.write_count, 0);
     assert_int_equal(create(play, "ann", 2, &reads, 0), PAWL_E_EXISTS);
     assert_int_equal(create(play, "bob", 1, &reads, 0), PAWL_E_EXISTS);
+    assert_int_equal(create(play, "bob", 2, &reads, UINT64_MAX), PAWL_E_INVALID);
     assert_true(find(play, 1, &row));
     assert_true(bytes_equal(row.name, BYTES_LITERAL("ann")));
     assert_false(find(play, 2, &row));

@@ -79,6 +79,9 @@ static enum pawl_error credential_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID, "a public key must have %d bytes", KEY_BYTES);
     if (credential->kind < CREDENTIAL_PERSON || credential->kind > CREDENTIAL_TOKEN)
         return diag_fail(diag, PAWL_E_INVALID, "unknown kind of credential");
+    if (credential->life_ms > INT64_MAX / 1000)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the credential's lifetime is too long; omit it for no expiry");
     TRY(rights_check(&credential->rights, diag));
     if (is_token != has_join(&credential->rights) || (is_token && credential->rights.count > 1) ||
         (!is_token && credential->nodes.count > 0))
