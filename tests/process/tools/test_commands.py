@@ -23,10 +23,10 @@ class Story:
         self.told.add(name)
         return name
 
-    def __call__(self, line, pattern='', at=None):
+    def __call__(self, line, pattern='', at=None, namespace='shop'):
         """It works, and prints that."""
         words = shlex.split(line)
-        outcome = self.test.pawl(*words, at=at, namespace='shop')
+        outcome = self.test.pawl(*words, at=at, namespace=namespace)
         self.test.check(self.tell(words), outcome.code == 0 and re.search(pattern, outcome.out),
                         f'wanted {pattern!r}: {outcome}')
         return outcome
@@ -51,7 +51,8 @@ def _join(story, node):
 
 def _nodes(story, cluster):
     first, second, third, spare = cluster.start().nodes
-    story(f'cluster prepare n1=n1:4770 --out {story.test.path("prepared")}', 'existing: false')
+    story(f'cluster prepare n1=n1:4770 --out {story.test.path("prepared")}', 'existing: false',
+          namespace=None)
     story('cluster init --voters 1', 'name: n1', at=first)
     cluster.enter(first)
     _join(story, second)
