@@ -172,7 +172,11 @@ static void gate_check(const struct page *page, const struct out *out, const str
     totals_count(&page->sim->totals, TOTAL_GATED);
     if (rule.is_paused || (rule.running > 0 && count.running > rule.running))
         FAIL(page, out, "leaves by a gate that is paused or full");
+    /* The entry in which a probe closes the breaker can assign the next step. */
+    struct gate_lane after = {.has_row = false};
+    (void)row_get(page, AFTER, TABLE_LANE, gate_name(page, out, key), &after);
     if (rule.breaker.probes > 0 && lane.gate.breaker != BREAKER_CLOSED &&
+        after.gate.breaker != BREAKER_CLOSED &&
         (!is_probe || is_open(&rule, &lane.gate, out->queued.out_us) ||
          count.probing > rule.breaker.probes))
         FAIL(page, out, "leaves while its breaker is open, and no probe is due");
