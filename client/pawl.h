@@ -381,7 +381,8 @@ struct pawl_publish {
 /* Publish an event (docs/guides/events.md). Answer: id, source; known, true: an event with both had
  * come before, and nothing has happened now; of a signal run and workflowId. Every workflow sees
  * events in the order in which they were published, and each once. PAWL_E_LIMIT: it is too large,
- * or too many are kept. Of a signal PAWL_E_CONFLICT: the run has ended. One that is acknowledged is
+ * or, below cluster version 9, too many are kept. PAWL_E_QUOTA: the event budget is full; retry
+ * later. Of a signal PAWL_E_CONFLICT: the run has ended. One that is acknowledged is
  * taken by the run when it listens for it; or the run ends first, and its history says so. */
 enum pawl_error pawl_publish(struct pawl *pawl, const struct pawl_publish *publish,
                              struct pawl_answer **answer_out, struct pawl_diag *diag);
@@ -506,14 +507,16 @@ struct pawl_quota {
 /* Say what the handle's namespace may use; it needs the right admin. Answer: the quota, as
  * pawl_quotas has it. PAWL_E_NOT_FOUND: there is nothing to remove.
  * What it does not allow ends at once with PAWL_E_QUOTA or PAWL_E_QUOTA_PAYLOAD, and is not tried
- * again by the library. That answer has quota (open, starts, stored, payload), max, and until
- * (null: no time says). */
+ * again by the library. That answer has quota (open, starts, stored, payload, events), max, and
+ * until (null: no time says). */
 enum pawl_error pawl_quota(struct pawl *pawl, const struct pawl_quota *quota,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* The quota of a namespace; NULL: of the handle's, or of all if it names none. Answer: quotas, each
  * with namespace; open and storedBytes, what is used (isCounted false: at least); openMax,
  * storedBytesMax, payloadBytesMax, startsMax in startsMs and burst (null: any); missed, children
- * and workflows of schedules that it did not let begin; areMore: there are more. */
+ * and workflows of schedules that it did not let begin; eventBytes of eventBytesMax, the event
+ * budget; dedupMs. events: the usage of that namespace, even without a quota, or of all that keep
+ * events, each with namespace, count, usedBytes and budgetBytes. areMore: there are more. */
 enum pawl_error pawl_quotas(struct pawl *pawl, const char *namespace_name,
                             struct pawl_answer **answer_out, struct pawl_diag *diag);
 

@@ -62,6 +62,8 @@ MUST_USE enum pawl_error wf_handout(const struct view *view, struct id128 sessio
 uint64_t timer_key_due_us(struct bytes key);
 /* Of an event, an answer or a queue. */
 bool timer_key_is_runless(struct bytes key);
+/* Returns true if the timer makes a run look for events. Timers of other runs may overtake it. */
+bool timer_key_is_listen(struct bytes key);
 /* The run that a timer concerns, the key of its header. False: none, or it is not known which. */
 bool timer_run(const struct row *timer, struct arena *arena, struct id128 *run_out);
 /* Whose timer it is: those of one namespace have to fire in their order. Empty:
@@ -74,5 +76,7 @@ struct bytes handout_key_prefix(const struct id128 *session);
 
 /* Assert every invariant of one run's rows; for checkers. The view must hold them all. */
 void wf_check(struct engine *engine, const struct view *view, struct id128 run);
+/* Asserts the invariants of the kept events of all namespaces; for checkers. */
+void wf_check_events(const struct view *view);
 
 #endif

@@ -19,6 +19,14 @@ bool timer_key_is_runless(struct bytes key)
     return key_timer_parse(key, &due_us, &owner, &number) && number == REQUEST_TIMER_NUMBER;
 }
 
+bool timer_key_is_listen(struct bytes key)
+{
+    uint64_t due_us;
+    struct id128 owner;
+    uint32_t number;
+    return key_timer_parse(key, &due_us, &owner, &number) && number == LISTEN_TIMER_NUMBER;
+}
+
 static bool timer_read(const struct row *timer, struct arena *arena, struct timer_row *row_out)
 {
     return codec_decode(&schema_timer_row, timer->value, arena, row_out, NULL) == PAWL_OK;

@@ -312,13 +312,17 @@ def limit_and_drain(api):
 
 def set_quota_and_retention(api):
     quota = {'maxOpen': 1000, 'maxStoredBytes': 10**9, 'maxPayloadBytes': 4096, 'maxStarts': 2,
-             'startWindowMs': 86400000, 'startBurst': 1}
+             'startWindowMs': 86400000, 'startBurst': 1, 'maxEventBytes': 1, 'dedupMs': 30000}
     assert api.setQuota(quota).items() >= quota.items()
     api.start('hear', 'within')
     exceeded = api.startWorkflow({'definition': 'hear'}, status=429)['quota']
     assert exceeded['name'] == 'starts' and exceeded['retryAt']
     assert api.getQuota()['maxOpen'] == api.listQuotas()['quotas'][0]['maxOpen'] == 1000
+    usage = api.getEventUsage()
+    assert usage['budgetBytes'] == 1 and usage['usedBytes'] > 256 * usage['count'] > 0
+    assert api.publishEvent({'type': 'late'}, status=429)['quota']['name'] == 'events'
     api.deleteQuota(status=204)
+    assert api.getEventUsage()['budgetBytes'] == 2**30
     api.getQuota(status=404)
     api.setRetention({'keepMs': None})
     rules = api.setRetention({'keepMs': 86400001}, definition='trip')['rules']

@@ -18,6 +18,8 @@ import sys
 SEARCH_LIMITS = {"sim": 6000, "raft": 20000, "workflow": 12000, "repair": 12000}
 # Only these simulator seeds have remote workers; see tests/sim/plan.h.
 REMOTE_SEED_FIRST = 10**12
+# Only these have small event budgets.
+BUDGET_SEED_FIRST = 5 * 10**11
 
 
 def failing_seed(program, first, count, mutant=None):
@@ -37,6 +39,7 @@ def failing_seed(program, first, count, mutant=None):
 def kill(program, mutant, recorded, limit):
     """Return the seed that kills the mutant (None if there is none) and a line for the report."""
     first = REMOTE_SEED_FIRST if mutant.startswith("node.REMOTE_") else 1
+    first = BUDGET_SEED_FIRST if mutant.startswith("workflow.BUDGET_") else first
     seed = failing_seed(program, recorded, 1, mutant) if recorded else None
     note = "" if seed else " after a search; PAWL_REWRITE=1 records it"
     seed = seed or failing_seed(program, first, limit, mutant)

@@ -22,6 +22,9 @@ foreach(first 1 251)
   add_test(NAME sim_seeds_from_${first} COMMAND sim --seeds 250 --from ${first})
   set_tests_properties(sim_seeds_from_${first} PROPERTIES LABELS search TIMEOUT 3600 COST 1000)
 endforeach()
+# Seeds from BUDGET_SEED_FIRST (plan.h) on have small event budgets.
+add_test(NAME sim_seeds_event_budget COMMAND sim --seeds 20 --from 500000000000)
+set_tests_properties(sim_seeds_event_budget PROPERTIES LABELS search TIMEOUT 3600 COST 100)
 # Seeds from REMOTE_SEED_FIRST (plan.h) on have remote workers.
 add_test(NAME sim_seeds_remote COMMAND sim --seeds 80 --from 1000000000000)
 set_tests_properties(sim_seeds_remote PROPERTIES LABELS search TIMEOUT 3600 COST 400)

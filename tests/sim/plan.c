@@ -83,7 +83,7 @@ static void draw_mender(const struct random *root, struct plan *plan)
 {
     enum { NAME = 998669 };
     struct random random = random_fork(root, NAME);
-    plan->has_mender = random_chance(&random, 400000);
+    plan->has_mender = random_chance(&random, 400000) || plan->has_event_budgets;
 }
 
 /* Which of the first three it is, a stream of its own says: so the seeds that failed once keep
@@ -149,7 +149,7 @@ static void draw_whole_logs(const struct random *root, struct plan *plan)
     plan->has_keeper = false;
 }
 
-struct plan plan_draw(const struct random *root)
+struct plan plan_draw(const struct random *root, bool has_event_budgets)
 {
     static const uint64_t segments[] = {64 << 10, 96 << 10, 256 << 10}; /* an entry fits */
     static const uint64_t cleans[] = {4 << 10, 16 << 10, 64 << 10, 8 << 20};
@@ -196,6 +196,7 @@ struct plan plan_draw(const struct random *root)
     plan.has_keeper = random_chance(&random, 500000);
     plan.backup_bytes = (size_t)pick(&random, backups, 3);
     plan.lag_bytes_max = pick(&random, lags, 3);
+    plan.has_event_budgets = has_event_budgets;
     draw_mover(root, &plan);
     draw_guest(root, &plan);
     draw_mender(root, &plan);

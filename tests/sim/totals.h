@@ -50,6 +50,8 @@
     X(INCIDENTS_RESOLVED, "incidents resolved by a person")                                        \
     X(RUNS_MIGRATED, "times that one came to another version")                                     \
     X(QUOTA_STARTS, "workflows begun under a quota")                                               \
+    X(BUDGET_EVENTS, "events published under a small budget")                                      \
+    X(BUDGET_RESERVE, "events emitted into its reserve")                                           \
     X(QUOTA_REFUSALS, "requests refused for a quota")                                              \
     X(BATCHED, "things done that were asked of many")                                              \
     X(RUNS_FORKED, "that have the past of another one")                                            \

@@ -31,6 +31,8 @@ pawl_test(workflow_heavy_test SOURCES run/heavy_test.c ROOMS workflow LIBRARIES 
 pawl_test(workflow_large_test SOURCES run/large_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_event_expiry_test SOURCES run/event_expiry_test.c ROOMS workflow LIBRARIES
   support_workflow)
+pawl_test(workflow_event_budget_test SOURCES run/event_budget_test.c ROOMS workflow LIBRARIES
+  support_workflow)
 pawl_test(workflow_event_limits_test SOURCES run/event_limits_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_query_show_test SOURCES query/query_show_test.c ROOMS workflow LIBRARIES

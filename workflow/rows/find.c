@@ -77,3 +77,12 @@ enum pawl_error find_child(const struct changes *rows, struct id128 parent, stru
     *row_out = row;
     return PAWL_OK;
 }
+
+enum pawl_error find_kept_events(const struct changes *rows, struct bytes namespace_name,
+                                 struct events_row *row_out)
+{
+    *row_out = (struct events_row){.next = {0, 1}};
+    const enum pawl_error error = changes_get_row(
+        rows, TABLE_EVENT, key_events(rows->arena, namespace_name), &schema_events_row, row_out);
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}

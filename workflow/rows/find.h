@@ -21,5 +21,8 @@ MUST_USE enum pawl_error find_workflow(const struct changes *rows, struct bytes 
 MUST_USE enum pawl_error find_child(const struct changes *rows, struct id128 parent,
                                     struct id128 child, struct id128 *run_out,
                                     struct run_row *row_out);
+/* The counters of a namespace's kept events, which are zero if it keeps none. */
+MUST_USE enum pawl_error find_kept_events(const struct changes *rows, struct bytes namespace_name,
+                                          struct events_row *row_out);
 
 #endif

@@ -46,6 +46,8 @@ enum wf_mutant {
     WF_MUTANT_INHERITED_UNDO_REPLACED, /* a fork's retry drops a compensation that it inherited */
     WF_MUTANT_MOVE_KEEPS_KEYS,         /* tasks that a move redoes keep their idempotency keys */
     WF_MUTANT_ORPHAN_RETRIED,          /* a child continues although its parent has given it up */
+    WF_MUTANT_BUDGET_PASSED,           /* clients can use the reserve of the event budget */
+    WF_MUTANT_BUDGET_LEAKED,           /* an expired event is still charged to the budget */
 };
 
 #ifdef PAWL_MUTANTS

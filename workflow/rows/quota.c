@@ -1,5 +1,6 @@
 #include "workflow/rows/quota.h"
 
+#include "proto/base/limits.h"
 #include "proto/value/value.h"
 
 static const struct field rule_fields[] = {
@@ -9,6 +10,8 @@ static const struct field rule_fields[] = {
     FIELD(struct quota_rule, starts, 4, FIELD_U32),
     FIELD(struct quota_rule, starts_us, 5, FIELD_U64),
     FIELD(struct quota_rule, burst, 6, FIELD_U32),
+    FIELD(struct quota_rule, event_bytes, 7, FIELD_U64),
+    FIELD(struct quota_rule, dedup_us, 8, FIELD_U64),
 };
 static const struct schema schema_rule = SCHEMA("quota-rule", struct quota_rule, rule_fields);
 
@@ -71,6 +74,17 @@ enum pawl_error quota_use_read(struct bytes header, struct bytes namespace_name,
     return PAWL_OK;
 }
 
+uint64_t quota_event_budget(const struct quota_rule *rule)
+{
+    return rule->event_bytes != 0 ? rule->event_bytes : EVENTS_KEPT_BYTES_MAX;
+}
+
+/* The overhead is not stored, so the counters that any release wrote give the right result. */
+uint64_t quota_event_use(const struct events_row *kept)
+{
+    return kept->bytes + kept->count * EVENT_OVERHEAD_BYTES;
+}
+
 static void most_pack(struct buffer *out, const char *key, uint64_t most)
 {
     pack_text(out, key);
@@ -80,9 +94,10 @@ static void most_pack(struct buffer *out, const char *key, uint64_t most)
         pack_null(out);
 }
 
-void quota_pack(struct buffer *out, struct bytes namespace_name, const struct quota_row *row)
+void quota_pack(struct buffer *out, struct bytes namespace_name, const struct quota_row *row,
+                const struct events_row *kept)
 {
-    pack_map(out, 11);
+    pack_map(out, 14);
     pack_pair_string(out, "namespace", namespace_name);
     pack_pair_unsigned(out, "open", (uint64_t)row->used.open_count);
     most_pack(out, "openMax", row->rule.open_count);
@@ -92,6 +107,10 @@ void quota_pack(struct buffer *out, struct bytes namespace_name, const struct qu
     most_pack(out, "startsMax", row->rule.starts);
     most_pack(out, "startsMs", row->rule.starts_us / 1000);
     most_pack(out, "burst", row->rule.burst);
+    pack_pair_unsigned(out, "eventBytes", quota_event_use(kept));
+    pack_pair_unsigned(out, "eventBytesMax", quota_event_budget(&row->rule));
+    pack_pair_unsigned(out, "dedupMs",
+                       row->rule.dedup_us != 0 ? row->rule.dedup_us / 1000 : EVENT_ID_KEPT_MS);
     pack_pair_unsigned(out, "missed", row->missed_count);
     pack_text(out, "isCounted");
     pack_bool(out, quota_is_counted(row));

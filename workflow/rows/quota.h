@@ -10,6 +10,7 @@
 #define PAWL_WORKFLOW_ROWS_QUOTA_H
 
 #include "workflow/rows/state.h"
+#include "workflow/rows/topic.h"
 
 /* 0: any. */
 struct quota_rule {
@@ -18,8 +19,13 @@ struct quota_rule {
     uint64_t payload_bytes;
     uint32_t starts; /* in `starts_us` */
     uint64_t starts_us;
-    uint32_t burst; /* of them, at one moment */
+    uint32_t burst;       /* of them, at one moment */
+    uint64_t event_bytes; /* the event budget; 0: EVENTS_KEPT_BYTES_MAX */
+    uint64_t dedup_us;    /* how long an event's ID outlives the event; 0: EVENT_ID_KEPT_MS */
 };
+
+/* What an event is charged in addition to its size, for the rows that index it. */
+enum { EVENT_OVERHEAD_BYTES = 256 };
 
 /* Or the difference of two. */
 struct quota_use {
@@ -65,7 +71,12 @@ struct quota_use quota_use_of(const struct run_row *row, size_t header_bytes);
  * PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error quota_use_read(struct bytes header, struct bytes namespace_name,
                                         struct arena *arena, struct quota_use *use_out);
+/* Returns the event budget in bytes. A zeroed rule stands for a namespace without a quota. */
+uint64_t quota_event_budget(const struct quota_rule *rule);
+/* Returns the bytes of the event budget that the kept events use. */
+uint64_t quota_event_use(const struct events_row *kept);
 /* As pawl_quotas() tells one. */
-void quota_pack(struct buffer *out, struct bytes namespace_name, const struct quota_row *row);
+void quota_pack(struct buffer *out, struct bytes namespace_name, const struct quota_row *row,
+                const struct events_row *kept);
 
 #endif

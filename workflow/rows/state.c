@@ -276,6 +276,8 @@ static const struct field timer_row_fields[] = {
     FIELD(struct timer_row, errand, 2, FIELD_MESSAGE, .schema = &schema_errand),
     FIELD(struct timer_row, row, 3, FIELD_BINARY),
     FIELD(struct timer_row, after, 4, FIELD_BINARY),
+    FIELD(struct timer_row, late_count, 5, FIELD_U8),
+    FIELD(struct timer_row, is_of_id, 6, FIELD_BOOL),
 };
 const struct schema schema_timer_row = SCHEMA("timer-row", struct timer_row, timer_row_fields);
 

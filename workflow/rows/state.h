@@ -300,6 +300,8 @@ struct timer_row {
     struct errand errand; /* TIMER_ERRAND; of a schedule two names */
     struct bytes row;     /* of events: the key of its row in TABLE_EVENT_ID */
     struct bytes after;   /* TELLING: the key of the last who was told */
+    uint8_t late_count;   /* EVENT_EXPIRY: how often it was postponed because it fired late */
+    bool is_of_id;        /* EVENT_EXPIRY: the event is deleted, and only its ID remains */
 };
 
 struct workflow_row {

@@ -117,10 +117,13 @@ static enum pawl_error event_send(struct decide *decide, struct run *run, const 
     if (run->reliving != NULL) /* it was published then */
         return PAWL_OK;
     TRY(wf_duration(decide, run, place, &spec->keep, &keep_us));
-    const enum pawl_error error =
-        wf_event_publish(decide, run->row.namespace_name, event,
-                         keep_us < keep_us_max ? keep_us : keep_us_max, &is_known, &diag);
-    return error == PAWL_E_LIMIT ? wf_fault(decide, PROBLEM_COMMUNICATION, "%s", diag.text) : error;
+    const struct publication publication = {run->row.namespace_name, event,
+                                            keep_us < keep_us_max ? keep_us : keep_us_max,
+                                            PUBLISHER_TASK};
+    const enum pawl_error error = wf_event_publish(decide, &publication, &is_known, &diag);
+    return error == PAWL_E_QUOTA || error == PAWL_E_LIMIT
+               ? wf_fault(decide, PROBLEM_COMMUNICATION, "%s", diag.text)
+               : error;
 }
 
 static enum pawl_error emit_run(struct decide *decide, struct run *run, struct token *token,

@@ -42,6 +42,7 @@ enum exit_code limit_rm(const struct arguments *arguments);
 enum exit_code quota_set(const struct arguments *arguments);
 enum exit_code quota_ls(const struct arguments *arguments);
 enum exit_code quota_show(const struct arguments *arguments);
+enum exit_code event_usage(const struct arguments *arguments);
 enum exit_code quota_rm(const struct arguments *arguments);
 enum exit_code worker_ls(const struct arguments *arguments);
 enum exit_code worker_show(const struct arguments *arguments);

@@ -44,18 +44,28 @@ static void use_pack(struct buffer *out, struct bytes quota, const char *key, co
 static void line_pack(struct bytes quota, struct buffer *out)
 {
     char starts[TEXT_BYTES] = "any", payload[SIZE_TEXT_BYTES] = "any";
+    char events[TEXT_BYTES] = "-", dedup[TEXT_BYTES] = "-"; /* an older leader reports neither */
+    if (number_at(quota, "eventBytesMax") > 0) {
+        char used[SIZE_TEXT_BYTES], budget[SIZE_TEXT_BYTES];
+        size_write(number_at(quota, "eventBytes"), used);
+        size_write(number_at(quota, "eventBytesMax"), budget);
+        snprintf(events, sizeof events, "%s of %s", used, budget);
+        snprintf(dedup, sizeof dedup, "%g s", (double)number_at(quota, "dedupMs") / 1000);
+    }
     if (number_at(quota, "startsMax") > 0)
         snprintf(starts, sizeof starts, "%llu per %g s, burst %llu", number_at(quota, "startsMax"),
                  (double)number_at(quota, "startsMs") / 1000, number_at(quota, "burst"));
     if (number_at(quota, "payloadBytesMax") > 0)
         size_write(number_at(quota, "payloadBytesMax"), payload);
-    pack_map(out, 6);
+    pack_map(out, 8);
     pack_pair_string(out, "namespace", value_map_string(quota, BYTES_LITERAL("namespace")));
     use_pack(out, quota, "open", "openMax", count_write);
     use_pack(out, quota, "storedBytes", "storedBytesMax", size_write);
     pack_pair_string(out, "starts", bytes_string(starts));
     pack_pair_string(out, "payload", bytes_string(payload));
     pack_pair_unsigned(out, "missed", number_at(quota, "missed"));
+    pack_pair_string(out, "events", bytes_string(events));
+    pack_pair_string(out, "dedup", bytes_string(dedup));
 }
 
 static struct node_elements quotas_of(struct bytes answer)
@@ -75,13 +85,10 @@ static bool are_counted(struct bytes answer)
 
 static void quotas_print(struct bytes answer)
 {
-    static const struct column columns[] = {{"NAMESPACE", "namespace"},
-                                            {"OPEN", "open"},
-                                            {"STORED", "storedBytes"},
-                                            {"STARTS", "starts"},
-                                            {"PAYLOAD", "payload"},
-                                            {"MISSED", "missed"},
-                                            {0}};
+    static const struct column columns[] = {
+        {"NAMESPACE", "namespace"}, {"OPEN", "open"},       {"STORED", "storedBytes"},
+        {"STARTS", "starts"},       {"PAYLOAD", "payload"}, {"MISSED", "missed"},
+        {"EVENTS", "events"},       {"DEDUP", "dedup"},     {0}};
     struct node_elements quotas = quotas_of(answer);
     struct buffer lines = {0};
     struct bytes quota;
@@ -117,6 +124,46 @@ static enum exit_code own_show(struct session *session)
         return session_answered(session, error, quotas_print);
     (void)diag_fail(&session->diag, PAWL_E_NOT_FOUND, "the namespace has no quota");
     return session_missed(session);
+}
+
+static void event_usages_print(struct bytes answer)
+{
+    static const struct column columns[] = {{"NAMESPACE", "namespace"},
+                                            {"EVENTS", "count"},
+                                            {"USED", "used"},
+                                            {"BUDGET", "budget"},
+                                            {0}};
+    struct node_elements usages = node_elements_of(value_map_part(answer, BYTES_LITERAL("events")));
+    struct buffer lines = {0};
+    struct bytes usage;
+    pack_array(&lines, usages.left);
+    while (node_element_next(&usages, &usage)) {
+        char used[SIZE_TEXT_BYTES], budget[SIZE_TEXT_BYTES];
+        size_write(number_at(usage, "usedBytes"), used);
+        size_write(number_at(usage, "budgetBytes"), budget);
+        pack_map(&lines, 4);
+        pack_pair_string(&lines, "namespace", value_map_string(usage, BYTES_LITERAL("namespace")));
+        pack_pair_unsigned(&lines, "count", number_at(usage, "count"));
+        pack_pair_string(&lines, "used", bytes_string(used));
+        pack_pair_string(&lines, "budget", bytes_string(budget));
+    }
+    table_print(buffer_bytes(&lines), columns);
+    buffer_done(&lines);
+    if (value_map_is_true(answer, BYTES_LITERAL("areMore")))
+        puts("(more results: select a namespace with -n)");
+}
+
+static enum exit_code event_usages_show(struct session *session)
+{
+    enum pawl_error error = pawl_quotas(session->pawl, NULL, &session->answer, &session->diag);
+    if (error == PAWL_OK &&
+        value_map_part(session_value(session), BYTES_LITERAL("events")).size == 0) {
+        error = diag_fail(
+            &session->diag, PAWL_E_VERSION,
+            "the leader runs a release that does not report event usage; upgrade all nodes first");
+        return session_fail(session, error, NULL);
+    }
+    return session_answered(session, error, event_usages_print);
 }
 
 /* ---- what is to be ---- */
@@ -187,6 +234,11 @@ enum exit_code quota_ls(const struct arguments *arguments)
 enum exit_code quota_show(const struct arguments *arguments)
 {
     return with_session(arguments, own_show);
+}
+
+enum exit_code event_usage(const struct arguments *arguments)
+{
+    return with_session(arguments, event_usages_show);
 }
 
 enum exit_code quota_rm(const struct arguments *arguments)

@@ -44,6 +44,19 @@ paths:
       responses:
         '204': {description: The quota was removed.}
         default: *problem
+  /v1/namespaces/{namespace}/event-usage:
+    get:
+      operationId: getEventUsage
+      tags: [namespaces]
+      summary: Get the event budget of a namespace and its usage
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/Namespace'
+      responses:
+        '200':
+          description: The usage. Every namespace has an event budget, with or without a quota.
+          content: {application/json: {schema: {$ref: '#/components/schemas/EventUsage'}}}
+        default: *problem
   /v1/namespaces/{namespace}/retention:
     get:
       operationId: getRetention
@@ -83,7 +96,7 @@ components:
   schemas:
     QuotaRequest:
       type: object
-      description: An omitted setting is unlimited.
+      description: An omitted setting is unlimited, unless it has a default.
       additionalProperties: false
       minProperties: 1
       properties:
@@ -93,6 +106,12 @@ components:
         maxStarts: {<<: *positive, maximum: 1000000, description: Starts in `startWindowMs`.}
         startWindowMs: {<<: *positive, maximum: 86400000, description: 'Default: 1000.'}
         startBurst: {<<: *positive, description: 'Simultaneous starts (default: `maxStarts`).'}
+        maxEventBytes: {<<: *positive, description: 'The budget of kept events (default: 1 GiB).'}
+        dedupMs:
+          <<: *positive
+          minimum: 10000
+          maximum: 604800000
+          description: "How long an event's ID outlives the event (default: one hour)."
       example: {maxOpen: 1000, maxStarts: 100, maxPayloadBytes: 65536}
     Quota:
       type: object
@@ -117,13 +136,30 @@ components:
         maxStarts: {<<: *max, x-from: startsMax}
         startWindowMs: {<<: *max, x-from: startsMs}
         startBurst: {<<: *max, x-from: burst}
+        eventBytes: {type: integer, format: int64, description: The used part of the event budget.}
+        maxEventBytes: {type: integer, format: int64, x-from: eventBytesMax}
+        dedupMs: {type: integer, format: int64}
       example: &example
         {namespace: shop, open: 12, storedBytes: 48000, usageComplete: true, missed: 0,
          maxOpen: 1000, maxStoredBytes: null, maxPayloadBytes: 65536, maxStarts: 100,
-         startWindowMs: 1000, startBurst: 100}
+         startWindowMs: 1000, startBurst: 100, eventBytes: 9000, maxEventBytes: 1073741824,
+         dedupMs: 3600000}
+    EventUsage:
+      type: object
+      required: [namespace, count, usedBytes, budgetBytes]
+      properties:
+        namespace: {type: string}
+        count: {type: integer, format: int64, description: The number of kept events.}
+        usedBytes:
+          type: integer
+          format: int64
+          description: The size of the kept events, plus 256 bytes for each.
+        budgetBytes: {type: integer, format: int64}
+      example: {namespace: shop, count: 20, usedBytes: 9000, budgetBytes: 1073741824}
     QuotaList:
       type: object
       required: [quotas, hasMore]
+      x-dropped: [events]
       properties:
         quotas: {type: array, items: {$ref: '#/components/schemas/Quota'}}
         hasMore: &hasMore {type: boolean, description: The list is incomplete., x-from: areMore}

@@ -19,6 +19,17 @@ void route_get_quota(struct request *request)
     REQUEST_CALL(request, on_quota, pawl_quotas, request->namespace_name);
 }
 
+static void on_event_usage(struct request *request, struct pawl_answer *answer)
+{
+    route_relay_item(request, answer, "events",
+                     "the leader runs a release that does not report event usage");
+}
+
+void route_get_event_usage(struct request *request)
+{
+    REQUEST_CALL(request, on_event_usage, pawl_quotas, request->namespace_name);
+}
+
 static void pack_start_rate(struct bytes body, struct buffer *out)
 {
     const int64_t window_ms = request_member_integer(body, "startWindowMs", 1000);
@@ -36,10 +47,17 @@ static void pack_quota(struct bytes body, struct buffer *out)
     static const char *const names[][2] = {{"maxOpen", "open"},
                                            {"maxStoredBytes", "stored"},
                                            {"maxPayloadBytes", "payload"},
+                                           {"maxEventBytes", "events"},
                                            {"startBurst", "burst"}};
     pack_map(out, members_of(body).count - (member_of(body, "startWindowMs").size > 0));
     if (member_of(body, "maxStarts").size > 0)
         pack_start_rate(body, out);
+    if (member_of(body, "dedupMs").size > 0) {
+        pack_text(out, "dedup");
+        pack_map(out, 1);
+        pack_pair_unsigned(out, "milliseconds",
+                           (uint64_t)request_member_integer(body, "dedupMs", 0));
+    }
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         const struct bytes value = member_of(body, names[i][0]);
         if (value.size == 0)

@@ -134,6 +134,13 @@ struct list forgetting_quotas(const struct partition *partition)
                                                    : (struct list){NULL, 0};
 }
 
+struct list forgetting_event_usages(const struct partition *partition)
+{
+    const struct job *last = partition->forgetting.last;
+    return last != NULL && role_decides(partition) ? last->ended.quotas.event_usages
+                                                   : (struct list){NULL, 0};
+}
+
 void forgetting_done(struct partition *partition)
 {
     job_free(partition->forgetting.last);

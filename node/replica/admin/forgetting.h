@@ -18,6 +18,8 @@ uint64_t forgetting_deadline_us(const struct partition *partition);
 /* struct named_quota, as the reader saw them last; none unless this node leads. Until its next
  * turn. */
 struct list forgetting_quotas(const struct partition *partition);
+/* The same for the namespaces that keep events: struct event_usage. */
+struct list forgetting_event_usages(const struct partition *partition);
 void forgetting_done(struct partition *partition);
 
 #endif

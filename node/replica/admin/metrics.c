@@ -294,6 +294,38 @@ static void write_quotas_missed(const char *name, const struct partition *partit
         print_quota(name, &quotas[i], NULL, (double)quotas[i].row.missed_count, out);
 }
 
+/* offset: that of a counter in struct event_usage. */
+static void write_event_usages(const char *name, const struct partition *partition, size_t offset,
+                               struct buffer *out)
+{
+    const struct list found = forgetting_event_usages(partition);
+    const struct event_usage *usages = found.elements;
+    for (size_t i = 0; i < found.count; i++) {
+        uint64_t value;
+        memcpy(&value, (const char *)&usages[i] + offset, sizeof value);
+        print_quota(name, &(struct named_quota){.namespace_name = usages[i].namespace_name}, NULL,
+                    (double)value, out);
+    }
+}
+
+static void write_events_kept(const char *name, const struct partition *partition,
+                              struct buffer *out)
+{
+    write_event_usages(name, partition, offsetof(struct event_usage, count), out);
+}
+
+static void write_events_used(const char *name, const struct partition *partition,
+                              struct buffer *out)
+{
+    write_event_usages(name, partition, offsetof(struct event_usage, used_bytes), out);
+}
+
+static void write_events_budget(const char *name, const struct partition *partition,
+                                struct buffer *out)
+{
+    write_event_usages(name, partition, offsetof(struct event_usage, budget_bytes), out);
+}
+
 static void write_version(const char *name, const struct partition *partition, struct buffer *out)
 {
     print(out, "pawl_%s{version=", name);

@@ -224,10 +224,8 @@ static enum pawl_error load_range(const struct rows_port *rows, struct rows_snap
                                   struct arena *arena, struct load_part *part)
 {
     const struct memory_missing *missing = &part->missing;
-    struct row *found = arena_array(arena, LOAD_ROWS_MAX + 1, sizeof *found);
+    struct row found[LOAD_ROWS_MAX + 1];
     size_t count;
-    if (found == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(rows->scan(rows->self, snapshot, missing->table, missing->begin, missing->end, false,
                    LOAD_ROWS_MAX + 1, found, &count));
     part->covered_end = missing->end;

@@ -6,7 +6,8 @@
  * 3. Finding, waking and removing one costs the same however many wait.
  * 4. Many that miss the same row wait for one load of it.
  * 5. One that waits for a computation, which may take long, is aside until it is decided, and so
- * are those behind it. Later timers do not wait for one that is aside.
+ * are those behind it. Later timers do not wait for one that is aside. The same holds for a
+ * timer that makes a run look for events, while it waits for rows.
  */
 #ifndef PAWL_NODE_REPLICA_WAITING_H
 #define PAWL_NODE_REPLICA_WAITING_H

@@ -308,7 +308,11 @@ static void wait_remove(struct partition *partition, struct waiting *waiting)
 static enum pawl_error wait_for_rows(struct partition *partition, struct waiting *waiting,
                                      const struct memory_reader *reader)
 {
+    const struct command *command = &waiting->command;
     const uint64_t token = loads_share(partition, reader);
+    /* Topics are spread over their table, so most of these timers miss a row. */
+    if (command->kind == CMD_TIMER_FIRE && timer_key_is_listen(command->timer_key))
+        waiting_set_aside(&partition->commands.waiting, waiting);
     return token != 0 && waiting_set_load(&partition->commands.waiting, waiting, token)
                ? PAWL_OK
                : PAWL_E_NO_MEMORY;

@@ -45,7 +45,7 @@ ASKING = {
     'limit pause': ('charge', 'control'), 'limit resume': ('charge', 'control'),
     'limit ls': ('', 'read'), 'limit show': ('charge', 'read'),
     'quota set': ('open=1', 'admin'), 'quota rm': ('', 'admin'),
-    'quota ls': ('', 'read'), 'quota show': ('', 'read'),
+    'quota ls': ('', 'read'), 'quota show': ('', 'read'), 'event usage': ('', 'read'),
     'batch cancel': ('--query status=running --yes', 'control'),
     'batch terminate': ('--query status=running --yes', 'control'),
     'batch pause': ('--query status=running --yes', 'control'),

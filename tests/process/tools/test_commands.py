@@ -112,6 +112,7 @@ def _events(story):
     story('wf start hear --id ear --input \'{"order":7}\'')
     story('wf why ear', "an event of 'order.paid' with .data.order 7")
     story('event publish order.paid --data \'{"order":7}\'', 'is published')
+    story('event usage', r'USED +BUDGET\n\S+ +\d+ .* 1.0 GiB')
     story('wf signal ear approved --id a1 --subject ada', 'a1 is delivered to ear')
     story('wf result ear', '"by":"ada","as":"a1"')
 

@@ -292,7 +292,7 @@ static void add_bursts(struct workload *workload, const struct random *root,
                        const struct plan *plan)
 {
     struct random random = random_fork(root, 20);
-    if (!plan->has_mender || random_chance(&random, 700000))
+    if (!plan->has_mender || (random_chance(&random, 700000) && !plan->has_event_budgets))
         return;
     for (uint32_t burst = 0; burst < 2; burst++) {
         struct intent event = {
@@ -343,12 +343,14 @@ static void add_quotas(struct workload *workload, const struct random *root,
 {
     struct random random = random_fork(root, 23);
     struct intent set = {.kind = REQUEST_QUOTA, .at_us = plan->start_from_us};
-    if (!plan->has_mender || random_chance(&random, 500000))
+    if (!plan->has_mender || (random_chance(&random, 500000) && !plan->has_event_budgets))
         return;
     for (uint64_t left = random_between(&random, 2, 7); left > 0; left--) {
         set.request = random_id(&random);
         set.at_us += random_below(&random, (plan->start_until_us - set.at_us) / left + 1);
         set.input = left > 1 ? (int32_t)random_below(&random, SIM_QUOTAS) : 0;
+        if (plan->has_event_budgets && left > 1)
+            set.input = SIM_QUOTAS + (int32_t)random_below(&random, SIM_EVENT_BUDGETS);
         *intent_add(workload) = set;
         set.after = workload->intent_count;
     }

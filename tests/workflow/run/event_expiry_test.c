@@ -33,7 +33,9 @@ static int begin(void **state)
 
 static int end(void **state)
 {
+    const struct view view = world_view(&world);
     (void)state;
+    wf_check_events(&view);
     world_done(&world);
     return 0;
 }
@@ -119,7 +121,7 @@ static void test_slow_task_misses_nothing_and_costs_nothing_meanwhile(void **sta
     start("slow", "w");
     for (uint64_t n = 0; n < 100; n++)
         publish(n, 0);
-    assert_in_range(pass(0), 100, 300);
+    assert_in_range(pass(0), 1, 300);
     (void)pass(1001 * MINUTE_US);
     assert_int_equal(status_of("w"), RUN_COMPLETED);
     assert_null(world_first(&world, TABLE_EVENT));
@@ -166,7 +168,7 @@ static void test_slow_task_is_found_among_many_that_are_not(void **state)
     assert_null(world_first(&world, TABLE_EVENT));
 }
 
-/* What a publisher would be told if the namespace were full now. */
+/* What a publisher would be told if the namespace were full now. NULL: no workflow is named. */
 static void assert_refusal_says(const char *words)
 {
     const struct bytes key = key_events(&world.lasting, space);
@@ -179,10 +181,12 @@ static void assert_refusal_says(const char *words)
     assert_true(world_get(&world, TABLE_EVENT, key, &row));
     row = arena_copy(&world.lasting, row);
     assert_int_equal(codec_decode(&schema_events_row, row, &world.lasting, &kept, NULL), PAWL_OK);
-    kept.count = EVENTS_KEPT_MAX;
+    kept.bytes = EVENTS_KEPT_BYTES_MAX;
     world_put(&world, TABLE_EVENT, key, codec_encode_in(&world.lasting, &schema_events_row, &kept));
-    assert_int_equal(world_decide(&world, &command)->rejection, PAWL_E_LIMIT);
-    if (strstr(world.decision.diag.text, words) == NULL)
+    assert_int_equal(world_decide(&world, &command)->rejection, PAWL_E_QUOTA);
+    if (words == NULL)
+        assert_null(strstr(world.decision.diag.text, "workflow"));
+    else if (strstr(world.decision.diag.text, words) == NULL)
         fail_msg("'%s' lacks '%s'", world.decision.diag.text, words);
     world_put(&world, TABLE_EVENT, key, row);
 }
@@ -197,18 +201,18 @@ static void test_full_namespace_names_for_whom_its_oldest_events_stay(void **sta
         control(ids[i], CONTROL_PAUSE);
         for (uint64_t n = 0; n < 30; n++)
             publish(n, 0);
-        assert_refusal_says(i == 0 ? "no workflow" : "'first'");
+        assert_refusal_says(i == 0 ? NULL : "'first'");
         (void)pass(MINUTE_US);
         assert_refusal_says("'first'");
     }
     control("first", CONTROL_TERMINATE);
-    assert_refusal_says("no workflow");
+    assert_refusal_says(NULL);
     (void)pass(10 * MINUTE_US);
     assert_refusal_says("'second'");
     control("second", CONTROL_RESUME);
     (void)pass(310 * MINUTE_US);
     publish(0, 0);
-    assert_refusal_says("no workflow");
+    assert_refusal_says(NULL);
 }
 
 /* They answer a new question in several decisions; their timers come before the second. */

@@ -1,6 +1,7 @@
 #include "workflow/query/scan/census.h"
 
 #include "proto/base/array.h"
+#include "workflow/rows/find.h"
 
 enum { PAGE = 64 };
 
@@ -81,6 +82,48 @@ static enum pawl_error quota_add(struct arena *arena, const struct row *stored,
     return PAWL_OK;
 }
 
+static enum pawl_error usage_read(const struct changes *rows, struct bytes namespace_name,
+                                  struct event_usage *usage_out)
+{
+    struct quota_row quota = {.missed_count = 0};
+    struct events_row kept;
+    const struct bytes name = arena_copy(rows->arena, namespace_name);
+    TRY(find_kept_events(rows, namespace_name, &kept));
+    const enum pawl_error error =
+        changes_get_row(rows, TABLE_QUOTA, name, &schema_quota_row, &quota);
+    *usage_out = (struct event_usage){name, kept.count, quota_event_use(&kept),
+                                      quota_event_budget(&quota.rule)};
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+enum pawl_error wf_event_usages_find(const struct view *view, struct arena *arena,
+                                     struct bytes namespace_name, size_t count_max,
+                                     struct list *usages_out)
+{
+    const struct changes rows = {.view = view, .arena = arena};
+    const struct bytes none = {NULL, 0};
+    struct event_usage *usages = NULL;
+    size_t count = 0, capacity = 0;
+    for (struct bytes begin = none; count < (namespace_name.size > 0 ? 1 : count_max); count++) {
+        struct row first;
+        size_t found = 1;
+        if (namespace_name.size == 0)
+            TRY(view->scan(view->self, TABLE_EVENT, begin, none, 1, &first, &found));
+        if (found == 0)
+            break;
+        if (!ARENA_RESERVE(arena, &usages, &capacity, count + 1))
+            return PAWL_E_NO_MEMORY;
+        TRY(usage_read(&rows, namespace_name.size > 0 ? namespace_name : key_namespace(first.key),
+                       &usages[count]));
+        begin = key_event(arena, usages[count].namespace_name,
+                          (struct event_number){UINT64_MAX, UINT32_MAX});
+        if (begin.data == NULL)
+            return PAWL_E_NO_MEMORY;
+    }
+    *usages_out = (struct list){usages, count};
+    return PAWL_OK;
+}
+
 enum pawl_error wf_quotas_find(const struct view *view, struct arena *arena,
                                struct quotas_found *found_out)
 {
@@ -97,6 +140,8 @@ enum pawl_error wf_quotas_find(const struct view *view, struct arena *arena,
         TRY(range_count(&pages, &found.range));
         TRY(next_find(&pages, &found.range));
     }
+    TRY(wf_event_usages_find(view, arena, bytes_of(NULL, 0), QUOTAS_NAMED_MAX,
+                             &found.event_usages));
     *found_out = found;
     return PAWL_OK;
 }

@@ -14,8 +14,14 @@ struct named_quota {
     struct quota_row row;
 };
 
+struct event_usage {
+    struct bytes namespace_name;
+    uint64_t count, used_bytes, budget_bytes;
+};
+
 struct quotas_found {
     struct list named;         /* struct named_quota */
+    struct list event_usages;  /* struct event_usage */
     struct census_range range; /* of the census that began first */
 };
 
@@ -23,5 +29,10 @@ struct quotas_found {
  * PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error wf_quotas_find(const struct view *view, struct arena *arena,
                                         struct quotas_found *found_out);
+/* Lists the event usage of one namespace or, if the name is empty, of the first count_max
+ * namespaces that keep events. Reads a constant number of rows per namespace. */
+MUST_USE enum pawl_error wf_event_usages_find(const struct view *view, struct arena *arena,
+                                              struct bytes namespace_name, size_t count_max,
+                                              struct list *usages_out);
 
 #endif

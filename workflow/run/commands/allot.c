@@ -1,13 +1,16 @@
 /* CMD_QUOTA: an administrator says what a namespace may use. CMD_CENSUS: what its older runs use is
  * added, range by range (rows/quota.h). */
+#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/rows/find.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
+#include "workflow/time/duration.h"
 
 /* ---- as people write it ---- */
 
@@ -58,10 +61,42 @@ static enum pawl_error starts_read(const struct compile *compile, struct quota_r
     return limit_count_read(compile, node, "burst", rule->starts, &rule->burst);
 }
 
+static enum pawl_error dedup_read(const struct compile *compile, uint64_t *us_out)
+{
+    const int64_t us_min =
+        10000000; /* a client's retry after a failover must still be recognised */
+    const char *problem;
+    struct bytes node;
+    int64_t us;
+    if (!node_get(compile->document, "dedup", &node))
+        return PAWL_OK;
+    if (!duration_read(node, &us, &problem) || us < us_min ||
+        (uint64_t)us > EVENT_KEPT_MS_MAX * 1000)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "dedup must be a duration from 10s to 7d, such as 30s or 12h");
+    *us_out = (uint64_t)us;
+    return PAWL_OK;
+}
+
+static enum pawl_error event_settings_read(struct decide *decide, const struct compile *compile,
+                                           struct quota_rule *rule)
+{
+    TRY(size_read(compile, "events", &rule->event_bytes));
+    TRY(dedup_read(compile, &rule->dedup_us));
+    if ((rule->event_bytes == 0 && rule->dedup_us == 0) ||
+        decide->context->level >= LEVEL_EVENT_BUDGET)
+        return PAWL_OK;
+    return diag_fail(compile->diag, PAWL_E_VERSION,
+                     "the quota settings 'events' and 'dedup' need cluster version %d; nothing was "
+                     "changed; upgrade all nodes first",
+                     LEVEL_EVENT_BUDGET);
+}
+
 static enum pawl_error rule_read(struct decide *decide, struct quota_rule *rule)
 {
     static const struct key_rule keys[] = {{"open", NULL},   {"starts", NULL},  {"burst", NULL},
-                                           {"stored", NULL}, {"payload", NULL}, {NULL, NULL}};
+                                           {"stored", NULL}, {"payload", NULL}, {"events", NULL},
+                                           {"dedup", NULL},  {NULL, NULL}};
     const struct compile compile = {.arena = decide->arena,
                                     .document = decide->command->quota.document,
                                     .diag = &decide->decision->diag};
@@ -77,6 +112,7 @@ static enum pawl_error rule_read(struct decide *decide, struct quota_rule *rule)
         return diag_fail(compile.diag, PAWL_E_INVALID,
                          "the payload quota cannot exceed %zu bytes, the size limit of a value",
                          VALUE_BYTES_MAX);
+    TRY(event_settings_read(decide, &compile, rule));
     return starts_read(&compile, rule);
 }
 
@@ -131,6 +167,7 @@ enum pawl_error wf_allot(struct decide *decide)
     const struct bytes namespace_name =
         asked->namespace_name.size > 0 ? asked->namespace_name : BYTES_LITERAL("default");
     struct quota_row row;
+    struct events_row kept;
     bool is_answered;
     if (!utf8_is_name(namespace_name))
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "invalid namespace name");
@@ -138,8 +175,9 @@ enum pawl_error wf_allot(struct decide *decide)
     if (is_answered)
         return PAWL_OK;
     TRY((asked->document.size > 0 ? quota_set : quota_remove)(decide, namespace_name, &row));
+    TRY(find_kept_events(&decide->changes, namespace_name, &kept));
     const size_t begin = decide->scratch->size;
-    quota_pack(decide->scratch, namespace_name, &row);
+    quota_pack(decide->scratch, namespace_name, &row, &kept);
     TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
     return wf_request_answer_keep(decide);
 }

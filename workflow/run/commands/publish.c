@@ -35,8 +35,19 @@ static enum pawl_error answer_make(struct decide *decide, struct bytes event, bo
         pack_pair_id(out, "run", run->id);
         pack_pair_string(out, "workflowId", run->row.workflow_id);
     }
-    TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
-    return wf_request_answer_keep(decide);
+    return wf_scratch_take(decide, begin, &decide->decision->answer);
+}
+
+/* With the `dedup` setting, the request ID is remembered only as long as the event's ID. */
+static enum pawl_error answer_keep(struct decide *decide, struct bytes namespace_name,
+                                   uint64_t ttl_us)
+{
+    struct quota_rule rule;
+    TRY(wf_event_settings(decide, namespace_name, &rule));
+    const uint64_t keep_us = ttl_us + EVENT_GRACE_US + rule.dedup_us;
+    return rule.dedup_us != 0 && keep_us < REQUEST_HORIZON_MS * 1000
+               ? wf_request_answer_keep_for(decide, keep_us)
+               : wf_request_answer_keep(decide);
 }
 
 enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
@@ -64,6 +75,7 @@ static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_
     if (!is_known)
         TRY(wf_quota_payload(decide, namespace_name, "the signal", publish->event));
     TRY(answer_make(decide, event, is_known, &run));
+    TRY(wf_request_answer_keep(decide));
     return is_known ? PAWL_OK : wf_run_finish(decide, &run);
 }
 
@@ -98,9 +110,13 @@ enum pawl_error wf_publish(struct decide *decide)
     TRY(event_take(decide, namespace_name, &event));
     if (publish->is_for_run)
         return run_signal(decide, namespace_name, event);
-    TRY(wf_event_publish(decide, namespace_name, event, keep_ms * 1000, &is_known,
-                         &decide->decision->diag));
-    if (!is_known)
+    const struct publication publication = {namespace_name, event, keep_ms * 1000,
+                                            PUBLISHER_CLIENT};
+    const enum pawl_error error =
+        wf_event_publish(decide, &publication, &is_known, &decide->decision->diag);
+    if (error == PAWL_E_QUOTA || (error == PAWL_OK && !is_known)) /* a retry cannot cure this one */
         TRY(wf_quota_payload(decide, namespace_name, "the event", publish->event));
-    return answer_make(decide, event, is_known, NULL);
+    TRY(error);
+    TRY(answer_make(decide, event, is_known, NULL));
+    return answer_keep(decide, namespace_name, publication.ttl_us);
 }

@@ -71,9 +71,8 @@ enum pawl_error wf_quota_count(struct decide *decide, struct id128 run,
 
 /* ---- refusing ---- */
 
-/* until_us 0: no time says. */
-static enum pawl_error answer_make(struct decide *decide, const char *quota, uint64_t most,
-                                   uint64_t until_us)
+enum pawl_error wf_quota_answer(struct decide *decide, const char *quota, uint64_t most,
+                                uint64_t until_us)
 {
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
@@ -90,7 +89,7 @@ static enum pawl_error open_check(struct decide *decide, struct bytes name,
     const uint64_t most = row->rule.open_count;
     if (most == 0 || (uint64_t)row->used.open_count < most + WF_MUTANT(QUOTA_PASSED))
         return PAWL_OK;
-    TRY(answer_make(decide, "open", most, 0));
+    TRY(wf_quota_answer(decide, "open", most, 0));
     return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
                      "namespace '%.*s' has used up its quota of open workflows, %llu: none begins "
                      "until fewer are open",
@@ -103,7 +102,7 @@ static enum pawl_error stored_check(struct decide *decide, struct bytes name,
     const uint64_t most = row->rule.stored_bytes;
     if (most == 0 || (uint64_t)row->used.stored_bytes < most)
         return PAWL_OK;
-    TRY(answer_make(decide, "stored", most, 0));
+    TRY(wf_quota_answer(decide, "stored", most, 0));
     return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
                      "namespace '%.*s' has used up its quota of stored bytes, %llu: no workflow "
                      "begins until some that have ended are deleted, by hand or by retention",
@@ -116,7 +115,7 @@ static enum pawl_error payload_check(struct decide *decide, struct bytes name,
     const uint64_t most = row->rule.payload_bytes;
     if (most == 0 || bytes <= most)
         return PAWL_OK;
-    TRY(answer_make(decide, "payload", most, 0));
+    TRY(wf_quota_answer(decide, "payload", most, 0));
     return diag_fail(&decide->decision->diag, PAWL_E_QUOTA_PAYLOAD,
                      "%s has %zu bytes, and the quota of namespace '%.*s' allows payloads of %llu",
                      what, bytes, (int)name.size, (const char *)name.data, (ull)most);
@@ -150,7 +149,7 @@ static enum pawl_error rate_take(struct decide *decide, struct bytes name, struc
     const uint64_t until_us = room.until_us + 999; /* it is told in whole milliseconds */
     char until[25];
     time_format(until_us, until);
-    TRY(answer_make(decide, "starts", rule.rate, until_us));
+    TRY(wf_quota_answer(decide, "starts", rule.rate, until_us));
     return diag_fail(
         &decide->decision->diag, PAWL_E_QUOTA,
         "namespace '%.*s' has used up its quota of starts: no workflow begins until %s",

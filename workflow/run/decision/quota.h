@@ -17,6 +17,10 @@ MUST_USE enum pawl_error wf_quota_count(struct decide *decide, struct id128 run,
                                         const struct run_row *header, size_t header_bytes,
                                         bool is_new);
 
+/* Sets the answer of a rejection. until_us is 0 if it is unknown when a retry can succeed. */
+MUST_USE enum pawl_error wf_quota_answer(struct decide *decide, const char *quota, uint64_t most,
+                                         uint64_t until_us);
+
 /* The run of decide->command, a start, may begin; it has its share of the rate from now on.
  * PAWL_E_QUOTA, PAWL_E_QUOTA_PAYLOAD. */
 MUST_USE enum pawl_error wf_quota_start(struct decide *decide, struct bytes namespace_name);

@@ -3,10 +3,7 @@
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
 
-enum {
-    EXPIRIES_MAX = 256,      /* answers forgotten by one decision */
-    EXPIRY_TICK_US = 100000, /* they are forgotten in ticks, so that many go together */
-};
+enum { EXPIRIES_MAX = 256 }; /* answers forgotten by one decision */
 
 static struct bytes or_else(struct bytes said, struct bytes usual)
 {
@@ -95,8 +92,7 @@ enum pawl_error wf_request_keep(struct decide *decide, struct request_row *row)
 
 static uint64_t expiry_us(uint64_t answered_us)
 {
-    const uint64_t due_us = answered_us + REQUEST_HORIZON_MS * 1000 + EXPIRY_TICK_US - 1;
-    return due_us - due_us % EXPIRY_TICK_US;
+    return wf_expiry_tick_us(answered_us + REQUEST_HORIZON_MS * 1000);
 }
 
 enum pawl_error wf_request_expire(struct decide *decide, struct id128 request)
@@ -127,11 +123,18 @@ enum pawl_error wf_request_answered(struct decide *decide, bool *is_answered_out
     return decide->decision->answer.data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
-enum pawl_error wf_request_answer_keep(struct decide *decide)
+enum pawl_error wf_request_answer_keep_for(struct decide *decide, uint64_t keep_us)
 {
     struct request_row request = {.answer = decide->decision->answer};
     TRY(wf_request_keep(decide, &request));
-    return wf_request_expire(decide, decide->command->request);
+    return wf_timer_put(decide, TIMER_REQUEST_EXPIRY,
+                        wf_expiry_tick_us(decide->context->now_us + keep_us),
+                        decide->command->request, REQUEST_TIMER_NUMBER);
+}
+
+enum pawl_error wf_request_answer_keep(struct decide *decide)
+{
+    return wf_request_answer_keep_for(decide, REQUEST_HORIZON_MS * 1000);
 }
 
 /* An answer is forgotten with its timer. is_expiry_out false: it is a timer of something else. */

@@ -13,6 +13,7 @@ MUST_USE enum pawl_error wf_request_find(struct decide *decide, struct request_r
 MUST_USE enum pawl_error wf_request_answered(struct decide *decide, bool *is_answered_out);
 /* Keep the answer of this decision for the request's time. */
 MUST_USE enum pawl_error wf_request_answer_keep(struct decide *decide);
+MUST_USE enum pawl_error wf_request_answer_keep_for(struct decide *decide, uint64_t keep_us);
 /* Keep it; the row's kind is filled in. */
 MUST_USE enum pawl_error wf_request_keep(struct decide *decide, struct request_row *row);
 /* The answer given to a request is kept until a horizon from now. */

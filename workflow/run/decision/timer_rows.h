@@ -18,4 +18,11 @@ MUST_USE enum pawl_error wf_timer_set(struct decide *decide, struct run *run, en
 MUST_USE enum pawl_error wf_timer_clear(struct decide *decide, const struct run *run,
                                         uint64_t *due_us, uint32_t *number);
 
+/* Rounds a time of expiry up to a tick, so that one decision can delete many rows. */
+static inline uint64_t wf_expiry_tick_us(uint64_t due_us)
+{
+    const uint64_t tick_us = 100000;
+    return (due_us + tick_us - 1) / tick_us * tick_us;
+}
+
 #endif

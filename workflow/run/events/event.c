@@ -6,6 +6,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/events/topics.h"
 #include "workflow/time/time.h"
 
 /* ---- what an event is ---- */
@@ -164,45 +165,6 @@ struct event_number wf_event_number(struct decide *decide)
 
 /* ---- what is kept of it ---- */
 
-/* A run that has ended or is deleted holds nothing for long any more. */
-static enum pawl_error kept_refuse(struct decide *decide, const struct events_row *kept,
-                                   struct pawl_diag *diag)
-{
-    struct run_row run;
-    struct bytes advice = BYTES_LITERAL("let no workflow lag that takes them one by one");
-    const enum pawl_error error = id128_is_none(kept->owed_to)
-                                      ? PAWL_E_NOT_FOUND
-                                      : find_run(&decide->changes, kept->owed_to, &run);
-    if (error != PAWL_E_NOT_FOUND)
-        TRY(error);
-    if (error == PAWL_OK && run_status_is_open(run.status))
-        advice = wf_text(decide, "look at the workflow '%.*s': some stay beyond their time for it",
-                         TEXT_OF(run.workflow_id));
-    if (advice.data == NULL)
-        return PAWL_E_NO_MEMORY;
-    return diag_fail(diag, PAWL_E_LIMIT,
-                     "the namespace keeps %llu events of %llu MiB for whoever listens later, and "
-                     "no more fit: have them kept for a shorter time, and %.*s",
-                     (unsigned long long)kept->count, (unsigned long long)kept->bytes >> 20,
-                     (int)advice.size, (const char *)advice.data);
-}
-
-static enum pawl_error kept_count(struct decide *decide, struct bytes namespace_name,
-                                  struct bytes event, struct pawl_diag *diag)
-{
-    const struct bytes key = key_events(decide->arena, namespace_name);
-    struct events_row kept = {.next = {0, 1}};
-    const enum pawl_error error =
-        changes_get_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept);
-    if (error != PAWL_E_NOT_FOUND)
-        TRY(error);
-    if (kept.count >= EVENTS_KEPT_MAX || kept.bytes + event.size > EVENTS_KEPT_BYTES_MAX)
-        return kept_refuse(decide, &kept, diag);
-    kept.count++;
-    kept.bytes += event.size;
-    return changes_put_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept, false);
-}
-
 struct id128 wf_event_owner(struct event_number number, uint32_t part)
 {
     struct id128 owner;
@@ -219,31 +181,59 @@ static enum pawl_error timer_put(struct decide *decide, enum timer_kind kind, ui
     return wf_timer_row_put(decide, due_us, wf_event_owner(number, 0), REQUEST_TIMER_NUMBER, &row);
 }
 
-enum pawl_error wf_event_publish(struct decide *decide, struct bytes namespace_name,
-                                 struct bytes event, uint64_t keep_us, bool *is_known_out,
-                                 struct pawl_diag *diag)
+/* A client's event is indexed at its topics immediately, unless an earlier event still waits for
+ * that. A task's event is indexed by a timer: scans do not see what its decision has written. */
+static enum pawl_error event_store(struct decide *decide, const struct publication *publication,
+                                   struct bytes id_key, struct pawl_diag *diag)
 {
+    const struct bytes namespace_name = publication->namespace_name;
     const uint64_t now_us = decide->context->now_us;
-    const struct event_row row = {event};
-    struct event_id_row known = {.bytes = (uint32_t)event.size,
-                                 .until_us = now_us + (keep_us > 0 ? keep_us : 1)};
+    const struct event_row row = {publication->event};
+    struct event_id_row id = {.bytes = (uint32_t)row.event.size,
+                              .until_us =
+                                  now_us + (publication->ttl_us > 0 ? publication->ttl_us : 1)};
+    struct event_number waiting = {0, 0};
+    struct events_row kept;
+    TRY(find_kept_events(&decide->changes, namespace_name, &kept));
+    TRY(wf_event_budget_charge(decide, namespace_name, publication->publisher, row.event.size,
+                               &kept, diag));
+    if (publication->publisher == PUBLISHER_CLIENT)
+        TRY(wf_event_next(decide, namespace_name, &waiting));
+    id.number = wf_event_number(decide);
+    if (waiting.index == UINT64_MAX) {
+        kept.next = (struct event_number){id.number.index, id.number.ordinal + 1};
+        TRY(wf_event_index(decide, id_key, row.event, &id));
+    } else {
+        TRY(timer_put(decide, TIMER_EVENT, now_us, id.number, id_key));
+    }
+    TRY(changes_put_row(&decide->changes, TABLE_EVENT, key_events(decide->arena, namespace_name),
+                        &schema_events_row, &kept, false));
+    TRY(changes_put_row(&decide->changes, TABLE_EVENT,
+                        key_event(decide->arena, namespace_name, id.number), &schema_event_row,
+                        &row, true));
+    TRY(changes_put_row(&decide->changes, TABLE_EVENT_ID, id_key, &schema_event_id_row, &id, true));
+    return timer_put(decide, TIMER_EVENT_EXPIRY, wf_expiry_tick_us(id.until_us + EVENT_GRACE_US),
+                     id.number, id_key);
+}
+
+enum pawl_error wf_event_publish(struct decide *decide, const struct publication *publication,
+                                 bool *is_known_out, struct pawl_diag *diag)
+{
     struct bytes value;
     uint64_t sum[2];
-    wf_event_sum(event, sum);
-    const struct bytes key = key_event_id(decide->arena, namespace_name, sum);
+    wf_event_sum(publication->event, sum);
+    const struct bytes key = key_event_id(decide->arena, publication->namespace_name, sum);
     const enum pawl_error error = changes_get(&decide->changes, TABLE_EVENT_ID, key, &value);
     *is_known_out = error == PAWL_OK;
-    if (error != PAWL_E_NOT_FOUND)
-        return error;
-    TRY(kept_count(decide, namespace_name, event, diag));
-    known.number = wf_event_number(decide);
-    TRY(changes_put_row(&decide->changes, TABLE_EVENT,
-                        key_event(decide->arena, namespace_name, known.number), &schema_event_row,
-                        &row, true));
-    TRY(changes_put_row(&decide->changes, TABLE_EVENT_ID, key, &schema_event_id_row, &known, true));
-    TRY(timer_put(decide, TIMER_EVENT, now_us, known.number, key));
-    return timer_put(decide, TIMER_EVENT_EXPIRY, known.until_us + EVENT_GRACE_US, known.number,
-                     key);
+    if (error == PAWL_E_NOT_FOUND)
+        return event_store(decide, publication, key, diag);
+    if (error == PAWL_E_NOT_LOADED) { /* the event is probably new: load its topics with its ID */
+        const struct heavy heavy = decide->heavy;
+        const enum pawl_error ignored = event_store(decide, publication, key, diag);
+        (void)ignored;
+        decide->heavy = heavy;
+    }
+    return error;
 }
 
 enum pawl_error wf_event_get(struct decide *decide, struct bytes namespace_name,

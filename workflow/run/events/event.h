@@ -6,6 +6,7 @@
 #include "workflow/definition/clauses/event_strategy.h"
 #include "workflow/rows/topic.h"
 #include "workflow/run/decision/decide.h"
+#include "workflow/run/events/event_budget.h"
 
 /* So long after its time an event is still there for all: runs may be a little late. */
 #define EVENT_GRACE_US ((uint64_t)2000000)
@@ -25,10 +26,16 @@ MUST_USE enum pawl_error wf_event_make(struct decide *decide, struct bytes given
 MUST_USE enum pawl_error wf_event_admit(struct bytes given, struct pawl_diag *diag);
 /* The number of the next event of this decision. */
 struct event_number wf_event_number(struct decide *decide);
+
+struct publication {
+    struct bytes namespace_name, event;
+    uint64_t ttl_us;
+    enum publisher publisher;
+};
 /* It is kept, and on its way to all who listen. is_known_out: it had come before, and nothing
- * happens. PAWL_E_LIMIT: the namespace keeps too many, and diag says so. */
-MUST_USE enum pawl_error wf_event_publish(struct decide *decide, struct bytes namespace_name,
-                                          struct bytes event, uint64_t keep_us, bool *is_known_out,
+ * happens. The errors of wf_event_budget_charge are described in diag. */
+MUST_USE enum pawl_error wf_event_publish(struct decide *decide,
+                                          const struct publication *publication, bool *is_known_out,
                                           struct pawl_diag *diag);
 /* Whose timers those of an event are, in the place of a run: they sort as the numbers do. */
 struct id128 wf_event_owner(struct event_number number, uint32_t part);

@@ -20,26 +20,27 @@
 #define UNUSED_US (24 * HOUR_US) /* until a question is not asked any more */
 
 enum {
-    TOLD_AT_ONCE = 8,   /* by the decision with which an event comes, at each topic */
-    TOLD_MAX = 256,     /* by any later one */
-    FOLLOWED_MAX = 256, /* events that answer a new question in one decision */
+    TOLD_AT_ONCE = 8,          /* by the decision with which an event comes, at each topic */
+    TOLD_MAX = 256,            /* by any later one */
+    FOLLOWED_MAX = 256,        /* events that answer a new question in one decision */
+    PREFETCH_WRITES_MAX = 128, /* of a decision that only finds out which rows to load */
+    READ_BYTES_MAX = 1 << 20,  /* of the events that one decision reads, plus one event */
 };
 
 /* ---- rows in their order ---- */
 
-/* It is looked for up to the table's end, so that its neighbours are loaded with it: keys that are
- * sums are asked for all over the table. */
+/* The scan ends with the prefix. The neighbours of a topic are unrelated, so loading them would
+ * only evict other rows. */
 enum pawl_error wf_first_row(struct decide *decide, enum row_table table, struct bytes prefix,
                              struct bytes begin, struct row *row_out)
 {
     const struct view *view = decide->changes.view;
-    const struct bytes none = {NULL, 0};
     size_t count;
-    if (begin.data == NULL)
+    if (begin.data == NULL || prefix.data == NULL)
         return PAWL_E_NO_MEMORY;
-    TRY(view->scan(view->self, table, begin, none, 1, row_out, &count));
+    TRY(view->scan(view->self, table, begin, key_end(decide->arena, prefix), 1, row_out, &count));
     if (count == 0 || !bytes_have_prefix(row_out->key, prefix))
-        *row_out = (struct row){.key = none};
+        *row_out = (struct row){.key = {NULL, 0}};
     return PAWL_OK;
 }
 
@@ -250,12 +251,8 @@ static enum pawl_error listeners_tell(struct decide *decide, struct arrival_at *
     const struct bytes begin = after.size > 0 ? arena_next(decide->arena, after) : prefix;
     struct row *rows = arena_array(decide->arena, told_max, sizeof *rows);
     size_t count;
-    if (rows == NULL)
+    if (rows == NULL || begin.data == NULL)
         return PAWL_E_NO_MEMORY;
-    TRY(wf_first_row(decide, TABLE_TOPIC, prefix, begin, rows));
-    *last_out = bytes_of(NULL, 0);
-    if (rows[0].key.data == NULL)
-        return PAWL_OK;
     TRY(view->scan(view->self, TABLE_TOPIC, begin, key_end(decide->arena, prefix), told_max, rows,
                    &count));
     for (size_t i = 0; i < count; i++)
@@ -405,13 +402,15 @@ static enum pawl_error older_find(struct decide *decide, struct bytes namespace_
 }
 
 static enum pawl_error older_take(struct decide *decide, struct bytes namespace_name,
-                                  struct bytes type, struct bytes text, struct event_number number)
+                                  struct bytes type, struct bytes text, struct event_number number,
+                                  size_t *read_bytes)
 {
     struct arrival_at arrival;
     struct bytes event;
     uint64_t sum[2];
     bool is_fit;
     TRY(wf_event_get(decide, namespace_name, number, &event));
+    *read_bytes += event.size;
     wf_event_sum(event, sum);
     TRY(arrival_open(decide, key_event_id(decide->arena, namespace_name, sum), &arrival));
     if (arrival.id.topics.size == 0) /* it is on its way, and comes to this question too */
@@ -420,23 +419,49 @@ static enum pawl_error older_take(struct decide *decide, struct bytes namespace_
     return is_fit ? arrival_put(decide, &arrival) : PAWL_OK;
 }
 
+/* Reads the rows of the events from `number` on, so that those that are missing load together. */
+static void older_prefetch(struct decide *decide, struct bytes namespace_name, struct bytes type,
+                           struct event_number number, int count)
+{
+    size_t read_bytes = 0;
+    for (int i = 0; i < count && number.index != UINT64_MAX && read_bytes < READ_BYTES_MAX; i++) {
+        struct event_id_row id;
+        struct bytes event = {NULL, 0};
+        enum pawl_error error = wf_event_get(decide, namespace_name, number, &event);
+        if (error == PAWL_OK)
+            error = wf_event_id_get(decide, namespace_name, event, &id);
+        read_bytes += event.size;
+        number.ordinal++;
+        if ((error != PAWL_OK && error != PAWL_E_NOT_LOADED) ||
+            older_find(decide, namespace_name, type, number, &number) != PAWL_OK)
+            return;
+    }
+}
+
 enum pawl_error wf_question_follow(struct decide *decide, struct bytes namespace_name,
                                    struct bytes type, uint64_t question, bool *is_behind_out)
 {
     const struct bytes key = key_question(decide->arena, namespace_name, type, question);
     struct question_row row;
+    size_t read_bytes = 0;
     *is_behind_out = false;
     TRY(changes_get_row(&decide->changes, TABLE_QUESTION, key, &schema_question_row, &row));
     if (row.since.index == 0)
         return PAWL_OK;
-    for (int i = 0; i < FOLLOWED_MAX && row.since.index != 0 && !wf_is_spent(decide); i++) {
+    for (int i = 0; i < FOLLOWED_MAX && row.since.index != 0 && !wf_is_spent(decide) &&
+                    read_bytes < READ_BYTES_MAX;
+         i++) {
         struct event_number number;
         TRY(older_find(decide, namespace_name, type, row.next, &number));
         if (!event_number_is_before(number, row.since)) {
             row.since = row.next = (struct event_number){0, 0};
             continue;
         }
-        TRY(older_take(decide, namespace_name, type, row.text, number));
+        const enum pawl_error error =
+            older_take(decide, namespace_name, type, row.text, number, &read_bytes);
+        if (error == PAWL_E_NOT_LOADED && decide->heavy.wanted == NULL)
+            older_prefetch(decide, namespace_name, type, number, FOLLOWED_MAX - i);
+        TRY(error);
         row.next = (struct event_number){number.index, number.ordinal + 1};
         *is_behind_out = true; /* this decision cannot find it there yet */
     }
@@ -476,9 +501,9 @@ enum pawl_error wf_answer_is_awaited(struct decide *decide, struct bytes namespa
 /* ---- events that come ---- */
 
 /* The first that has not come to its topics: rows that have to be loaded let timers overtake each
- * other, and events must not. There are as many timers as events. */
+ * other, and events must not. Each event that waits has a timer. */
 static enum pawl_error next_open(struct decide *decide, struct bytes namespace_name,
-                                 struct arrival_at *arrival)
+                                 struct arrival_at *arrival, size_t *read_bytes)
 {
     const struct bytes key = key_events(decide->arena, namespace_name);
     struct event_number number;
@@ -488,6 +513,7 @@ static enum pawl_error next_open(struct decide *decide, struct bytes namespace_n
     TRY(changes_get_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept));
     TRY(older_find(decide, namespace_name, bytes_of(NULL, 0), kept.next, &number));
     TRY(wf_event_get(decide, namespace_name, number, &event));
+    *read_bytes += event.size;
     wf_event_sum(event, sum);
     kept.next = (struct event_number){number.index, number.ordinal + 1};
     TRY(changes_put_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept, false));
@@ -508,16 +534,65 @@ enum pawl_error wf_event_next(struct decide *decide, struct bytes namespace_name
     return older_find(decide, namespace_name, bytes_of(NULL, 0), kept.next, number_out);
 }
 
-enum pawl_error wf_event_arrive(struct decide *decide, const struct timer_row *timer)
+static enum pawl_error arrival_index(struct decide *decide, struct arrival_at *arrival)
 {
     const struct bytes none = {NULL, 0};
+    const struct bytes type = value_map_string(arrival->event, BYTES_LITERAL("type"));
+    TRY(topic_add(decide, arrival, wf_topic_of(type, none, none)));
+    TRY(questions_take(decide, arrival, type));
+    TRY(questions_take(decide, arrival, none));
+    enum pawl_error result = PAWL_OK;
+    for (size_t at = 0; at < arrival->id.topics.size; at += TOPIC_BYTES) {
+        const enum pawl_error error = topic_tell(decide, arrival, topic_at(arrival->id.topics, at));
+        if (error == PAWL_E_NOT_LOADED) /* continue, so that all topics load together */
+            result = error;
+        else
+            TRY(error);
+    }
+    return result;
+}
+
+enum pawl_error wf_event_index(struct decide *decide, struct bytes id_key, struct bytes event,
+                               struct event_id_row *id)
+{
+    struct arrival_at arrival = {key_namespace(id_key), event, id_key, *id};
+    TRY(arrival_index(decide, &arrival));
+    *id = arrival.id;
+    return PAWL_OK;
+}
+
+static enum pawl_error next_arrive(struct decide *decide, struct bytes namespace_name,
+                                   size_t *read_bytes)
+{
     struct arrival_at arrival;
-    TRY(next_open(decide, key_namespace(timer->row), &arrival));
-    const struct bytes type = value_map_string(arrival.event, BYTES_LITERAL("type"));
-    TRY(topic_add(decide, &arrival, wf_topic_of(type, none, none)));
-    TRY(questions_take(decide, &arrival, type));
-    TRY(questions_take(decide, &arrival, none));
-    for (size_t at = 0; at < arrival.id.topics.size; at += TOPIC_BYTES)
-        TRY(topic_tell(decide, &arrival, topic_at(arrival.id.topics, at)));
+    TRY(next_open(decide, namespace_name, &arrival, read_bytes));
+    TRY(arrival_index(decide, &arrival));
     return arrival_put(decide, &arrival);
+}
+
+/* The decision is abandoned for a missing row. It tries the next events too, so that a backlog does
+ * not wait for one load per event. */
+static void arrivals_prefetch(struct decide *decide, struct bytes namespace_name)
+{
+    const struct heavy heavy = decide->heavy;
+    size_t read_bytes = 0;
+    for (int i = 0;
+         i < PREFETCH_WRITES_MAX && decide->changes.count < PREFETCH_WRITES_MAX &&
+         read_bytes < READ_BYTES_MAX && decide->heavy.wanted == NULL && !wf_is_spent(decide);
+         i++) {
+        const size_t before = read_bytes;
+        const enum pawl_error error = next_arrive(decide, namespace_name, &read_bytes);
+        if (read_bytes == before || (error != PAWL_OK && error != PAWL_E_NOT_LOADED))
+            break;
+    }
+    decide->heavy = heavy;
+}
+
+enum pawl_error wf_event_arrive(struct decide *decide, const struct timer_row *timer)
+{
+    size_t read_bytes = 0;
+    const enum pawl_error error = next_arrive(decide, key_namespace(timer->row), &read_bytes);
+    if (error == PAWL_E_NOT_LOADED && read_bytes > 0)
+        arrivals_prefetch(decide, key_namespace(timer->row));
+    return error;
 }

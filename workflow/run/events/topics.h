@@ -48,6 +48,11 @@ MUST_USE enum pawl_error wf_event_heard(struct decide *decide, struct bytes id_k
 MUST_USE enum pawl_error wf_event_next(struct decide *decide, struct bytes namespace_name,
                                        struct event_number *number_out);
 
+/* Indexes a new event at its topics and notifies their listeners. No earlier event may be waiting
+ * for that. Updates `id`, which the caller writes under id_key. */
+MUST_USE enum pawl_error wf_event_index(struct decide *decide, struct bytes id_key,
+                                        struct bytes event, struct event_id_row *id);
+
 /* ---- timers of events ---- */
 
 MUST_USE enum pawl_error wf_event_arrive(struct decide *decide, const struct timer_row *timer);

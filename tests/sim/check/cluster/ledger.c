@@ -505,6 +505,7 @@ void ledger_check_runs(struct sim *sim, bool is_end)
         if (!sim->promises.stories[i].is_forgotten &&
             (is_end || !sim->promises.stories[i].is_ended))
             wf_check(sim->promises.engine, &view, sim->promises.stories[i].run);
+    wf_check_events(&view);
 }
 
 /* Of a run whose header is gone nothing is left. */

@@ -22,7 +22,7 @@ static const struct bytes space = BYTES_INITIAL(SIM_NAMESPACE);
 
 void quotas_encode(size_t which, struct buffer *out)
 {
-    static const char *const documents[SIM_QUOTAS] = {
+    static const char *const documents[SIM_QUOTAS + SIM_EVENT_BUDGETS] = {
         "{\"open\": 1000000}",
         "{\"open\": 2}",
         "{\"open\": 10, \"starts\": \"5/s\"}",
@@ -30,6 +30,9 @@ void quotas_encode(size_t which, struct buffer *out)
         "{\"stored\": \"20KiB\"}",
         "{\"stored\": \"100KiB\", \"open\": 20}",
         "{\"payload\": 400}", /* the others remove it */
+        [SIM_QUOTAS] = "{\"events\": 100}",
+        "{\"events\": \"2KiB\"}",
+        "{\"events\": \"7KiB\", \"dedup\": \"90s\"}",
     };
     struct buffer document = {0};
     if (documents[which] != NULL) {
@@ -140,6 +143,48 @@ static void start_check(const struct page *page, struct bytes header, uint64_t n
         rate_check(page, now_us);
 }
 
+/* ---- the event budget ---- */
+
+static void budget_check(struct sim *sim, uint64_t index, const struct entry *entry)
+{
+    struct rows_view over = {.rows = &sim->chain.port,
+                             .snapshot = chain_snapshot(&sim->chain, index)};
+    const struct view view = rows_view_of(&over);
+    struct arena arena = {0};
+    struct quota_row quota;
+    struct events_row kept = {.count = 0};
+    bool is_published = false, is_emitted = false;
+    for (size_t i = 0; i < entry->write_count; i++) {
+        is_published |= entry->writes[i].table == TABLE_EVENT && entry->writes[i].is_new;
+        is_emitted |= entry->writes[i].table == TABLE_INSTANCE;
+    }
+    if (!is_published || !quota_get(sim, index, &quota) || quota.rule.event_bytes == 0)
+        return;
+    uint64_t used = 0, count = 0;
+    struct row row = {.key = key_events(&arena, space)};
+    if (view.get(view.self, TABLE_EVENT, row.key, &row.value) != PAWL_OK ||
+        codec_decode(&schema_events_row, row.value, &arena, &kept, NULL) != PAWL_OK)
+        sim_fail(sim, "quota", "entry %llu keeps an event without counting it", (ull)index);
+    const struct bytes end = key_end(&arena, key_name(&arena, space, bytes_of(NULL, 0)));
+    for (size_t found; view.scan(view.self, TABLE_EVENT, arena_next(&arena, row.key), end, 1, &row,
+                                 &found) == PAWL_OK &&
+                       found > 0;
+         count++) {
+        struct event_row event;
+        if (codec_decode(&schema_event_row, row.value, &arena, &event, NULL) == PAWL_OK)
+            used += event.event.size + EVENT_OVERHEAD_BYTES;
+    }
+    totals_count(&sim->totals, is_emitted && used > quota.rule.event_bytes ? TOTAL_BUDGET_RESERVE
+                                                                           : TOTAL_BUDGET_EVENTS);
+    if (used != quota_event_use(&kept))
+        sim_fail(sim, "quota", "entry %llu counts %llu bytes of events, there are %llu", (ull)index,
+                 (ull)quota_event_use(&kept), (ull)used);
+    else if (count > 1 && used > quota.rule.event_bytes * (is_emitted ? 2 : 1))
+        sim_fail(sim, "quota", "entry %llu keeps %llu bytes of events under a budget of %llu",
+                 (ull)index, (ull)used, (ull)quota.rule.event_bytes);
+    arena_done(&arena);
+}
+
 void quotas_entry(struct sim *sim, uint64_t index, const struct entry *entry)
 {
     struct arena arena = {0};
@@ -154,6 +199,7 @@ void quotas_entry(struct sim *sim, uint64_t index, const struct entry *entry)
             start_check(&page, entry->writes[i].value, entry->clock_us);
     if (index % RECOUNT_ENTRIES == 0 || page.before.census.index != page.after.census.index)
         count_check(&page);
+    budget_check(sim, index, entry);
     arena_done(&arena);
 }
 
