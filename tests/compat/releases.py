@@ -84,6 +84,9 @@ RELEASES = (
     Release('337e0ff21ae357f78d8e7eba3844b5b0eb219275'),
 )
 
+# The last release that limits the number of kept events.
+VERSION_8 = Release('c6e4df82c388720c8ff306427a673a337a3ec412')
+
 # The release with store format 4 and no keys. Its data is imported, not opened in place.
 FORMAT_4 = Release('7008bf8892afddfafe55053939ecd6d644edd82f')
 
@@ -119,7 +122,7 @@ def _compile(tree):
 
 def main():
     try:
-        for release in (*RELEASES, FORMAT_4):
+        for release in (*RELEASES, VERSION_8, FORMAT_4):
             print(f'{release}: {release.build()}', flush=True)
     except BuildError as error:
         sys.exit(str(error))
