@@ -22,6 +22,9 @@ target_link_libraries(gates PRIVATE bench_load)
 add_executable(keep load/keep.c load/fill.c)
 target_link_libraries(keep PRIVATE bench_load)
 
+add_executable(events events/events.c load/fill.c)
+target_link_libraries(events PRIVATE bench_load)
+
 add_executable(http_load http/http_load.c http/http_client.c http/http_worker.c)
 target_link_libraries(http_load PRIVATE bench_load)
 

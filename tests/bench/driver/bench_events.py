@@ -1,0 +1,38 @@
+"""Measure correlated events beside many waiting runs, next to the step rate of the same cluster."""
+
+import argparse
+
+from figures import report, table
+from harness import PROGRAMS, build, cluster, commas
+from options import add_json, add_number, add_shared
+
+MIB = 1 << 20
+
+REPORT = """\
+{events_per_s:.0f} events/s, {steps_per_s:.0f} steps/s: ratio {ratio:.2f}; {lost} lost
+  CPU us/event: all servers {cpu_us_per_event[servers]}, client {cpu_us_per_event[client]}"""
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    add_shared(parser, concurrency=256, seconds=48, payload=200)
+    add_number(parser, 'waiting', 100_000, 'runs that wait for other events', zero=True)
+    add_number(parser, 'per-run', 100, 'events that one run consumes')
+    add_json(parser)
+
+
+def main(options: argparse.Namespace) -> None:
+    build('programs', 'events')
+    with cluster() as nodes:
+        figures = nodes.run_json(
+            *(PROGRAMS / 'events', '--pids', commas(nodes.node_pids)),
+            *('--concurrency', options.concurrency, '--seconds', options.seconds),
+            *('--payload', options.payload, '--waiting', options.waiting),
+            *('--per-run', options.per_run),
+        )
+    rows: list[list[object]] = [
+        ['seconds', 'events', 'events/s', 'memory MiB', 'store MiB', 'used MiB']
+    ]
+    for sample in figures['samples']:
+        sizes = (sample[name] // MIB for name in ('memory_bytes', 'store_bytes', 'used_bytes'))
+        rows.append([round(sample['seconds']), sample['events'], sample['events_per_s'], *sizes])
+    report(options, figures, f'{table(rows)}\n{REPORT}')
