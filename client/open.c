@@ -3,7 +3,6 @@
 #include <signal.h>
 #include <sodium.h>
 #include <stdlib.h>
-#include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -102,9 +101,6 @@ static enum pawl_error handle_start(struct pawl *pawl, const struct pawl_options
     TRY(mark_make(pawl, diag));
     if (pawl->loop != NULL)
         return loop_join(pawl, options, fallback_nodes, diag);
-    pawl->wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    if (pawl->wake_fd < 0)
-        return diag_fail(diag, PAWL_E_IO, "eventfd: %s", strerror(errno));
     TRY(core_open(pawl, options, bytes_string(fallback_nodes), diag));
     TRY(wire_new(&(struct wire_options){.connections_max = 64}, &pawl->wire, diag));
     if (!thread_start(pawl))
@@ -146,7 +142,6 @@ static enum pawl_error open_with(const struct pawl_options *options, const struc
     struct pawl *pawl = calloc(1, sizeof *pawl);
     if (pawl == NULL)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a handle");
-    pawl->wake_fd = -1;
     pawl->hooks = &worker_hooks;
     pawl->timeout_ms = options->timeout_ms != 0 ? options->timeout_ms : TIMEOUT_MS_DEFAULT;
     pawl->loop = options->loop;
@@ -240,7 +235,7 @@ void handle_close(struct pawl *pawl, struct buffer *members_out)
     pthread_mutex_lock(&pawl->mutex);
     pawl->is_closing = true;
     pthread_mutex_unlock(&pawl->mutex);
-    handle_wake(pawl);
+    wire_wake(pawl->wire);
     pthread_join(pawl->thread, NULL);
     worker_orphan(pawl->worker);
     if (members_out != NULL)

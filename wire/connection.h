@@ -50,8 +50,9 @@ struct wire {
     size_t bucket_mask;
     uint64_t *staged; /* numbers of the connections with frames for the next flush */
     size_t staged_count, staged_capacity;
-    struct connection_list unread;   /* neither read to the end nor armed */
-    struct connection_list received; /* the same, and their blocks hold what is not cut yet */
+    LIST_OF(struct connection) deferred; /* with deferred frames only; the earliest due first */
+    struct connection_list unread;       /* neither read to the end nor armed */
+    struct connection_list received;     /* the same, and their blocks hold what is not cut yet */
     struct events events;
     bool has_begun; /* events are being gathered for the next wire_take */
     uint64_t take_count;
@@ -77,6 +78,8 @@ struct connection {
     struct connection *bucket_next;
     struct buffer staged; /* queued since the last flush */
     bool is_staged;
+    uint64_t deferred_until_us; /* 0: not in wire->deferred */
+    LIST_LINK(struct connection) deferred_link;
     struct connection_list *list;         /* it stands in; NULL: none */
     LIST_LINK(struct connection) reading; /* in that */
     bool is_uncut;                        /* its block holds what a receive brought */
@@ -136,6 +139,9 @@ void connection_reap(struct connection *connection);
  * frame ends the connection. False: nothing is left; the receive is armed, or the connection is
  * down. */
 bool connection_read(struct connection *connection);
+/* Receives on a connection that is not armed, waiting as notices_wait does if may_block. What came
+ * is cut when it is read next. Returns false, and does nothing, in a state that needs callbacks. */
+bool connection_await(struct connection *connection, bool may_block);
 /* NOTICE_RECEIVED: what came is cut when it is read next. */
 void connection_received(struct connection *connection);
 /* The other side is known, and does not know this one yet. */

@@ -286,6 +286,36 @@ bool connection_read(struct connection *connection)
     return true;
 }
 
+/* Only a pending write lets another thread end the connection and free the stream under the wait. */
+bool connection_await(struct connection *connection, bool may_block)
+{
+    struct wire *wire = connection->wire;
+    nng_iov iov;
+    size_t bytes;
+    if (connection->is_uncut || is_computing(connection))
+        return false;
+    pthread_mutex_lock(&connection->mutex);
+    const bool is_started =
+        !connection->is_down && !connection->is_writing && room_find(connection, &iov);
+    if (is_started) {
+        nng_aio_set_iov(wire->now, 1, &iov);
+        nng_stream_recv(connection->stream, wire->now);
+    }
+    pthread_mutex_unlock(&connection->mutex);
+    if (!is_started)
+        return false;
+    if (may_block)
+        notices_wait(&wire->notices, wire->now);
+    const int result = now_end(wire->now, &bytes);
+    if (result == 0) {
+        arrived(connection, bytes);
+        connection->is_uncut = true;
+    } else if (result != NNG_ECANCELED) {
+        connection_fail(connection, result_text(result));
+    }
+    return true;
+}
+
 void connection_received(struct connection *connection)
 {
     arrived(connection, connection->received_bytes);

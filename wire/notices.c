@@ -14,11 +14,13 @@ enum pawl_error notices_init(struct notices *notices, struct pawl_diag *diag)
     if (notices->fd < 0)
         return diag_fail(diag, PAWL_E_IO, "eventfd: %s", strerror(errno));
     pthread_mutex_init(&notices->mutex, NULL);
+    pthread_cond_init(&notices->changed, NULL);
     return PAWL_OK;
 }
 
 void notices_done(struct notices *notices)
 {
+    pthread_cond_destroy(&notices->changed);
     pthread_mutex_destroy(&notices->mutex);
     close(notices->fd);
 }
@@ -36,12 +38,49 @@ static bool list_append(struct notices *notices, struct connection *connection)
     return was_filled;
 }
 
+/* Cancels under the mutex, so that the owner cannot have started another operation with the aio. */
+static void unlock_and_wake(struct notices *notices)
+{
+    if (notices->awaited != NULL)
+        nng_aio_cancel(notices->awaited);
+    pthread_mutex_unlock(&notices->mutex);
+    pthread_cond_signal(&notices->changed);
+}
+
+void notices_wake(struct notices *notices)
+{
+    pthread_mutex_lock(&notices->mutex);
+    notices->is_woken = true;
+    unlock_and_wake(notices);
+}
+
+static bool must_wait(const struct notices *notices)
+{
+    return notices->first == NULL && !notices->is_woken;
+}
+
+void notices_wait(struct notices *notices, nng_aio *operation)
+{
+    pthread_mutex_lock(&notices->mutex);
+    while (operation == NULL && must_wait(notices))
+        pthread_cond_wait(&notices->changed, &notices->mutex);
+    if (must_wait(notices)) {
+        notices->awaited = operation;
+        pthread_mutex_unlock(&notices->mutex);
+        nng_aio_wait(operation);
+        pthread_mutex_lock(&notices->mutex);
+        notices->awaited = NULL;
+    }
+    notices->is_woken = false;
+    pthread_mutex_unlock(&notices->mutex);
+}
+
 void notices_add(struct notices *notices, struct connection *connection, unsigned seen)
 {
     pthread_mutex_lock(&notices->mutex);
     const bool was_filled = connection->noticed.seen != 0 || list_append(notices, connection);
     connection->noticed.seen |= seen;
-    pthread_mutex_unlock(&notices->mutex);
+    unlock_and_wake(notices);
     if (was_filled)
         return;
     ssize_t written = write(notices->fd, &(uint64_t){1}, sizeof(uint64_t));

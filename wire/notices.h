@@ -4,10 +4,12 @@
  *    nothing is lost.
  * 2. For each time that the list has become filled, the eventfd is written once, and read once when
  *    the list has become empty: outside the mutex, or whoever is woken would only wait for that.
+ * 3. An owner that waits in notices_wait instead of polling the eventfd is woken directly.
  */
 #ifndef PAWL_WIRE_NOTICES_H
 #define PAWL_WIRE_NOTICES_H
 
+#include <nng/nng.h>
 #include <pthread.h>
 
 #include "proto/base/error.h"
@@ -33,6 +35,9 @@ struct notices {
     pthread_mutex_t mutex;
     int fd; /* eventfd; a semaphore */
     struct connection *first, *last;
+    pthread_cond_t changed;
+    nng_aio *awaited; /* the owner waits for it; cancelling it wakes the owner */
+    bool is_woken;
 };
 
 /* PAWL_E_IO: no eventfd, with errno in diag. */
@@ -41,6 +46,11 @@ void notices_done(struct notices *notices);
 
 /* Any thread. */
 void notices_add(struct notices *notices, struct connection *connection, unsigned seen);
+/* Any thread: ends the current or the next notices_wait. */
+void notices_wake(struct notices *notices);
+/* The owner's thread: waits for a notice, for notices_wake, or for the end of `operation`. That may
+ * be NULL; otherwise it has no callback, and may be cancelled or still pending afterwards. */
+void notices_wait(struct notices *notices, nng_aio *operation);
 /* The owner's thread: the first connection of the list leaves it; NULL: there is none. */
 struct connection *notices_take(struct notices *notices, unsigned *seen_out);
 

@@ -5,7 +5,7 @@ const char *result_text(int result)
     return result == NNG_ECONNSHUT ? "closed by the remote side" : nng_strerror(result);
 }
 
-static int end(nng_aio *now, size_t *bytes_out)
+int now_end(nng_aio *now, size_t *bytes_out)
 {
     nng_aio_cancel(now);
     nng_aio_wait(now);
@@ -17,12 +17,12 @@ int now_receive(nng_aio *now, nng_stream *stream, const nng_iov *iov, size_t *by
 {
     nng_aio_set_iov(now, 1, iov);
     nng_stream_recv(stream, now);
-    return end(now, bytes_out);
+    return now_end(now, bytes_out);
 }
 
 int now_send(nng_aio *now, nng_stream *stream, const nng_iov *iov, size_t *bytes_out)
 {
     nng_aio_set_iov(now, 1, iov);
     nng_stream_send(stream, now);
-    return end(now, bytes_out);
+    return now_end(now, bytes_out);
 }

@@ -7,10 +7,23 @@
 
 #include "wire/deadline.h"
 
+static void wait_for_change(struct reaper *reaper)
+{
+    const struct timespec alarm = reaper->alarm;
+    if (!reaper->has_alarm) {
+        pthread_cond_wait(&reaper->changed, &reaper->mutex);
+    } else if (pthread_cond_timedwait(&reaper->changed, &reaper->mutex, &alarm) == ETIMEDOUT) {
+        reaper->has_alarm = false;
+        pthread_mutex_unlock(&reaper->mutex);
+        notices_wake(reaper->notices);
+        pthread_mutex_lock(&reaper->mutex);
+    }
+}
+
 static struct reap_item *next_item(struct reaper *reaper)
 {
     while (reaper->first == NULL && !reaper->is_stopping)
-        pthread_cond_wait(&reaper->changed, &reaper->mutex);
+        wait_for_change(reaper);
     struct reap_item *item = reaper->first;
     if (item == NULL)
         return NULL;
@@ -37,9 +50,9 @@ static void *reaper_run(void *self)
     return NULL;
 }
 
-bool reaper_init(struct reaper *reaper)
+bool reaper_init(struct reaper *reaper, struct notices *notices)
 {
-    *reaper = (struct reaper){0};
+    *reaper = (struct reaper){.notices = notices};
     pthread_condattr_t attributes;
     pthread_condattr_init(&attributes);
     pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
@@ -77,6 +90,21 @@ bool reaper_done(struct reaper *reaper, uint32_t timeout_ms)
     pthread_cond_destroy(&reaper->changed);
     pthread_mutex_destroy(&reaper->mutex);
     return true;
+}
+
+void reaper_alarm(struct reaper *reaper, uint32_t timeout_ms)
+{
+    const struct timespec at = deadline_after(timeout_ms);
+    pthread_mutex_lock(&reaper->mutex);
+    const bool is_earlier =
+        !reaper->has_alarm || at.tv_sec < reaper->alarm.tv_sec ||
+        (at.tv_sec == reaper->alarm.tv_sec && at.tv_nsec < reaper->alarm.tv_nsec);
+    if (is_earlier)
+        reaper->alarm = at;
+    reaper->has_alarm = true;
+    pthread_mutex_unlock(&reaper->mutex);
+    if (is_earlier)
+        pthread_cond_broadcast(&reaper->changed);
 }
 
 void reaper_expect(struct reaper *reaper)

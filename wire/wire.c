@@ -124,7 +124,7 @@ enum pawl_error wire_new(const struct wire_options *options, struct wire **wire_
     wire->take_count = 1;
     pthread_mutex_init(&wire->mutex, NULL);
     enum pawl_error error = parts_init(wire, diag);
-    if (error == PAWL_OK && !reaper_init(&wire->reaper))
+    if (error == PAWL_OK && !reaper_init(&wire->reaper, &wire->notices))
         error = diag_fail(diag, PAWL_E_NO_MEMORY, "cannot start a network thread");
     if (error != PAWL_OK) {
         wire_discard(wire);
@@ -154,6 +154,8 @@ void wire_free(struct wire *wire)
         wire->listeners = listener_next(listener);
         listener_close(listener);
     }
+    while (wire->deferred.first != NULL)
+        wire_close(wire, wire->deferred.first->number);
     connections_down(wire);
     if (!reaper_done(&wire->reaper, CLOSE_MS))
         return; /* nng still holds a part of it, so the memory must stay */
@@ -214,9 +216,17 @@ uint64_t wire_dial(struct wire *wire, struct bytes address, uint64_t tag, uint32
     return number;
 }
 
+static void deferred_remove(struct wire *wire, struct connection *connection)
+{
+    if (connection->deferred_until_us != 0)
+        LIST_REMOVE(&wire->deferred, connection, deferred_link);
+    connection->deferred_until_us = 0;
+}
+
 /* Remember a connection for the next flush; without memory for that it is flushed now. */
 static void staged_add(struct wire *wire, struct connection *connection)
 {
+    deferred_remove(wire, connection);
     if (connection->is_staged)
         return;
     if (!ARRAY_RESERVE(&wire->staged, &wire->staged_capacity, wire->staged_count + 1)) {
@@ -242,6 +252,27 @@ bool wire_send(struct wire *wire, uint64_t connection, uint8_t type, struct byte
     return wire_send_parts(wire, connection, type, &body, 1);
 }
 
+bool wire_defer(struct wire *wire, uint64_t connection, uint8_t type, struct bytes body,
+                uint64_t until_us)
+{
+    struct connection *to = connection_find(wire, connection);
+    assert(until_us != 0);
+    if (to == NULL || !connection_stage(to, type, &body, 1))
+        return false;
+    if (!to->is_staged && to->deferred_until_us == 0) {
+        to->deferred_until_us = until_us;
+        LIST_APPEND(&wire->deferred, to, deferred_link);
+    }
+    return true;
+}
+
+uint64_t wire_release(struct wire *wire, uint64_t now_us)
+{
+    while (wire->deferred.first != NULL && wire->deferred.first->deferred_until_us <= now_us)
+        staged_add(wire, wire->deferred.first);
+    return wire->deferred.first != NULL ? wire->deferred.first->deferred_until_us : UINT64_MAX;
+}
+
 void wire_flush(struct wire *wire)
 {
     size_t kept_count = 0;
@@ -261,6 +292,7 @@ void wire_close(struct wire *wire, uint64_t connection)
     struct connection *closing = connection_find(wire, connection);
     if (closing == NULL)
         return;
+    deferred_remove(wire, closing);
     if (!connection_is_met(closing))
         (void)connection_flush(closing);
     pthread_mutex_lock(&closing->mutex);
@@ -317,14 +349,19 @@ static void reading_go(struct wire *wire, struct connection_list *list)
     }
 }
 
+static void events_reset(struct wire *wire)
+{
+    wire->has_begun = true;
+    wire->events.count = 0;
+    blocks_unlend(&wire->blocks);
+}
+
 /* The owner is done with the events before; read what arrived meanwhile. */
 static void events_begin(struct wire *wire)
 {
     if (wire->has_begun)
         return;
-    wire->has_begun = true;
-    wire->events.count = 0;
-    blocks_unlend(&wire->blocks);
+    events_reset(wire);
     reading_go(wire, &wire->unread);
 }
 
@@ -362,6 +399,7 @@ static bool closed_report(struct wire *wire, struct connection *connection)
     event->reason = bytes_string(connection->reason);
     event->plane = connection->plane;
     connection_leave(wire, connection);
+    deferred_remove(wire, connection);
     reading_remove(connection);
     connection_free(connection);
     return true;
@@ -394,6 +432,36 @@ int wire_fd(struct wire *wire)
     return wire->events.count > 0 || wire->unread.count > 0 || wire->received.count > 0
                ? wire->full_fd
                : wire->notices.fd;
+}
+
+/* If one connection is not armed, the owner waits for its receive, so nng's poller wakes the owner
+ * itself. The notices of the other connections cancel that receive. */
+static bool sole_connection_await(struct wire *wire, bool may_block)
+{
+    struct connection *connection = wire->unread.first;
+    if (wire->has_begun || wire->unread.count != 1 || wire->received.count > 0 ||
+        !connection_await(connection, may_block))
+        return false;
+    events_reset(wire);
+    if (connection->is_uncut) {
+        reading_remove(connection);
+        reading_add(&wire->received, connection);
+    }
+    return true;
+}
+
+void wire_wait(struct wire *wire, uint32_t timeout_ms)
+{
+    const bool may_block = timeout_ms > 0;
+    if (may_block)
+        reaper_alarm(&wire->reaper, timeout_ms);
+    if (!sole_connection_await(wire, may_block) && wire_fd(wire) != wire->full_fd && may_block)
+        notices_wait(&wire->notices, NULL);
+}
+
+void wire_wake(struct wire *wire)
+{
+    notices_wake(&wire->notices);
 }
 
 int wire_idle_fd(const struct wire *wire)

@@ -1,7 +1,8 @@
 /* Frames over nng byte streams. The only room that knows nng.
  *
  * 1. nng's callbacks only leave a notice and poke an eventfd. Everything else happens on the
- * owner's thread, in the calls below; they never block (but wire_new, wire_listen and wire_free).
+ * owner's thread, in the calls below; they never block (but wire_new, wire_listen, wire_wait and
+ * wire_free).
  * 2. Nothing is dropped silently: a connection over its output limit is closed, and every end of a
  *    connection is reported exactly once, after its last frame.
  * 3. Back-pressure: a connection whose received frames are not taken is not read from. What arrives
@@ -100,6 +101,13 @@ bool wire_send(struct wire *wire, uint64_t connection, uint8_t type, struct byte
 /* The same of a body in parts, one behind the other. */
 bool wire_send_parts(struct wire *wire, uint64_t connection, uint8_t type,
                      const struct bytes *parts, size_t part_count);
+/* Queues a frame that leaves with the connection's next other frame, or else after wire_release has
+ * reached until_us. until_us is not 0, and never decreases from call to call. */
+bool wire_defer(struct wire *wire, uint64_t connection, uint8_t type, struct bytes body,
+                uint64_t until_us);
+/* Adds the deferred frames that are due to the next flush. Returns when the next one is due, or
+ * UINT64_MAX. */
+uint64_t wire_release(struct wire *wire, uint64_t now_us);
 /* Hand what was queued since the last flush to nng: one write per connection that has any. */
 void wire_flush(struct wire *wire);
 /* End a connection: what was queued is handed to the stream first, WIRE_CLOSED follows. Unknown:
@@ -114,5 +122,11 @@ int wire_fd(struct wire *wire);
 int wire_idle_fd(const struct wire *wire);
 /* All events that wait, in order per connection; borrowed until the next wire_fd or wire_take. */
 size_t wire_take(struct wire *wire, const struct wire_event **events_out);
+/* Waits for events, for wire_wake, or up to timeout_ms, and may return earlier. It replaces polling
+ * wire_fd, and costs one wake-up less per frame while only one connection is active. wire_take must
+ * follow. */
+void wire_wait(struct wire *wire, uint32_t timeout_ms);
+/* Ends the current or the next wire_wait. Any thread may call it. */
+void wire_wake(struct wire *wire);
 
 #endif

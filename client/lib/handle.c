@@ -1,7 +1,5 @@
 #include "client/lib/handle.h"
 
-#include <assert.h>
-#include <poll.h>
 #include <sodium.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -33,13 +31,6 @@ enum pawl_error handle_enter(struct pawl *pawl)
     return *pawl->is_own ? PAWL_OK : PAWL_E_CLOSED;
 }
 
-void handle_wake(struct pawl *pawl)
-{
-    ssize_t written = write(pawl->wake_fd, &(uint64_t){1}, sizeof(uint64_t));
-    assert(written == sizeof(uint64_t));
-    (void)written;
-}
-
 bool handle_submit(struct pawl *pawl, struct submission *submission)
 {
     pthread_mutex_lock(&pawl->mutex);
@@ -49,11 +40,15 @@ bool handle_submit(struct pawl *pawl, struct submission *submission)
         LIST_APPEND(&pawl->submitted, submission, link);
         pawl->is_asleep = false;
     }
-    pthread_mutex_unlock(&pawl->mutex);
     if (was_asleep)
-        handle_wake(pawl);
-    else if (is_taken && pawl->loop != NULL)
+        atomic_fetch_add(&pawl->waking_count, 1);
+    pthread_mutex_unlock(&pawl->mutex);
+    if (was_asleep) {
+        wire_wake(pawl->wire); /* outside the mutex, which the woken thread needs */
+        atomic_fetch_sub(&pawl->waking_count, 1);
+    } else if (is_taken && pawl->loop != NULL) {
         pawl->loop_hooks->submitted(pawl);
+    }
     return is_taken;
 }
 
@@ -351,26 +346,13 @@ static bool may_sleep(struct pawl *pawl)
     return is_asleep;
 }
 
-static int pause_ms(const struct pawl *pawl)
+static uint32_t pause_ms(const struct pawl *pawl)
 {
     uint64_t now_ms = handle_now_ms(), due_ms = handle_deadline_ms(pawl);
     uint64_t pause = due_ms <= now_ms ? 0 : due_ms - now_ms;
     if (pawl->stalled.first != NULL && pause > STALLED_MS)
         pause = STALLED_MS;
-    return pause > 60000 ? 60000 : (int)pause;
-}
-
-static void sleep_until_due(struct pawl *pawl)
-{
-    struct pollfd pollers[2] = {{.fd = wire_fd(pawl->wire), .events = POLLIN},
-                                {.fd = pawl->wake_fd, .events = POLLIN}};
-    bool is_asleep = may_sleep(pawl);
-    int ready = poll(pollers, 2, is_asleep ? pause_ms(pawl) : 0);
-    if (ready > 0 && (pollers[1].revents & POLLIN) != 0) {
-        uint64_t drained;
-        ssize_t taken = read(pawl->wake_fd, &drained, sizeof drained);
-        (void)taken;
-    }
+    return pause > 60000 ? 60000 : (uint32_t)pause;
 }
 
 void handle_end(struct pawl *pawl)
@@ -391,6 +373,8 @@ void handle_end(struct pawl *pawl)
 
 void handle_stop(struct pawl *pawl)
 {
+    while (atomic_load(&pawl->waking_count) > 0) /* a submission has raced with pawl_close */
+        usleep(100);
     if (pawl->loop == NULL)
         wire_free(pawl->wire);
     if (pawl->keys != NULL)
@@ -398,8 +382,6 @@ void handle_stop(struct pawl *pawl)
     free(pawl->keys);
     free(pawl->ids);
     client_free(pawl->core);
-    if (pawl->wake_fd >= 0)
-        close(pawl->wake_fd);
     answer_done(&pawl->answer);
 }
 
@@ -407,7 +389,7 @@ void *handle_run(void *self)
 {
     struct pawl *pawl = self;
     while (turn(pawl))
-        sleep_until_due(pawl);
+        wire_wait(pawl->wire, may_sleep(pawl) ? pause_ms(pawl) : 0);
     handle_end(pawl);
     wire_flush(pawl->wire);
     return NULL;

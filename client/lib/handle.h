@@ -79,8 +79,8 @@ struct pawl {
     /* Only a root uses the rest. */
     pthread_t thread;
     const struct worker_hooks *hooks;
-    int wake_fd;
-    struct pawl_loop *loop; /* NULL: it has a thread */
+    _Atomic uint32_t waking_count; /* other threads that are about to call wire_wake */
+    struct pawl_loop *loop;        /* NULL: it has a thread */
     const struct loop_hooks *loop_hooks;
     LIST_LINK(struct pawl) loop_link, active_link;
     bool is_active; /* it is in the loop's list of handles with submissions */
@@ -135,8 +135,6 @@ void handle_end(struct pawl *pawl);
 void handle_stop(struct pawl *pawl);
 /* The library's thread, from its beginning until is_closing. */
 void *handle_run(void *pawl);
-/* It looks at its queue and at is_closing, even if it sleeps. */
-void handle_wake(struct pawl *pawl);
 uint64_t handle_now_ms(void);
 bool handle_is_own_thread(const struct pawl *pawl);
 
