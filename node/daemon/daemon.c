@@ -76,6 +76,12 @@ static bool client_send(void *self, uint64_t connection, uint8_t type, struct by
     return wire_send(daemon->links.wire, connection, type, body);
 }
 
+static bool client_defer(void *self, uint64_t connection, uint8_t type, struct bytes body)
+{
+    const struct daemon *daemon = self;
+    return wire_defer(daemon->links.wire, connection, type, body, daemon->gather.defer_until_us);
+}
+
 static void client_close(void *self, uint64_t connection)
 {
     const struct daemon *daemon = self;
@@ -104,6 +110,7 @@ static enum pawl_error open_replica(struct daemon *daemon, const struct replica_
         .links = {.self = daemon,
                   .peer_send = peer_send,
                   .client_send = client_send,
+                  .client_defer = client_defer,
                   .client_close = client_close,
                   .client_dial = client_dial},
         .init = {.self = daemon, .take = init_take},
@@ -401,6 +408,7 @@ static uint64_t turn(struct daemon *daemon)
     const uint64_t due_us[] = {notify_deadline_us(&daemon->notify),
                                newcomer_deadline_us(daemon->newcomer),
                                links_deadline_us(&daemon->links),
+                               wire_release(daemon->links.wire, now_us),
                                run->begin_us,
                                run->replica != NULL ? replica_deadline_us(run->replica)
                                                     : UINT64_MAX,

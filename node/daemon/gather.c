@@ -1,6 +1,7 @@
 #include "node/daemon/gather.h"
 
 enum { PERIOD_US = 1000, CLIENTS_MIN = 4 /* in a period */ };
+enum { DEFER_US = 20000, BUSY_US = 50000 };
 
 uint64_t gather_turn(struct gather *gather, uint64_t now_us, uint64_t client_count)
 {
@@ -11,5 +12,9 @@ uint64_t gather_turn(struct gather *gather, uint64_t now_us, uint64_t client_cou
         gather->since_us = now_us;
         gather->heard_count = 0;
     }
+    if (gather->is_worthwhile)
+        gather->busy_until_us = now_us + BUSY_US;
+    const uint64_t busy_us = gather->busy_until_us > now_us ? gather->busy_until_us - now_us : 0;
+    gather->defer_until_us = now_us + (busy_us < DEFER_US ? busy_us : DEFER_US);
     return gather->is_worthwhile ? now_us + PERIOD_US : now_us;
 }

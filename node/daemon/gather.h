@@ -4,6 +4,9 @@
  *
  * What one connection says comes in one piece anyway, so who is one of few waits for nothing; nor
  * does anyone when turns take as long by themselves.
+ *
+ * Under the same load, the acknowledgement of a report is deferred until the worker's next
+ * assignment, for 20 ms at most. Both then cost one record, one write and one wake-up.
  */
 #ifndef PAWL_NODE_GATHER_H
 #define PAWL_NODE_GATHER_H
@@ -16,6 +19,8 @@ struct gather {
     uint64_t since_us;    /* of heard_count */
     uint64_t heard_count; /* clients with frames in a turn, summed */
     bool is_worthwhile;
+    uint64_t busy_until_us;  /* bridges the pauses between the bursts of one load */
+    uint64_t defer_until_us; /* for the frames of this turn; never decreases */
 };
 
 /* A turn begins, with frames of so many clients. Returns when the next one may begin. */

@@ -419,6 +419,7 @@ static enum pawl_error take_request(struct replica *replica, struct client_conne
     struct msg_request request;
     TRY(codec_decode(&schema_request, body, &replica->turn_arena, &request, NULL));
     const struct origin origin = {.connection = connection->number,
+                                  .may_defer = request.kind == REQUEST_REPORT,
                                   .correlation = request.correlation,
                                   .attachment = request.attachment,
                                   .may_wait = request_may_wait((enum request_kind)request.kind)};

@@ -52,11 +52,33 @@ static void test_gather_ends_when_the_many_are_silent(void **state)
     assert_int_equal(gather_turn(&gather, now_us, 1), now_us);
 }
 
+static void test_acknowledgements_are_deferred_only_under_load(void **state)
+{
+    struct gather gather = {0};
+    uint64_t now_us = 1;
+    (void)state;
+    (void)pause_after(&gather, &now_us, 400, 1);
+    assert_int_equal(gather.defer_until_us, now_us);
+    (void)pause_after(&gather, &now_us, 1100, 8);
+    assert_int_equal(gather.defer_until_us, now_us + 20000);
+    now_us += 5000; /* a commit, during which no client sends */
+    assert_int_equal(gather_turn(&gather, now_us, 0), now_us);
+    assert_int_equal(gather.defer_until_us, now_us + 20000);
+    for (int i = 0; i < 50; i++) {
+        const uint64_t before_us = gather.defer_until_us;
+        now_us += 1000;
+        (void)gather_turn(&gather, now_us, 0);
+        assert_in_range(gather.defer_until_us, before_us, now_us + 20000);
+    }
+    assert_int_equal(gather.defer_until_us, now_us);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_gather_pauses_only_for_many_clients),
         cmocka_unit_test(test_gather_ends_when_the_many_are_silent),
+        cmocka_unit_test(test_acknowledgements_are_deferred_only_under_load),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

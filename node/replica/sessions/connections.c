@@ -106,9 +106,13 @@ void connection_respond_with(struct replica *replica, struct origin origin, stru
         connection->waits--;
     else
         connection->unanswered--;
-    if (frame.size > 0) /* else there was no memory for it */
-        (void)replica->options.links.client_send(replica->options.links.self, origin.connection,
-                                                 FRAME_RESPONSE, frame);
+    if (frame.size == 0)
+        return; /* there was no memory for it */
+    const struct links_port *links = &replica->options.links;
+    if (origin.may_defer && links->client_defer != NULL)
+        (void)links->client_defer(links->self, origin.connection, FRAME_RESPONSE, frame);
+    else
+        (void)links->client_send(links->self, origin.connection, FRAME_RESPONSE, frame);
 }
 
 void connection_respond(struct replica *replica, struct origin origin, enum pawl_error error,

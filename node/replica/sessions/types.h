@@ -34,6 +34,7 @@ struct origin {
     uint64_t attachment;     /* under which it came */
     struct reply_part *part; /* receives the response instead of the connection; may be NULL */
     bool may_wait;           /* request_may_wait */
+    bool may_defer;          /* a worker's report: its answer may wait for the next assignment */
 };
 
 struct credentials {
