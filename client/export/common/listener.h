@@ -12,7 +12,7 @@ struct listener {
 
 /* Listens on HOST:PORT; port 0 is any free port. Returns PAWL_E_INVALID for a malformed address,
  * and PAWL_E_IO. */
-MUST_USE enum pawl_error listener_open(const char *address, struct listener *listener_out,
+MUST_USE enum pawl_error listener_bind(const char *address, struct listener *listener_out,
                                        struct pawl_diag *diag);
 
 #endif

@@ -58,7 +58,7 @@ static enum MHD_Result request_serve(void *user, struct MHD_Connection *connecti
 
 enum pawl_error monitor_open(struct monitor *monitor, const char *address, struct pawl_diag *diag)
 {
-    TRY(listener_open(address, &monitor->listener, diag));
+    TRY(listener_bind(address, &monitor->listener, diag));
     monitor->daemon = MHD_start_daemon(
         MHD_USE_AUTO_INTERNAL_THREAD, 0, NULL, NULL, request_serve, monitor,
         MHD_OPTION_LISTEN_SOCKET, monitor->listener.fd, MHD_OPTION_CONNECTION_LIMIT,

@@ -17,7 +17,7 @@ struct monitor {
     struct MHD_Daemon *daemon;
 };
 
-/* Starts to serve. The monitor must not move until it is closed. Fails as listener_open does. */
+/* Starts to serve. The monitor must not move until it is closed. Fails as listener_bind does. */
 MUST_USE enum pawl_error monitor_open(struct monitor *monitor, const char *address,
                                       struct pawl_diag *diag);
 /* Does nothing if the monitor is not open. */
