@@ -135,11 +135,13 @@ static enum pawl_error emit_run(struct decide *decide, struct run *run, struct t
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
     TRY(event_make(decide, run, token, &place, &event));
     TRY(event_send(decide, run, &place, event));
-    TRY(wf_value_add(decide, run, event, &number));
+    TRY(wf_value_receive(decide, run, event, &number));
     const struct journal_event told = {.kind = EV_EVENT_EMITTED,
                                        .task = task->pointer,
                                        .type = value_map_string(event, BYTES_LITERAL("type")),
-                                       .detail = value_map_string(event, BYTES_LITERAL("id"))};
+                                       .detail = value_map_string(event, BYTES_LITERAL("id")),
+                                       .value_number = number,
+                                       .value = event};
     TRY(wf_journal(decide, run, &told));
     wf_token_leave(token, number, task->flow);
     return PAWL_OK;
