@@ -29,3 +29,8 @@ enum exit_code stats_become(const struct arguments *arguments)
 {
     return become(arguments, (char[]){"pawl-stats"});
 }
+
+enum exit_code kafka_become(const struct arguments *arguments)
+{
+    return become(arguments, (char[]){"pawl-kafka"});
+}

@@ -6,6 +6,7 @@
 #include "client/cli/workflow/commands.h"
 #include "client/exec/connect_command.h"
 #include "client/exec/gateway_command.h"
+#include "client/exec/kafka_command.h"
 #include "client/shell/health.h"
 #include "client/shell/stats_command.h"
 
@@ -51,6 +52,7 @@ const struct noun nouns[] = {
     {"node", "Drain, defragment a node", "cluster"},
     {"gateway", "Serve HTTP and the console", "cluster"},
     {"stats", "Compute statistics", "cluster"},
+    {"kafka", "Connect to Kafka topics", "cluster"},
     {"health", "Check a program's health", "cluster"},
     {"top", "Show live activity", "cluster"},
     {"backup", "Create, verify, restore", "cluster"},

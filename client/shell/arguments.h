@@ -100,6 +100,7 @@ enum option {
     OPTION_STATS_KEY,
     OPTION_KEY,
     OPTION_RETENTION,
+    OPTION_CHECK,
     OPTION_COUNT,
 };
 

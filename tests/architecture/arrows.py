@@ -76,6 +76,9 @@ ARROWS = {
                        ["microhttpd", "gnutls", "sodium"]),
     "client/export/common": (["proto", "client", "client/shell", "client/admin", "workflow/time"],
                              ["microhttpd"]),
+    "client/export/kafka": (["proto", "runtime", "client", "client/shell", "client/exec",
+                             "client/export/common", "workflow/definition", "workflow/expression",
+                             "workflow/rows"], ["rdkafka", "sodium"]),
     "client/export/stats": (["proto", "client", "client/shell", "client/admin", "workflow/time",
                              "client/export/common"], ["lmdb", "sodium"]),
 }
@@ -108,6 +111,7 @@ LIBRARIES = {
     "oniguruma": (r"/onig\w*\.h$", ["-lonig"]),
     "openssl": (r"/openssl/", ["-lcrypto"]),
     "curl": (r"/curl/", ["-lcurl"]),
+    "rdkafka": (r"/librdkafka/", ["-lrdkafka"]),
 }
 
 # Headers that a room may not read from libc either.

@@ -23,6 +23,7 @@ ORDER = {
     "client": "core lib worker .",
     "client/cli": "workflow definition admin .",
     "client/connect": "call http openapi .",
+    "client/export/kafka": "config records .",
     "client/gateway": "base openapi http routes workers authoring service .",
 }
 

@@ -1,1 +1,2 @@
 pawl_test(stats_fold_test SOURCES stats_fold_test.c ROOMS stats)
+pawl_test(kafka_window_test SOURCES kafka_window_test.c ROOMS kafka)

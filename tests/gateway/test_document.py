@@ -54,6 +54,7 @@ COMMANDS = {
     'cluster join': "needs the new node's local socket",
     'stats': ['getNamespaceStatistics', 'getDefinitionStatistics'],
     'health': 'is a client of /readyz and /livez',
+    'kafka': 'is a client program',
     'connect': 'is a worker program', 'gateway': 'is the HTTP server itself',
     **dict.fromkeys((
         'dev', 'version', 'auth token', 'context add', 'context use', 'context ls', 'context show',

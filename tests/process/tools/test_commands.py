@@ -181,6 +181,9 @@ do: [ { write: { set: '${ "written" }' } } ]
 def _gateway(story, test, token):
     story.tell(['gateway'])
     story.tell(['stats'])
+    mapping = test.write('kafka.yaml', 'name: shop\nkafka: { bootstrap.servers: localhost }\n'
+                                       'out: [ { topic: results, emitted: all } ]')
+    story(f'kafka {mapping} --check', 'valid')
     gateway = Gateway(test, *Stats(test).start().gateway_options).start()
     test.check('stats', gateway.get('/v1/namespaces/shop/statistics', token=token).status == 200)
     story(f'health {gateway.url}', '^ok')

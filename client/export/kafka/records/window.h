@@ -1,0 +1,67 @@
+/* The records of one partition that are consumed but not finished. Pure: the window decides what to
+ * send, when to pause and which offset may be committed.
+ *
+ * 1. A record is sent only after pawl has acknowledged or rejected every earlier record that shares
+ *    an ordering key with it. The leader may reorder the requests that are in flight together.
+ * 2. A record is done once pawl or the dead-letter topic has acknowledged it. After any other
+ *    outcome, including an unknown one, it is sent again.
+ * 3. The offset to commit never passes a record that is not done. Offsets may have gaps, and may
+ *    fall when a topic is truncated or recreated.
+ */
+#ifndef PAWL_KAFKA_WINDOW_H
+#define PAWL_KAFKA_WINDOW_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/base/list.h"
+
+enum { WINDOW_KEYS = 2, WINDOW_ENTRIES_MAX = 256, WINDOW_OFFSET_NONE = -1 };
+
+enum entry_state {
+    ENTRY_READY, /* to be sent to pawl */
+    ENTRY_SENT,
+    ENTRY_REJECTED, /* to be sent to the dead-letter topic */
+    ENTRY_DEAD_LETTER_SENT,
+    ENTRY_DONE,
+};
+
+enum entry_outcome { OUTCOME_ACKNOWLEDGED, OUTCOME_REJECTED, OUTCOME_RETRY };
+
+/* The caller owns an entry, and sets its first four members. */
+struct entry {
+    int64_t offset;
+    size_t bytes;
+    enum entry_state state;     /* at first READY, REJECTED or DONE */
+    uint64_t keys[WINDOW_KEYS]; /* 0: none */
+
+    bool is_blocked[WINDOW_KEYS];
+    LIST_LINK(struct entry) link;
+};
+
+struct window {
+    LIST_OF(struct entry) entries;
+    size_t count, bytes;
+    size_t flight_count, flight_max; /* entries that are SENT or DEAD_LETTER_SENT */
+    uint64_t resume_ms;              /* nothing is sent before this time */
+    uint32_t backoff_ms;             /* 0: the partition is not paused */
+    int64_t done_offset;             /* may be committed; at first WINDOW_OFFSET_NONE */
+};
+
+void window_init(struct window *window);
+/* Returns true if the window takes another record. A paused window takes none. */
+bool window_has_room(const struct window *window);
+void window_add(struct window *window, struct entry *entry);
+/* Returns the next entry to send, whose state is now SENT or DEAD_LETTER_SENT, or NULL. */
+struct entry *window_next(struct window *window, uint64_t now_ms);
+/* Records the outcome of an entry in flight. A dead letter cannot be REJECTED. */
+void window_answer(struct window *window, struct entry *entry, enum entry_outcome outcome,
+                   uint64_t now_ms);
+/* Removes and returns the oldest entry if it is done, and advances done_offset. */
+struct entry *window_retire(struct window *window);
+/* Removes and returns any entry of a revoked partition. Its state tells whether it is in flight. */
+struct entry *window_abandon(struct window *window);
+
+bool entry_is_in_flight(const struct entry *entry);
+
+#endif
