@@ -1,0 +1,211 @@
+# promtool test rules alerts_test.yaml
+#
+# Each test lists all firing alerts, so a series that is just within its threshold must fire none.
+rule_files: [alerts.yaml]
+evaluation_interval: 1m
+tests:
+  - name: all nodes are down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1 0x5}
+      - {series: 'up{job="pawl", instance="b"}', values: 1 0x5}
+      - {series: 'pawl_raft_has_leader{instance="a"}', values: 1 stale}
+    promql_expr_test:
+      - {expr: &firing 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 1m}
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="PawlAllNodesDown"}', value: 1}]
+    alert_rule_test:
+      - alertname: PawlAllNodesDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: No pawl node can be scraped
+              runbook: docs/operating/alerts.md#pawlallnodesdown
+
+  - name: service discovery has lost all nodes
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1 stale}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples: [{labels: '{alertname="PawlAllNodesDown"}', value: 1}]
+
+  - name: three clusters, of which one is down and one has lost its majority
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", cluster="down", instance="a"}', values: 0x5}
+      - {series: 'up{job="pawl", cluster="minority", instance="b"}', values: 1x5}
+      - {series: 'up{job="pawl", cluster="minority", instance="c"}', values: 0x5}
+      - {series: 'pawl_raft_has_leader{cluster="minority", instance="b"}', values: 0x5}
+      - {series: 'up{job="pawl", cluster="healthy", instance="d"}', values: 1x5}
+      - {series: 'pawl_raft_has_leader{cluster="healthy", instance="d"}', values: 1x5}
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="PawlAllNodesDown", cluster="down"}', value: 1}
+          - {labels: '{alertname="PawlNoLeader", cluster="minority"}', value: 1}
+          - {labels: '{alertname="PawlNodeDown", cluster="minority"}', value: 1}
+
+  - name: running nodes that have no cluster
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="PawlNoLeader"}', value: 1}]
+
+  - name: a restart with a failover fires nothing
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1 1 0 1x5}
+      - {series: 'up{job="pawl", instance="b"}', values: 1x8}
+      - {series: 'pawl_raft_has_leader{instance="b"}', values: 1 1 0 1x5}
+      - {series: 'pawl_raft_term{instance="b"}', values: 7 7 8 9x5}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[10m])', eval_time: 8m}
+
+  # In the remaining tests, whatever is called "bad" must fire, and nothing else may.
+  - name: nodes
+    interval: 1m
+    input_series:
+      - &up {series: 'up{job="pawl", instance="good"}', values: 1x30}
+      - &led {series: 'pawl_raft_has_leader{instance="good"}', values: 1x30}
+      - {series: 'pawl_raft_peer_silent_seconds{peer="bad"}', values: 0+60x30}
+      - {series: 'pawl_raft_peer_silent_seconds{peer="good"}', values: 1x30}
+      - {series: 'pawl_raft_term{cluster="bad"}', values: 1+1x30}
+      - {series: 'pawl_raft_term{cluster="good", instance="old"}', values: 90x30}
+      - {series: 'pawl_raft_term{cluster="good", instance="new"}', values: _x20 0 90x8}
+      - {series: 'pawl_clock_ahead_seconds{instance="bad"}', values: -2x30}
+      - {series: 'pawl_clock_ahead_seconds{instance="good"}', values: 0.9x30}
+      - {series: 'pawl_connections{instance="bad"}', values: 95x30}
+      - {series: 'pawl_connections{instance="good"}', values: 85x30}
+      - {series: 'pawl_connections_max{instance="bad"}', values: 100x30}
+      - {series: 'pawl_connections_max{instance="good"}', values: 100x30}
+    promql_expr_test:
+      - expr: &labelled count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PawlPeerSilent", peer="bad"}', value: 1}
+          - {labels: '{alertname="PawlFrequentLeaderChanges", cluster="bad"}', value: 1}
+          - {labels: '{alertname="PawlClockSkew", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlConnectionsNearLimit", instance="bad"}', value: 1}
+
+  - name: storage
+    interval: 1m
+    input_series:
+      - *up
+      - *led
+      - {series: 'pawl_disk_full{cluster="bad"}', values: 1x30}
+      - {series: 'pawl_disk_full{cluster="good"}', values: 0x30}
+      - {series: 'pawl_disk_free_bytes{instance="bad"}', values: 900000000x30}
+      - {series: 'pawl_disk_free_bytes{instance="good"}', values: 1100000000x30}
+      - {series: 'pawl_log_append_seconds_bucket{instance="bad", le="0.065"}', values: 0+90x30}
+      - {series: 'pawl_log_append_seconds_bucket{instance="bad", le="0.262"}', values: 0+100x30}
+      - {series: 'pawl_log_append_seconds_bucket{instance="bad", le="+Inf"}', values: 0+100x30}
+      - {series: 'pawl_log_append_seconds_bucket{instance="good", le="0.065"}', values: 0+995x30}
+      - {series: 'pawl_log_append_seconds_bucket{instance="good", le="0.262"}', values: 0+999x30}
+      - {series: 'pawl_log_append_seconds_bucket{instance="good", le="+Inf"}', values: 0+999x30}
+      - {series: 'pawl_store_damaged{instance="bad"}', values: 1x30}
+      - {series: 'pawl_store_damaged{instance="good"}', values: 0x30}
+      - {series: 'pawl_store_disputed{cluster="bad"}', values: 1x30}
+      - {series: 'pawl_store_disputed{cluster="good"}', values: 0x30}
+    promql_expr_test:
+      - expr: *labelled
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PawlDiskFull", cluster="bad"}', value: 1}
+          - {labels: '{alertname="PawlDiskLow", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlSlowDisk", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlStoreCorrupt", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlStoresDiffer", cluster="bad"}', value: 1}
+
+  - name: workflows
+    interval: 1m
+    input_series:
+      - *up
+      - *led
+      - {series: 'pawl_queue_age_seconds{type="bad"}', values: 0+60x30}
+      - {series: 'pawl_gate_shut{type="bad", by="breaker"}', values: 1x30}
+      - {series: 'pawl_queue_age_seconds{type="good"}', values: 290x30}
+      - {series: 'pawl_queue_age_seconds{type="paused"}', values: 0+60x30}
+      - {series: 'pawl_gate_shut{type="paused", by="paused"}', values: 1x30}
+      - series: pawl_definition_workflows_total{definition="bad", event="faulted"}
+        values: 0+2x30
+      - series: pawl_definition_workflows_total{definition="bad", event="completed"}
+        values: 0+10x30
+      - series: pawl_definition_workflows_total{definition="good", event="faulted"}
+        values: 0+1x30
+      - series: pawl_definition_workflows_total{definition="good", event="completed"}
+        values: 0+10x30
+      - series: pawl_definition_workflows_total{definition="idle", event="faulted"}
+        values: 3x30
+      - {series: 'pawl_incidents{cluster="bad"}', values: 1x30}
+      - {series: 'pawl_incidents{cluster="good"}', values: 0x30}
+      - {series: 'pawl_quota_used{quota="bad"}', values: 95x30}
+      - {series: 'pawl_quota_allowed{quota="bad"}', values: 100x30}
+      - {series: 'pawl_quota_used{quota="unlimited"}', values: 95x30}
+      - {series: 'pawl_events_used_bytes{namespace="bad"}', values: 95x30}
+      - {series: 'pawl_events_budget_bytes{namespace="bad"}', values: 100x30}
+      - {series: 'pawl_events_used_bytes{namespace="good"}', values: 85x30}
+      - {series: 'pawl_events_budget_bytes{namespace="good"}', values: 100x30}
+      - {series: 'pawl_defects_contained_total{instance="bad"}', values: 0x10 1x20}
+      - {series: 'pawl_defects_contained_total{instance="good"}', values: 1x30}
+      - {series: 'pawl_defects_crashes{instance="bad too"}', values: 1x30}
+    promql_expr_test:
+      - expr: *labelled
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PawlStepsWaiting", type="bad"}', value: 1}
+          - {labels: '{alertname="PawlWorkflowsFailing", definition="bad"}', value: 1}
+          - {labels: '{alertname="PawlOpenIncidents", cluster="bad"}', value: 1}
+          - {labels: '{alertname="PawlQuotaNearLimit", quota="bad"}', value: 1}
+          - {labels: '{alertname="PawlEventBudgetNearLimit", namespace="bad"}', value: 1}
+          - {labels: '{alertname="PawlEngineDefect", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlEngineDefect", instance="bad too"}', value: 1}
+
+  - name: gateways, feed readers and Kafka
+    interval: 1m
+    input_series:
+      - *up
+      - *led
+      - {series: 'up{job="pawl-gateway", instance="bad"}', values: 0x30}
+      - {series: 'up{job="pawl-traces", instance="good"}', values: 1x30}
+      - {series: 'up{job="unrelated"}', values: 0x30}
+      - {series: 'pawl_gateway_requests_total{instance="bad", status="503"}', values: 0+1x30}
+      - {series: 'pawl_gateway_requests_total{instance="bad", status="201"}', values: 0+10x30}
+      - series: pawl_gateway_requests_total{instance="bad", operation="getLiveness", status="200"}
+        values: 0+100x30
+      - {series: 'pawl_gateway_requests_total{instance="good", status="404"}', values: 0+10x30}
+      - series: pawl_gateway_requests_total{instance="good", operation="getReadiness", status="503"}
+        values: 0+10x30
+      - {series: 'pawl_gateway_authentication_failures_total{instance="bad"}', values: 0+70x30}
+      - {series: 'pawl_gateway_authentication_failures_total{instance="good"}', values: 0+50x30}
+      - {series: 'pawl_feed_lag_seconds{reader="bad"}', values: 0+60x30}
+      - {series: 'pawl_feed_lag_seconds{reader="good"}', values: 290x30}
+      - {series: 'pawl_feed_gaps_total{reader="bad"}', values: 0x10 1x20}
+      - {series: 'pawl_feed_gaps_total{reader="good"}', values: 0x30}
+      - {series: 'pawl_traces_spans_rejected_total{instance="bad"}', values: 0x20 5x10}
+      - {series: 'pawl_traces_spans_rejected_total{instance="good"}', values: 0 5x30}
+      - {series: 'pawl_kafka_consumer_lag{topic="bad", partition="0"}', values: 6000x30}
+      - {series: 'pawl_kafka_consumer_lag{topic="bad", partition="1"}', values: 6000x30}
+      - {series: 'pawl_kafka_consumer_lag{topic="good", instance="a"}', values: 6000x30}
+      - {series: 'pawl_kafka_consumer_lag{topic="good", instance="b"}', values: 6000x30}
+      - {series: 'pawl_kafka_dead_letters_total{topic="bad"}', values: 0x20 1x10}
+      - {series: 'pawl_kafka_dead_letters_total{topic="good"}', values: 0x30}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, job) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PawlServiceDown", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlGatewayErrors", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlGatewayAuthenticationFailures", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlFeedReaderBehind", reader="bad"}', value: 1}
+          - {labels: '{alertname="PawlFeedGap", reader="bad"}', value: 1}
+          - {labels: '{alertname="PawlSpansRejected", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlKafkaLag", topic="bad"}', value: 1}
+          - {labels: '{alertname="PawlKafkaDeadLetters", topic="bad"}', value: 1}
