@@ -15,8 +15,9 @@
 
 /* ---- what there is ---- */
 
-#define GAUGE   "gauge"
-#define COUNTER "counter"
+#define GAUGE     "gauge"
+#define COUNTER   "counter"
+#define HISTOGRAM "histogram"
 
 #define GROUP(title)                            {.group = title},
 #define METRIC(name, type, help, value)         {NULL, "pawl_" #name, type, "", help},
@@ -87,30 +88,110 @@ struct label_of_event {
     const char *label;
 };
 
+enum { WORKFLOW_EVENTS = 5 };
+
+/* The closing events are in the order of a definition's histograms. */
+static const struct label_of_event workflow_events[WORKFLOW_EVENTS] = {
+    {EV_WORKFLOW_STARTED, "started"},       {EV_WORKFLOW_COMPLETED, "completed"},
+    {EV_WORKFLOW_FAULTED, "faulted"},       {EV_WORKFLOW_CANCELLED, "cancelled"},
+    {EV_WORKFLOW_TERMINATED, "terminated"},
+};
+
 static void write_workflows(const char *name, const struct partition *partition, struct buffer *out)
 {
-    static const struct label_of_event events[] = {
-        {EV_WORKFLOW_STARTED, "started"},       {EV_WORKFLOW_COMPLETED, "completed"},
-        {EV_WORKFLOW_FAULTED, "faulted"},       {EV_WORKFLOW_CANCELLED, "cancelled"},
-        {EV_WORKFLOW_TERMINATED, "terminated"},
-    };
-    for (size_t i = 0; i < sizeof events / sizeof events[0]; i++) {
-        print(out, "pawl_%s{event=\"%s\"}", name, events[i].label);
-        print_value(out, (double)partition->tally.events[events[i].kind]);
+    for (size_t i = 0; i < WORKFLOW_EVENTS; i++) {
+        print(out, "pawl_%s{event=\"%s\"}", name, workflow_events[i].label);
+        print_value(out, (double)partition->tally.events[workflow_events[i].kind]);
     }
 }
 
-static void print_step_type(const struct step_type *type, struct buffer *out)
+/* Prints the opening brace, the row's namespace, and its name as `label`. */
+static void print_row(const struct tally_row *row, const char *label, struct buffer *out)
 {
-    const uint8_t *end = type->name_bytes > 0 ? memchr(type->name, '\0', type->name_bytes) : NULL;
-    const size_t size = end != NULL ? (size_t)(end - type->name) : 0;
+    const uint8_t *end = row->name_bytes > 0 ? memchr(row->name, '\0', row->name_bytes) : NULL;
+    const size_t size = end != NULL ? (size_t)(end - row->name) : 0;
     print(out, "{namespace=");
-    print_quoted(out, bytes_of(type->name, size));
-    print(out, ",type=");
+    print_quoted(out, bytes_of(row->name, size));
+    print(out, ",%s=", label);
     if (end != NULL)
-        print_quoted(out, bytes_of(end + 1, type->name_bytes - size - 1));
+        print_quoted(out, bytes_of(end + 1, row->name_bytes - size - 1));
     else
         print(out, "\"other\"");
+}
+
+/* Prints zeros too, so that increase() sees a definition's first fault. */
+static void write_definitions(const char *name, const struct partition *partition,
+                              struct buffer *out)
+{
+    for (size_t i = 0; i < partition->tally.definitions.count; i++) {
+        const struct tally_row *row = &partition->tally.definitions.at[i];
+        for (size_t k = 0; k < WORKFLOW_EVENTS; k++) {
+            print(out, "pawl_%s", name);
+            print_row(row, "definition", out);
+            print(out, ",event=\"%s\"}", workflow_events[k].label);
+            print_value(out, (double)row->events[workflow_events[k].kind]);
+        }
+    }
+}
+
+static void print_series(const char *name, const char *suffix, const struct buffer *labels,
+                         struct buffer *out)
+{
+    print(out, "pawl_%s_%s", name, suffix);
+    buffer_append(out, labels->data, labels->size);
+}
+
+/* Prints nothing for an empty histogram. `status` may be NULL. */
+static void print_durations(const char *name, const struct tally_row *row, const char *label,
+                            const char *status, size_t histogram, struct buffer *out)
+{
+    static const uint64_t empty[DURATION_BOUNDS + 1];
+    const struct durations *durations = &row->times[histogram];
+    struct buffer labels = {0};
+    unsigned long long count = 0;
+    if (memcmp(durations->counts, empty, sizeof empty) == 0)
+        return;
+    print_row(row, label, &labels);
+    if (status != NULL)
+        print(&labels, ",status=\"%s\"", status);
+    for (size_t i = 0; i <= DURATION_BOUNDS; i++) {
+        char bound[32] = "+Inf";
+        if (i < DURATION_BOUNDS)
+            json_format_float((double)tally_bounds_us[i] / 1e6, bound);
+        count += durations->counts[i];
+        print_series(name, "bucket", &labels, out);
+        print(out, ",le=\"%s\"} %llu\n", bound, count);
+    }
+    print_series(name, "count", &labels, out);
+    print(out, "} %llu\n", count);
+    print_series(name, "sum", &labels, out);
+    print(out, "}");
+    print_value(out, durations->sum_us / 1e6);
+    out->is_failed |= labels.is_failed;
+    buffer_done(&labels);
+}
+
+static void write_workflow_times(const char *name, const struct partition *partition,
+                                 struct buffer *out)
+{
+    const struct tally_table *rows = &partition->tally.definitions;
+    for (size_t i = 0; i < rows->count; i++)
+        for (size_t k = 0; k < TIME_COUNT; k++)
+            print_durations(name, &rows->at[i], "definition", workflow_events[k + 1].label, k, out);
+}
+
+static void write_queue_times(const char *name, const struct partition *partition,
+                              struct buffer *out)
+{
+    for (size_t i = 0; i < partition->tally.types.count; i++)
+        print_durations(name, &partition->tally.types.at[i], "type", NULL, TIME_QUEUED, out);
+}
+
+static void write_work_times(const char *name, const struct partition *partition,
+                             struct buffer *out)
+{
+    for (size_t i = 0; i < partition->tally.types.count; i++)
+        print_durations(name, &partition->tally.types.at[i], "type", NULL, TIME_WORKED, out);
 }
 
 static void write_steps(const char *name, const struct partition *partition, struct buffer *out)
@@ -122,12 +203,12 @@ static void write_steps(const char *name, const struct partition *partition, str
         {EV_STEP_RETURNED, "returned"},   {EV_STEP_HANDED_OVER, "handed_over"},
     };
     for (size_t i = 0; i < partition->tally.types.count; i++) {
-        const struct step_type *type = &partition->tally.types.at[i];
+        const struct tally_row *type = &partition->tally.types.at[i];
         for (size_t k = 0; k < sizeof events / sizeof events[0]; k++) {
             if (type->events[events[k].kind] == 0)
                 continue;
             print(out, "pawl_%s", name);
-            print_step_type(type, out);
+            print_row(type, "type", out);
             print(out, ",event=\"%s\"}", events[k].label);
             print_value(out, (double)type->events[events[k].kind]);
         }

@@ -3,7 +3,7 @@
  *
  * 1. Nothing is decided by it, and a step pays some additions for it.
  * 2. Whoever starts workflows chooses the names of steps: the first TALLY_TYPES_MAX of them are
- * counted by name, all others together.
+ * counted by name, all others together. The same limit applies to definitions.
  */
 #ifndef PAWL_NODE_REPLICA_TALLY_H
 #define PAWL_NODE_REPLICA_TALLY_H
@@ -13,17 +13,38 @@
 
 struct partition;
 
-struct step_type {
+enum { DURATION_BOUNDS = 21 };
+/* The upper bounds of the buckets of struct durations, ascending. */
+extern const uint64_t tally_bounds_us[DURATION_BOUNDS];
+
+struct durations {
+    uint64_t counts[DURATION_BOUNDS + 1];
+    double sum_us; /* many runs of a month each would overflow an integer */
+};
+
+/* The histograms of a step type, and those of a definition. */
+enum { TIME_QUEUED, TIME_WORKED };
+enum { TIME_COMPLETED, TIME_FAULTED, TIME_CANCELLED, TIME_TERMINATED, TIME_COUNT };
+
+/* A step type or a definition. */
+struct tally_row {
     uint8_t name[STEP_TYPE_NAME_BYTES_MAX]; /* as dispatch has it */
     size_t name_bytes;                      /* 0: all that have no place of their own */
     uint64_t hash;
     uint64_t events[EV_COUNT];
+    struct durations times[TIME_COUNT];
 };
 
 void tally_init(struct partition *partition, uint64_t map_seed);
 void tally_done(struct partition *partition);
 /* Before the decision's rows enter memory. */
 void tally_decided(struct partition *partition, const struct decision *decision);
+/* Records the cluster time of a committed entry. */
+static inline void tally_applied(struct tally *tally, uint64_t index, uint64_t clock_us)
+{
+    if (clock_us >= tally->entry_times.next_us)
+        entry_times_add(&tally->entry_times, index, clock_us);
+}
 /* What was decided then is committed, and its answer leaves. */
 void tally_answered(struct partition *partition, uint64_t decided_us);
 void tally_refused(struct partition *partition, enum pawl_error error);

@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "node/replica/base/entry_times.h"
 #include "proto/base/bytes.h"
 #include "workflow/engine.h"
 
@@ -41,14 +42,18 @@ struct histogram {
 
 enum { TALLY_TYPES_MAX = 100, TALLY_SLOTS = 256, TALLY_ERRORS = 100 };
 
+/* Counters by namespace and name. */
+struct tally_table {
+    struct tally_row *at; /* the first is of all others */
+    size_t count, capacity;
+    uint8_t slots[TALLY_SLOTS]; /* by hash: a place in `at`; 0: free */
+};
+
 struct tally {
     uint64_t events[EV_COUNT]; /* that decisions of this node told */
-    struct {
-        struct step_type *at; /* the first is of all others */
-        size_t count, capacity;
-        uint8_t slots[TALLY_SLOTS]; /* by hash: a place in `at`; 0: free */
-        uint64_t seed;              /* of the hash */
-    } types;
+    struct tally_table types, definitions;
+    uint64_t seed; /* of their hashes */
+    struct entry_times entry_times;
     uint64_t refusals[TALLY_ERRORS]; /* by the error's number */
     uint64_t leader_changes;
     uint64_t breakers_opened;

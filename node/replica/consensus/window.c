@@ -5,6 +5,7 @@
 #include "node/replica/base/entry_cache.h"
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
+#include "node/replica/base/tally.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/sessions/credentials.h"
@@ -46,6 +47,7 @@ static enum pawl_error apply_entry(struct partition *partition, uint64_t index)
         window->head_bytes -= cached->payload.size;
     TRY(entry_clock(cached->payload, &clock_us));
     timekeeper_stamped(partition, clock_us);
+    tally_applied(&partition->tally, index, clock_us);
     if (!credentials_applied(partition, index, cached->payload))
         return PAWL_E_CORRUPT;
     if (clock_us < window->common_due_us)

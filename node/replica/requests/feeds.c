@@ -33,7 +33,7 @@ void feeds_end(struct partition *partition, const struct reading *reading)
 
 static uint32_t place_of(const struct partition *partition, struct bytes namespace_name)
 {
-    const uint64_t hash = place_hash(partition->tally.types.seed, TABLE_JOURNAL, namespace_name);
+    const uint64_t hash = place_hash(partition->tally.seed, TABLE_JOURNAL, namespace_name);
     return (uint32_t)(1 + hash % FEED_PLACES);
 }
 

@@ -38,7 +38,7 @@ static void decide(struct partition *partition, const char *namespace_name,
     tally_decided(partition, &(struct decision){.records = &record});
 }
 
-static const struct step_type *type_at(const struct partition *partition, size_t place)
+static const struct tally_row *type_at(const struct partition *partition, size_t place)
 {
     assert_true(place < partition->tally.types.count);
     return &partition->tally.types.at[place];
@@ -55,7 +55,7 @@ static void test_tally_events_count_for_the_type_that_was_named_last(void **stat
         {.kind = EV_STEP_HANDED_OUT, .is_same = true},
     };
     decide(partition, "shop", events, sizeof events / sizeof events[0]);
-    const struct step_type *pay = type_at(partition, 1), *ship = type_at(partition, 2);
+    const struct tally_row *pay = type_at(partition, 1), *ship = type_at(partition, 2);
     assert_memory_equal(pay->name, "shop\0pay", pay->name_bytes);
     assert_int_equal(pay->events[EV_STEP_COMPLETED], 1);
     assert_int_equal(pay->events[EV_STEP_HANDED_OUT], 1);
@@ -110,6 +110,66 @@ static void test_tally_times_fall_into_the_bucket_that_bounds_them(void **state)
     }
 }
 
+static void test_tally_definitions_past_the_limit_count_together(void **state)
+{
+    enum { DEFINITIONS = 150 };
+    struct partition *partition = &((struct replica *)*state)->partition;
+    struct journal_event events[] = {{.kind = EV_WORKFLOW_STARTED}, {.kind = EV_WORKFLOW_FAULTED}};
+    for (int i = 0; i < DEFINITIONS; i++) {
+        char name[24];
+        snprintf(name, sizeof name, "definition-%d", i);
+        struct decision_record record = {.namespace_name = BYTES_LITERAL("shop"),
+                                         .definition = bytes_string(name),
+                                         .events = {events, 2},
+                                         .started_us = 1000,
+                                         .time_us = 3500};
+        tally_decided(partition, &(struct decision){.records = &record});
+    }
+    const struct tally_row *other = &partition->tally.definitions.at[0];
+    assert_int_equal(partition->tally.definitions.count, 1 + TALLY_TYPES_MAX);
+    assert_int_equal(partition->tally.events[EV_WORKFLOW_STARTED], DEFINITIONS);
+    assert_int_equal(other->events[EV_WORKFLOW_STARTED], DEFINITIONS - TALLY_TYPES_MAX);
+    assert_int_equal(other->times[TIME_FAULTED].counts[1], DEFINITIONS - TALLY_TYPES_MAX);
+    assert_int_equal((uint64_t)other[1].times[TIME_FAULTED].sum_us, 2500);
+}
+
+static void test_tally_work_counts_from_the_entry_that_assigned_the_step(void **state)
+{
+    struct partition *partition = &((struct replica *)*state)->partition;
+    tally_applied(&partition->tally, 5, 1000000);
+    tally_applied(&partition->tally, 6, 7000000);
+    partition->window.applied_index = 6;
+    /* Before this node's first entry; 8 s and 2 s ago; and not yet committed. */
+    for (uint64_t index = 4; index <= 7; index++) {
+        struct journal_event event = {
+            .kind = EV_STEP_COMPLETED, .type = BYTES_LITERAL("pay"), .fence.index = index};
+        struct decision_record record = {.events = {&event, 1}, .time_us = 9000000};
+        tally_decided(partition, &(struct decision){.records = &record});
+    }
+    const struct durations *work = &type_at(partition, 1)->times[TIME_WORKED];
+    const uint64_t expected[DURATION_BOUNDS + 1] = {[0] = 1, [10] = 1, [12] = 1};
+    assert_memory_equal(work->counts, expected, sizeof expected);
+    assert_int_equal((uint64_t)work->sum_us, 10000000);
+}
+
+/* Bursts of entries, and pauses of up to 18 minutes. */
+static void test_tally_entry_times_are_early_by_a_fraction_of_their_age(void **state)
+{
+    enum { ENTRIES = 200000 };
+    static uint64_t times_us[ENTRIES];
+    struct tally *tally = &((struct replica *)*state)->partition.tally;
+    uint64_t now_us = 1, random = 1;
+    for (size_t i = 0; i < ENTRIES; i++) {
+        random = random * 6364136223846793005u + 1442695040888963407u;
+        times_us[i] = now_us += random >> (i % 5000 == 0 ? 34 : 55);
+        tally_applied(tally, i + 1, now_us);
+        assert_true(now_us - entry_times_find(&tally->entry_times, i + 1) < 100);
+    }
+    for (size_t i = 0; i < ENTRIES; i++)
+        assert_in_range(times_us[i] - entry_times_find(&tally->entry_times, i + 1), 0,
+                        100 + (now_us - times_us[i]) / 32);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -120,6 +180,12 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_tally_types_past_the_limit_count_together, make,
                                         give_back),
         cmocka_unit_test_setup_teardown(test_tally_times_fall_into_the_bucket_that_bounds_them,
+                                        make, give_back),
+        cmocka_unit_test_setup_teardown(test_tally_definitions_past_the_limit_count_together, make,
+                                        give_back),
+        cmocka_unit_test_setup_teardown(
+            test_tally_work_counts_from_the_entry_that_assigned_the_step, make, give_back),
+        cmocka_unit_test_setup_teardown(test_tally_entry_times_are_early_by_a_fraction_of_their_age,
                                         make, give_back),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

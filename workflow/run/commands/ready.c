@@ -45,6 +45,7 @@ static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
         TRY(wf_step_admit(decide, &run, token, leaving->queues, &leaving->queued, &step));
     else
         step.queued = bytes_of(NULL, 0); /* the limits that there were are gone */
+    run.queued_us = step.ready_us;
     TRY(wf_step_hand_out(decide, &run, token, &step, session));
     return wf_run_finish(decide, &run);
 }

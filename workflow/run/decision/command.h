@@ -155,8 +155,11 @@ struct decision {
     size_t readied_count;
     struct decision_record { /* what it told of a run; the last one first */
         struct decision_record *next;
-        struct bytes namespace_name;
-        struct list events; /* struct journal_event */
+        struct bytes namespace_name, definition;
+        struct list events;  /* struct journal_event */
+        uint64_t time_us;    /* of the decision */
+        uint64_t started_us; /* of the run */
+        uint64_t queued_us;  /* as in struct run */
     } * records;
     struct id128 *closed; /* runs that ended in this decision, or that it lets wait for a person */
     size_t closed_count;

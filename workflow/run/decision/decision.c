@@ -130,18 +130,6 @@ enum pawl_error wf_decision_ordered(struct decide *decide, struct bytes type)
     return PAWL_OK;
 }
 
-enum pawl_error wf_decision_told(struct decide *decide, struct bytes namespace_name,
-                                 struct list events)
-{
-    struct decision_record *record = arena_room(decide->arena, sizeof *record);
-    if (record == NULL)
-        return PAWL_E_NO_MEMORY;
-    *record = (struct decision_record){
-        .next = decide->decision->records, .namespace_name = namespace_name, .events = events};
-    decide->decision->records = record;
-    return PAWL_OK;
-}
-
 enum pawl_error wf_decision_closed(struct decide *decide, struct id128 run)
 {
     struct decision *decision = decide->decision;

@@ -56,6 +56,24 @@ static void events_shorten(const struct run *run)
     }
 }
 
+/* Passes the events to the replica, for its metrics and its feed readers. */
+static enum pawl_error record_announce(struct decide *decide, const struct run *run,
+                                       struct list events)
+{
+    struct decision_record *record = arena_room(decide->arena, sizeof *record);
+    if (record == NULL)
+        return PAWL_E_NO_MEMORY;
+    *record = (struct decision_record){.next = decide->decision->records,
+                                       .namespace_name = run->row.namespace_name,
+                                       .definition = run->row.definition,
+                                       .events = events,
+                                       .time_us = decide->context->now_us,
+                                       .started_us = run->row.started_us,
+                                       .queued_us = run->queued_us};
+    decide->decision->records = record;
+    return PAWL_OK;
+}
+
 enum pawl_error wf_journal_write(struct decide *decide, struct run *run)
 {
     if (run->event_count == 0)
@@ -75,7 +93,7 @@ enum pawl_error wf_journal_write(struct decide *decide, struct run *run)
     run->row.stored_bytes += decide->changes.bytes - written_bytes;
     run->event_count = run->event_bytes = 0;
     return record.is_past ? PAWL_OK /* it was told when it happened */
-                          : wf_decision_told(decide, run->row.namespace_name, record.events);
+                          : record_announce(decide, run, record.events);
 }
 
 /* Handed out as soon as it was scheduled. */

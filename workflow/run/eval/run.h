@@ -47,6 +47,7 @@ struct run {
     struct setting variables_set, input_set;
     struct bytes mapping;      /* its tasks under another version, as a value; empty: nobody asks */
     struct reliving *reliving; /* NULL: what happens to it happens now */
+    uint64_t queued_us; /* since when the step that it dispatches had waited; 0: it had not */
     bool is_new;
     bool is_reopened;     /* it had failed before this decision */
     bool is_terminated;   /* now: nothing is to be undone */
