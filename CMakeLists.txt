@@ -29,7 +29,7 @@ include(cmake/package.cmake)
 # What a user runs; the tests are built by `all`.
 add_custom_target(programs DEPENDS pawld pawl_command pawl_connector order-payment order-inventory
                                    order-shipping order-review order-feed order-audit
-                                   pawl_gateway_program pawl_stats_program)
+                                   pawl_gateway_program pawl_stats_program pawl_traces_program)
 add_dependencies(programs pawl_kafka_program)
 if(PAWL_FAILPOINTS AND BUILD_TESTING)
   add_dependencies(programs client_live_cases) # a process test runs it

@@ -15,6 +15,7 @@ enum exit_code worker_run(const struct arguments *arguments);
 enum exit_code connector_become(const struct arguments *arguments);
 enum exit_code gateway_become(const struct arguments *arguments);
 enum exit_code stats_become(const struct arguments *arguments);
+enum exit_code traces_become(const struct arguments *arguments);
 enum exit_code kafka_become(const struct arguments *arguments);
 enum exit_code version_show(const struct arguments *arguments);
 

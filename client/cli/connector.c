@@ -25,6 +25,11 @@ enum exit_code gateway_become(const struct arguments *arguments)
     return become(arguments, (char[]){"pawl-gateway"});
 }
 
+enum exit_code traces_become(const struct arguments *arguments)
+{
+    return become(arguments, (char[]){"pawl-traces"});
+}
+
 enum exit_code stats_become(const struct arguments *arguments)
 {
     return become(arguments, (char[]){"pawl-stats"});

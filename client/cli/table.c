@@ -9,6 +9,7 @@
 #include "client/exec/kafka_command.h"
 #include "client/shell/health.h"
 #include "client/shell/stats_command.h"
+#include "client/shell/traces_command.h"
 
 #define REQUEST_OPTION                                                                             \
     OPT(REQUEST, "Request ID; a command repeated with the same ID is applied at most once")
@@ -52,6 +53,7 @@ const struct noun nouns[] = {
     {"node", "Drain, defragment a node", "cluster"},
     {"gateway", "Serve HTTP and the console", "cluster"},
     {"stats", "Compute statistics", "cluster"},
+    {"traces", "Export OpenTelemetry traces", "cluster"},
     {"kafka", "Connect to Kafka topics", "cluster"},
     {"health", "Check a program's health", "cluster"},
     {"top", "Show live activity", "cluster"},

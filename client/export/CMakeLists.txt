@@ -1,3 +1,4 @@
 add_subdirectory(common)
 add_subdirectory(kafka)
 add_subdirectory(stats)
+add_subdirectory(traces)

@@ -95,6 +95,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_LIVE] = {"live", 0, KIND_FLAG, 0, NULL},
     [OPTION_STATS] = {"stats", 0, KIND_TEXT, 0, "HOST:PORT"},
     [OPTION_STATS_KEY] = {"stats-key", 0, KIND_TEXT, 0, "FILE"},
+    [OPTION_PAYLOADS] = {"payloads", 0, KIND_FLAG, 0, NULL},
     [OPTION_KEY] = {"key", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_RETENTION] = {"retention", 0, KIND_DURATION, 0, "DURATION"},
     [OPTION_CHECK] = {"check", 0, KIND_FLAG, 0, NULL},

@@ -16,7 +16,7 @@ void traceparent_of_step(struct id128 run, uint32_t step, uint32_t attempt,
                          char out[TRACEPARENT_BYTES])
 {
     uint8_t parent[8];
-    be64_put(parent, (uint64_t)step << 32 | attempt);
+    be64_put(parent, traceparent_span_id(step, attempt));
     memcpy(out, "00-00000000000000000000000000000000-0000000000000000-01", TRACEPARENT_BYTES);
     hex_put(out + TRACE_AT, run.byte, sizeof run.byte);
     hex_put(out + PARENT_AT, parent, sizeof parent);
@@ -57,4 +57,15 @@ struct bytes traceparent_valid(struct bytes header)
     if (header.size > LENGTH && (memcmp(text, "00", 2) == 0 || text[LENGTH] != '-'))
         return invalid;
     return bytes_of(text, LENGTH);
+}
+
+bool traceparent_parse(struct bytes header, struct id128 *trace_out, uint64_t *span_out)
+{
+    const struct bytes text = traceparent_valid(header);
+    if (text.size == 0 || !id128_parse(bytes_of(text.data + TRACE_AT, 32), trace_out))
+        return false;
+    *span_out = 0;
+    for (const uint8_t *at = text.data + PARENT_AT; *at != '-'; at++)
+        *span_out = *span_out << 4 | (uint64_t)(*at <= '9' ? *at - '0' : *at - 'a' + 10);
+    return true;
 }

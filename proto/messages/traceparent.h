@@ -6,11 +6,18 @@
 
 enum { TRACEPARENT_BYTES = 56 }; /* including the NUL */
 
+static inline uint64_t traceparent_span_id(uint32_t step, uint32_t attempt)
+{
+    return (uint64_t)step << 32 | attempt;
+}
+
 /* Writes the trace context of one attempt of a step. The trace id is the run id. */
 void traceparent_of_step(struct id128 run, uint32_t step, uint32_t attempt,
                          char out[TRACEPARENT_BYTES]);
 /* Returns the four fields of a valid header, without surrounding white space and without what a
  * future version appends. Returns no bytes if the header is invalid. */
 struct bytes traceparent_valid(struct bytes header);
+/* Returns false if the header is invalid. */
+bool traceparent_parse(struct bytes header, struct id128 *trace_out, uint64_t *span_out);
 
 #endif

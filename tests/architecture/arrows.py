@@ -76,6 +76,8 @@ ARROWS = {
                        ["microhttpd", "gnutls", "sodium"]),
     "client/export/common": (["proto", "client", "client/shell", "client/admin", "workflow/time"],
                              ["microhttpd"]),
+    "client/export/traces": (["proto", "client", "client/shell", "workflow/time",
+                              "client/export/common"], ["curl", "zlib"]),
     "client/export/kafka": (["proto", "runtime", "client", "client/shell", "client/exec",
                              "client/export/common", "workflow/definition", "workflow/expression",
                              "workflow/rows"], ["rdkafka", "sodium"]),
@@ -110,6 +112,7 @@ LIBRARIES = {
     "xxhash": (r"/xxh(ash|3)\.h$", []),
     "oniguruma": (r"/onig\w*\.h$", ["-lonig"]),
     "openssl": (r"/openssl/", ["-lcrypto"]),
+    "zlib": (r"/z(lib|conf)\.h$", ["-lz"]),
     "curl": (r"/curl/", ["-lcurl"]),
     "rdkafka": (r"/librdkafka/", ["-lrdkafka"]),
 }

@@ -6,6 +6,7 @@ import time
 import pytest
 
 from cluster import wait_until
+from traces import Receiver, Traces, traceparent
 from proxy import Proxy
 
 STANDARD = 'https://serverlessworkflow.io/spec/1.0.0/errors/'
@@ -152,3 +153,15 @@ def test_failover_and_rejection(test, sdk):
     rejected = sdk.worker(PAWL_TOKEN='wrong')
     assert rejected.wait() == 1
     assert 'UNAUTHENTICATED' in rejected.log()
+
+
+def test_handlers_get_the_trace_context_of_their_attempt(test, sdk):
+    receiver, client = Receiver(test).start(), sdk.client()
+    client.deploy('caught')
+    client.start('caught', 'retried', {**DECLINED, 'retryable': True})
+    sdk.worker()
+    client.result('retried')
+    Traces(test, receiver.url).start().catch_up()
+    exported = [traceparent(span) for span in receiver.spans() if span['name'] == 'fail']
+    assert [line['traceparent'] for line in sdk.begins('retried')] == exported
+    assert len(exported) == 3

@@ -223,8 +223,11 @@ static enum pawl_error summary_pairs(struct query *query, const struct query_run
         pack_text(out, "startedAt");
         time_pack(run->row.started_us, out);
     }
+    const bool has_parent = is_start && !id128_is_none(run->row.parent.run);
+    if (has_parent)
+        pack_pair_id(out, "parent", run->row.parent.run);
     TRY(query_attributes_pack(query, run));
-    *count_out = 1u + !is_start + run->row.has_attributes;
+    *count_out = 1u + !is_start + has_parent + run->row.has_attributes;
     return query_answer_take(query, begin, pairs_out);
 }
 

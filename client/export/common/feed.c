@@ -32,8 +32,11 @@ static enum pawl_error page_follow(struct feed *feed, bool *has_more_out, struct
     const void *data = pawl_answer_msgpack(answer, &size);
     const struct bytes page = bytes_of(data, size);
     const enum pawl_error error = page_deliver(feed, page, diag);
-    if (error == PAWL_OK)
-        feed_health_page(&feed->health, page, asked_ms);
+    if (error == PAWL_OK) {
+        struct feed_progress progress = {0};
+        feed_progress_add(&progress, page, asked_ms);
+        feed_health_advance(&feed->health, &progress);
+    }
     *has_more_out = value_map_is_true(page, BYTES_LITERAL("areMore"));
     pawl_answer_free(answer);
     return error;
@@ -43,6 +46,18 @@ static bool is_permanent(enum pawl_error error)
 {
     return error == PAWL_E_UNAUTHENTICATED || error == PAWL_E_FORBIDDEN ||
            error == PAWL_E_WRONG_CLUSTER || error == PAWL_E_CORRUPT || error == PAWL_E_INVALID;
+}
+
+uint32_t feed_backoff_ms(uint32_t last_ms)
+{
+    return 2 * last_ms + POLL_MS < RETRY_MS_MAX ? 2 * last_ms + POLL_MS : RETRY_MS_MAX;
+}
+
+bool feed_pause(const struct feed *feed, uint32_t ms)
+{
+    for (uint32_t waited_ms = 0; waited_ms < ms && !feed->is_stopping; waited_ms += POLL_MS)
+        pause_ms(POLL_MS);
+    return !feed->is_stopping;
 }
 
 enum pawl_error feed_follow(struct feed *feed, struct pawl_diag *diag)
@@ -57,11 +72,9 @@ enum pawl_error feed_follow(struct feed *feed, struct pawl_diag *diag)
             wait_ms = has_more ? 0 : POLL_MS;
         } else if (!feed->is_stopping) {
             feed_health_fail(&feed->health, diag->text[0] ? diag->text : pawl_error_text(error));
-            wait_ms = 2 * wait_ms + POLL_MS < RETRY_MS_MAX ? 2 * wait_ms + POLL_MS : RETRY_MS_MAX;
+            wait_ms = feed_backoff_ms(wait_ms);
         }
-        for (uint32_t waited_ms = 0; waited_ms < wait_ms && !feed->is_stopping;
-             waited_ms += POLL_MS)
-            pause_ms(POLL_MS);
+        (void)feed_pause(feed, wait_ms);
     }
     return PAWL_OK;
 }

@@ -30,4 +30,9 @@ struct feed {
  * PAWL_E_INVALID for a bad cursor or type. */
 MUST_USE enum pawl_error feed_follow(struct feed *feed, struct pawl_diag *diag);
 
+/* For a page_take that retries by itself. Returns the pause that follows one of `last_ms`. */
+uint32_t feed_backoff_ms(uint32_t last_ms);
+/* Returns false, without waiting any longer, once is_stopping is set. */
+bool feed_pause(const struct feed *feed, uint32_t ms);
+
 #endif

@@ -9,14 +9,12 @@
 #include "proto/value/value.h"
 #include "workflow/time/timestamp.h"
 
-#define NOT_STARTED "the event feed has not been read yet"
-
 void feed_health_init(struct feed_health *health, const char *name)
 {
     *health = (struct feed_health){.name = name,
                                    .mutex = PTHREAD_MUTEX_INITIALIZER,
-                                   .position_ms = ticket_now_ms(),
-                                   .problem = {.text = NOT_STARTED}};
+                                   .total.position_ms = ticket_now_ms(),
+                                   .problem = {.text = "the event feed has not been read yet"}};
 }
 
 /* Returns the number of events, and the time of the last one if there is one. */
@@ -42,19 +40,22 @@ static bool has_member(struct bytes page, const char *key)
     return value_kind_of(value_map_part(page, bytes_string(key))) != VALUE_NULL;
 }
 
-void feed_health_page(struct feed_health *health, struct bytes page, uint64_t asked_ms)
+void feed_progress_add(struct feed_progress *progress, struct bytes page, uint64_t asked_ms)
 {
-    uint64_t last_ms = 0;
-    const uint32_t count = events_scan(page, &last_ms);
-    pthread_mutex_lock(&health->mutex);
-    const bool has_resumed =
-        health->problem.text[0] != '\0' && strcmp(health->problem.text, NOT_STARTED) != 0;
+    progress->event_count += events_scan(page, &progress->position_ms);
+    progress->gap_count += has_member(page, "missingUpTo") || has_member(page, "setBackTo");
     if (!value_map_is_true(page, BYTES_LITERAL("areMore")))
-        health->position_ms = asked_ms;
-    else if (last_ms != 0)
-        health->position_ms = last_ms;
-    health->event_count += count;
-    health->gap_count += has_member(page, "missingUpTo") || has_member(page, "setBackTo");
+        progress->position_ms = asked_ms;
+}
+
+void feed_health_advance(struct feed_health *health, const struct feed_progress *progress)
+{
+    pthread_mutex_lock(&health->mutex);
+    const bool has_resumed = health->problem.text[0] != '\0' && health->error_count > 0;
+    if (progress->position_ms != 0)
+        health->total.position_ms = progress->position_ms;
+    health->total.event_count += progress->event_count;
+    health->total.gap_count += progress->gap_count;
     health->problem.text[0] = '\0';
     pthread_mutex_unlock(&health->mutex);
     if (has_resumed)
@@ -97,9 +98,10 @@ void feed_health_write(struct feed_health *const *healths, size_t count, struct 
         for (size_t i = 0; i < count; i++) {
             struct feed_health *health = healths[i];
             pthread_mutex_lock(&health->mutex);
-            const uint64_t lag_ms = now_ms > health->position_ms ? now_ms - health->position_ms : 0;
-            const double values[] = {(double)lag_ms / 1000, (double)health->event_count,
-                                     (double)health->gap_count, (double)health->error_count};
+            const struct feed_progress *total = &health->total;
+            const uint64_t lag_ms = now_ms > total->position_ms ? now_ms - total->position_ms : 0;
+            const double values[] = {(double)lag_ms / 1000, (double)total->event_count,
+                                     (double)total->gap_count, (double)health->error_count};
             pthread_mutex_unlock(&health->mutex);
             exposition_sample(out, families[f].name, LABELS("reader", health->name), values[f]);
         }

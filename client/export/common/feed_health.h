@@ -7,19 +7,27 @@
 #include "proto/base/bytes.h"
 #include "proto/base/error.h"
 
+struct feed_progress {
+    uint64_t position_ms; /* every earlier event has been processed; since 1970; 0: unknown */
+    uint64_t event_count, gap_count;
+};
+
+/* Adds a page of pawl_events, which was requested at `asked_ms` since 1970. */
+void feed_progress_add(struct feed_progress *progress, struct bytes page, uint64_t asked_ms);
+
 struct feed_health {
     const char *name; /* the label `reader` */
 
     pthread_mutex_t mutex; /* protects the following members */
-    uint64_t position_ms;  /* every earlier event has been processed; since 1970 */
-    uint64_t event_count, gap_count, error_count;
+    struct feed_progress total;
+    uint64_t error_count;
     struct pawl_diag problem; /* "": the last page was processed */
 };
 
 /* Borrows `name`. The lag counts from this call until the first page is recorded. */
 void feed_health_init(struct feed_health *health, const char *name);
-/* Records a processed page of pawl_events, which was requested at `asked_ms` since 1970. */
-void feed_health_page(struct feed_health *health, struct bytes page, uint64_t asked_ms);
+/* Records pages that have been processed completely. */
+void feed_health_advance(struct feed_health *health, const struct feed_progress *progress);
 /* Records a failure to read or process a page. */
 void feed_health_fail(struct feed_health *health, const char *problem);
 

@@ -7,7 +7,7 @@
 
 #include "client/shell/stats_channel.h"
 
-enum pawl_error listener_bind(const char *address, struct listener *listener_out,
+enum pawl_error listener_bind(const char *address, struct tcp_listener *listener_out,
                               struct pawl_diag *diag)
 {
     const int on = 1;

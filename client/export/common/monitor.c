@@ -1,6 +1,7 @@
 #include "client/export/common/monitor.h"
 
 #include <microhttpd.h>
+#include <netinet/in.h>
 #include <unistd.h>
 
 enum { CLIENTS_MAX = 256, IDLE_S = 10, CONNECTION_BYTES = 16 << 10 };
@@ -58,16 +59,29 @@ static enum MHD_Result request_serve(void *user, struct MHD_Connection *connecti
 
 enum pawl_error monitor_open(struct monitor *monitor, const char *address, struct pawl_diag *diag)
 {
-    TRY(listener_bind(address, &monitor->listener, diag));
-    monitor->daemon = MHD_start_daemon(
-        MHD_USE_AUTO_INTERNAL_THREAD, 0, NULL, NULL, request_serve, monitor,
-        MHD_OPTION_LISTEN_SOCKET, monitor->listener.fd, MHD_OPTION_CONNECTION_LIMIT,
-        (unsigned)CLIENTS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S,
-        MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_BYTES, MHD_OPTION_END);
+    const unsigned flags = MHD_USE_AUTO_INTERNAL_THREAD | MHD_USE_ITC |
+                           (address == NULL ? MHD_USE_NO_LISTEN_SOCKET : 0);
+    if (address != NULL)
+        TRY(listener_bind(address, &monitor->listener, diag));
+    /* Without an address, the list of options ends before the socket. */
+    monitor->daemon =
+        MHD_start_daemon(flags, 0, NULL, NULL, request_serve, monitor, MHD_OPTION_CONNECTION_LIMIT,
+                         (unsigned)CLIENTS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S,
+                         MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_BYTES,
+                         address != NULL ? MHD_OPTION_LISTEN_SOCKET : MHD_OPTION_END,
+                         monitor->listener.fd, MHD_OPTION_END);
     if (monitor->daemon != NULL)
         return PAWL_OK;
-    close(monitor->listener.fd);
-    return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot serve HTTP on %s", address);
+    if (address != NULL)
+        close(monitor->listener.fd);
+    return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot start the HTTP server");
+}
+
+void monitor_adopt(struct monitor *monitor, int fd_take)
+{
+    const struct sockaddr_in anonymous = {.sin_family = AF_INET};
+    (void)MHD_add_connection(monitor->daemon, fd_take, (const struct sockaddr *)&anonymous,
+                             sizeof anonymous);
 }
 
 void monitor_close(struct monitor *monitor)

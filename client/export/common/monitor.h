@@ -13,13 +13,16 @@ struct monitor {
     void (*metrics_write)(void *user, struct buffer *out);
     bool (*is_ready)(void *user, struct pawl_diag *problem_out);
 
-    struct listener listener;
+    struct tcp_listener listener;
     struct MHD_Daemon *daemon;
 };
 
-/* Starts to serve. The monitor must not move until it is closed. Fails as listener_bind does. */
+/* Starts to serve. The monitor must not move until it is closed. Fails as listener_bind does. With
+ * `address` NULL, it serves only the connections that it adopts. */
 MUST_USE enum pawl_error monitor_open(struct monitor *monitor, const char *address,
                                       struct pawl_diag *diag);
+/* Serves an accepted connection, and closes it. Any thread may call this. */
+void monitor_adopt(struct monitor *monitor, int fd_take);
 /* Does nothing if the monitor is not open. */
 void monitor_close(struct monitor *monitor);
 

@@ -1,7 +1,7 @@
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb)
 
 pawl_room(stats
-  ROOMS admin shell client time proto
+  ROOMS export admin shell client time proto
   LIBRARIES m PkgConfig::LMDB PkgConfig::SODIUM Threads::Threads)
 
 add_executable(pawl_stats_program main.c)

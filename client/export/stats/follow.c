@@ -16,6 +16,7 @@ struct batch {
     struct pawl_answer *run; /* the last description of a fork */
     char types[FOLD_TYPES_BYTES];
     uint64_t caught_up_ms; /* 0: the feed has more */
+    struct feed_progress progress;
     struct pawl_diag *diag;
 };
 
@@ -43,15 +44,10 @@ static void freshness_set(struct reader *reader, const uint64_t *caught_up_ms, c
 {
     struct freshness *freshness = &reader->freshness;
     pthread_mutex_lock(&reader->mutex);
-    const bool is_new = strcmp(freshness->problem.text, problem) != 0;
     if (caught_up_ms != NULL)
         freshness->caught_up_ms = *caught_up_ms;
     (void)diag_fail(&freshness->problem, PAWL_OK, "%s", problem);
     pthread_mutex_unlock(&reader->mutex);
-    if (is_new && problem[0] != '\0')
-        log_plain("warn", "%s%s", log_is_json() ? "" : "warning: ", problem);
-    else if (is_new)
-        log_plain("info", "counting resumed");
 }
 
 /* Sums cannot be taken back to a log index, so a restore starts them again. */
@@ -67,6 +63,7 @@ static enum pawl_error page_count(struct batch *batch, struct bytes page, uint64
 {
     const struct fold_options options = {&batch->transaction.rows, batch->reader->retention_ms,
                                          run_describe, batch};
+    feed_progress_add(&batch->progress, page, asked_ms);
     if (value_kind_of(value_map_part(page, BYTES_LITERAL("setBackTo"))) != VALUE_NULL)
         return rebuild_begin(batch, asked_ms);
     const enum pawl_error error = fold_page(&options, page, ticket_now_ms());
@@ -103,6 +100,7 @@ static enum pawl_error batch_run(struct batch *batch)
 {
     enum pawl_error error = transaction_begin(&batch->transaction, &batch->reader->store, true);
     batch->caught_up_ms = 0;
+    batch->progress = (struct feed_progress){0};
     batch->diag->text[0] = '\0';
     for (int i = 0; error == PAWL_OK && batch->caught_up_ms == 0 && i < PAGES_PER_COMMIT; i++)
         error = page_read(batch);
@@ -111,6 +109,7 @@ static enum pawl_error batch_run(struct batch *batch)
     FAILPOINT("stats-before-commit");
     TRY(transaction_end(&batch->transaction, error, batch->diag));
     FAILPOINT("stats-after-commit");
+    feed_health_advance(&batch->reader->health, &batch->progress);
     return PAWL_OK;
 }
 
@@ -129,7 +128,9 @@ enum pawl_error follow_feed(struct reader *reader, struct pawl_diag *diag)
         if (is_permanent(error))
             return error;
         if (error != PAWL_OK) {
-            freshness_set(reader, NULL, diag->text[0] ? diag->text : pawl_error_text(error));
+            const char *problem = diag->text[0] ? diag->text : pawl_error_text(error);
+            freshness_set(reader, NULL, problem);
+            feed_health_fail(&reader->health, problem);
             pause_ms(RETRY_MS);
         } else if (batch.caught_up_ms == 0) {
             freshness_set(reader, NULL, "");

@@ -38,12 +38,9 @@ static enum pawl_error cluster_open(const struct arguments *arguments, struct re
     return pawl_scope(handle, &all, &reader->pawl, diag);
 }
 
-static void address_print(const struct arguments *arguments, const char *listen, unsigned port)
+static void address_print(const struct arguments *arguments, const char *address)
 {
-    char address[NAME_BYTES_MAX + 16];
     struct buffer value = {0};
-    snprintf(address, sizeof address, "%.*s:%u", (int)(strrchr(listen, ':') - listen), listen,
-             port);
     log_plain("info", "listening on %s", address);
     pack_map(&value, 1);
     pack_pair_string(&value, "address", bytes_string(address));
@@ -57,7 +54,6 @@ static enum pawl_error reader_run(struct arguments *arguments, struct pawl_diag 
 {
     static struct reader reader = {.mutex = PTHREAD_MUTEX_INITIALIZER};
     const char *const *values = arguments->values;
-    unsigned port;
     TRY(service_begin(arguments, "PAWL_STATS", diag));
     TRY(options_refuse(arguments, (const enum option[]){OPTION_NAMESPACE, OPTION_COUNT}, "stats",
                        diag));
@@ -72,8 +68,8 @@ static enum pawl_error reader_run(struct arguments *arguments, struct pawl_diag 
     TRY(stats_key_read(reader.key_path, reader.key, diag));
     TRY(cluster_open(arguments, &reader, diag));
     TRY(store_open(&reader.store, values[OPTION_DATA], diag));
-    TRY(serve_start(&reader, listen, &port, diag));
-    address_print(arguments, listen, port);
+    TRY(serve_start(&reader, listen, diag));
+    address_print(arguments, reader.listener.address);
     return follow_feed(&reader, diag);
 }
 

@@ -4,6 +4,8 @@
 
 #include <pthread.h>
 
+#include "client/export/common/feed_health.h"
+#include "client/export/common/monitor.h"
 #include "client/export/stats/report.h"
 #include "client/export/stats/store.h"
 #include "client/pawl.h"
@@ -15,7 +17,9 @@ struct reader {
     uint64_t retention_ms;
     char cluster[PAWL_CONNECTION_BYTES]; /* a connection string without a secret */
     const char *key_path;
-    int listener;
+    struct tcp_listener listener;
+    struct monitor monitor; /* gets the HTTP connections of the listener */
+    struct feed_health health;
 
     pthread_mutex_t mutex; /* protects the following members */
     struct freshness freshness;
@@ -26,8 +30,8 @@ struct reader {
 /* Follows the feed, and returns only an error that needs an operator. */
 MUST_USE enum pawl_error follow_feed(struct reader *reader, struct pawl_diag *diag);
 
-/* Listens, and answers gateways on other threads. Returns the port. */
-MUST_USE enum pawl_error serve_start(struct reader *reader, const char *address, unsigned *port_out,
+/* Listens, and answers gateways and HTTP clients on other threads. */
+MUST_USE enum pawl_error serve_start(struct reader *reader, const char *address,
                                      struct pawl_diag *diag);
 
 #endif

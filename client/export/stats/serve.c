@@ -1,6 +1,7 @@
-/* Answers the queries of gateways, each connection on a thread of its own. */
-#include <errno.h>
-#include <netinet/in.h>
+/* Answers the queries of gateways, each connection on a thread of its own. The same port serves
+ * metrics and health checks over HTTP. */
+#include <ctype.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -67,14 +68,25 @@ static void connection_free(struct connection *connection)
     pthread_mutex_lock(&connection->reader->mutex);
     connection->reader->connection_count--;
     pthread_mutex_unlock(&connection->reader->mutex);
-    close(connection->fd);
+    if (connection->fd >= 0)
+        close(connection->fd);
     free(connection);
 }
 
 static void *connection_serve(void *user)
 {
     struct connection *connection = user;
-    exchange_run(connection->reader, connection->fd);
+    uint8_t first;
+    /* A query starts with the high byte of its size, which is zero. */
+    if (poll(&(struct pollfd){connection->fd, POLLIN, 0}, 1, QUERY_MS) == 1 &&
+        recv(connection->fd, &first, 1, MSG_PEEK) == 1) {
+        if (isupper(first)) {
+            monitor_adopt(&connection->reader->monitor, connection->fd);
+            connection->fd = -1;
+        } else {
+            exchange_run(connection->reader, connection->fd);
+        }
+    }
     connection_free(connection);
     return NULL;
 }
@@ -101,7 +113,7 @@ static void *connections_accept(void *user)
 {
     struct reader *reader = user;
     for (;;) {
-        const int fd = accept4(reader->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+        const int fd = accept4(reader->listener.fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
         if (fd >= 0)
             connection_start(reader, fd);
         else
@@ -110,30 +122,25 @@ static void *connections_accept(void *user)
     return NULL;
 }
 
-enum pawl_error serve_start(struct reader *reader, const char *address, unsigned *port_out,
-                            struct pawl_diag *diag)
+static void metrics_write(void *user, struct buffer *out)
 {
-    const int on = 1;
-    struct addrinfo *addresses = NULL;
-    union {
-        struct sockaddr any;
-        struct sockaddr_in v4;
-        struct sockaddr_in6 v6;
-    } bound = {.v6 = {0}};
-    socklen_t size = sizeof bound;
+    struct feed_health *health = user;
+    feed_health_write(&health, 1, out);
+}
+
+static bool is_ready(void *user, struct pawl_diag *problem_out)
+{
+    return feed_health_is_ready(user, problem_out);
+}
+
+enum pawl_error serve_start(struct reader *reader, const char *address, struct pawl_diag *diag)
+{
     pthread_t thread;
-    TRY(stats_address_resolve(address, &addresses, diag));
-    const int fd = socket(addresses->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    const bool is_listening = fd >= 0 &&
-                              setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
-                              bind(fd, addresses->ai_addr, addresses->ai_addrlen) == 0 &&
-                              listen(fd, SOMAXCONN) == 0 && getsockname(fd, &bound.any, &size) == 0;
-    const int failure = errno;
-    freeaddrinfo(addresses);
-    reader->listener = fd;
-    if (!is_listening)
-        return diag_fail(diag, PAWL_E_IO, "cannot listen on %s: %s", address, strerror(failure));
-    *port_out = ntohs(bound.any.sa_family == AF_INET ? bound.v4.sin_port : bound.v6.sin6_port);
+    feed_health_init(&reader->health, "stats");
+    reader->monitor = (struct monitor){
+        .user = &reader->health, .metrics_write = metrics_write, .is_ready = is_ready};
+    TRY(listener_bind(address, &reader->listener, diag));
+    TRY(monitor_open(&reader->monitor, NULL, diag));
     if (pthread_create(&thread, NULL, connections_accept, reader) != 0)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");
     pthread_detach(thread);

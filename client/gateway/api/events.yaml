@@ -142,7 +142,7 @@ components:
     HistoryEvent:
       type: object
       required: [event, time]
-      x-dropped: &fenceParts [term, index, ordinal]
+      x-dropped: [term, index, ordinal]
       properties: &historyEvent
         event: {$ref: '#/components/schemas/HistoryEventType'}
         time: {type: string, format: date-time}
@@ -190,7 +190,7 @@ components:
       type: object
       description: A history event with its run. Deployments and clock jumps have no run.
       required: [id, event, time]
-      x-dropped: *fenceParts
+      x-dropped: [term, index, ordinal, parent]
       properties:
         id: {type: string, description: Unique among all history events of the cluster.}
         namespace: {type: string}

@@ -64,7 +64,7 @@ OTHERS = {'cluster prepare',
           'backup restore', 'offline check', 'offline recover', 'def lint', 'def test', 'def graph',
           'def diff', 'def schema', 'context add', 'context use', 'context ls', 'context show',
           'context rm', 'expr', 'version', 'dev', 'offline import', 'auth token', 'gateway',
-          'health', 'stats', 'kafka'}
+          'health', 'stats', 'traces', 'kafka'}
 
 
 def _create(test, name, *words, namespace):

@@ -181,6 +181,7 @@ do: [ { write: { set: '${ "written" }' } } ]
 def _gateway(story, test, token):
     story.tell(['gateway'])
     story.tell(['stats'])
+    story.tell(['traces'])  # tests/process/observability runs it
     mapping = test.write('kafka.yaml', 'name: shop\nkafka: { bootstrap.servers: localhost }\n'
                                        'out: [ { topic: results, emitted: all } ]')
     story(f'kafka {mapping} --check', 'valid')
