@@ -1,0 +1,206 @@
+"""The histograms, the alert rules and the dashboards, against a real Prometheus."""
+import datetime
+import glob
+import itertools
+import json
+import os
+import re
+import subprocess
+import threading
+import time
+import urllib.parse
+
+import pytest
+import yaml
+
+from cluster import ROOT, listens, wait_until
+from gateway import Gateway
+from stats import Stats
+from traces import Receiver, Traces, get, metric
+
+PROMTOOL = os.path.join(ROOT, 'build', 'tools', 'promtool')
+RULES = os.path.join(ROOT, 'packaging', 'prometheus', 'alerts.yaml')
+ORDER = '''document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
+do: [pay: { call: pay, with: { ok: '${ .ok }' } }]
+'''
+STUCK = ORDER.replace('order', 'stuck').replace('pay', 'ship')
+
+
+def read(*path):
+    with open(os.path.join(ROOT, *path)) as file:
+        return file.read()
+
+
+def rules():
+    return [rule for group in yaml.safe_load(read(RULES))['groups'] for rule in group['rules']]
+
+
+@pytest.mark.quick
+def test_every_alert_is_tested_and_has_a_runbook_entry():
+    tests = RULES.replace('.yaml', '_test.yaml')
+    subprocess.run([PROMTOOL, 'test', 'rules', tests], check=True)
+    names = [rule['alert'] for rule in rules()]
+    assert re.findall(r'^### (.*)', read('docs/operating/alerts.md'), re.MULTILINE) == names
+    assert set(re.findall(r'alertname="(\w+)"', read(tests))) == set(names)
+    for rule in rules():
+        assert rule['annotations']['runbook'].endswith('#' + rule['alert'].lower())
+
+
+def case_durations_span_a_failover(test):
+    """The new leader measures a step that the old one queued, and one that it assigned."""
+    cluster = test.watched(3).form()
+    for name, text in (('order', ORDER), ('stuck', STUCK)):
+        test.pawl_ok('def', 'deploy', test.write(f'{name}.yaml', text))
+        test.pawl_ok('wf', 'start', name, '--id', name, namespace='shop')
+    hold = test.write('hold', '')
+    script = 'touch "$0.begun"; while [ -e "$0" ]; do sleep 0.05; done; cat'
+    test.spawn('pay', test.words('run', '--type', 'pay', '--', 'sh', '-c', script, hold,
+                                 namespace='shop'))
+    wait_until('the step to start', lambda: os.path.exists(f'{hold}.begun'))
+    cluster.wait_level()
+    old = cluster.leader()
+    series = 'pawl_definition_workflows_total{namespace="shop",definition="order",event="started"}'
+    assert metric(old.http, series) == 1
+    assert metric(old.http, 'pawl_workflows_total{event="started"}') == 2
+    old.kill()
+    leader = cluster.leader()
+    os.remove(hold)
+    test.spawn('ship', test.words('run', '--type', 'ship', '--', 'cat', namespace='shop'))
+
+    def between(workflow, first, last):
+        test.pawl_ok('wf', 'result', workflow, namespace='shop')
+        history = test.pawl_ok('-o', 'json', 'wf', 'history', workflow, namespace='shop').json
+        times = {event['event']: datetime.datetime.fromisoformat(event['time'])
+                 for event in history['events']}
+        return (times[last] - times[first]).total_seconds()
+    for name, labels, seconds in (
+            ('step_work', 'type="pay"', between('order', 'step-handed-out', 'step-completed')),
+            ('step_queue', 'type="ship"', between('stuck', 'step-scheduled', 'step-handed-out')),
+            ('workflow_duration', 'definition="order",status="completed"',
+             between('order', 'workflow-started', 'workflow-completed'))):
+        histogram, labels = f'pawl_{name}_seconds', f'namespace="shop",{labels}'
+        assert metric(leader.http, f'{histogram}_count{{{labels}}}') == 1
+        measured = metric(leader.http, f'{histogram}_sum{{{labels}}}')
+        assert measured == pytest.approx(seconds, abs=0.002)
+        buckets = re.findall(rf'{histogram}_bucket{{{labels},le="(.*)"}} (\d+)', leader.metrics())
+        assert len(buckets) == 22
+        assert all(int(count) == (measured <= float(bound)) for bound, count in buckets)
+
+
+class Prometheus:
+    def __init__(self, test, jobs):
+        self.address = test.unused_address()
+        configuration = test.write('prometheus.yaml', yaml.safe_dump({
+            'global': {'scrape_interval': '500ms', 'evaluation_interval': '1s'},
+            'rule_files': [RULES],
+            'scrape_configs': [{'job_name': job, 'static_configs': [{'targets': targets}]}
+                               for job, targets in jobs.items()]}))
+        test.spawn('prometheus', [
+            os.path.join(ROOT, 'build', 'tools', 'prometheus'), f'--config.file={configuration}',
+            f'--storage.tsdb.path={test.path("tsdb")}', f'--web.listen-address={self.address}',
+            '--scrape.discovery-reload-interval=100ms'])
+        wait_until('Prometheus', lambda: listens(self.address) and
+                   get(self.address, '/-/ready')[0] == 200)
+
+    def ask(self, operation, **parameters):
+        status, text = get(self.address, f'/api/v1/{operation}?{urllib.parse.urlencode(parameters)}')
+        assert status == 200, (parameters, text)
+        return json.loads(text)['data']
+
+    def now(self, query):
+        return self.ask('query', query=query)['result']
+
+    def has_numbers(self, query, since):
+        """Evaluates the query over the whole time, and needs a number now."""
+        series = self.ask('query_range', query=query, start=since, end=time.time(), step=0.5)
+        return series['result'] and any(result['value'][1] not in ('NaN', '+Inf')
+                                        for result in self.now(query))
+
+    def alerts(self):
+        return {result['metric']['alertname'] for result in self.now('ALERTS')}
+
+
+def panel_queries(prometheus, variables):
+    """Yields the title of each panel with its queries, as Grafana would send them."""
+    paths = glob.glob(os.path.join(ROOT, 'packaging', 'grafana', '*.json'))
+    assert len(paths) == 3
+    for dashboard in map(json.loads, map(read, paths)):
+        values = {'__rate_interval': '10s', '__range': '1h'}
+
+        def expand(query, values=values):
+            return re.sub(r'\$(\w+)', lambda found: values[found[1]], query)
+        for variable in dashboard['templating']['list'][1:]:
+            name = variable['name']
+            selector, label = re.fullmatch(r'label_values\((.*), (\w+)\)',
+                                           expand(variable['query'])).groups()
+            offered = prometheus.ask(f'label/{label}/values', **{'match[]': selector})
+            assert name not in variables or variables[name] in offered, (name, offered)
+            values[name] = variables.get(name, variable['allValue'])
+        for panel in dashboard['panels']:
+            assert panel['targets'], panel['title']
+            for target in panel['targets']:
+                yield panel['title'], expand(target['expr'])
+
+
+def load(gateway, stop):
+    for number in itertools.count():
+        if stop.wait(0.05):
+            return
+        gateway.post('/v1/namespaces/shop/workflows',
+                     {'definition': 'order', 'input': {'ok': number % 4 != 0}})
+        if number % 5 == 0:
+            gateway.get('/v1/namespaces/shop/workflows/missing')
+            gateway.get('/v1/namespaces/shop/workflows', token='wrong')
+
+
+@pytest.mark.slow
+def case_dashboards_and_alerts_in_prometheus(test):
+    cluster = test.watched(3).form()
+    gateway, stats = Gateway(test).start(), Stats(test).start()
+    traces = Traces(test, Receiver(test).start().url).start()
+    since = time.time()
+    prometheus = Prometheus(test, {
+        'pawl': [node.http for node in cluster.nodes], 'pawl-gateway': [gateway.address],
+        'pawl-stats': [stats.address], 'pawl-traces': [traces.address]})
+    for name, text in (('order', ORDER), ('stuck', STUCK)):
+        test.pawl_ok('def', 'deploy', test.write(f'{name}.yaml', text))
+    for command in ('quota set open=100000', 'limit pause ship', 'wf start stuck',
+                    'event publish ping'):
+        test.pawl_ok(*command.split(), namespace='shop')
+    test.spawn('worker', test.words('run', '--type', 'pay', '--', 'grep', 'true', namespace='shop'))
+    stop = threading.Event()
+    loader = threading.Thread(target=load, args=(gateway, stop), daemon=True)
+    loader.start()
+
+    def is_busy(node):
+        return prometheus.now(f'rate(pawl_steps_total{{instance="{node.http}"}}[10s]) > 0')
+    old = cluster.leader()
+    try:
+        wait_until('the leader to be scraped under load', lambda: is_busy(old))
+        old.kill()
+        wait_until('the next leader to be scraped under load', lambda: is_busy(cluster.leader()))
+        wait_until('an alert for the node', lambda: 'PawlNodeDown' in prometheus.alerts())
+        for variables in ({}, {'namespace': 'shop', 'definition': 'order',
+                               'instance': gateway.address}):
+            for title, query in panel_queries(prometheus, variables):
+                wait_until(f'data in "{title}": {query}',
+                           lambda q=query: prometheus.has_numbers(q, since))
+    finally:
+        stop.set()
+        loader.join()
+
+    lags = prometheus.now('pawl_feed_events_total > 0')
+    assert {result['metric']['reader'] for result in lags} == {'stats', 'traces'}
+    for address in (stats.address, traces.address, cluster.leader().http):
+        wait_until('readiness', lambda a=address: get(a, '/readyz') == (200, 'ok\n'))
+        subprocess.run([PROMTOOL, 'check', 'metrics'], input=get(address, '/metrics')[1],
+                       text=True, check=True)
+    used = {name for rule in rules() for name in re.findall(r'\bpawl_\w+', rule['expr'])}
+    missing = used - set(prometheus.ask('label/__name__/values'))
+    assert {name for name in missing if not name.startswith(('pawl_kafka', 'pawl_events'))} == set()
+
+    for node in cluster.running():
+        node.kill()
+    wait_until('the alert for the cluster', lambda: 'PawlAllNodesDown' in prometheus.alerts())
+    assert {rule['health'] for group in prometheus.ask('rules')['groups']
+            for rule in group['rules']} == {'ok'}
