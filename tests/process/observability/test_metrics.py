@@ -197,7 +197,8 @@ def case_dashboards_and_alerts_in_prometheus(test):
                        text=True, check=True)
     used = {name for rule in rules() for name in re.findall(r'\bpawl_\w+', rule['expr'])}
     missing = used - set(prometheus.ask('label/__name__/values'))
-    assert {name for name in missing if not name.startswith(('pawl_kafka', 'pawl_events'))} == set()
+    bridge = ''.join(map(read, glob.glob(os.path.join(ROOT, 'client/export/kafka/*.c'))))
+    assert {name for name in missing if f'"{name}"' not in bridge} == set()
 
     for node in cluster.running():
         node.kill()

@@ -11,6 +11,7 @@ import pytest
 from cluster import ROOT, wait_until
 from contract import Api
 from gateway import Gateway
+from stub import Stub
 from traces import (
     OBSERVABILITY,
     OTEL_PYTHON,
@@ -73,7 +74,7 @@ def assert_trees(spans):
             assert parent['attributes']['pawl.attempt'] == span['attributes']['pawl.attempt']
 
 
-def run_saga(test, api):
+def run_saga(test, gateway, url):
     """Retries, a connector, a child, a compensation that is retried, and a fault."""
     deploy(test, 'child', QUICK)
     deploy(test, 'saga', [
@@ -82,12 +83,12 @@ def run_saga(test, api):
         {'flaky': retried('flaky')},
         {'child': {'run': {'workflow': {'namespace': 'default', 'name': 'child',
                                         'version': '1.0.0'}}}},
-        {'get': {'call': 'http', 'with': {'method': 'get', 'endpoint': f'{api.url}/livez',
-                                          'output': 'response'}}},
-        {'keep': {'set': '${ .request.headers }'}},
+        {'get': {'call': 'http', 'with': {'method': 'get', 'endpoint': url}}},
+        {'shell': {'run': {'shell': {'command': 'echo $TRACEPARENT'}}}},
+        {'undo': {'call': 'pawl.compensate'}},
         {'fail': {'raise': {'error': {'type': 'https://example.com/no', 'status': 400,
                                       'title': SECRET, 'detail': SECRET}}}}])
-    started = api.post('/v1/namespaces/default/workflows',
+    started = gateway.post('/v1/namespaces/default/workflows',
                        {'definition': 'saga', 'workflowId': 'saga', 'input': {'card': SECRET}},
                        headers={'traceparent': traceparent(CALLER)})
     assert test.pawl('wf', 'result', 'saga').code == 7
@@ -104,8 +105,10 @@ def case_spans_of_runs(test):
         return test.spawn(name, test.words('run', '--type', types, '--grace', '1ms', '--', 'sh',
                                            '-c', HANDLER, seen))
     worker('worker', 'charge,refund,flaky,broken')
-    test.spawn('connector', test.words('connect', 'http', '--allow', '127.0.0.1'))
-    saga = run_saga(test, gateway)
+    test.spawn('connector', test.words('connect', 'http', 'shell', '--allow', '127.0.0.1'))
+    server = Stub({'/': lambda asked: (200, {}, {'seen': asked.headers['traceparent']})})
+    test.defer(server.close)
+    saga = run_saga(test, gateway, server.at('/'))
 
     for name in ('broken', 'slow', 'unserved'):
         deploy(test, name, [{'only': {'call': name}}])
@@ -136,6 +139,7 @@ def case_spans_of_runs(test):
     assert outline(spans, saga) == [
         ('start saga', None), ('charge', 'completed'), ('flaky', 'failed'), ('flaky', 'failed'),
         ('flaky', 'completed'), ('child:1.0.0', 'completed'), ('http', 'completed'),
+        ('shell', 'completed'),
         ('compensate refund', 'failed'), ('compensate refund', 'completed'),
         ('run saga', 'faulted')]
     assert outline(spans, broken) == [
@@ -159,7 +163,8 @@ def case_spans_of_runs(test):
                                                            'slow')]
     assert set(lines(seen)) == set(map(traceparent, served))
     history = test.pawl_ok('-o', 'json', 'wf', 'history', 'saga').out
-    assert all(traceparent(span) in history for span in spans if span['name'] == 'http')
+    assert all(traceparent(span) in history for span in spans
+               if span['name'] in ('http', 'shell'))
     assert_times_are_those_of_the_history(test, [span for span in spans if span['trace'] == slow])
     assert SECRET not in json.dumps(receiver.requests())
     assert_any_cursor_gives_the_same_spans(test, receiver, spans)
