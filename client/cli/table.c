@@ -7,9 +7,9 @@
 #include "client/exec/connect_command.h"
 #include "client/exec/gateway_command.h"
 #include "client/exec/kafka_command.h"
+#include "client/exec/traces_command.h"
 #include "client/shell/health.h"
 #include "client/shell/stats_command.h"
-#include "client/shell/traces_command.h"
 
 #define REQUEST_OPTION                                                                             \
     OPT(REQUEST, "Request ID; a command repeated with the same ID is applied at most once")

@@ -17,8 +17,8 @@ struct monitor {
     struct MHD_Daemon *daemon;
 };
 
-/* Starts to serve. The monitor must not move until it is closed. Fails as listener_bind does. With
- * `address` NULL, it serves only the connections that it adopts. */
+/* Starts to serve. The monitor must not move until it is closed. Fails as listener_bind does.
+ * With `address` NULL, it serves only the connections that it adopts. */
 MUST_USE enum pawl_error monitor_open(struct monitor *monitor, const char *address,
                                       struct pawl_diag *diag);
 /* Serves an accepted connection, and closes it. Any thread may call this. */

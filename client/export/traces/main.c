@@ -3,11 +3,11 @@
 #include <signal.h>
 #include <stdio.h>
 
+#include "client/exec/traces_command.h"
 #include "client/export/common/monitor.h"
 #include "client/export/traces/exporter.h"
 #include "client/shell/environment.h"
 #include "client/shell/session.h"
-#include "client/shell/traces_command.h"
 #include "runtime/log.h"
 
 enum { FEED_TIMEOUT_MS = 10000 };

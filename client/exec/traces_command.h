@@ -1,6 +1,6 @@
 /* The command line of `pawl traces`, for the command tables of pawl and pawl-traces. */
-#ifndef PAWL_SHELL_TRACES_COMMAND_H
-#define PAWL_SHELL_TRACES_COMMAND_H
+#ifndef PAWL_EXEC_TRACES_COMMAND_H
+#define PAWL_EXEC_TRACES_COMMAND_H
 
 #include "client/shell/command.h"
 
