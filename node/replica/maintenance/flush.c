@@ -114,7 +114,8 @@ static void plan(struct partition *partition)
 {
     const struct replica_options *options = &partition->replica->options;
     struct flush *flush = &partition->flush;
-    const bool is_enough = partition->window.bytes >= options->flush_bytes;
+    /* The window includes the entries of a running flush, which plans the next when it ends. */
+    const bool is_enough = !flush->is_under_way && partition->window.bytes >= options->flush_bytes;
     uint64_t due_us =
         partition->replica->now_us + (is_enough ? 1 : (uint64_t)options->flush_interval_ms * 1000);
     if (due_us < flush->retry_us)
