@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "node/log/residue.h"
 #include "proto/base/large_pages.h"
 
 static size_t block_bytes(const struct disk_port *disk)
@@ -85,7 +86,9 @@ enum pawl_error wal_blocks_write(struct wal_blocks *blocks, const struct disk_po
     if (begin + size > segment->header.bytes) /* a segment need not be a whole number of blocks */
         size = (size_t)(segment->header.bytes - begin);
     *error_out = disk->write(disk->self, segment->file, begin, blocks->data, size);
-    if (*error_out == 0)
-        tail_move(blocks, begin, end, block);
+    if (*error_out != 0)
+        return PAWL_OK;
+    wal_residue_update(segment->residue, begin, bytes_of(blocks->data, size));
+    tail_move(blocks, begin, end, block);
     return PAWL_OK;
 }

@@ -4,7 +4,7 @@
  *
  * 1. What stands before the log's end in its last block is written again, the same bytes. So a
  *    sector that a power cut loses keeps what was durable in it.
- * 2. What stands behind the group in its last block is zeros, as it was.
+ * 2. What stands behind the group in its last block is zeros.
  * 3. The group itself is left as it is: whitening happens on the way into the blocks.
  */
 #ifndef PAWL_NODE_LOG_BLOCK_H

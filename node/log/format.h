@@ -22,6 +22,12 @@
 /* Kinds on disk: enum wal_record_kind of wal.h, and this one, which the log writes for itself. */
 #define WAL_STATE 6 /* what a partition was when its segment began */
 
+/* Rounds an offset up to a sector boundary. */
+static inline uint64_t wal_sector_end(uint64_t offset)
+{
+    return (offset + WAL_SECTOR_BYTES - 1) / WAL_SECTOR_BYTES * WAL_SECTOR_BYTES;
+}
+
 struct wal_segment_header {
     uint64_t sequence; /* from 1 */
     uint64_t previous; /* sequence of the segment that this one continues; 0: none */

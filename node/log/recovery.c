@@ -13,6 +13,7 @@
 #include "node/log/crc32c.h"
 #include "node/log/internal.h"
 #include "node/log/mutant.h"
+#include "node/log/residue.h"
 
 /* One segment's bytes, as stored. */
 struct image {
@@ -200,6 +201,24 @@ static enum pawl_error summary_replay(struct wal *wal, const struct wal_segment 
 }
 
 /* --- what is behind the last readable record --- */
+
+/* Makes the unwritten part of a recycled segment look like that of a zeroed one. */
+static enum pawl_error residue_mask(const struct wal *wal, struct image *image,
+                                    const struct stop *stop, struct pawl_diag *diag)
+{
+    const struct disk_port *disk = &wal->options.disk;
+    const struct wal_segment_header *header = &image->segment->header;
+    size_t size = wal_residue_bytes(header->bytes);
+    uint8_t *map = malloc(size);
+    if (map == NULL)
+        return PAWL_E_NO_MEMORY;
+    const int error = disk->read(disk->self, image->segment->file, header->bytes, map, size, &size);
+    if (error == 0)
+        wal_residue_mask(bytes_of(map, size), header, stop->offset, image->bytes, image->size);
+    free(map);
+    image->written_end = written_end(image);
+    return error == 0 ? PAWL_OK : wal_disk_error(diag, error, "read", "the last segment");
+}
 
 /* The next readable record header from `from` on that can belong here; image->size: none. */
 static uint64_t record_search(const struct image *image, uint64_t from,
@@ -410,6 +429,8 @@ static enum pawl_error last_recover(struct wal *wal, struct stop *stop,
     struct image image;
     TRY(image_load(wal, stop->segment, &image, diag));
     enum pawl_error outcome = segment_replay(wal, &image, UINT64_MAX, stop);
+    if (outcome == PAWL_OK)
+        outcome = residue_mask(wal, &image, stop, diag);
     if (outcome == PAWL_OK)
         recovery->health = tail_classify(wal, &image, stop);
     if (outcome == PAWL_OK && recovery->health == WAL_HEALTHY)

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "node/log/mutant.h"
+#include "node/log/residue.h"
 #include "proto/base/array.h"
 #include "proto/base/large_pages.h"
 
@@ -69,9 +70,13 @@ static enum pawl_error directory_sync(struct wal_segments *segments, struct pawl
 
 void wal_segments_done(struct wal_segments *segments)
 {
-    for (size_t i = 0; i < segments->count; i++)
+    for (size_t i = 0; i < segments->count; i++) {
         if (segments->segment[i].file != NULL)
             segments->disk.close(segments->disk.self, segments->segment[i].file);
+        free(segments->segment[i].residue);
+    }
+    for (size_t i = 0; i < segments->blank_count; i++)
+        free(segments->blank[i].residue);
     if (segments->making.file != NULL)
         segments->disk.close(segments->disk.self, segments->making.file);
     segments->making.file = NULL;
@@ -103,6 +108,13 @@ static void blank_drop(struct wal_segments *segments, size_t position)
     segments->blank_count--;
     memmove(segments->blank + position, segments->blank + position + 1,
             (segments->blank_count - position) * sizeof *segments->blank);
+}
+
+static uint8_t *residue_take(struct wal_blank *blank)
+{
+    uint8_t *residue = blank->residue;
+    blank->residue = NULL;
+    return residue;
 }
 
 /* The newest blank of one sort; blank_count: none. */
@@ -275,7 +287,8 @@ static enum pawl_error blank_check(struct wal_segments *segments, size_t positio
     TRY(disk_final(diag, error, "open", name));
     uint64_t bytes = 0;
     error = segments->disk.size(segments->disk.self, file, &bytes);
-    *is_kept_out = error == 0 && bytes == segments->segment_bytes;
+    *is_kept_out = error == 0 && bytes >= segments->segment_bytes &&
+                   bytes - segments->segment_bytes <= wal_residue_bytes(segments->segment_bytes);
     bool is_zero = !blank->is_zeroed;
     enum pawl_error outcome = PAWL_OK;
     if (*is_kept_out && blank->is_zeroed)
@@ -361,8 +374,10 @@ static enum pawl_error making_begin(struct wal_segments *segments, struct pawl_d
     size_t used = blank_find(segments, false);
     struct wal_making making = {.is_reused = used < segments->blank_count,
                                 .number = segments->next_blank};
-    if (making.is_reused)
+    if (making.is_reused) {
         making.number = segments->blank[used].number;
+        free(residue_take(&segments->blank[used]));
+    }
     char name[WAL_NAME_BYTES];
     making_name(&making, name);
     int error = segments->disk.open(segments->disk.self, name, !making.is_reused, &making.file);
@@ -453,8 +468,9 @@ enum pawl_error wal_segments_spares_reserve(struct wal_segments *segments, size_
 /* The header twice, then the state records: what a segment has before it gets its name. */
 static enum pawl_error segment_begin(struct wal_segments *segments, struct disk_file *file,
                                      const struct wal_segment_header *header, struct bytes begin,
-                                     struct pawl_diag *diag)
+                                     uint8_t *residue, struct pawl_diag *diag)
 {
+    static const uint8_t zeros[WAL_SECTOR_BYTES];
     struct buffer out = {0};
     uint8_t *at = buffer_extend(&out, WAL_DATA_OFFSET);
     if (at != NULL) {
@@ -462,11 +478,13 @@ static enum pawl_error segment_begin(struct wal_segments *segments, struct disk_
         wal_segment_header_encode(header, at + WAL_SECTOR_BYTES);
     }
     buffer_append(&out, begin.data, begin.size);
+    buffer_append(&out, zeros, (size_t)wal_sector_end(out.size) - out.size);
     if (out.is_failed) {
         buffer_done(&out);
         return PAWL_E_NO_MEMORY;
     }
     int error = segments->disk.write(segments->disk.self, file, 0, out.data, out.size);
+    wal_residue_update(residue, 0, buffer_bytes(&out));
     buffer_done(&out);
     if (error != 0)
         return wal_disk_error(diag, error, "begin", "a segment");
@@ -484,29 +502,60 @@ static enum pawl_error segment_name_give(struct wal_segments *segments, const ch
     return WAL_MUTANT(ROLL_UNSYNCED) ? PAWL_OK : directory_sync(segments, diag);
 }
 
+static enum pawl_error residue_write(struct wal_segments *segments, struct disk_file *file,
+                                     const struct wal_segment_header *header, uint8_t *residue,
+                                     struct pawl_diag *diag)
+{
+    wal_residue_seal(residue, header);
+    const int error = segments->disk.write(segments->disk.self, file, header->bytes, residue,
+                                           wal_residue_bytes(header->bytes));
+    return error == 0 ? PAWL_OK : wal_disk_error(diag, error, "recycle", "a segment");
+}
+
+/* After an error, the content of a used blank counts as unknown. */
+static enum pawl_error blank_roll(struct wal_segments *segments, size_t position,
+                                  const struct wal_segment_header *header, struct bytes begin,
+                                  struct pawl_diag *diag)
+{
+    struct wal_blank *blank = &segments->blank[position];
+    struct wal_segment segment = {.header = *header, .end = WAL_DATA_OFFSET + begin.size};
+    char name[WAL_NAME_BYTES];
+    file_name(blank->is_zeroed ? FILE_SPARE : FILE_USED, blank->number, name);
+    int error = segments->disk.open(segments->disk.self, name, false, &segment.file);
+    TRY(disk_final(diag, error, "open", name));
+    segment.residue =
+        blank->is_zeroed ? calloc(1, wal_residue_bytes(header->bytes)) : residue_take(blank);
+    enum pawl_error outcome = PAWL_OK;
+    if (!blank->is_zeroed)
+        outcome = residue_write(segments, segment.file, header, segment.residue, diag);
+    if (outcome == PAWL_OK)
+        outcome = segment_begin(segments, segment.file, header, begin, segment.residue, diag);
+    if (outcome == PAWL_OK)
+        outcome = segment_name_give(segments, name, header->sequence, diag);
+    if (outcome != PAWL_OK) {
+        segments->disk.close(segments->disk.self, segment.file);
+        free(segment.residue);
+        return outcome;
+    }
+    blank_drop(segments, position);
+    segments->segment[segments->count++] = segment;
+    return PAWL_OK;
+}
+
 enum pawl_error wal_segments_roll(struct wal_segments *segments,
                                   const struct wal_segment_header *header, struct bytes begin,
                                   struct pawl_diag *diag)
 {
     TRY(segment_reserve(segments));
-    TRY(wal_segments_spares_reserve(segments, 1, diag));
-    size_t position = blank_find(segments, true);
-    char name[WAL_NAME_BYTES];
-    file_name(FILE_SPARE, segments->blank[position].number, name);
-    struct disk_file *file;
-    int error = segments->disk.open(segments->disk.self, name, false, &file);
-    TRY(disk_final(diag, error, "open", name));
-    enum pawl_error outcome = segment_begin(segments, file, header, begin, diag);
-    if (outcome == PAWL_OK)
-        outcome = segment_name_give(segments, name, header->sequence, diag);
-    if (outcome != PAWL_OK) {
-        segments->disk.close(segments->disk.self, file);
-        return outcome;
+    for (size_t i = 0; segments->may_recycle && i < segments->blank_count; i++) {
+        if (segments->blank[i].residue == NULL)
+            continue;
+        const enum pawl_error outcome = blank_roll(segments, i, header, begin, diag);
+        if (outcome != PAWL_E_DISK_FULL) /* a spare needs no space for a map */
+            return outcome;
     }
-    blank_drop(segments, position);
-    segments->segment[segments->count++] =
-        (struct wal_segment){.header = *header, .file = file, .end = WAL_DATA_OFFSET + begin.size};
-    return PAWL_OK;
+    TRY(wal_segments_spares_reserve(segments, 1, diag));
+    return blank_roll(segments, blank_find(segments, true), header, begin, diag);
 }
 
 enum pawl_error wal_segments_retire(struct wal_segments *segments, size_t position,
@@ -519,18 +568,21 @@ enum pawl_error wal_segments_retire(struct wal_segments *segments, size_t positi
     const bool is_one_coming = segments->making.file != NULL && !segments->making.is_reused;
     bool is_reusable = segments->blank_count + is_one_coming < blanks_max &&
                        segment.header.bytes == segments->segment_bytes;
-    int error = segments->disk.close(segments->disk.self, segment.file);
+    const int close_error = segments->disk.close(segments->disk.self, segment.file);
     segments->count--;
     memmove(segments->segment + position, segments->segment + position + 1,
             (segments->count - position) * sizeof *segments->segment);
-    TRY(disk_final(diag, error, "close", name));
     file_name(FILE_USED, segments->next_blank, used);
-    error = is_reusable ? segments->disk.rename(segments->disk.self, name, used) : ENOSPC;
+    int error = ENOSPC;
+    if (is_reusable && close_error == 0)
+        error = segments->disk.rename(segments->disk.self, name, used);
     if (error == 0) {
         segments->blank[segments->blank_count++] =
-            (struct wal_blank){.number = segments->next_blank++};
+            (struct wal_blank){.number = segments->next_blank++, .residue = segment.residue};
         return directory_sync(segments, diag);
     }
+    free(segment.residue);
+    TRY(disk_final(diag, close_error, "close", name));
     if (error != ENOSPC)
         return disk_final(diag, error, "rename", name);
     error = segments->disk.remove(segments->disk.self, name);

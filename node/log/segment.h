@@ -5,6 +5,7 @@
  * 2. A blank is either zeroed (ready for use) or used (to be zeroed by wal_segments_prepare).
  * Nothing in a blank is ever part of the log.
  * 3. Segments are in ascending order; the last one is the one that is appended to.
+ * 4. A used blank whose content is known can be recycled: its residue map replaces the zeros.
  */
 #ifndef PAWL_NODE_LOG_SEGMENT_H
 #define PAWL_NODE_LOG_SEGMENT_H
@@ -15,12 +16,14 @@
 struct wal_segment {
     struct wal_segment_header header;
     struct disk_file *file;
-    uint64_t end; /* offset behind the last record */
+    uint64_t end;     /* offset behind the last record */
+    uint8_t *residue; /* map of its present content; NULL: unknown */
 };
 
 struct wal_blank {
     uint64_t number; /* in its name */
     bool is_zeroed;
+    uint8_t *residue; /* of a used one; NULL: unknown */
 };
 
 /* A blank that is being zeroed; file NULL: none. */
@@ -41,6 +44,7 @@ struct wal_segments {
     uint64_t next_blank;
     struct wal_making making;
     uint8_t *zeros; /* what is written over files, once it was needed */
+    bool may_recycle;
 };
 
 /* PAWL_E_DISK_FULL for a disk without room, PAWL_E_IO for everything else; fills diag. */
@@ -68,8 +72,8 @@ MUST_USE enum pawl_error wal_segments_spares_reserve(struct wal_segments *segmen
                                                      struct pawl_diag *diag);
 size_t wal_segments_spares(const struct wal_segments *segments); /* zeroed blanks */
 
-/* Turn a zeroed blank into the next segment. begin: sealed state records that follow the header.
- * PAWL_E_DISK_FULL: nothing happened. */
+/* Turn a recycled or zeroed blank into the next segment. begin: sealed state records that follow
+ * the header. PAWL_E_DISK_FULL: nothing happened. */
 MUST_USE enum pawl_error wal_segments_roll(struct wal_segments *segments,
                                            const struct wal_segment_header *header,
                                            struct bytes begin, struct pawl_diag *diag);

@@ -279,7 +279,7 @@ static enum pawl_error part_write(struct wal *wal, size_t begin, size_t end, str
     TRY(wal_blocks_write(&wal->blocks, &wal->options.disk, segment,
                          bytes_of(wal->group.data + begin, end - begin), &error));
     if (error != 0) {
-        wal->dirty_end = segment->end + (end - begin);
+        wal->dirty_end = wal_sector_end(segment->end + (end - begin));
         return wal_disk_error(diag, error, "write to", "a segment");
     }
     TRY(file_sync(wal, segment->file, diag));
@@ -446,6 +446,11 @@ enum pawl_error wal_prepare(struct wal *wal, struct pawl_diag *diag)
     enum pawl_error outcome = wal_segments_prepare(&wal->segments, bytes, diag);
     wal->is_failed = outcome == PAWL_E_IO;
     return outcome;
+}
+
+void wal_allow_recycling(struct wal *wal)
+{
+    wal->segments.may_recycle = true;
 }
 
 struct wal_figures wal_figures(const struct wal *wal)

@@ -3,7 +3,7 @@
  * 1. What wal_sync has returned for survives a kill at any instruction and a power cut that keeps
  * or loses any 512-byte sector that was not synced.
  * 2. A group of appends is one write and one sync. Segments are preallocated, zeroed and synced
- * before use and before reuse; a record that is stale or misplaced never reads as valid.
+ * before use, and zeroed or mapped before reuse; a stale or misplaced record never reads as valid.
  * 3. Recovery tells a torn tail (cut off, safe: it was never acknowledged) from damage to what was
  * synced; an undecidable tail counts as damage. Nothing is ever silently dropped.
  * 4. Any error from writing or syncing is final for this process: the caller ends it.
@@ -135,6 +135,10 @@ MUST_USE enum pawl_error wal_cut(struct wal *wal, uint32_t partition, uint64_t i
  * log has grown and more, so call it after every group, or more often when there is time.
  * PAWL_E_DISK_FULL and PAWL_E_NO_MEMORY are no harm. */
 MUST_USE enum pawl_error wal_prepare(struct wal *wal, struct pawl_diag *diag);
+
+/* Lets the log reuse segments without zeroing them (residue.h), until it is closed. Releases before
+ * cluster version 9 may take the end of such a segment for corruption. */
+void wal_allow_recycling(struct wal *wal);
 
 struct wal_figures {
     uint64_t sync_count, write_bytes, segment_count, spare_count;

@@ -28,5 +28,8 @@ set_tests_properties(sim_seeds_event_budget PROPERTIES LABELS search TIMEOUT 360
 # Seeds from REMOTE_SEED_FIRST (plan.h) on have remote workers.
 add_test(NAME sim_seeds_remote COMMAND sim --seeds 80 --from 1000000000000)
 set_tests_properties(sim_seeds_remote PROPERTIES LABELS search TIMEOUT 3600 COST 400)
+# Seeds from RECYCLING_SEED_FIRST on also recycle log segments.
+add_test(NAME sim_seeds_recycling COMMAND sim --seeds 30 --from 2000000000000)
+set_tests_properties(sim_seeds_recycling PROPERTIES LABELS search TIMEOUT 3600 COST 150)
 
 pawl_mutants(sim sim)

@@ -19,6 +19,8 @@ enum {
 #define BUDGET_SEED_FIRST 500000000000u
 /* This seed and all later ones have gateways and remote workers. */
 #define REMOTE_SEED_FIRST 1000000000000u
+/* From this seed on, logs also recycle their segments. */
+#define RECYCLING_SEED_FIRST 2000000000000u
 
 #define FAULT_KINDS(X)                                                                             \
     X(NODE_KILL, "node killed")                                                                    \
@@ -98,6 +100,7 @@ struct plan {
     bool has_keeper;
     bool has_event_budgets;
     bool has_gateways; /* and most workers are remote */
+    bool recycles;
     bool has_mover;    /* leadership moves on purpose */
     bool has_guest;    /* somebody has few rights, and asks for more */
     bool has_mender;   /* workflows wait for a person, and there is one */

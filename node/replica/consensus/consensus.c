@@ -42,6 +42,7 @@ static enum raft_error step(struct partition *partition, struct raft_input *inpu
 
 static void submit_append(struct partition *partition, struct job *job_take)
 {
+    job_take->append.may_recycle = members_committed_level(partition) >= LEVEL_RECYCLED_LOG;
     partition->consensus.appends_out++;
     partition_submit(partition, job_take);
 }

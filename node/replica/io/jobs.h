@@ -71,6 +71,7 @@ struct job {
             struct wal_record *records;
             size_t record_count;
             struct raft_synced token;
+            bool may_recycle; /* every member's release can read a recycled segment */
             uint32_t
                 sync_count; /* brought back: 1 for the first job of a group, whose sync it was */
         } append;

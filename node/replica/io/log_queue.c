@@ -32,6 +32,8 @@ static void run_cuts(struct log_queue *queue, struct wal *wal, struct job_list *
 
 static enum pawl_error append_all(struct wal *wal, const struct job *job, size_t *bytes)
 {
+    if (job->append.may_recycle)
+        wal_allow_recycling(wal);
     for (size_t i = 0; i < job->append.record_count; i++) {
         TRY(wal_append(wal, &job->append.records[i]));
         *bytes += job->append.records[i].entry.payload.size;

@@ -127,7 +127,7 @@ struct replica_members replica_members(const struct replica *replica,
         .count = members_list(partition, members_out),
         .index = partition->members.latest.is.index,
         .removed_max = is_committed(partition) ? partition->members.latest.is.last_node : 0,
-        .level = is_committed(partition) ? partition->members.latest.is.level : 0};
+        .level = members_committed_level(partition)};
 }
 
 void members_done(struct partition *partition)
@@ -180,6 +180,11 @@ void members_heard(struct partition *partition, const struct msg_raft *message)
 static bool is_self(const struct partition *partition, const struct member *member)
 {
     return member->who.node == partition->replica->options.node;
+}
+
+uint32_t members_committed_level(const struct partition *partition)
+{
+    return is_committed(partition) ? partition->members.latest.is.level : 0;
 }
 
 uint32_t members_level(const struct partition *partition)

@@ -39,6 +39,8 @@ size_t members_list(const struct partition *partition, struct msg_member list_ou
 void members_heard(struct partition *partition, const struct msg_raft *message);
 /* What all members understand, as each of them has said. */
 uint32_t members_level(const struct partition *partition);
+/* Returns the cluster version, or 0 while a configuration is uncommitted. */
+uint32_t members_committed_level(const struct partition *partition);
 /* The cluster has come to a level that the sender's release does not understand. */
 bool members_are_past(const struct partition *partition, const struct msg_raft *message);
 /* The stores of all members that are waited for (flush.h) have everything up to here, as far as

@@ -7,6 +7,8 @@ pawl_test(wal_damage_test SOURCES wal_damage_test.c ROOMS log proto LIBRARIES su
   300)
 pawl_test(wal_test SOURCES wal_test.c ROOMS log proto LIBRARIES support_log)
 pawl_test(wal_spares_test SOURCES wal_spares_test.c ROOMS log proto LIBRARIES support_log)
+pawl_test(wal_recycling_test SOURCES wal_recycling_test.c ROOMS log proto LIBRARIES support_log
+  TIMEOUT 300)
 pawl_test(wal_summary_test SOURCES wal_summary_test.c ROOMS log proto LIBRARIES support_log)
 pawl_test(wal_crc32c_test SOURCES crc32c_test.c ROOMS log)
 

@@ -103,11 +103,24 @@ static enum pawl_error unless_full(enum pawl_error error)
     return error == PAWL_E_DISK_FULL ? PAWL_OK : error;
 }
 
+enum pawl_error trace_warm_up(struct world *world)
+{
+    for (int i = 0; i < 7; i++) {
+        TRY(world_append_entry(world, 0, TRACE_WARM_UP_BYTES));
+        TRY(world_sync(world));
+        TRY(wal_prepare(world->wal, &world->diag));
+        TRY(world_cut(world, 0, world_last_index(world, 0) - 1));
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error trace_run(struct world *world, uint64_t seed, uint32_t steps)
 {
     struct random random;
     random_seed(&random, seed);
     TRY(world_open(world));
+    if (world_recycles)
+        TRY(unless_full(trace_warm_up(world)));
     for (uint32_t i = 0; i < steps; i++)
         TRY(unless_full(step_run(world, &random)));
     return unless_full(world_sync(world));

@@ -8,4 +8,9 @@
  */
 enum pawl_error trace_run(struct world *world, uint64_t seed, uint32_t steps);
 
+/* Fills and retires 4 KiB segments until the last one is recycled, if that is allowed, and another
+ * can be. Each group is one entry of TRACE_WARM_UP_BYTES. */
+enum { TRACE_WARM_UP_BYTES = 1300 };
+enum pawl_error trace_warm_up(struct world *world);
+
 #endif

@@ -14,6 +14,8 @@ struct model_state {
     const struct model_record *entry[WORLD_RECORDS_MAX]; /* entry[i] is base_index + 1 + i */
 };
 
+bool world_recycles;
+
 static struct model_state scratch_state;
 static char reason[512];
 
@@ -59,7 +61,10 @@ enum pawl_error world_open(struct world *world)
     world->options.salt = ++world->salts * 0x9e3779b97f4a7c15u;
     world->recovery = (struct wal_recovery){0};
     world->has_met_damage = false;
-    return wal_open(&world->options, &world->arena, &world->recovery, &world->wal, &world->diag);
+    TRY(wal_open(&world->options, &world->arena, &world->recovery, &world->wal, &world->diag));
+    if (world_recycles)
+        wal_allow_recycling(world->wal);
+    return PAWL_OK;
 }
 
 static void payload_fill(const struct model_record *record, uint8_t *out)

@@ -39,6 +39,9 @@ struct world {
     bool has_met_damage; /* an entry could not be read since it was opened */
 };
 
+/* Makes world_open allow recycling, and trace_run start with trace_warm_up. */
+extern bool world_recycles;
+
 void world_init(struct world *world, uint64_t seed, uint64_t segment_bytes, uint32_t spares);
 void world_done(struct world *world);
 /* The same history over a copy of the disk, the log closed. */

@@ -51,8 +51,11 @@ static void log_start(struct sim_node *node, uint64_t after_us)
     struct lane *lane = &node->lanes[LANE_LOG];
     if (lane->is_running)
         return;
-    for (struct job *job; (job = job_list_take(&lane->waiting)) != NULL;)
+    for (struct job *job; (job = job_list_take(&lane->waiting)) != NULL;) {
+        if (job->kind == JOB_LOG_APPEND)
+            job->append.may_recycle &= node->sim->plan.recycles;
         log_queue_put(&node->log_queue, job);
+    }
     lane->is_running = !log_queue_is_empty(&node->log_queue);
     if (lane->is_running)
         lane_wake(node, LANE_LOG, after_us);
