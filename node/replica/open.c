@@ -49,6 +49,7 @@ static void defaults(struct replica_options *options)
                                             .session_lease_ms = SESSION_LEASE_MS,
                                             .flush_interval_ms = 200,
                                             .flush_bytes = (size_t)8 << 20,
+                                            .flush_slot_bytes = (size_t)1 << 20,
                                             .clean_bytes_max = (size_t)3 << 20,
                                             .window_bytes_busy = (size_t)32 << 20,
                                             .window_bytes_stop = (size_t)64 << 20,
@@ -78,6 +79,7 @@ static void defaults(struct replica_options *options)
     DEFAULT(session_lease_ms);
     DEFAULT(flush_interval_ms);
     DEFAULT(flush_bytes);
+    DEFAULT(flush_slot_bytes);
     DEFAULT(clean_bytes_max);
     DEFAULT(window_bytes_busy);
     DEFAULT(window_bytes_stop);

@@ -67,6 +67,7 @@ struct replica_options {
     uint32_t session_lease_ms;        /* 0: SESSION_LEASE_MS */
     uint32_t flush_interval_ms;       /* from the first entry of a window to its flush; 0: 200 */
     size_t flush_bytes;               /* ... at once when its payloads come to this; 0: 8 MiB */
+    size_t flush_slot_bytes;          /* ... in the node's next time slot at this size; 0: 1 MiB */
     size_t clean_bytes_max;    /* rows kept in memory although the store has them; 0: 3 MiB */
     size_t window_bytes_busy;  /* unflushed payloads from which starts are told BUSY; 0: 32 MiB */
     size_t window_bytes_stop;  /* ... from which nothing is handed out, timers wait and who follows

@@ -11,6 +11,7 @@
 #include "node/replica/membership/timekeeper.h"
 
 enum { RETRY_US = 100 * 1000, SOON_US = 10 * 1000, WATCH_US = 500 * 1000 };
+enum { SLOT_US = 10 * 1000, SLOTS_MIN = 3 };
 enum { FLUSH_BYTES_MAX = 16 << 20 }; /* of payloads in one flush, and one more */
 
 void flush_init(struct partition *partition, uint64_t flushed_index, uint64_t cut_index)
@@ -108,16 +109,36 @@ static void begin_flush(struct partition *partition, uint64_t index)
     partition_submit(partition, job);
 }
 
+/* Returns the time until this node's next slot. The members take turns by the cluster clock, so
+ * that a quorum's log syncs do not wait behind flushes. */
+static uint64_t slot_wait_us(const struct partition *partition)
+{
+    const struct members *members = &partition->members;
+    uint64_t others = 0, rank = 0;
+    for (size_t i = 0; i < members->count; i++) {
+        others += members->at[i].who.node != partition->replica->options.node;
+        rank += members->at[i].who.node < partition->replica->options.node;
+    }
+    const uint64_t period_us = (others + 1 > SLOTS_MIN ? others + 1 : SLOTS_MIN) * SLOT_US;
+    return period_us - (timekeeper_now_us(partition) + period_us - rank * SLOT_US) % period_us;
+}
+
 /* What is flushed together is written once: a row that changes with every step, and what is born
- * and dead meanwhile not at all. So a flush waits for more, but not for long. */
+ * and dead meanwhile not at all. So a flush waits for more, but not for long. A large flush would
+ * occupy the disk for the time of many commits, so a busy node flushes in each of its slots. */
 static void plan(struct partition *partition)
 {
     const struct replica_options *options = &partition->replica->options;
     struct flush *flush = &partition->flush;
     /* The window includes the entries of a running flush, which plans the next when it ends. */
-    const bool is_enough = !flush->is_under_way && partition->window.bytes >= options->flush_bytes;
-    uint64_t due_us =
-        partition->replica->now_us + (is_enough ? 1 : (uint64_t)options->flush_interval_ms * 1000);
+    const size_t bytes = flush->is_under_way ? 0 : partition->window.bytes;
+    const bool is_enough = bytes >= options->flush_bytes || bytes >= options->flush_slot_bytes;
+    uint64_t wait_us = (uint64_t)options->flush_interval_ms * 1000;
+    if (is_enough) {
+        const uint64_t slot_us = bytes >= options->flush_bytes ? 1 : slot_wait_us(partition);
+        wait_us = slot_us < wait_us ? slot_us : wait_us;
+    }
+    uint64_t due_us = partition->replica->now_us + wait_us;
     if (due_us < flush->retry_us)
         due_us = flush->retry_us;
     if (flush->due_us == 0 || (is_enough && flush->due_us > due_us))

@@ -12,6 +12,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/membership/configuration.h"
 #include "node/replica/membership/fitness.h"
+#include "node/replica/membership/timekeeper.h"
 #include "node/store/rows_map.h"
 #include "raft/raft.h"
 
@@ -329,6 +330,29 @@ static void test_follower_flushes_at_once_when_its_window_is_large(void **state)
     assert_true(flush_await(follower) <= 2);
 }
 
+static void test_follower_does_not_count_a_running_flush_towards_the_next(void **state)
+{
+    struct follower *follower = *state;
+    follower->holds_flushes = true;
+    for (int i = 0; i < 5; i++)
+        apply_one(follower);
+    follower->holds_flushes = false;
+    assert_true(flush_await(follower) > 100);
+}
+
+/* The second of three members has the second 10 ms of every 30. */
+static void test_follower_flushes_a_busy_window_in_its_slot(void **state)
+{
+    struct follower *follower = *state;
+    follower->replica->options.flush_slot_bytes = VALUE_BYTES;
+    for (int i = 0; i < 4; i++) {
+        follower->now_us += 7000;
+        apply_one(follower);
+        assert_true(flush_await(follower) <= 31);
+        assert_in_range(timekeeper_now_us(&follower->replica->partition) % 30000, 9900, 11000);
+    }
+}
+
 /* A leader of the next term begins anew behind the first `kept` entries. */
 static void hear_one_who_lost(struct follower *follower, uint64_t kept)
 {
@@ -521,6 +545,10 @@ int main(void)
             test_follower_flushes_when_the_oldest_of_its_window_has_waited, begin, end),
         cmocka_unit_test_setup_teardown(test_follower_flushes_at_once_when_its_window_is_large,
                                         begin, end),
+        cmocka_unit_test_setup_teardown(
+            test_follower_does_not_count_a_running_flush_towards_the_next, begin, end),
+        cmocka_unit_test_setup_teardown(test_follower_flushes_a_busy_window_in_its_slot, begin,
+                                        end),
         cmocka_unit_test_setup_teardown(
             test_follower_whose_leader_lacks_what_is_committed_stops_and_keeps_it, begin, end),
         cmocka_unit_test_setup_teardown(test_follower_sees_other_entries_of_the_same_term, begin,
