@@ -1,13 +1,15 @@
 # Packages for Debian, by CPack: scripts/package. packaging/README.md says what they hold.
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME pawl)
-set(PAWL_PACKAGE_CONTACT "The authors of pawl <pawl@localhost>" CACHE STRING
-  "Whom a package names as its maintainer")
+set(PAWL_PACKAGE_CONTACT "" CACHE STRING "The maintainer of the packages: NAME <ADDRESS>")
+if(NOT PAWL_PACKAGE_CONTACT OR PAWL_PACKAGE_CONTACT MATCHES "@localhost>") # Debian rejects that
+  set(PAWL_PACKAGE_CONTACT "The authors of pawl <pawl@example.org>")
+endif()
 set(CPACK_PACKAGE_CONTACT "${PAWL_PACKAGE_CONTACT}")
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "replicated workflows: a cluster that loses no step")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "replicated workflow engine")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
-set(CPACK_COMPONENTS_ALL node library development)
+set(CPACK_COMPONENTS_ALL node kafka library development)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
@@ -15,44 +17,91 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_GENERATE_SHLIBS ON)
 
 set(scripts ${PROJECT_SOURCE_DIR}/packaging/debian)
-file(WRITE ${PROJECT_BINARY_DIR}/debian/conffiles "/etc/pawl/pawld.yaml\n")
 set(CPACK_DEBIAN_NODE_PACKAGE_NAME pawl)
 set(CPACK_DEBIAN_NODE_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_NODE_PACKAGE_DEPENDS "adduser, tzdata")
+set(CPACK_DEBIAN_NODE_PACKAGE_RECOMMENDS ca-certificates)
+set(CPACK_DEBIAN_NODE_PACKAGE_SUGGESTS pawl-kafka)
 set(CPACK_DEBIAN_NODE_PACKAGE_CONTROL_EXTRA
-  ${scripts}/postinst ${scripts}/prerm ${scripts}/postrm ${PROJECT_BINARY_DIR}/debian/conffiles)
+  ${scripts}/preinst ${scripts}/postinst ${scripts}/prerm ${scripts}/postrm)
 set(CPACK_COMPONENT_NODE_DESCRIPTION
-  "A node of a pawl cluster (pawld) as a service, and the command line (pawl).")
+  "pawl runs workflows on a cluster that tolerates the loss of nodes. This
+package has the node (pawld), the command line (pawl), the HTTP gateway with
+the web console, the connectors, and the statistics and trace readers.")
+
+set(CPACK_DEBIAN_KAFKA_PACKAGE_NAME pawl-kafka)
+set(CPACK_DEBIAN_KAFKA_PACKAGE_SECTION net)
+set(CPACK_DEBIAN_KAFKA_PACKAGE_DEPENDS "pawl (= ${PROJECT_VERSION})")
+set(CPACK_DEBIAN_KAFKA_PACKAGE_CONTROL_EXTRA
+  ${scripts}/kafka/postinst ${scripts}/kafka/prerm ${scripts}/kafka/postrm)
+set(CPACK_COMPONENT_KAFKA_DESCRIPTION
+  "The program behind pawl kafka, which starts workflows from Kafka records and
+publishes their events to Kafka topics.")
 
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME libpawl0)
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libs)
+set(CPACK_DEBIAN_LIBRARY_PACKAGE_CONTROL_EXTRA ${scripts}/triggers)
 set(CPACK_COMPONENT_LIBRARY_DESCRIPTION
-  "The library by which services start workflows and run their steps.")
+  "The shared library with which C programs start workflows on a pawl cluster
+and execute their steps.")
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libpawl-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SHLIBDEPS OFF)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libpawl0 (= ${PROJECT_VERSION})")
-set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "The header of libpawl, and its page for pkg-config.")
+set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION
+  "The header of libpawl, and its files for pkg-config and CMake.")
 
-# What is installed beside the programs.
-install(FILES packaging/pawld.service packaging/pawl-connect@.service packaging/pawl-gateway.service
-  packaging/pawl-stats.service DESTINATION lib/systemd/system COMPONENT node)
+# What is installed beside the programs. Files that name paths go through cmake/install.cmake.
+function(pawl_install_code component code)
+  install(CODE "set(PAWL_PACKAGING_DIR [[${PROJECT_SOURCE_DIR}/packaging]])
+    set(PAWL_BINDIR [[${CMAKE_INSTALL_BINDIR}]])
+    set(PAWL_SYSCONFDIR [[${CMAKE_INSTALL_SYSCONFDIR}]])
+    include([[${PROJECT_SOURCE_DIR}/cmake/install.cmake]])
+    ${code}" COMPONENT ${component})
+endfunction()
+pawl_install_code(node "
+  pawl_install_relocated(lib/systemd/system pawld.service pawl-connect@.service
+                         pawl-gateway.service pawl-stats.service pawl-traces.service)
+  pawl_install_relocated(share/pawl/defaults defaults/pawld.yaml defaults/gateway.env
+                         defaults/stats.env defaults/traces.env)")
+pawl_install_code(kafka "
+  pawl_install_relocated(lib/systemd/system pawl-kafka.service)
+  pawl_install_relocated(share/pawl/defaults defaults/kafka.env)")
+pawl_install_code(settings "pawl_install_settings()") # in no package; postinst does that
+if(NOT CMAKE_CROSSCOMPILING)
+  pawl_install_code(node
+    "pawl_install_manual([[$<TARGET_FILE:pawl_command>]] [[$<TARGET_FILE:pawld>]])")
+endif()
+install(FILES packaging/completion/pawl.bash RENAME pawl
+  DESTINATION share/bash-completion/completions COMPONENT node)
+install(FILES packaging/completion/pawl.fish DESTINATION share/fish/vendor_completions.d
+  COMPONENT node)
+# Debian's zsh searches the first folder in /usr, and every zsh the second one in /usr/local.
+pawl_install_code(node [[
+  if(pawl_prefix STREQUAL /usr)
+    set(folder vendor-completions)
+  else()
+    set(folder site-functions)
+  endif()
+  file(INSTALL "${PAWL_PACKAGING_DIR}/completion/pawl.zsh" TYPE FILE RENAME _pawl
+       DESTINATION "${pawl_prefix}/share/zsh/${folder}")]])
 install(FILES packaging/pawld.schema.json DESTINATION share/pawl COMPONENT node)
+install(DIRECTORY packaging/prometheus packaging/grafana DESTINATION share/pawl COMPONENT node
+  PATTERN *_test.yaml EXCLUDE)
 # The manual keeps its place relative to the examples and the header, to which it links.
 install(DIRECTORY docs examples DESTINATION share/doc/pawl USE_SOURCE_PERMISSIONS COMPONENT node
   PATTERN CMakeLists.txt EXCLUDE PATTERN node_modules EXCLUDE PATTERN dist EXCLUDE
-  PATTERN __pycache__ EXCLUDE)
+  PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)
 install(FILES README.md DESTINATION share/doc/pawl COMPONENT node)
 install(FILES client/pawl.h DESTINATION share/doc/pawl/client COMPONENT node)
-install(FILES packaging/pawld.yaml DESTINATION /etc/pawl COMPONENT node
-  EXCLUDE_FROM_ALL) # whoever installs by hand, elsewhere, has his own
 string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
 file(WRITE ${PROJECT_BINARY_DIR}/debian/changelog
-  "pawl (${PROJECT_VERSION}) unstable; urgency=medium\n\n  * As its repository was then.\n\n"
+  "pawl (${PROJECT_VERSION}) unstable; urgency=medium\n\n"
+  "  * The manual describes the changes in docs/operating/upgrading.md.\n\n"
   " -- ${PAWL_PACKAGE_CONTACT}  ${date}\n")
 execute_process(COMMAND gzip -9nf ${PROJECT_BINARY_DIR}/debian/changelog)
-foreach(pair "node pawl" "library libpawl0" "development libpawl-dev")
+foreach(pair "node pawl" "kafka pawl-kafka" "library libpawl0" "development libpawl-dev")
   separate_arguments(pair)
   list(GET pair 0 component)
   list(GET pair 1 name)

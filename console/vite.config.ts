@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { Plugin } from 'vite';
 import { defineConfig } from 'vitest/config';
+import { licenses } from './licenses';
 
 /** Writes NAME.gz next to each script and style sheet; the gateway serves it if it is there. */
 const precompress: Plugin = {
@@ -13,7 +14,7 @@ const precompress: Plugin = {
 };
 
 export default defineConfig({
-  plugins: [precompress],
+  plugins: [precompress, licenses],
   // The gateway replaces the placeholder with a new nonce in each response.
   html: { cspNonce: '__CSP_NONCE__' },
   build: {

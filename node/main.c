@@ -10,6 +10,7 @@
 #include "node/daemon/planted_defects.h"
 #include "node/host/crash.h"
 #include "node/host/say.h"
+#include "node/manual.h"
 #include "node/offline/import.h"
 #include "node/offline/rescue.h"
 #include "node/offline/trial.h"
@@ -200,6 +201,10 @@ static int take_option(struct command_line *line, int option, bool *is_done_out)
         puts("pawld " PAWL_VERSION);
         *is_done_out = true;
         return EXIT_SUCCESS;
+    case 'P': /* for the installation */
+        manual_print(stdout);
+        *is_done_out = true;
+        return EXIT_SUCCESS;
     case 'h':
         say_help();
         *is_done_out = true;
@@ -213,14 +218,21 @@ static int take_option(struct command_line *line, int option, bool *is_done_out)
 
 static int take_options(struct command_line *line, int argc, char **argv, bool *is_done_out)
 {
-    static const struct option others[] = {
-        {"config", required_argument, NULL, 'c'},  {"check-config", no_argument, NULL, 'C'},
-        {"version", no_argument, NULL, 'v'},       {"help", no_argument, NULL, 'h'},
-        {"inspect", required_argument, NULL, 'I'}, {"verify", required_argument, NULL, 'V'},
-        {"check", no_argument, NULL, 'K'},         {"recover", no_argument, NULL, 'E'},
-        {"abandon", required_argument, NULL, 'A'}, {"trial", required_argument, NULL, 'T'},
-        {"restore", required_argument, NULL, 'R'}, {"import", required_argument, NULL, 'M'},
-        {"new-key", no_argument, NULL, 'N'},       {NULL, 0, NULL, 0}};
+    static const struct option others[] = {{"config", required_argument, NULL, 'c'},
+                                           {"check-config", no_argument, NULL, 'C'},
+                                           {"version", no_argument, NULL, 'v'},
+                                           {"help", no_argument, NULL, 'h'},
+                                           {"inspect", required_argument, NULL, 'I'},
+                                           {"verify", required_argument, NULL, 'V'},
+                                           {"check", no_argument, NULL, 'K'},
+                                           {"recover", no_argument, NULL, 'E'},
+                                           {"abandon", required_argument, NULL, 'A'},
+                                           {"trial", required_argument, NULL, 'T'},
+                                           {"restore", required_argument, NULL, 'R'},
+                                           {"import", required_argument, NULL, 'M'},
+                                           {"new-key", no_argument, NULL, 'N'},
+                                           {"manual", no_argument, NULL, 'P'},
+                                           {NULL, 0, NULL, 0}};
     struct option options[SETTING_COUNT + sizeof others / sizeof others[0]];
     int option, code = EXIT_SUCCESS;
     for (int i = 0; i < SETTING_COUNT; i++)

@@ -1,2 +1,3 @@
 pawl_room(runtime
   ROOMS proto)
+target_compile_definitions(pawl_runtime PRIVATE PAWL_VERSION="${PROJECT_VERSION}")

@@ -6,8 +6,7 @@
 
 enum { WIDTH = 80, OPTION_WIDTH = 30, COMMAND_WIDTH = 19 };
 
-static const char exit_codes[] =
-    "exit codes\n"
+const char help_exit_codes[] =
     "  0  Success          4  Conflict                   7  The workflow failed\n"
     "  1  Failure          5  Unavailable or timed out   8  The workflow has an\n"
     "  2  Invalid usage       (a retry may succeed)         open incident\n"
@@ -116,7 +115,7 @@ void help_write(FILE *file, const struct arguments *arguments)
         list_write(file, NULL);
         fputc('\n', file);
         global_options_write(file, NULL);
-        fprintf(file, "\n%s", exit_codes);
+        fprintf(file, "\nexit codes\n%s", help_exit_codes);
     } else {
         overview_write(file);
     }
@@ -152,7 +151,7 @@ void help_reference_write(FILE *file)
         fprintf(file, "| [`%s`](#pawl-%s) | %s |\n", at->name, at->name, at->summary);
     fputs("\n## Global options and exit codes\n\n```text\n", file);
     global_options_write(file, NULL);
-    fprintf(file, "\n%s```\n", exit_codes);
+    fprintf(file, "\nexit codes\n%s```\n", help_exit_codes);
     for (const struct noun *at = nouns; at->name != NULL; at++)
         noun_reference_write(file, at);
 }

@@ -6,6 +6,9 @@
 
 #include "client/shell/command.h"
 
+/* A table of indented lines. */
+extern const char help_exit_codes[];
+
 /* Writes help on what the arguments name: a command, a noun, or nothing. */
 void help_write(FILE *file, const struct arguments *arguments);
 /* Writes docs/reference/cli.md, for tests to compare and regenerate. */

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/cli/complete.h"
 #include "client/cli/help.h"
+#include "client/cli/manual.h"
 #include "client/cli/table.h"
 #include "client/shell/print.h"
 #include "runtime/init_process.h"
@@ -48,6 +50,13 @@ static enum exit_code run(int count, char **texts, char **given)
 
 int main(int count, char **texts)
 {
+    /* For the completion scripts and the installation. */
+    if (count > 1 && strcmp(texts[1], "--complete") == 0) {
+        complete_print(texts + 2, (size_t)count - 2);
+        return EXIT_OK;
+    }
+    if (count == 3 && strcmp(texts[1], "--manual") == 0)
+        return manual_write(texts[2]);
     init_process_split();
     char **given = calloc((size_t)count + 1, sizeof *given);
     if (given == NULL)

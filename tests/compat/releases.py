@@ -8,6 +8,7 @@ import os
 import shutil
 import subprocess
 import sys
+import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -74,6 +75,19 @@ class Release:
                 partial.rename(tree)
         return tree
 
+    def package(self):
+        """Returns the Debian package `pawl` of the release, as its own build rules make it."""
+        packages = self.build() / 'packages'
+        if not any(packages.glob('pawl_*.deb')):
+            with tempfile.TemporaryDirectory() as directory:
+                tree = Path(directory, 'source')
+                _extract(self.commit, tree)
+                _compile(tree, ('pawld', 'pawl_command', 'pawl_connector', 'pawl_shared'))
+                _run('cpack', '--config', 'build/CPackConfig.cmake', cwd=tree)
+                packages.mkdir(exist_ok=True)
+                shutil.move(next(tree.glob('pawl_*.deb')), packages)
+        return next(packages.glob('pawl_*.deb'))
+
     def programs(self):
         tree = self.build()
         return Programs(tree, tree / 'build')
@@ -112,12 +126,12 @@ def _extract(commit, tree):
     _run('tar', '-x', cwd=tree, stdin=archive)
 
 
-def _compile(tree):
+def _compile(tree, targets=TARGETS):
     # -w: a newer compiler must not fail an old release. $ORIGIN lets the tree be renamed.
     options = ('-DCMAKE_BUILD_TYPE=', '-DCMAKE_C_FLAGS=-O0 -w', '-DCMAKE_BUILD_RPATH_USE_ORIGIN=ON')
     _run('cmake', '-G', 'Ninja', '-S', '.', '-B', 'build', *options, cwd=tree)
     jobs = str(len(os.sched_getaffinity(0)))
-    _run('cmake', '--build', 'build', '--parallel', jobs, '--target', *TARGETS, cwd=tree)
+    _run('cmake', '--build', 'build', '--parallel', jobs, '--target', *targets, cwd=tree)
 
 
 def main():

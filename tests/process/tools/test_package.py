@@ -1,37 +1,18 @@
-"""The Debian packages in a fresh root: what is installed there is enough to run a node."""
+"""The Debian packages: lintian, and their life in a fresh root. systemd does not run there, so a
+mock records the calls of the maintainer scripts, and package_steps.sh runs the units' commands."""
+import glob
 import os
+import pathlib
 import shutil
 import subprocess
 import tempfile
-import urllib.request
 
 import pytest
 
-from cluster import ROOT, Failed, free_ports, wait_until
+from cluster import ROOT, Failed
+from releases import RELEASES
 
 BUILD = os.path.join(ROOT, 'build')
-
-# The node as the service runs it, then the README's first commands.
-SCRIPT = """
-set -eu
-pawld --config /etc/pawl/pawld.yaml --check-config
-install -d -o pawl -g pawl -m 700 /var/lib/pawl # systemd does that
-setpriv --reuid pawl --regid pawl --clear-groups --no-new-privs \\
-    pawld --config /etc/pawl/pawld.yaml --peer $PEER --client $CLIENT --http $HTTP &
-node=$!
-until pawl node status >/dev/null 2>&1; do kill -0 $node; sleep 0.1; done
-pawl cluster init --voters 1
-pawl def deploy /root/hello.yaml
-/root/hello &
-pawl wf start hello --id first -i '{"name": "Ada"}' --wait
-pawl wf history first
-touch /root/served
-until [ -e /root/seen ]; do sleep 0.1; done
-kill $node
-wait $node
-setpriv --reuid pawl --regid pawl --clear-groups pawl offline check --data /var/lib/pawl
-DEBIAN_FRONTEND=noninteractive apt-get purge -y -qq pawl
-"""
 
 
 def _run(*words, deadline_s=900, **named):
@@ -60,53 +41,46 @@ def _mirror():
     raise Failed(f'no mirror of Debian {codename} is known to apt:\n{known}')
 
 
-def _fresh_root(test, root):
+def _packages(test):
+    _run(os.path.join(ROOT, 'scripts', 'package'), deadline_s=1800)
+    packages = {os.path.basename(path).split('_')[0]: path
+                for path in glob.glob(os.path.join(BUILD, 'packages', '*.deb'))}
+    assert packages.keys() == {'pawl', 'pawl-kafka', 'libpawl0', 'libpawl-dev'}
+    test.note(_run('lintian', '--allow-root', '--fail-on', 'error', *packages.values()))
+    assert 'rdkafka' not in _run('dpkg-deb', '--field', packages['pawl'], 'Depends', 'Recommends')
+    assert 'librdkafka1' in _run('dpkg-deb', '--field', packages['pawl-kafka'], 'Depends')
+    return packages
+
+
+def _fresh_root(root):
     codename, mirror = _mirror()
     debs = os.path.join(BUILD, 'debs')  # what was fetched once is not fetched again
     os.makedirs(debs, exist_ok=True)
     _run(*_apart('debootstrap', '--variant=minbase', f'--cache-dir={debs}', codename, root, mirror))
-    packages = _run(os.path.join(ROOT, 'scripts', 'package')).split()
-    packages = [line for line in packages if line.endswith('.deb')]
-    test.check('there are three packages', len(packages) == 3, packages)
-    for path in packages:
-        shutil.copy(os.path.join(ROOT, path), os.path.join(root, 'root'))
-    _run(*_apart('chroot', root, 'sh', '-c', 'apt-get install -y -qq --no-install-recommends '
-                 '/root/*.deb && dpkg --verify pawl'),
-         env={**os.environ, 'DEBIAN_FRONTEND': 'noninteractive'})
-
-
-def _in(root, *path):
-    return os.path.join(root, *path)
+    (root / 'etc/dpkg/dpkg.cfg.d/no-sync').write_text('force-unsafe-io\n')
 
 
 @pytest.mark.integration
 @pytest.mark.release
-@pytest.mark.timeout(2400)
+@pytest.mark.timeout(3600)
 @pytest.mark.skipif(os.geteuid() != 0, reason='needs root for debootstrap')
 def case_fresh_root(test):
-    root = tempfile.mkdtemp(prefix='root-', dir=BUILD)
-    try:
-        os.chmod(root, 0o755)
-        _fresh_root(test, root)
-        hello = os.path.join(ROOT, 'examples', 'hello')
-        shutil.copy(_in(hello, 'hello.yaml'), _in(root, 'root'))
-        _run('cc', _in(hello, 'hello.c'), '-o', _in(root, 'root', 'hello'),
-             f'-I{_in(root, "usr/include/pawl")}', f'-L{_in(root, "usr/lib")}', '-lpawl',
-             f'-Wl,-rpath-link,{_in(root, "usr/lib/x86_64-linux-gnu")}')
-        test.note('a program is built with what the packages bring')
-        peer, client, http = (f'127.0.0.1:{port}' for port in free_ports(3))
-        shell = test.spawn('shell', _apart('--mount-proc=' + _in(root, 'proc'), 'chroot', root,
-                                           'sh', '-c', SCRIPT),
-                           {**os.environ, 'PEER': peer, 'CLIENT': client, 'HTTP': http})
-        wait_until('the first workflow to end', lambda: os.path.exists(_in(root, 'root', 'served'))
-                   or not shell.is_running(), 120)
-        test.check('the first workflow runs', '\n{"said":"hello"}' in shell.log(), shell.log())
-        with urllib.request.urlopen(f'http://{http}/readyz', timeout=10) as answer:
-            test.check('the node is ready', answer.read() == b'ok\n')
-        open(_in(root, 'root', 'seen'), 'w').close()
-        test.check('all commands succeed, with the package gone at the end',
-                   shell.wait(120) == 0 and not os.path.exists(_in(root, 'usr/bin/pawld')),
-                   shell.log())
-        test.check('the data is kept', os.path.exists(_in(root, 'var/lib/pawl/identity.json')))
-    finally:
-        shutil.rmtree(root, ignore_errors=True)
+    packages = {**_packages(test), 'released': RELEASES[0].package()}
+    root = pathlib.Path(tempfile.mkdtemp(prefix='root-', dir=BUILD))
+    test.defer(shutil.rmtree, root, True)
+    root.chmod(0o755)
+    _fresh_root(root)
+    for name, path in packages.items():
+        shutil.copy(path, root / f'tmp/{name}.deb')
+    shutil.copy(pathlib.Path(__file__).with_name('package_steps.sh'), root / 'tmp')
+
+    def step(name, *namespaces):
+        test.note(_run(*_apart(*namespaces, f'--mount-proc={root}/proc', 'chroot', root, 'bash',
+                               '/tmp/package_steps.sh', name))[-2000:])
+
+    step('install')
+    hello = root / 'usr/share/doc/pawl/examples/hello/hello.c'
+    _run('cc', hello, '-o', root / 'tmp/hello', f'-I{root}/usr/include/pawl', f'-L{root}/usr/lib',
+         '-lpawl', f'-Wl,-rpath-link,{glob.glob(f"{root}/usr/lib/*-linux-gnu")[0]}')
+    step('use_remove_reinstall_purge', '--net')  # the services use their default ports
+    step('upgrade', '--net')

@@ -21,5 +21,7 @@ data: /var/lib/pawl
 # worker-lease: 10s
 # flush-interval: 200ms
 
+# log-format: json
+
 # Health checks and metrics. The endpoints are read-only and have no authentication.
 http: 127.0.0.1:4779
