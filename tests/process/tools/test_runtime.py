@@ -104,7 +104,7 @@ def test_every_program_in_a_container(test, mode):
     runner = Container(test, 'runner').start('pawl', 'run', '--', 'sh', '-c', STEP, **common,
                                              PAWL_RUN_TYPE='work', PAWL_RUN_NAMESPACE='shop')
     gateway.wait_healthy('gateway')
-    wait_until('the reader', lambda: 'listening' in stats.program.log())
+    stats.wait_healthy('stats')
 
     def result():
         return test.pawl_ok('wf', 'start', 'both', '--wait', namespace='shop').out
@@ -136,6 +136,25 @@ def test_every_program_in_a_container(test, mode):
         'a "quoted" line', 'no newline']
     assert any(record.get('name') == 'a" b=c' and record.get('clients_max', 0) > 0
                for record in records(node))
+
+
+def test_the_exporters_in_a_container(test):
+    test.cluster(1).form()
+    mapping = {'name': 'orders', 'kafka': {'bootstrap.servers': test.unused_address()},
+               'in': [{'topic': 'orders', 'start': {'definition': 'order'}}]}
+    secret = Secret(test, 'secret', 0o644).update({
+        'admin.pawl': credential(test, 'exporter', 'admin'), 'kafka.yaml': json.dumps(mapping)})
+    for name in ('traces', 'kafka'):
+        container = Container(test, name)
+        own = ({'PAWL_KAFKA_MAPPING': secret.path('kafka.yaml')} if name == 'kafka' else
+               {'PAWL_TRACES_DATA': container.volume,
+                'OTEL_EXPORTER_OTLP_ENDPOINT': f'http://{test.unused_address()}'})
+        own[f'PAWL_{name.upper()}_LISTEN'] = test.unused_address()
+        container.start('pawl', name, **own, PAWL_LOG_FORMAT='json',
+                        PAWL_CONNECTION=secret.path('admin.pawl'))
+        container.wait_healthy(name, '--live')
+        assert container.stop() == 0, container.program.log()
+        records(container)
 
 
 def test_a_waiting_command_as_process_1_stops_on_a_signal(test):
