@@ -1,4 +1,4 @@
-#include "client/shell/health.h"
+#include "client/exec/health.h"
 
 #include "client/cli/commands.h"
 

@@ -6,9 +6,9 @@
 #include "client/cli/workflow/commands.h"
 #include "client/exec/connect_command.h"
 #include "client/exec/gateway_command.h"
+#include "client/exec/health.h"
 #include "client/exec/kafka_command.h"
 #include "client/exec/traces_command.h"
-#include "client/shell/health.h"
 #include "client/shell/stats_command.h"
 
 #define REQUEST_OPTION                                                                             \

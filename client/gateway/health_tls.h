@@ -2,7 +2,7 @@
 #ifndef PAWL_GATEWAY_HEALTH_TLS_H
 #define PAWL_GATEWAY_HEALTH_TLS_H
 
-#include "client/shell/health.h"
+#include "client/exec/health.h"
 
 /* Does not verify the server: the request holds no secret, and the certificate rarely names the
  * loopback address. */

@@ -32,6 +32,7 @@ struct partition {
     struct role role;
     struct rounds rounds;
     struct consensus consensus;
+    struct catch_up catch_up;
     struct flows flows;
     struct members members;
     struct changes changes;

@@ -7,20 +7,20 @@ enum { LAG_US_MAX = 5 * 1000 * 1000 };
 
 static bool has_target(const struct partition *partition)
 {
-    const uint64_t index = partition->consensus.catch_up.target_index;
+    const uint64_t index = partition->catch_up.target_index;
     return partition->window.applied_index >= index && raft_stable_index(partition->raft) >= index;
 }
 
 void catch_up_observe(struct partition *partition, uint64_t commit_index)
 {
-    struct catch_up *state = &partition->consensus.catch_up;
+    struct catch_up *state = &partition->catch_up;
     if (has_target(partition))
         *state = (struct catch_up){commit_index, partition->replica->now_us, state->target_us};
 }
 
 static bool is_lagging(const struct partition *partition)
 {
-    const struct catch_up *state = &partition->consensus.catch_up;
+    const struct catch_up *state = &partition->catch_up;
     const uint64_t as_of_us = has_target(partition) ? state->target_us : state->previous_us;
     return as_of_us == 0 || partition->replica->now_us - as_of_us > LAG_US_MAX;
 }

@@ -30,7 +30,6 @@ struct catch_up {
 };
 
 struct consensus {
-    struct catch_up catch_up;
     bool is_vote_withheld;
     bool is_elsewhere; /* ... only because this node was started at another address */
     bool is_readmission_asked;

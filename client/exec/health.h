@@ -1,7 +1,7 @@
 /* pawl health: a request to the /readyz or /livez of a program. pawl has no TLS library, so it
  * executes pawl-gateway for https; both command tables use this row. */
-#ifndef PAWL_SHELL_HEALTH_H
-#define PAWL_SHELL_HEALTH_H
+#ifndef PAWL_EXEC_HEALTH_H
+#define PAWL_EXEC_HEALTH_H
 
 #include "client/shell/command.h"
 #include "proto/base/bytes.h"

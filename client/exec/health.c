@@ -1,4 +1,4 @@
-#include "client/shell/health.h"
+#include "client/exec/health.h"
 
 #include <ctype.h>
 #include <errno.h>
