@@ -7,6 +7,9 @@ target_link_libraries(floor PRIVATE pawl_wire Threads::Threads)
 add_library(bench_load STATIC load/load.c load/crew.c)
 target_link_libraries(bench_load PUBLIC pawl_client Threads::Threads)
 
+add_executable(echo rivals/echo.c)
+target_link_libraries(echo PRIVATE bench_load pawl_wire)
+
 add_executable(steps load/steps.c)
 target_link_libraries(steps PRIVATE bench_load)
 
