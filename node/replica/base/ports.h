@@ -31,13 +31,13 @@ struct links_port {
                       size_t part_count);
     /* False: the connection's output is over its limit and the connection is being closed. */
     bool (*client_send)(void *self, uint64_t connection, uint8_t type, struct bytes body);
-    /* The same for a frame that nothing waits for: it may be delayed by some milliseconds, to leave
-     * with the connection's next frame. NULL: use client_send. */
-    bool (*client_defer)(void *self, uint64_t connection, uint8_t type, struct bytes body);
     void (*client_close)(void *self, uint64_t connection);
     /* Connect to where another node serves clients; frames may be sent at once, and what comes back
      * is an input like that of any client. 0: not now. NULL: never. */
     uint64_t (*client_dial)(void *self, struct bytes address);
+    /* client_send for a frame that nothing waits for: it may be delayed by some milliseconds, to
+     * leave with the connection's next frame. NULL: use client_send. */
+    bool (*client_defer)(void *self, uint64_t connection, uint8_t type, struct bytes body);
 };
 
 /* Where a node that is filled puts the rows, beside the store in use. Blocks; the store's thread.
