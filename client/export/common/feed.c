@@ -28,10 +28,14 @@ static enum pawl_error page_follow(struct feed *feed, bool *has_more_out, struct
     struct pawl_answer *answer = NULL;
     size_t size;
     diag->text[0] = '\0';
-    TRY(pawl_events(feed->pawl, &events, &answer, diag));
+    enum pawl_error error = pawl_events(feed->pawl, &events, &answer, diag);
+    if (error != PAWL_OK) {
+        pawl_answer_free(answer); /* a rejection can have one */
+        return error;
+    }
     const void *data = pawl_answer_msgpack(answer, &size);
     const struct bytes page = bytes_of(data, size);
-    const enum pawl_error error = page_deliver(feed, page, diag);
+    error = page_deliver(feed, page, diag);
     if (error == PAWL_OK) {
         struct feed_progress progress = {0};
         feed_progress_add(&progress, page, asked_ms);

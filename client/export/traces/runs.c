@@ -66,7 +66,7 @@ static enum pawl_error page_replay(struct traced_run *run, const struct pawl_ans
 static enum pawl_error history_replay(struct pawl *pawl, struct traced_run *run,
                                       const struct history_event *next, struct pawl_diag *diag)
 {
-    struct pawl_answer *pages[HISTORY_PAGES_MAX];
+    struct pawl_answer *pages[HISTORY_PAGES_MAX] = {0};
     char id[37], place[PLACE_BYTES];
     const struct pawl_target target = {.size = sizeof target, .run = id, .before = place};
     enum pawl_error error = PAWL_OK;
@@ -76,6 +76,8 @@ static enum pawl_error history_replay(struct pawl *pawl, struct traced_run *run,
     while (count < HISTORY_PAGES_MAX) {
         struct bytes previous;
         error = pawl_history(pawl, &target, &pages[count], diag);
+        if (error != PAWL_OK)
+            pawl_answer_free(pages[count]); /* a rejection can have one */
         if (error != PAWL_OK || !value_string(member_of(pages[count++], "previous"), &previous))
             break;
         snprintf(place, sizeof place, "%.*s", (int)previous.size, (const char *)previous.data);

@@ -1,7 +1,7 @@
 /* Turns the history events of one run into spans. Pure.
  *
  * The spans of an event depend only on the run's history up to that event. An exporter that repeats
- * a page after a crash therefore sends identical spans.
+ * a page after a crash therefore sends the same spans.
  */
 #ifndef PAWL_TRACES_SPANS_H
 #define PAWL_TRACES_SPANS_H

@@ -28,7 +28,7 @@ static void marks_merge(struct entry_times *times, uint64_t now_us)
 void entry_times_add(struct entry_times *times, uint64_t index, uint64_t time_us)
 {
     if (times->marks == NULL)
-        times->marks = malloc(MARKS_MAX * sizeof *times->marks);
+        times->marks = calloc(MARKS_MAX, sizeof *times->marks);
     if (times->marks == NULL)
         return;
     if (times->count == MARKS_MAX)

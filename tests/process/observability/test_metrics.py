@@ -70,14 +70,15 @@ def case_durations_span_a_failover(test):
     def between(workflow, first, last):
         test.pawl_ok('wf', 'result', workflow, namespace='shop')
         history = test.pawl_ok('-o', 'json', 'wf', 'history', workflow, namespace='shop').json
-        times = {event['event']: datetime.datetime.fromisoformat(event['time'])
-                 for event in history['events']}
-        return (times[last] - times[first]).total_seconds()
+        times = test.pawl_ok('-o', 'json', 'wf', 'show', workflow, namespace='shop').json
+        times.update((event['event'], event['time']) for event in history['events'])
+        begin, end = (datetime.datetime.fromisoformat(times[name]) for name in (first, last))
+        return (end - begin).total_seconds()
     for name, labels, seconds in (
             ('step_work', 'type="pay"', between('order', 'step-handed-out', 'step-completed')),
             ('step_queue', 'type="ship"', between('stuck', 'step-scheduled', 'step-handed-out')),
             ('workflow_duration', 'definition="order",status="completed"',
-             between('order', 'workflow-started', 'workflow-completed'))):
+             between('order', 'startedAt', 'endedAt'))):
         histogram, labels = f'pawl_{name}_seconds', f'namespace="shop",{labels}'
         assert metric(leader.http, f'{histogram}_count{{{labels}}}') == 1
         measured = metric(leader.http, f'{histogram}_sum{{{labels}}}')
@@ -103,7 +104,8 @@ class Prometheus:
                    get(self.address, '/-/ready')[0] == 200)
 
     def ask(self, operation, **parameters):
-        status, text = get(self.address, f'/api/v1/{operation}?{urllib.parse.urlencode(parameters)}')
+        query = urllib.parse.urlencode(parameters)
+        status, text = get(self.address, f'/api/v1/{operation}?{query}')
         assert status == 200, (parameters, text)
         return json.loads(text)['data']
 

@@ -32,7 +32,7 @@ QUICK = [{'done': {'set': {'ok': True}}}]
 HANDLER = f'''echo "$TRACEPARENT" >>"$0"
 case $PAWL_TYPE:$PAWL_ATTEMPT in
 flaky:1 | flaky:2 | refund:1 | broken:1) echo {SECRET} >&2; exit 69 ;;
-slow:1) [ -e "$0.go" ] || exec sleep 300 ;;
+slow:1) exec sleep 300 ;;
 esac
 cat'''
 
@@ -158,6 +158,15 @@ def case_spans_of_runs(test):
         'start broken': [{'trace': broken, 'id': ROOT_SPAN, 'pawl.link': 'fork'}]}
     assert outline(spans, fork)[0] == ('start broken', None)
 
+    assert_handlers_saw_their_spans(test, spans, seen)
+    assert_times_are_those_of_the_history(test, [span for span in spans if span['trace'] == slow])
+    assert SECRET not in json.dumps(receiver.requests())
+    assert_any_cursor_gives_the_same_spans(test, receiver, spans)
+    assert_payloads_are_sent_on_request(test, receiver)
+    assert_a_long_history_is_read(test, receiver)
+
+
+def assert_handlers_saw_their_spans(test, spans, seen):
     served = [span for span in spans if 'pawl.outcome' in span['attributes'] and
               span['attributes'].get('pawl.step.type') in ('charge', 'refund', 'flaky', 'broken',
                                                            'slow')]
@@ -165,15 +174,30 @@ def case_spans_of_runs(test):
     history = test.pawl_ok('-o', 'json', 'wf', 'history', 'saga').out
     assert all(traceparent(span) in history for span in spans
                if span['name'] in ('http', 'shell'))
-    assert_times_are_those_of_the_history(test, [span for span in spans if span['trace'] == slow])
-    assert SECRET not in json.dumps(receiver.requests())
-    assert_any_cursor_gives_the_same_spans(test, receiver, spans)
 
+
+def assert_payloads_are_sent_on_request(test, receiver):
     Traces(test, f'{receiver.url}/payloads', '--payloads').start().catch_up()
     payloads = {span['name']: span['attributes'] for span in receiver.spans('/payloads')}
     assert json.loads(payloads['start saga']['pawl.input']) == {'card': SECRET}
     assert json.loads(payloads['slow']['pawl.output']) == {'card': SECRET}
     assert json.loads(payloads['run saga']['pawl.error'])['detail'] == SECRET
+
+
+def assert_a_long_history_is_read(test, receiver):
+    """The step is scheduled more than a page of the history before the exporter starts."""
+    deploy(test, 'long', [{'both': {'fork': {'branches': [
+        {'open': {'call': 'unserved'}},
+        {'busy': {'do': [{'loop': {'for': {'in': '${ [range(10500)] }'}, 'do': QUICK}},
+                         {'end': {'call': 'unserved'}}]}}]}}}])
+    start(test, 'long')
+    wait_until('the loop to end', lambda: len(
+        test.pawl_ok('-o', 'json', 'wf', 'show', 'long').json['steps']) == 2)
+    late = Traces(test, f'{receiver.url}/late', '--after', 'now').start().catch_up()
+    test.pawl_ok('wf', 'terminate', 'long')
+    late.catch_up()
+    attempts = [span for span in receiver.spans('/late') if span['name'] == 'unserved']
+    assert len(attempts) == 2
 
 
 def assert_times_are_those_of_the_history(test, spans):
@@ -237,8 +261,9 @@ def case_nothing_is_lost_in_faults(test):
     # Second attempts are at the worker while the exporter dies, the collector dies, and the leader.
     hold = test.write('hold', '')
     runs = start_many(api, 5, hold=hold)
-    wait_until('the second attempts', lambda: sum(
-        span['attributes'].get('pawl.attempt') == 2 for span in receiver.spans()) == 5)
+    wait_until('the second attempts', lambda: len(runs) == len(
+        {span['trace'] for span in receiver.spans()
+         if span['attributes'].get('pawl.attempt') == 2}))
     exporter.catch_up().failpoints.exit_at('traces-before-cursor')
     runs += start_many(api, 5, hold=hold)
     assert exporter.wait() == -signal.SIGKILL
