@@ -10,8 +10,9 @@ add_executable(sim
   check/cluster/reads.c world/restoration.c world/rot.c sim.c world/staging.c
   actors/starter.c totals.c check/cluster/trail.c check/engine/versions.c actors/worker.c
   actors/workload.c actors/handlers.c actors/repairs.c actors/gateway.c actors/remote_worker.c
+  formation/check.c formation/member.c formation/run.c
   ../workflow/support/effects.c)
-target_link_libraries(sim PRIVATE pawl_replica pawl_backup pawl_client)
+target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client)
 
 add_test(NAME sim_failing_seeds
          COMMAND sim --seeds 1 --seed-file ${CMAKE_CURRENT_SOURCE_DIR}/failing_seeds.txt)
@@ -31,5 +32,8 @@ set_tests_properties(sim_seeds_remote PROPERTIES LABELS search TIMEOUT 3600 COST
 # Seeds from RECYCLING_SEED_FIRST on also recycle log segments.
 add_test(NAME sim_seeds_recycling COMMAND sim --seeds 30 --from 2000000000000)
 set_tests_properties(sim_seeds_recycling PROPERTIES LABELS search TIMEOUT 3600 COST 150)
+# Seeds from FORMATION_SEED_FIRST (formation/run.h) on form clusters from empty disks.
+add_test(NAME sim_seeds_formation COMMAND sim --seeds 300 --from 3000000000000)
+set_tests_properties(sim_seeds_formation PROPERTIES LABELS search TIMEOUT 3600)
 
 pawl_mutants(sim sim)

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "tests/sim/formation/run.h"
 #include "tests/sim/must.h"
 #include "tests/sim/mutants.h"
 #include "tests/sim/sim.h"
@@ -64,9 +65,28 @@ static bool is_repeatable(uint64_t seed, uint64_t hash)
     return is_equal;
 }
 
+static bool run_formation_seed(const struct arguments *arguments, uint64_t seed)
+{
+    const struct formation_result result = formation_run(seed, arguments->is_single);
+    const char *failure = result.failure;
+    if (failure[0] == '\0' && seed % COMPARED_EVERY == 0 &&
+        formation_run(seed, false).hash != result.hash)
+        failure = "two runs differ";
+    const bool is_good = failure[0] == '\0';
+    if (arguments->is_verbose || !is_good || arguments->is_single)
+        printf("seed %llu: %s, %u foundings, %u replacements, %s\n", (unsigned long long)seed,
+               is_good ? "passed" : failure, result.founding_count, result.replacement_count,
+               result.is_waiting ? "waits for an operator" : "needs no operator");
+    if (!is_good)
+        fputs(rerun_line, stdout);
+    return is_good;
+}
+
 static bool run_seed(const struct arguments *arguments, uint64_t seed, struct totals *sum)
 {
     name_seed(arguments, seed);
+    if (seed >= FORMATION_SEED_FIRST)
+        return run_formation_seed(arguments, seed);
     struct sim *sim = run_new(seed, arguments->is_single);
     bool is_good = !sim_has_failed(sim);
     if (arguments->is_verbose || !is_good || arguments->is_single)
@@ -114,7 +134,7 @@ static int run_all(const struct arguments *arguments)
         is_good = run_file(arguments, &sum);
     for (uint64_t i = 0; i < arguments->count && (is_good || arguments->goes_on); i++)
         is_good = run_seed(arguments, arguments->from + i, &sum) && is_good;
-    if (!arguments->is_single)
+    if (!arguments->is_single && sum.run_count > 0)
         totals_print(&sum);
     const int rare = totals_rare_fault(&sum);
     if (is_good && rare >= 0 && sum.run_count >= RARE_FAULT_RUNS_MIN) {

@@ -145,6 +145,8 @@ static const struct mutant {
     NODE(REMOTE_POLL_UNCONFIRMED),
     NODE(REMOTE_GRACE_SHORT),
     NODE(REMOTE_INHERITED_UNSENT),
+    NODE(FOUNDING_SILENCE_CONFIRMS),
+    NODE(FOUNDING_NAME_UNCHECKED),
 };
 static const size_t mutant_count = sizeof mutants / sizeof mutants[0];
 

@@ -17,7 +17,7 @@ enum {
 
 /* Seeds from this one up to REMOTE_SEED_FIRST have bursts of events and small event budgets. */
 #define BUDGET_SEED_FIRST 500000000000u
-/* This seed and all later ones have gateways and remote workers. */
+/* Seeds from here up to FORMATION_SEED_FIRST have gateways and remote workers. */
 #define REMOTE_SEED_FIRST 1000000000000u
 /* From this seed on, logs also recycle their segments. */
 #define RECYCLING_SEED_FIRST 2000000000000u

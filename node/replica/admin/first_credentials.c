@@ -1,6 +1,5 @@
 #include "node/replica/admin/first_credentials.h"
 
-#include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/requests/commands.h"
 #include "node/replica/sessions/credentials.h"
@@ -25,7 +24,7 @@ bool first_credentials_install(struct partition *partition)
         struct command command = {.kind = CMD_CREDENTIAL, .credential = credentials[i]};
         options->entropy.fill(options->entropy.self, &command.request, sizeof command.request);
         if (!commands_take_now(partition, &command))
-            return NODE_MUTANT(FOUNDING_CREDENTIALS_SKIPPED);
+            return false;
     }
     return true;
 }
