@@ -21,9 +21,15 @@ bool first_credentials_install(struct partition *partition)
     for (size_t i = 0; i < options->first_credentials.count; i++) {
         if (credentials_find(partition, credentials[i].key.data, false) != NULL)
             continue;
+        const bool is_token = credentials[i].kind == CREDENTIAL_TOKEN;
+        const struct command audit = {
+            .kind = CMD_ACT,
+            .act = {.by = BYTES_LITERAL("pawl cluster prepare"),
+                    .act = bytes_string(is_token ? "token-created" : "credential-created"),
+                    .detail = credentials[i].name}};
         struct command command = {.kind = CMD_CREDENTIAL, .credential = credentials[i]};
         options->entropy.fill(options->entropy.self, &command.request, sizeof command.request);
-        if (!commands_take_now(partition, &command))
+        if (!commands_take_now(partition, &audit) || !commands_take_now(partition, &command))
             return false;
     }
     return true;

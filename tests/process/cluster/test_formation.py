@@ -42,6 +42,10 @@ def _wait_said(node, line):
     wait_until(f'{node.name} to log {line}', lambda: line in node.said())
 
 
+def _wait_status(node, text):
+    wait_until(f'{node.name} to wait for {text}', lambda: text in node.status()['waitingFor'])
+
+
 def _wipe(*nodes):
     for node in nodes:
         node.kill()
@@ -71,6 +75,9 @@ def case_one_node_installs_its_credentials_once(test):
     first = _wait_formed(cluster)
     assert _credentials(test) == {'admin': 'person', 'stats': 'service', 'till': 'worker',
                                   'formation': 'token'}
+    assert [(act['act'], act['detail']) for act in test.pawl_ok('-o', 'json', 'audit').json['acts']
+            ] == [('token-created', 'formation'),
+                  *(('credential-created', name) for name in ('till', 'stats', 'admin'))]
     till = ['--connection', test.path('secrets', 'till.pawl')]
     test.pawl_ok('def', 'deploy', HOLD)
     test.pawl_ok(*till, 'wf', 'start', 'hold', '--id', 'one')  # in its own namespace
@@ -106,7 +113,7 @@ def case_the_last_member_is_awaited(test, order):
     for node, other in ((first, second), (second, first)):
         _wait_said(node, EMPTY.format(other.name))
         _wait_said(node, SILENT.format(last.name))
-        assert f'every initial member to answer; {last.name}: ' in node.status()['waitingFor']
+        _wait_status(node, f'every initial member to answer; {last.name}: ')
     assert test.pawl('cluster', 'init', at=first).code == 4
     last.start()
     _wait_formed(cluster)
@@ -187,7 +194,7 @@ def case_two_wiped_nodes_wait_for_the_third(test):
     survivor.start()
     for node in (founder, second):
         _wait_said(node, MEMBER.format(survivor.name))
-        assert node.status()['waitingFor'].endswith(f'{survivor.name}: no leader')
+        _wait_status(node, f'{survivor.name}: no leader')
 
     for node in cluster.nodes:
         node.stop()
