@@ -87,9 +87,8 @@ void forming_done(struct forming *forming)
 struct list forming_first_credentials(const struct forming *forming,
                                       const struct identity *identity)
 {
-    const bool is_founder =
-        forming != NULL && is_of_cluster(forming, identity) && identity->member_count == 1;
-    return is_founder ? forming->credentials : (struct list){NULL, 0};
+    return forming != NULL && is_of_cluster(forming, identity) ? forming->credentials
+                                                               : (struct list){NULL, 0};
 }
 
 /* Returns the size of "HOST:" in a valid address. */

@@ -16,9 +16,9 @@ struct forming {
     struct founding founding;
     struct wire *wire;
     struct noise_keys cluster_key;
-    struct noise_key token_key; /* public */
-    struct list credentials;    /* what this node installs if it has founded the cluster */
-    struct bytes token;         /* for the other members; empty if there are none */
+    struct noise_key token_key;            /* public */
+    struct list credentials;               /* what the founder installs */
+    struct bytes token;                    /* for the other members; empty if there are none */
     uint64_t callers[FORMING_CALLERS_MAX]; /* the latest connections that proved the token */
     size_t caller_count;                   /* ever */
     struct forming_report {
@@ -37,7 +37,7 @@ MUST_USE enum pawl_error forming_load(const char *path, const struct identity *i
 void forming_done(struct forming *forming);
 
 /* For a node with a cluster. `forming` may be NULL in both. */
-/* Returns the credentials for struct replica_options: none unless this node is the founder. */
+/* Returns the credentials for struct replica_options: none if the file is of another cluster. */
 struct list forming_first_credentials(const struct forming *forming,
                                       const struct identity *identity);
 /* Finds the other members after all have moved, by dialling their hosts in the file at the port of

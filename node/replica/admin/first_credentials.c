@@ -4,19 +4,27 @@
 #include "node/replica/requests/commands.h"
 #include "node/replica/sessions/credentials.h"
 
-/* A restored cluster has the credentials of its backup. */
+static bool is_applied(const struct partition *partition, const struct configuration *configuration)
+{
+    return configuration->index > 0 && configuration->index <= partition->window.applied_index;
+}
+
+/* The last of them is the token, which proves the same as a configuration until it is deleted. */
 bool first_credentials_are_pending(const struct partition *partition)
 {
-    const struct replica *replica = partition->replica;
-    return replica->options.first_credentials.count > 0 &&
-           partition->members.latest.is.index == 0 && id128_is_none(replica->former_clusters[0]);
+    const struct list *list = &partition->replica->options.first_credentials;
+    const struct msg_credential *credentials = list->elements;
+    return list->count > 0 && !is_applied(partition, &partition->members.latest.is) &&
+           !is_applied(partition, &partition->members.before.is) &&
+           credentials_find(partition, credentials[list->count - 1].key.data, true) == NULL;
 }
 
 bool first_credentials_install(struct partition *partition)
 {
     const struct replica_options *options = &partition->replica->options;
     const struct msg_credential *credentials = options->first_credentials.elements;
-    if (!first_credentials_are_pending(partition))
+    const bool is_restored = !id128_is_none(partition->replica->former_clusters[0]);
+    if (partition->members.latest.is.index > 0 || is_restored)
         return true;
     for (size_t i = 0; i < options->first_credentials.count; i++) {
         if (credentials_find(partition, credentials[i].key.data, false) != NULL)

@@ -11,6 +11,7 @@
 
 struct partition;
 
+/* Returns true until this node has applied them, from its own log or from a snapshot. */
 bool first_credentials_are_pending(const struct partition *partition);
 /* Called by the leader. Returns true if all are in the log, and false if one is waiting for rows to
  * be loaded. */

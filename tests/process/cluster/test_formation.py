@@ -115,8 +115,11 @@ def case_the_last_member_is_awaited(test, order):
         _wait_said(node, SILENT.format(last.name))
         _wait_status(node, f'every initial member to answer; {last.name}: ')
     assert test.pawl('cluster', 'init', at=first).code == 4
+    early = [test.spawn(f'early-{number}', test.words('--timeout', f'{DEADLINE_S}s', *words))
+             for number, words in enumerate(3 * [('auth', 'whoami'), ('node', 'status')])]
     last.start()
     _wait_formed(cluster)
+    assert [client.wait() for client in early] == [0] * len(early)
     _start_workflow(test, 'one')
 
 

@@ -111,6 +111,7 @@ static void open_replica(struct member *member)
                                       .node = volume->node,
                                       .name = self->name,
                                       .level = RELEASE_LEVEL,
+                                      .first_credentials = world->credentials,
                                       .clock = host_clock_port(&world->clock),
                                       .entropy = {&world->random, fill},
                                       .links = {member, peer_send, client_send, client_close, NULL},
@@ -123,7 +124,6 @@ static void open_replica(struct member *member)
                                                  .data = volume->data};
         options.member_count = 1;
         options.voters_wanted = (uint32_t)world->member_count;
-        options.first_credentials = world->credentials;
     }
     struct wal_recovery recovery;
     struct replica_restored restored;
