@@ -57,6 +57,10 @@ bool running_waits(struct running *run, enum pawl_error error, const struct pawl
 
 void running_close(struct running *run)
 {
+    /* At shutdown the replica is not freed, because freeing it can send on sockets that are closed
+     * by then. This pointer tells LeakSanitizer so. */
+    static struct replica *volatile unfreed __attribute__((used));
+    unfreed = run->replica;
     if (run->runner != NULL)
         runner_free(run->runner);
     run->runner = NULL;
