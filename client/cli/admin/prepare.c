@@ -269,7 +269,7 @@ static enum pawl_error write_directory(struct preparation *preparation,
                                        const struct arguments *arguments)
 {
     const char *directory = arguments->values[OPTION_OUT];
-    struct formation stored;
+    struct formation stored = {.member_count = 0};
     bool is_existing = false;
     TRY(prepared_files_write(directory, buffer_bytes(&preparation->files), &is_existing,
                              &preparation->diag));
