@@ -10,17 +10,20 @@
 #include "runtime/log.h"
 
 /* The mapping can override these. */
+/* clang-format off */
 static const char *const producer_defaults[] = {
     "partitioner", "murmur2_random", /* as in the Java client */
     "batch.size", "16384", /* a large record travels alone, so its rejection affects no other */
+    "message.timeout.ms", "30000",
     NULL};
-static const char *const consumer_defaults[] = {"auto.offset.reset",
-                                                "earliest",
-                                                "session.timeout.ms",
-                                                "10000",
-                                                "queued.max.messages.kbytes",
-                                                "2048", /* for each partition */
-                                                NULL};
+static const char *const consumer_defaults[] = {
+    "auto.offset.reset", "earliest",
+    "session.timeout.ms", "10000",
+    "queued.max.messages.kbytes", "2048", /* for each partition */
+    "topic.metadata.refresh.interval.ms", "5000", /* to notice a new or deleted topic */
+    "metadata.max.age.ms", "900000", /* librdkafka would shorten it with the interval */
+    NULL};
+/* clang-format on */
 
 static enum pawl_error masked_fail(const struct bridge *bridge, enum pawl_error error,
                                    const char *text, struct pawl_diag *diag)
@@ -140,9 +143,7 @@ enum pawl_error consumer_open(struct client *client, const struct consumer_optio
 enum pawl_error producer_open(struct client *client, bool retries_forever, struct pawl_diag *diag)
 {
     rd_kafka_conf_t *conf = rd_kafka_conf_new();
-    char problem[PROBLEM_BYTES];
     rd_kafka_conf_set_dr_msg_cb(conf, library_delivered);
-    (void)properties_set(conf, NAMES("message.timeout.ms", "30000"), problem);
     return client_open(client, RD_KAFKA_PRODUCER, conf, producer_defaults,
                        NAMES("enable.idempotence", "true"),
                        retries_forever ? NAMES("message.timeout.ms", "0") : NULL, diag);

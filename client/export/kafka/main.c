@@ -76,8 +76,7 @@ static bool is_ready(void *self, struct pawl_diag *problem_out)
     *problem_out = program->problem;
     pthread_mutex_unlock(&program->bridge.mutex);
     return problem_out->text[0] == '\0' &&
-           (program->outbound.role != ROLE_EXPORTING ||
-            feed_health_is_ready(&program->outbound.feed.health, problem_out));
+           (!program->has_outbound || outbound_is_ready(&program->outbound, problem_out));
 }
 
 static void metrics_write(void *self, struct buffer *out)

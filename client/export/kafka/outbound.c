@@ -53,6 +53,42 @@ static void loading_end(struct outbound *outbound, int64_t end_offset)
                has_cursor ? outbound->stored : "its oldest event");
 }
 
+/* Returns NULL if the topic now exists, or else the reason, which lives as long as `result`. */
+static const char *creation_problem(rd_kafka_event_t *result)
+{
+    size_t count;
+    if (rd_kafka_event_error(result) != RD_KAFKA_RESP_ERR_NO_ERROR)
+        return rd_kafka_event_error_string(result);
+    const rd_kafka_topic_result_t **topics =
+        rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(result), &count);
+    const rd_kafka_resp_err_t error =
+        count > 0 ? rd_kafka_topic_result_error(topics[0]) : RD_KAFKA_RESP_ERR_UNKNOWN;
+    return error == RD_KAFKA_RESP_ERR_NO_ERROR || error == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS
+               ? NULL
+               : rd_kafka_err2str(error);
+}
+
+/* A topic that the broker created on first use would delete the cursor after its retention. */
+static void cursor_topic_create(struct outbound *outbound)
+{
+    const char *name = outbound->bridge->mapping.cursor_topic;
+    rd_kafka_NewTopic_t *topic = rd_kafka_NewTopic_new(name, 1, -1, NULL, 0);
+    rd_kafka_queue_t *queue = rd_kafka_queue_new(outbound->producer.kafka);
+    rd_kafka_NewTopic_set_config(topic, "cleanup.policy", "compact");
+    rd_kafka_CreateTopics(outbound->producer.kafka, &topic, 1, NULL, queue);
+    rd_kafka_event_t *result = rd_kafka_queue_poll(queue, -1); /* the request has a timeout */
+    const char *problem = creation_problem(result);
+    if (problem == NULL)
+        bridge_log(outbound->bridge, "info", "created the cursor topic %s", name);
+    else
+        bridge_log(outbound->bridge, "warn",
+                   "cannot create the cursor topic %s: %s; nothing is exported until you create it",
+                   name, problem);
+    rd_kafka_event_destroy(result);
+    rd_kafka_queue_destroy(queue);
+    rd_kafka_NewTopic_destroy(topic);
+}
+
 /* ---- the group ---- */
 
 static void rebalanced(rd_kafka_t *kafka, rd_kafka_resp_err_t event,
@@ -65,6 +101,7 @@ static void rebalanced(rd_kafka_t *kafka, rd_kafka_resp_err_t event,
     rd_kafka_flush(outbound->producer.kafka, FLUSH_MS); /* the next owner reads the cursor */
     outbound->feed.is_stopping = true;
     outbound->role = is_assigned && first != NULL ? ROLE_LOADING : ROLE_STANDBY;
+    outbound->has_joined = true;
     outbound->stored[0] = '\0';
     if (first != NULL)
         first->offset = RD_KAFKA_OFFSET_TAIL(1);
@@ -79,6 +116,8 @@ static void group_serve(struct outbound *outbound, int wait_ms)
         const bool is_end = event->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
         if (event->err == RD_KAFKA_RESP_ERR__FATAL)
             bridge_fail(outbound->bridge, PAWL_E_IO, rd_kafka_message_errstr(event));
+        else if (event->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+            cursor_topic_create(outbound);
         else if (event->err != RD_KAFKA_RESP_ERR_NO_ERROR && !is_end)
             bridge_log(outbound->bridge, "warn", "%s", rd_kafka_message_errstr(event));
         else if (is_loading && is_end)
@@ -228,7 +267,7 @@ enum pawl_error outbound_open(struct outbound *outbound, struct bridge *bridge, 
     const struct consumer_options consumer = {group,
                                               NAMES("partition.assignment.strategy", "range",
                                                     "auto.offset.reset", "earliest",
-                                                    "allow.auto.create.topics", "true"),
+                                                    "allow.auto.create.topics", "false"),
                                               rebalanced, NULL};
     *outbound =
         (struct outbound){.bridge = bridge,
@@ -248,6 +287,15 @@ enum pawl_error outbound_open(struct outbound *outbound, struct bridge *bridge, 
     return error == RD_KAFKA_RESP_ERR_NO_ERROR
                ? PAWL_OK
                : diag_fail(diag, PAWL_E_IO, "cannot subscribe: %s", rd_kafka_err2str(error));
+}
+
+bool outbound_is_ready(struct outbound *outbound, struct pawl_diag *problem_out)
+{
+    if (outbound->role == ROLE_EXPORTING)
+        return feed_health_is_ready(&outbound->feed.health, problem_out);
+    (void)diag_fail(problem_out, PAWL_OK, "waiting for the cursor topic %s and the group %s.out",
+                    outbound->bridge->mapping.cursor_topic, outbound->bridge->mapping.name);
+    return outbound->has_joined;
 }
 
 void outbound_metrics_write(struct outbound *outbound, struct buffer *out)

@@ -18,6 +18,7 @@ struct outbound {
     struct client consumer, producer;
     struct feed feed;
     _Atomic enum outbound_role role;
+    atomic_bool has_joined;         /* the group, at least once */
     char stored[FEED_CURSOR_BYTES]; /* the cursor as last read or written */
     uint64_t store_ms;              /* an unimportant cursor is not written before this time */
     uint64_t missing_index;         /* the end of the gap that was reported last */
@@ -31,6 +32,8 @@ MUST_USE enum pawl_error outbound_open(struct outbound *outbound, struct bridge 
                                        struct pawl *pawl, struct pawl_diag *diag);
 /* A thread's function. To end it, set is_stopping of the bridge and then that of the feed. */
 void *outbound_run(void *outbound);
+/* A replica that stands by is ready. */
+bool outbound_is_ready(struct outbound *outbound, struct pawl_diag *problem_out);
 void outbound_metrics_write(struct outbound *outbound, struct buffer *out);
 
 #endif

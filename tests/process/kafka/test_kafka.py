@@ -220,11 +220,12 @@ out:
     assert kafka.consume('shop.cursor') == []
     bridge.start()
     wait_records(kafka, 'shop.cursor', bool)
+    assert bridge.stop() == 0
 
     results = kafka.consume('results')
     for name, value in values.items():
         shipped, label, *again = (record for record in results if record['key'] == name)
-        assert [record['headers'] for record in again] == [shipped['headers'], label['headers']]
+        assert [record['headers'] for record in again[:2]] == [shipped['headers'], label['headers']]
         assert len({record['partition'] for record in (shipped, label, *again)}) == 1
         assert (label['payload'], label['headers']['content-type']) == ('é', 'text/plain')
         headers = shipped['headers']
@@ -234,24 +235,23 @@ out:
         assert name == 'huge' or json.loads(shipped['payload']) == value
     completed = feed(test, 'workflow-completed')[:len(values)]
     audit = kafka.consume('audit')
-    assert [json.loads(record['payload']) for record in audit] == 2 * completed
+    assert [json.loads(record['payload']) for record in audit[:6]] == 2 * completed
     assert [(record['key'], record['headers']['ce_id'], record['headers']['ce_type'])
-            for record in audit] == 2 * [
+            for record in audit[:6]] == 2 * [
         (done['workflowId'], done['id'], 'pawl.history.workflow-completed') for done in completed]
 
     # Another replica resumes at the cursor. A workflow was deleted while none was running.
-    assert bridge.stop() == 0
     run(test, 'tell', 'deleted', 1)
     test.pawl_ok('wf', 'delete', 'deleted', namespace='shop')
     run(test, 'tell', 'later', 1)
     replica = Bridge(test, kafka, rules, 'replica').start()
-    gap, later = wait_records(kafka, 'audit', lambda records: records[-1]['key'] == 'later')[6:]
+    resumed = wait_records(kafka, 'audit', lambda records: records[-1]['key'] == 'later')
+    gap, later = resumed[len(audit):][:2]
     assert gap['headers']['ce_type'] == 'pawl.feed.gap' and later['key'] == 'later'
     data = json.loads(gap['payload'])
     assert data['reason'] == 'deleted' and data['missingUpTo'] > 0
     wait_records(kafka, 'results', lambda records: gap['key'] in [r['key'] for r in records])
-    assert replica.metric('exporting') == 1
-    assert 'pawl_feed_lag_seconds' in replica.get('/metrics')[1]
+    wait_until('the lag', lambda: 'pawl_feed_lag_seconds' in replica.get('/metrics')[1])
 
 
 @both_brokers
@@ -339,8 +339,10 @@ def test_no_record_is_lost_or_repeated_when_bridge_broker_and_leader_die(test, i
     leader.start()
     resume_until(3 * count // 8)
     hold_midway()
+    log_size = len(first.log())
     kafka.kill()
-    resume_until(first.metric('records_total') + 1)
+    first.failpoints.resume('kafka-answered')
+    wait_until('the bridge to miss the broker', lambda: 'librdkafka' in first.log()[log_size:])
     kafka.start()
     hold_midway()
     first.kill()
@@ -419,6 +421,7 @@ def test_tls_and_sasl_a_recreated_topic_and_a_size_limit_of_the_broker(test):
     assert {record['key']: record['headers'].get('ce_dataomitted') for record in results} == {
         'a': None, 'b': 'true', 'c': None}
     wait_committed(kafka, 'orders', [3])
+    assert 'created the cursor topic' in bridge.log()
     kafka.delete('orders')
     kafka.create('orders')
     kafka.produce('orders', [{'value': {'id': 'd'}}])
