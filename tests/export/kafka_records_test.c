@@ -28,7 +28,7 @@ static int mapping_load(void **state)
                 "out: [ { topic: a, emitted: all }, { topic: a, history: [ timer-fired ] },\n"
                 "       { topic: b, emitted: [ other ] } ]\n");
     close(fd);
-    const enum pawl_error error = mapping_read(path, &mapping, NULL);
+    const enum pawl_error error = mapping_read(path, &mapping, &(struct pawl_diag){0});
     unlink(path);
     return error != PAWL_OK;
 }

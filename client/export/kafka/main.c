@@ -92,7 +92,6 @@ static void metrics_write(void *self, struct buffer *out)
 
 /* ---- starting and stopping ---- */
 
-/* Without a namespace the feed would cover all of them, so the handle always names one. */
 static enum pawl_error cluster_open(struct program *program, const struct arguments *arguments,
                                     struct pawl_diag *diag)
 {
@@ -100,18 +99,17 @@ static enum pawl_error cluster_open(struct program *program, const struct argume
     struct pawl_options *options = &program->bridge.options;
     const char *mapped = program->bridge.mapping.namespace_name;
     const uint32_t timeout_ms = option_number(arguments, OPTION_TIMEOUT);
-    struct pawl *handle;
     TRY(session_options(arguments, path, options, diag));
     options->name = "pawl kafka";
     options->timeout_ms = timeout_ms != 0 ? timeout_ms : REQUEST_TIMEOUT_MS;
     if (options->namespace_name == NULL)
         options->namespace_name = mapped;
-    TRY(pawl_open(options, &handle, diag));
-    options->namespace_name = pawl_namespace(handle);
-    program->pawl = handle;
+    TRY(pawl_open(options, &program->pawl, diag));
+    options->namespace_name = pawl_namespace(program->pawl);
     return PAWL_OK;
 }
 
+/* Without a namespace the feed would cover all of them, so its scope always names one. */
 static enum pawl_error parts_open(struct program *program, struct pawl_diag *diag)
 {
     struct bridge *bridge = &program->bridge;
@@ -120,12 +118,12 @@ static enum pawl_error parts_open(struct program *program, struct pawl_diag *dia
     struct pawl *scoped;
     program->probe.bridge = bridge;
     TRY(producer_open(&program->probe, false, diag));
-    TRY(pawl_scope(program->pawl, &scope, &scoped, diag));
     if (program->has_inbound)
         TRY(inbound_open(&program->inbound, bridge, diag));
-    if (program->has_outbound)
-        TRY(outbound_open(&program->outbound, bridge, scoped, diag));
-    return PAWL_OK;
+    if (!program->has_outbound)
+        return PAWL_OK;
+    TRY(pawl_scope(program->pawl, &scope, &scoped, diag));
+    return outbound_open(&program->outbound, bridge, scoped, diag);
 }
 
 static enum pawl_error thread_start(bool is_needed, pthread_t *thread, void *(*run)(void *),

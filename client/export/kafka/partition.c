@@ -161,8 +161,12 @@ static void dead_letter_send(struct delivery *delivery, struct record *record)
     FAILPOINT("kafka-dead-letter");
     const rd_kafka_resp_err_t error =
         producer_send(&delivery->producer, &message, RD_KAFKA_PARTITION_UA, record);
-    if (error != RD_KAFKA_RESP_ERR_NO_ERROR)
+    if (error_is_too_large(error) && !record->is_shortened) {
+        record->is_shortened = true;
+        dead_letter_send(delivery, record);
+    } else if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
         dead_letter_settle(record, error);
+    }
 }
 
 /* ---- consuming ---- */
