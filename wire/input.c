@@ -286,7 +286,7 @@ bool connection_read(struct connection *connection)
     return true;
 }
 
-/* Only a pending write lets another thread end the connection and free the stream under the wait. */
+/* Without a pending write, no other thread can end the connection and free its stream. */
 bool connection_await(struct connection *connection, bool may_block)
 {
     struct wire *wire = connection->wire;

@@ -4,8 +4,8 @@
  * 1. Items are reaped in the order of reaper_take, each once.
  * 2. live_count counts what will be given to the reaper sooner or later: born with reaper_expect,
  *    gone when reaped.
- * 3. It also ends the owner's timed waits. A timeout on the aio would let nng's timer thread enter a
- *    stream that has been freed meanwhile.
+ * 3. It also ends the owner's timed waits. A timeout on the aio would let nng's timer thread enter
+ *    a stream that has been freed meanwhile.
  */
 #ifndef PAWL_WIRE_REAPER_H
 #define PAWL_WIRE_REAPER_H
