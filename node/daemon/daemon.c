@@ -17,6 +17,7 @@
 #include "node/daemon/notices.h"
 #include "node/daemon/running.h"
 #include "node/daemon/stopping.h"
+#include "node/daemon/turns.h"
 #include "node/host/descriptors.h"
 #include "node/host/heap.h"
 #include "node/host/say.h"
@@ -28,7 +29,6 @@
 #include "proto/base/array.h"
 #include "proto/base/failpoint.h"
 
-enum { TURN_INPUTS_MAX = 512, TURN_BYTES_MAX = 512 << 10 };
 
 struct daemon {
     struct daemon_options options;
@@ -311,27 +311,19 @@ static void take_events(struct daemon *daemon, uint64_t now_us)
             client_event(daemon, &events[i], now_us);
 }
 
-/* How many a turn takes, from `begin` on. Every payload is looked through when it comes. */
-static size_t turn_count(const struct buffer_of_inputs *inputs, size_t begin)
-{
-    size_t count = 0, bytes = 0;
-    while (begin + count < inputs->count && count < TURN_INPUTS_MAX && bytes < TURN_BYTES_MAX) {
-        const struct replica_input *input = &inputs->input[begin + count++];
-        bytes += input->kind == REPLICA_CLIENT_FRAME ? input->body.size : 0;
-    }
-    return count;
-}
-
 /* A pile of inputs is taken in several turns, so that heartbeats and answers leave in between. */
 static void take_turns(struct daemon *daemon)
 {
     const struct buffer_of_inputs *inputs = &daemon->inputs;
     size_t begin = 0;
     do {
-        const size_t count = turn_count(inputs, begin);
+        const struct replica_status status = replica_status(daemon->run.replica);
+        const struct replica_input *first = inputs->count > 0 ? &inputs->input[begin] : NULL;
+        const size_t count = turns_count(first, inputs->count - begin,
+                                         begin == 0 && status.commit_index == status.last_index);
         if (begin > 0)
             wire_flush(daemon->links.wire);
-        replica_turn(daemon->run.replica, count > 0 ? &inputs->input[begin] : NULL, count);
+        replica_turn(daemon->run.replica, first, count);
         begin += count;
     } while (begin < inputs->count);
 }
