@@ -29,7 +29,6 @@
 #include "proto/base/array.h"
 #include "proto/base/failpoint.h"
 
-
 struct daemon {
     struct daemon_options options;
     struct data_dir dir;

@@ -100,7 +100,7 @@ struct plan {
     bool has_keeper;
     bool has_event_budgets;
     bool has_gateways; /* and most workers are remote */
-    bool recycles;
+    bool recycles;     /* logs reuse segments without zeroing them */
     bool has_mover;    /* leadership moves on purpose */
     bool has_guest;    /* somebody has few rights, and asks for more */
     bool has_mender;   /* workflows wait for a person, and there is one */
