@@ -39,10 +39,13 @@ void wal_residue_mask(struct bytes map, const struct wal_segment_header *header,
     if (map.size != wal_residue_bytes(header->bytes) ||
         le32_get(map.data + sample_offset(header->bytes)) != map_crc(map.data, header))
         return;
-    for (uint64_t at = wal_sector_end(from); at + WAL_SECTOR_BYTES <= image_bytes;
+    /* The sector that contains `from` can be unwritten too, if its old content happens to equal
+     * the last byte or two of the preceding record. */
+    for (uint64_t at = from - from % WAL_SECTOR_BYTES; at + WAL_SECTOR_BYTES <= image_bytes;
          at += WAL_SECTOR_BYTES) {
         const uint32_t old = le32_get(map.data + sample_offset(at));
+        const uint64_t begin = at > from ? at : from;
         if (old != 0 && le32_get(image + at) == old)
-            memset(image + at, 0, WAL_SECTOR_BYTES);
+            memset(image + begin, 0, (size_t)(at + WAL_SECTOR_BYTES - begin));
     }
 }

@@ -65,6 +65,21 @@ static void test_wal_flip_in_a_recycled_segment_is_noticed_or_harmless(void **st
     world_done(&subject);
 }
 
+static void test_wal_residue_mask_covers_the_sector_in_which_the_log_ends(void **state)
+{
+    enum { END = WAL_DATA_OFFSET + 8 };
+    const struct wal_segment_header header = {.sequence = 2, .salt = 3, .bytes = SEGMENT_BYTES};
+    uint8_t image[SEGMENT_BYTES], map[64];
+    (void)state;
+    memset(image, 7, sizeof image);
+    wal_residue_update(map, 0, bytes_of(image, sizeof image));
+    wal_residue_seal(map, &header);
+    wal_residue_mask(bytes_of(map, wal_residue_bytes(SEGMENT_BYTES)), &header, END, image,
+                     sizeof image);
+    assert_int_equal(image[END - 1], 7);
+    assert_true(wal_is_zero(image + END, sizeof image - END));
+}
+
 static void test_wal_recycles_only_when_allowed(void **state)
 {
     char name[40];
@@ -84,6 +99,7 @@ int main(void)
         cmocka_unit_test(test_wal_recycling_survives_power_cuts_and_kills),
         cmocka_unit_test(test_wal_recycling_survives_errors_and_full_disks),
         cmocka_unit_test(test_wal_flip_in_a_recycled_segment_is_noticed_or_harmless),
+        cmocka_unit_test(test_wal_residue_mask_covers_the_sector_in_which_the_log_ends),
         cmocka_unit_test(test_wal_recycles_only_when_allowed),
     };
     world_recycles = true;
