@@ -260,7 +260,7 @@ static void report(struct budget *budget, const struct sample *begin, const stru
 
 static struct options read_options(int argc, char **argv)
 {
-    struct options options = {.concurrency = 64, .workflows = 300, .payload_bytes = 200};
+    struct options options = {.concurrency = 64, .workflows = 1800, .payload_bytes = 200};
     for (int i = 1; i < argc; i++) {
         if (strcmp(argv[i], "--json") == 0)
             options.is_json = true;
