@@ -3,9 +3,12 @@
 POST /orders               {"orderId", "sku", "quantity", "card", "address"}
 GET  /orders/ID            the result, or what the order is waiting for
 POST /orders/ID/approval   {"approved": true}
+
+Usage: web.py [[HOST:]PORT]
 """
 
 import json
+import signal
 import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
@@ -84,6 +87,9 @@ class Routes(BaseHTTPRequestHandler):
 
 
 if __name__ == "__main__":
-    server = ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1]) if sys.argv[1:] else 0), Routes)
+    # In a container this is process 1, which ignores signals that have no handler.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    host, _, port = (sys.argv[1] if sys.argv[1:] else "0").rpartition(":")
+    server = ThreadingHTTPServer((host or "127.0.0.1", int(port)), Routes)
     print(f"http://127.0.0.1:{server.server_port}", flush=True)
     server.serve_forever()

@@ -1,0 +1,76 @@
+# One image for nodes, the gateway with its console, the connector and the feed readers.
+#
+#   docker build -f Containerfile -t localhost/pawl .
+#
+# docs/operating/containers.md describes it.
+ARG BASE=debian:bookworm-slim
+
+FROM ${BASE} AS console
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+        ca-certificates nodejs npm
+WORKDIR /src/console
+COPY console/package.json console/package-lock.json ./
+RUN npm ci --no-audit --no-fund --loglevel=error
+COPY console ./
+RUN npm run build
+
+FROM ${BASE} AS programs
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+        ccache cmake gcc libc6-dev make ninja-build pkgconf \
+        libcurl4-openssl-dev libgnutls28-dev libjansson-dev liblmdb-dev libmicrohttpd-dev \
+        libmsgpack-dev libnng-dev libonig-dev librdkafka-dev libsodium-dev libssl-dev \
+        libxxhash-dev libyaml-dev libzstd-dev zlib1g-dev
+WORKDIR /src
+COPY CMakeLists.txt ./
+COPY cmake cmake
+COPY raft raft
+COPY proto proto
+COPY runtime runtime
+COPY wire wire
+COPY workflow workflow
+COPY node node
+COPY client client
+COPY examples examples
+COPY packaging packaging
+RUN --mount=type=cache,target=/ccache export CCACHE_DIR=/ccache \
+    && cmake -G Ninja -B /build -DCMAKE_BUILD_TYPE=Release -DCMAKE_INSTALL_PREFIX=/usr \
+        -DBUILD_TESTING=OFF \
+    && cmake --build /build --target programs
+COPY README.md ./
+COPY docs docs
+COPY --from=console /src/console/dist console/dist
+RUN for component in node kafka; do \
+        DESTDIR=/install cmake --install /build --strip --component $component || exit; \
+    done
+# The packages of the libraries that the programs link. Their names differ between Debian releases.
+RUN objdump -p /install/usr/bin/* | awk '$1 == "NEEDED" {print "*/" $2}' | sort -u \
+    | xargs dpkg --search | cut -d : -f 1 | sort -u >/libraries
+
+FROM ${BASE}
+COPY --from=programs /libraries /usr/share/pawl/libraries
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive xargs -a /usr/share/pawl/libraries \
+        apt-get install -y --no-install-recommends ca-certificates tzdata \
+    && rm -r /var/lib/apt/lists/*
+# A new named volume gets the owner of the directory on which it is mounted.
+RUN groupadd --gid 10001 pawl \
+    && useradd --uid 10001 --gid pawl --home-dir /var/lib/pawl --shell /usr/sbin/nologin \
+        --no-log-init pawl \
+    && install -d -o pawl -g pawl -m 700 /var/lib/pawl /etc/pawl/secrets
+COPY --from=programs /install/usr /usr
+
+LABEL org.opencontainers.image.title=pawl \
+      org.opencontainers.image.description="A replicated workflow engine"
+ENV PAWLD_DATA=/var/lib/pawl \
+    PAWLD_LISTEN_CLIENT=0.0.0.0:4770 \
+    PAWLD_LISTEN_PEER=0.0.0.0:4771 \
+    PAWLD_HTTP=0.0.0.0:4779 \
+    PAWL_GATEWAY_LISTEN=0.0.0.0:4780 \
+    PAWL_STATS_LISTEN=0.0.0.0:4781 \
+    PAWL_STATS_DATA=/var/lib/pawl \
+    PAWL_TRACES_LISTEN=0.0.0.0:4782 \
+    PAWL_TRACES_DATA=/var/lib/pawl \
+    PAWL_KAFKA_LISTEN=0.0.0.0:4783
+EXPOSE 4770 4771 4779 4780 4781 4782 4783
+# Numeric, so that Kubernetes can verify runAsNonRoot.
+USER 10001:10001
+CMD ["pawld"]

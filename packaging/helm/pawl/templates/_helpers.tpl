@@ -1,0 +1,187 @@
+{{/*
+A template that takes a list expects the root context, the component's name and, where it uses
+them, the component's values.
+*/}}
+
+{{/* The name of the nodes' StatefulSet, and the prefix of all other names. */}}
+{{- define "pawl.name" -}}
+{{- $name := ternary .Release.Name (print .Release.Name "-pawl") (contains "pawl" .Release.Name) }}
+{{- if or (gt (len $name) 40) (not (regexMatch "^[a-z][a-z0-9-]*$" $name)) }}
+{{- fail (print "the name " $name " must start with a letter, have no dot and at most 40 "
+    "characters; choose another release name") }}
+{{- end }}
+{{- $name }}
+{{- end }}
+
+{{- define "pawl.secret" -}}
+{{ .Values.secret | default (include "pawl.name" .) }}
+{{- end }}
+
+{{/* The domain of the nodes' host names. */}}
+{{- define "pawl.domain" -}}
+{{ include "pawl.name" . }}-nodes.{{ .Release.Namespace }}.svc
+{{- end }}
+
+{{- define "pawl.release" -}}
+app.kubernetes.io/name: pawl
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Selectors and claim templates are immutable, so they have no version. */}}
+{{- define "pawl.selector" -}}
+{{ include "pawl.release" (first .) }}
+app.kubernetes.io/component: {{ index . 1 }}
+{{- end }}
+
+{{- define "pawl.labels" -}}
+{{- $ := first . -}}
+{{ include "pawl.selector" . }}
+app.kubernetes.io/version: {{ $.Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ $.Release.Service }}
+helm.sh/chart: {{ print $.Chart.Name "-" $.Chart.Version | replace "+" "_" }}
+{{- end }}
+
+{{/* The name and labels of a component's object. */}}
+{{- define "pawl.metadata" -}}
+{{- $ := first . }}{{ $component := index . 1 -}}
+name: {{ include "pawl.name" $ }}{{ if ne $component "node" }}-{{ $component }}{{ end }}
+namespace: {{ $.Release.Namespace | quote }}
+labels: {{- include "pawl.labels" . | nindent 2 }}
+{{- end }}
+
+{{/* The start of a pod template, which the caller continues inside its spec. */}}
+{{- define "pawl.pod" -}}
+{{- $ := first . }}{{ $values := index . 2 -}}
+metadata:
+  labels: {{- include "pawl.selector" . | nindent 4 }}
+  {{- with $values.podAnnotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  terminationGracePeriodSeconds: 40
+  securityContext:
+    runAsNonRoot: true
+    seccompProfile: { type: RuntimeDefault }
+    fsGroupChangePolicy: OnRootMismatch
+    {{- with $.Values.podSecurityContext }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- with $.Values.image.pullSecrets }}
+  imagePullSecrets:
+    {{- range . }}
+    - name: {{ quote . }}
+    {{- end }}
+  {{- end }}
+  {{- with pick $values "nodeSelector" "tolerations" "priorityClassName" }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end }}
+
+{{/*
+What all containers have. A fourth element holds the chart's variables as a dictionary. The
+component's env replaces those with the same name.
+*/}}
+{{- define "pawl.container" -}}
+{{- $ := first . }}{{ $values := index . 2 }}{{ $image := $.Values.image }}
+{{- $own := merge (dict "PAWL_LOG_FORMAT" $.Values.logFormat) (index . 3) }}
+{{- range $values.env }}{{ $own = omit $own .name }}{{ end -}}
+image: {{ print $image.repository ":" ($image.tag | default $.Chart.AppVersion) | quote }}
+imagePullPolicy: {{ $image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+{{- with $values.resources }}
+resources: {{- toYaml . | nindent 2 }}
+{{- end }}
+env:
+  - name: POD_NAME
+    valueFrom: { fieldRef: { fieldPath: metadata.name } }
+  {{- range $name, $value := $own }}
+  - { name: {{ $name }}, value: {{ quote $value }} }
+  {{- end }}
+  {{- with $values.env }}{{ toYaml . | nindent 2 }}{{ end }}
+{{- end }}
+
+{{/* Probes on the port named http. Takes the scheme and the path of the readiness check. */}}
+{{- define "pawl.probes" -}}
+startupProbe:
+  httpGet: { scheme: {{ first . }}, port: http, path: /livez }
+  periodSeconds: 2
+  timeoutSeconds: 5
+  failureThreshold: 1800 # a node reads its log first
+livenessProbe:
+  httpGet: { scheme: {{ first . }}, port: http, path: /livez }
+  periodSeconds: 10
+  timeoutSeconds: 5
+  failureThreshold: 6
+readinessProbe:
+  httpGet: { scheme: {{ first . }}, port: http, path: {{ last . | quote }} }
+  periodSeconds: 2
+  timeoutSeconds: 5
+  failureThreshold: 3
+{{- end }}
+
+{{/*
+The volume `secrets`, with only what the component needs: its credential as credential.pawl, and
+the keys of the cluster's Secret that a fourth element lists.
+*/}}
+{{- define "pawl.secrets" -}}
+{{- $secret := include "pawl.secret" (first .) -}}
+name: secrets
+projected:
+  defaultMode: 288 # 0440
+  sources:
+    {{- with (index . 2).credential }}
+    - secret:
+        name: {{ .secret | default $secret | quote }}
+        items: [{ key: {{ quote .key }}, path: credential.pawl }]
+    {{- end }}
+    {{- with index . 3 }}
+    - secret:
+        name: {{ quote $secret }}
+        items:
+          {{- range . }}
+          - { key: {{ . }}, path: {{ . }} }
+          {{- end }}
+    {{- end }}
+{{- end }}
+
+{{/* The claim template `data`. */}}
+{{- define "pawl.claim" -}}
+{{- $persistence := (index . 2).persistence -}}
+metadata:
+  name: data
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: { requests: { storage: {{ quote $persistence.size }} } }
+  {{- with $persistence.storageClass }}
+  storageClassName: {{ quote . }}
+  {{- end }}
+{{- end }}
+
+{{/* A Service for the port named http, whose number is the third element. */}}
+{{- define "pawl.readerService" -}}
+apiVersion: v1
+kind: Service
+metadata: {{- include "pawl.metadata" . | nindent 2 }}
+spec:
+  {{- if eq (index . 1) "stats" }}
+  # The reader serves its last sums while it is behind.
+  publishNotReadyAddresses: true
+  {{- end }}
+  selector: {{- include "pawl.selector" . | nindent 4 }}
+  ports:
+    - { name: http, port: {{ index . 2 }}, targetPort: http }
+{{- end }}
+
+{{- define "pawl.disruptionBudget" -}}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "pawl.metadata" . | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "pawl.selector" . | nindent 6 }}
+{{- end }}

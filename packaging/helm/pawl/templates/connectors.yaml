@@ -1,0 +1,44 @@
+{{- $seen := list }}
+{{- range .Values.connectors }}
+{{- /* A pawl namespace can have characters that a Kubernetes name cannot. */}}
+{{- $name := regexReplaceAll "[^a-z0-9]+" (lower .namespace) "-" | trunc 14 | trimAll "-" }}
+{{- if ne $name .namespace }}
+{{- $name = print (trunc 9 $name | trimAll "-") "-" (sha256sum .namespace | trunc 4) }}
+{{- end }}
+{{- if has .namespace $seen }}
+{{- fail (print "connectors lists the namespace " .namespace " twice; set replicas instead") }}
+{{- end }}
+{{- $seen = append $seen .namespace }}
+{{- $this := list $ (print "connect-" $name) . }}
+{{- $env := dict
+  "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl"
+  "PAWL_CONNECT_NAMESPACE" .namespace
+  "PAWL_CONNECT_TYPES" (.types | default (list "http" "openapi") | join ",") }}
+{{- with .allow }}{{ $_ := set $env "PAWL_CONNECT_ALLOW" (join "," .) }}{{ end }}
+{{- if .secrets }}{{ $_ := set $env "PAWL_CONNECT_SECRETS" "/etc/pawl/files" }}{{ end }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{- include "pawl.metadata" $this | nindent 2 }}
+spec:
+  replicas: {{ dig "replicas" 1 . }}
+  selector:
+    matchLabels: {{- include "pawl.selector" $this | nindent 6 }}
+  template:
+    {{- include "pawl.pod" $this | nindent 4 }}
+      containers:
+        - name: connector
+          {{- include "pawl.container" (append $this $env) | nindent 10 }}
+          command: [pawl, connect]
+          volumeMounts:
+            - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
+            {{- if .secrets }}
+            - { name: files, mountPath: /etc/pawl/files, readOnly: true }
+            {{- end }}
+      volumes:
+        - {{ include "pawl.secrets" (append $this list) | indent 10 | trim }}
+        {{- with .secrets }}
+        - name: files
+          secret: { secretName: {{ quote . }}, defaultMode: 288 }
+        {{- end }}
+{{- end }}

@@ -1,0 +1,93 @@
+# docs/operating/kubernetes.md describes the installation.
+#
+# Besides the values below, node, gateway, stats, traces, kafka, backup and each connector accept
+# env, resources, nodeSelector, tolerations, podAnnotations and priorityClassName. Any setting of a
+# program can be given in env, for example [{name: PAWLD_WORKER_LEASE, value: 30s}].
+
+image:
+  repository: localhost/pawl
+  tag: '' # default: the chart's appVersion
+  pullPolicy: IfNotPresent
+  pullSecrets: [] # names of Secrets
+
+# The Secret from `pawl cluster prepare`. Default: the name of the nodes' StatefulSet.
+secret: ''
+logFormat: json # or text
+# The user and group of all pods. Set them to null on a platform that assigns them.
+podSecurityContext: { runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001 }
+
+node:
+  replicas: 3 # as many as the Secret has members
+  # At most one node runs in each domain of topologyKey. With `preferred`, nodes share a domain if
+  # there are too few.
+  antiAffinity: required
+  topologyKey: kubernetes.io/hostname
+  persistence: { size: 10Gi, storageClass: '' } # cannot be changed by an upgrade
+  service: { type: ClusterIP, annotations: {} } # for clients that use libpawl
+  resources: { requests: { cpu: 500m, memory: 512Mi } }
+
+gateway:
+  replicas: 2
+  tlsSecret: '' # a Secret of type kubernetes.io/tls; without it, the gateway serves plain HTTP
+  service: { type: ClusterIP, annotations: {} }
+  ingress:
+    enabled: false
+    host: ''
+    className: ''
+    tlsSecret: ''
+    annotations:
+      nginx.ingress.kubernetes.io/proxy-body-size: 8m
+      nginx.ingress.kubernetes.io/proxy-read-timeout: '360'
+  resources: { requests: { cpu: 100m, memory: 128Mi } }
+
+# A credential is a key of the Secret above, or of another one: {secret: NAME, key: KEY}.
+stats:
+  enabled: true
+  credential: { key: stats.pawl } # needs */read
+  persistence: { size: 5Gi, storageClass: '' }
+  resources: { requests: { cpu: 50m, memory: 64Mi } }
+
+# One Deployment for each pawl namespace.
+connectors: []
+# - namespace: shop
+#   credential: { key: connect-shop.pawl }  # needs serve:http and serve:openapi
+#   replicas: 2
+#   types: [http, openapi]
+#   allow: [10.1.0.0/16]                    # default: only the public internet
+#   secrets: shop-secrets                   # a Secret whose keys are the definitions' secrets
+
+traces:
+  enabled: false
+  endpoint: '' # of OTLP over HTTP, such as http://collector.monitoring:4318
+  credential: { key: traces.pawl } # needs */read
+  persistence: { size: 1Gi, storageClass: '' }
+  resources: { requests: { cpu: 50m, memory: 64Mi } }
+
+kafka:
+  enabled: false
+  replicas: 1
+  credential: { key: kafka.pawl }
+  mapping: {} # the mapping file of `pawl kafka`
+  secrets: '' # a Secret whose keys become files in /etc/pawl/files
+  resources: { requests: { cpu: 50m, memory: 128Mi } }
+
+backup:
+  enabled: false
+  claim: '' # an existing PersistentVolumeClaim
+  schedule: '0 3 * * *' # in UTC
+  keep: 7
+  credential: { key: admin.pawl } # needs admin
+  restore: '' # the name of a backup to restore; only during a restore
+  resources: { requests: { cpu: 100m, memory: 128Mi } }
+
+# Only nodes can reach the peer port, and nothing can reach a connector or a backup job. The lists
+# hold the `from` entries of a NetworkPolicy. An empty list admits every source.
+networkPolicy:
+  enabled: true
+  clients: [] # the client port of the nodes; the chart's own pods are always admitted
+  gatewayClients: []
+  monitoring: [] # the ports that serve metrics
+
+# These need the Prometheus operator.
+serviceMonitor: { enabled: false, interval: 30s, labels: {} }
+prometheusRule: { enabled: false, labels: {} }
