@@ -16,7 +16,7 @@ class Asked:
         self.method, self.path, self.whole = handler.command, parts.path, handler.path
         self.query = dict(urllib.parse.parse_qsl(parts.query))
         self.headers = {name.lower(): value for name, value in handler.headers.items()}
-        self.body = body.decode()
+        self.body = body.decode(errors='replace')
 
 
 class Stub:
@@ -24,7 +24,7 @@ class Stub:
     no text becomes JSON. A function that takes two arguments gets the handler, and does it all.
     certificate: a file with it and its key, for https."""
 
-    def __init__(self, answers, certificate=None):
+    def __init__(self, answers, certificate=None, host='127.0.0.1'):
         self.asked, self.answers, self.ending = [], dict(answers), threading.Event()
         stub = self
 
@@ -59,7 +59,7 @@ class Stub:
             def handle_error(self, *_):
                 pass  # whoever asked has gone
 
-        self.server = Server(('127.0.0.1', 0), Handler)
+        self.server = Server((host, 0), Handler)
         self.server.daemon_threads = True
         if certificate:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -1,0 +1,107 @@
+"""Builds the images with buildah, on a Debian root from debootstrap instead of a registry's."""
+import dataclasses
+import fcntl
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+
+from cluster import ROOT, Failed
+
+CACHE = pathlib.Path(os.environ.get('XDG_CACHE_HOME') or pathlib.Path.home() / '.cache') / 'pawl'
+STORE = CACHE / 'images'
+TOOLS = pathlib.Path(ROOT, 'build', 'tools')
+BASE = 'localhost/debian:bookworm-slim'
+LOCAL_AUTHORITIES = '/usr/local/share/ca-certificates'
+# What Debian's slim image leaves out.
+SLIM = ('usr/share/doc', 'usr/share/info', 'usr/share/locale', 'usr/share/man')
+
+
+def tool(name):
+    """Returns the path of a program that scripts/install --integration provides."""
+    path = shutil.which(name, path=f'{TOOLS}:{CACHE}/kubernetes/bin:{os.environ["PATH"]}:/usr/sbin')
+    if path is None:
+        raise Failed(f'{name} is not installed; run scripts/install --integration')
+    return path
+
+
+def run(*words, **named):
+    """Returns the standard output of a command that must succeed."""
+    words = [str(word) for word in words]
+    ended = subprocess.run(words, capture_output=True, text=True, check=False, **named)
+    if ended.returncode != 0:
+        raise Failed(f'{" ".join(words)}\n{ended.stdout[-4000:]}{ended.stderr[-4000:]}')
+    return ended.stdout
+
+
+def buildah(*words):
+    # TMPDIR holds the compiler cache of RUN --mount=type=cache.
+    return run('buildah', '--root', STORE / 'root', '--runroot', STORE / 'run', *words,
+               env={**os.environ, 'TMPDIR': str(STORE)}).strip()
+
+
+def _mirror():
+    known = run('apt-get', 'indextargets', '--format', '$(REPO_URI)', 'Identifier: Packages',
+                'Origin: Debian', 'Label: Debian').split()
+    if not known:
+        raise Failed('apt knows no mirror of Debian; run apt-get update')
+    return known[0]
+
+
+def _import_base(root):
+    """Makes a root from debootstrap the base image, with this machine's settings for apt."""
+    for folder in (*SLIM, 'var/cache/apt', 'var/lib/apt/lists'):
+        shutil.rmtree(root / folder)
+        (root / folder).mkdir()
+    (root / 'etc/dpkg/dpkg.cfg.d/slim').write_text(
+        ''.join(f'path-exclude /{folder}/*\n' for folder in SLIM)
+        + 'path-include /usr/share/doc/*/copyright\nforce-unsafe-io\n')
+    settings = [line for line in run('apt-config', 'dump', 'Acquire').splitlines()
+                if line.startswith(('Acquire::Check', 'Acquire::http'))]
+    settings += ['Dir::Cache::pkgcache "";', 'Dir::Cache::srcpkgcache "";',
+                 'DPkg::Post-Invoke {"rm -f /var/cache/apt/archives/*.deb";};']
+    (root / 'etc/apt/apt.conf.d/local').write_text('\n'.join(settings) + '\n')
+    container = buildah('from', 'scratch')
+    buildah('add', container, root, '/')
+    buildah('config', '--env', 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+            container)
+    buildah('commit', '--rm', container, BASE)
+
+
+def _ensure_base():
+    if BASE in buildah('images', '--format', '{{.Name}}:{{.Tag}}').split():
+        return
+    with tempfile.TemporaryDirectory(dir=CACHE) as directory:
+        root = pathlib.Path(directory, 'root')
+        run('unshare', '--mount', '--pid', '--fork', '--kill-child', 'debootstrap',
+            '--variant=minbase', 'bookworm', root, _mirror())
+        _import_base(root)
+
+
+def build(name, containerfile, context=ROOT):
+    """Layers are kept between runs. A mirror may need this machine's certificate authorities."""
+    options = [f'--build-arg=BASE={BASE}', f'--tag={name}', f'--file={context}/{containerfile}',
+               '--force-rm']
+    if os.path.isdir(LOCAL_AUTHORITIES):
+        options.append(f'--volume={LOCAL_AUTHORITIES}:{LOCAL_AUTHORITIES}:ro')
+    STORE.mkdir(parents=True, exist_ok=True)
+    with open(STORE / 'lock', 'w') as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # a concurrent case then finds the layers
+        _ensure_base()
+        buildah('build', '--isolation=chroot', '--pull-never', '--layers', *options, context)
+
+
+@dataclasses.dataclass(frozen=True)
+class Image:
+    root: pathlib.Path
+    config: dict  # Entrypoint, Cmd, Env, User and WorkingDir, as in the OCI specification
+
+
+def mount(test, name):
+    """Returns an image that is mounted until the case ends."""
+    container = buildah('from', '--pull-never', name)
+    test.defer(buildah, 'rm', container)
+    config = json.loads(buildah('inspect', '--type=image', name))['OCIv1']['config']
+    return Image(pathlib.Path(buildah('mount', container)), config)

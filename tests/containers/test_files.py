@@ -1,0 +1,46 @@
+"""Checks of the Containerfile, the compose file and the chart that need no tools."""
+import pathlib
+import re
+
+import jsonschema
+import yaml
+
+from cluster import ROOT
+
+
+def read(path):
+    return pathlib.Path(ROOT, path).read_text()
+
+
+def test_the_image_is_built_with_the_libraries_that_scripts_install_lists():
+    def libraries(text):
+        return set(re.findall(r'\b[\w-]+-dev\b', text))
+
+    listed = re.search(r'^packages=\((.*?)\)', read('scripts/install'), re.M | re.S)[1]
+    assert libraries(read('Containerfile')) == libraries(listed) - {'libcmocka-dev'}
+
+
+def test_the_image_is_built_from_every_module():
+    for module in set(re.findall(r'add_subdirectory\((\w+)', read('CMakeLists.txt'))) - {'tests'}:
+        assert f'COPY {module} {module}\n' in read('Containerfile')
+        assert f'!{module}\n' in read('.dockerignore')
+
+
+def test_the_chart_and_its_pages_have_the_version_of_the_programs():
+    version = re.search(r'project\(pawl VERSION (\S+)', read('CMakeLists.txt'))[1]
+    chart = yaml.safe_load(read('packaging/helm/pawl/Chart.yaml'))
+    pages = read('docs/operating/containers.md') + read('docs/operating/kubernetes.md')
+    assert {chart['version'], chart['appVersion'], *re.findall(r':(\d+\.\d+\.\d+)', pages)} == {
+        version}
+
+
+def test_the_default_values_match_their_schema():
+    jsonschema.validate(yaml.safe_load(read('packaging/helm/pawl/values.yaml')),
+                        yaml.safe_load(read('packaging/helm/pawl/values.schema.json')))
+
+
+def test_compose_mounts_existing_files_and_publishes_only_on_loopback():
+    for service in yaml.safe_load(read('compose.yaml'))['services'].values():
+        assert all(port.startswith('127.0.0.1:') for port in service.get('ports', []))
+        for source in (mount.partition(':')[0] for mount in service['volumes']):
+            assert not source.startswith('.') or pathlib.Path(ROOT, source).is_file()
