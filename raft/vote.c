@@ -153,8 +153,8 @@ static void give_way(struct raft *raft)
 }
 
 /* A candidate asks a learner only if the candidate's log promotes it. If the learner's log is newer
- * and lacks that entry, the promotion was superseded. The candidate then needs a vote that it cannot
- * get, while its longer log may stop every other voter from winning. The learner breaks this
+ * and lacks that entry, the promotion was superseded. The candidate then needs a vote that it will
+ * not get, and its longer log may stop every other voter from winning. The learner breaks this
  * deadlock: it campaigns, replaces the stale entry, and transfers leadership to a voter. */
 static bool must_learner_campaign(const struct raft *raft, const struct raft_message *message)
 {

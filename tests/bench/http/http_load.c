@@ -7,7 +7,7 @@
  *   http_load park REQUESTS WORKERS
  *       opens requests that wait for a result, and polls; continues until it is killed
  *
- * gateway_setup.py deploys the definitions.
+ * harness.py deploys the definitions.
  */
 #include <stdio.h>
 #include <stdlib.h>
