@@ -11,11 +11,10 @@
 
 #include "client/export/kafka/records/page.h"
 #include "client/export/kafka/records/request.h"
-#include "proto/base/limits.h"
 #include "proto/text/json.h"
 
 static struct mapping mapping;
-static struct arena arena = {.limit = 2 * HEAVY_ARENA_MAX};
+static struct arena arena;
 
 static int mapping_load(void **state)
 {
@@ -68,7 +67,7 @@ static void an_id_is_stable_and_differs_in_a_recreated_topic(void **state)
     assert_string_not_equal(id, other);
 }
 
-/* PAWL_E_NO_MEMORY would end the bridge at every delivery of the record. */
+/* Otherwise the bridge would stop at every delivery of the record. */
 static void an_expensive_record_is_only_unusable(void **state)
 {
     char value[32], id[RECORD_ID_BYTES];
@@ -78,6 +77,11 @@ static void an_expensive_record_is_only_unusable(void **state)
         const struct message record = {.topic = "orders", .value = bytes_string(value)};
         assert_int_equal(id_get(mapping.topics, &record, id), PAWL_E_LIMIT);
     }
+    const struct message record = {.topic = "orders", .value = BYTES_LITERAL("{\"n\":100000}")};
+    arena.limit = 50000; /* the arena is full before the expression reaches its own limit */
+    const enum pawl_error error = id_get(mapping.topics, &record, id);
+    arena.limit = 0;
+    assert_int_equal(error, PAWL_E_LIMIT);
 }
 
 /* Returns a line for each export: its topic, key and event. */

@@ -7,7 +7,6 @@
 
 #include "client/exec/ending.h"
 #include "client/export/common/exposition.h"
-#include "proto/base/limits.h"
 
 enum { TICK_MS = 100, COMMIT_MS = 200, DRAIN_MS = 3000 };
 
@@ -228,7 +227,6 @@ enum pawl_error inbound_open(struct inbound *inbound, struct bridge *bridge, str
     struct pawl_options options = bridge->options;
     *inbound = (struct inbound){
         .delivery = {.bridge = bridge,
-                     .scratch = {.limit = 2 * HEAVY_ARENA_MAX}, /* an expression's limit is first */
                      .producer = {.bridge = bridge, .delivered = dead_letter_delivered}},
         .consumer = {.bridge = bridge, .user = inbound},
         .wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC),

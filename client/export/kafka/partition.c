@@ -183,8 +183,6 @@ static enum pawl_error record_translate(struct record *record)
     const enum pawl_error error =
         request_make(&delivery->bridge->mapping, partition->topic, &message, &delivery->scratch,
                      &record->request, &diag);
-    if (error == PAWL_E_NO_MEMORY)
-        return error;
     record->entry.bytes = message.value.size + record->request.storage.size;
     memcpy(record->entry.keys, record->request.keys, sizeof record->entry.keys);
     if (error != PAWL_OK) {

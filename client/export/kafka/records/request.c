@@ -206,6 +206,8 @@ enum pawl_error request_make(const struct mapping *mapping, const struct in_topi
         .input = buffer_bytes(&data), .variables = variables, .arena = scratch};
     if (error == PAWL_OK)
         error = rules_apply(topic, message, context, request, diag);
+    if (error == PAWL_E_NO_MEMORY) /* it would recur at every delivery */
+        error = diag_fail(diag, PAWL_E_LIMIT, "the record or its rule needs too much memory");
     buffer_done(&record);
     buffer_done(&event);
     buffer_done(&data);

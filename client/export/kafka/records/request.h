@@ -18,8 +18,8 @@ struct request {
     struct buffer storage;       /* what `start` and `publish` point to */
 };
 
-/* Fills a zeroed request, which must not move afterwards. Any error other than PAWL_E_NO_MEMORY
- * means that the record is unusable; its `id` is set all the same. Free `storage` in every case. */
+/* Fills a zeroed request, which must not move afterwards. Any error means that the record is
+ * unusable; its `id` is set all the same. Free `storage` in every case. */
 MUST_USE enum pawl_error request_make(const struct mapping *mapping, const struct in_topic *topic,
                                       const struct message *message, struct arena *scratch,
                                       struct request *request, struct pawl_diag *diag);
