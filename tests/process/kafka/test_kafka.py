@@ -10,6 +10,8 @@ import pytest
 from bridge import Bridge, both_brokers, kafka_start
 from cluster import ROOT, free_ports, wait_until
 
+pytestmark = pytest.mark.kafka
+
 PLAIN = "do: [ { done: { set: '${ . }' } } ]"
 START = '''
 in:

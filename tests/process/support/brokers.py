@@ -135,8 +135,9 @@ class RealKafka(Kafka):
         self.directory.mkdir()
         self.address, controller = (f'127.0.0.1:{port}' for port in ports)
         classpath, self.properties = self.directory / 'classpath', self.directory / 'properties'
-        subprocess.run(
-            ['mvn', '--quiet', '--batch-mode', '--file', POM, f'-Dmdep.outputFile={classpath}',
+        subprocess.run(  # Maven's cache does not allow concurrent downloads
+            ['flock', POM, 'mvn', '--quiet', '--batch-mode', '--file', POM,
+             f'-Dmdep.outputFile={classpath}',
              'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath'],
             check=True, stdout=subprocess.PIPE)
         self.java = [*JAVA, '-cp', classpath.read_text().strip()]
