@@ -88,7 +88,7 @@ step_install() {
 # Follows the instructions in the settings files.
 check_services() {
     (in_unit pawl-stats ExecCondition) >skipped || echo "exit $?" >>skipped
-    grep -z 'see /etc/pawl/stats.env.exit 1' skipped
+    grep -qz 'see /etc/pawl/stats.env.exit 1' skipped
     for name in stats traces; do
         sed -n 's/^#   \(pawl\|echo\)/\1/p' /etc/pawl/$name.env | bash -e
         [[ $(stat -c %a /etc/pawl/$name.env) == 600 ]]
