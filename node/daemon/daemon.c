@@ -17,7 +17,6 @@
 #include "node/daemon/notices.h"
 #include "node/daemon/running.h"
 #include "node/daemon/stopping.h"
-#include "node/daemon/turns.h"
 #include "node/host/descriptors.h"
 #include "node/host/heap.h"
 #include "node/host/say.h"
@@ -318,8 +317,8 @@ static void take_turns(struct daemon *daemon)
     do {
         const struct replica_status status = replica_status(daemon->run.replica);
         const struct replica_input *first = inputs->count > 0 ? &inputs->input[begin] : NULL;
-        const size_t count = turns_count(first, inputs->count - begin,
-                                         begin == 0 && status.commit_index == status.last_index);
+        const size_t count = gather_count(first, inputs->count - begin,
+                                          begin == 0 && status.commit_index == status.last_index);
         if (begin > 0)
             wire_flush(daemon->links.wire);
         replica_turn(daemon->run.replica, first, count);

@@ -12,6 +12,7 @@
 #define PAWL_NODE_GATHER_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 /* Zeroed: nothing was heard yet. */
@@ -25,5 +26,10 @@ struct gather {
 
 /* A turn begins, with frames of so many clients. Returns when the next one may begin. */
 uint64_t gather_turn(struct gather *gather, uint64_t now_us, uint64_t client_count);
+
+/* Returns how many of the inputs the next turn takes. `is_log_idle`: every entry is committed, so
+ * the followers and the disks have nothing to do. */
+struct replica_input;
+size_t gather_count(const struct replica_input *inputs, size_t count, bool is_log_idle);
 
 #endif

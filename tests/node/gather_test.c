@@ -6,6 +6,7 @@
 #include <cmocka.h>
 
 #include "node/daemon/gather.h"
+#include "node/replica/replica.h"
 
 /* Turns that follow each other after period_us, with frames of so many clients each. Returns how
  * long the last one asks for. */
@@ -73,9 +74,30 @@ static void test_acknowledgements_are_deferred_only_under_load(void **state)
     assert_int_equal(gather.defer_until_us, now_us);
 }
 
+static struct replica_input inputs[2000];
+
+static void test_gather_halves_only_a_large_batch_before_an_idle_log(void **state)
+{
+    (void)state;
+    assert_int_equal(gather_count(NULL, 0, true), 0);
+    assert_int_equal(gather_count(inputs, 127, true), 127);
+    assert_int_equal(gather_count(inputs, 300, true), 150);
+    assert_int_equal(gather_count(inputs, 300, false), 300);
+}
+
+static void test_gather_bounds_inputs_and_bytes(void **state)
+{
+    (void)state;
+    assert_int_equal(gather_count(inputs, 2000, true), 512);
+    inputs[2] = (struct replica_input){.kind = REPLICA_CLIENT_FRAME, .body.size = 1 << 20};
+    assert_int_equal(gather_count(inputs, 100, false), 3);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_gather_halves_only_a_large_batch_before_an_idle_log),
+        cmocka_unit_test(test_gather_bounds_inputs_and_bytes),
         cmocka_unit_test(test_gather_pauses_only_for_many_clients),
         cmocka_unit_test(test_gather_ends_when_the_many_are_silent),
         cmocka_unit_test(test_acknowledgements_are_deferred_only_under_load),
