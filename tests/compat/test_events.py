@@ -1,5 +1,8 @@
 """Kept events through a rolling upgrade. The release with store format 4 had no events."""
 
+import json
+import shlex
+
 import pytest
 from cluster import SHIPPED, wait_until
 from releases import RELEASES, VERSION_8
@@ -13,13 +16,17 @@ do:
         to:
           one:
             with: { type: paid }
-            correlate: { id: { from: .id, expect: '${ $workflow.id }' } }
+            correlate: { id: { from: .id, expect: '${ .id }' } }
 """
 
 
 def publish(test, name, ttl):
     """Returns whether the event is new. Names of equal length give events of equal size."""
     return not ask(test, f'event publish paid --id {name} --ttl {ttl}')['known']
+
+
+def listen(test, name):
+    ask(test, f'wf start hear --id {name} -i ' + shlex.quote(json.dumps({'id': name})))
 
 
 def consume(test, name):
@@ -52,7 +59,7 @@ def test_kept_events_survive_a_rolling_upgrade(test, release, today):
     first, second, third = cluster.nodes
     test.pawl_ok('def', 'deploy', test.write('hear.yaml', HEAR))
     for name in ('new-0', 'old-1'):
-        ask(test, f'wf start hear --id {name}')
+        listen(test, name)
     assert publish(test, 'old-0', '1h')
     today.use(test)
 
@@ -68,7 +75,7 @@ def test_kept_events_survive_a_rolling_upgrade(test, release, today):
     assert publish(test, 'new-3', '1s')
     lead(test, cluster, second)
     assert not publish(test, 'new-2', '1h')
-    ask(test, 'wf start hear --id new-1')
+    listen(test, 'new-1')
     assert publish(test, 'old-1', '1s')
     for name in ('new-0', 'new-1', 'old-1'):
         consume(test, name)
@@ -86,6 +93,6 @@ def test_kept_events_survive_a_rolling_upgrade(test, release, today):
     rejected = test.pawl('event', 'publish', 'paid', '--id', 'new-5', namespace='shop')
     assert rejected.code == 9
     assert not any(publish(test, name, '1h') for name in ('old-0', 'old-1', 'new-2', 'new-3'))
-    ask(test, 'wf start hear --id old-0')
+    listen(test, 'old-0')
     consume(test, 'old-0')
     cluster.wait_level()
