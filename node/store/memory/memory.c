@@ -89,11 +89,8 @@ static void uncover_key(struct memory *memory, const struct memory_row *row, str
 static void ranges_bound(struct memory *memory, enum row_table table)
 {
     struct range_list *list = &memory->ranges[table];
-    while (list->count > MEMORY_RANGES_MAX) {
-        size_t oldest = ranges_oldest(list);
-        forget_up_to(memory, list->range[oldest].deleted_index);
-        ranges_remove(list, oldest);
-    }
+    if (list->count > MEMORY_RANGES_MAX)
+        forget_up_to(memory, ranges_trim(list));
 }
 
 static void row_evict(struct memory *memory, struct memory_row *row)

@@ -56,13 +56,15 @@ static struct bytes end_first(struct bytes a, struct bytes b)
     return b.size == 0 || bytes_compare(a, b) < 0 ? a : b;
 }
 
-/* From begin, which no range covers, to where the next range begins. */
+/* From begin, which no range covers, to where the next range begins. Evictions can leave a gap at
+ * every other row, so a scan for many rows loads through the next ranges instead. */
 static enum pawl_error miss_range(struct memory_reader *reader, enum row_table table,
-                                  struct bytes begin, struct bytes end)
+                                  struct bytes begin, struct bytes end, size_t row_max)
 {
+    enum { MANY_ROWS = 128 };
     const struct range_list *list = &reader->memory->ranges[table];
     size_t next = ranges_rank(list, begin);
-    if (next < list->count)
+    if (next < list->count && row_max < MANY_ROWS)
         end = end_first(end, list->range[next].begin);
     return miss(reader, &(struct memory_missing){
                             .table = table, .is_range = true, .begin = begin, .end = end});
@@ -111,13 +113,13 @@ static enum pawl_error view_scan(void *self, enum row_table table, struct bytes 
     }
     struct range *range = ranges_find(&reader->memory->ranges[table], begin);
     if (range == NULL)
-        return miss_range(reader, table, begin, end);
+        return miss_range(reader, table, begin, end, row_max);
     range->used = ++reader->memory->use_count;
     struct bytes covered_end = end_first(end, range->end);
     size_t count = scan_covered(reader, table, begin, covered_end, row_max, rows_out);
     bool is_whole = count == row_max || covered_end.size == 0 || bytes_equal(covered_end, end);
     if (!is_whole)
-        return miss_range(reader, table, covered_end, end);
+        return miss_range(reader, table, covered_end, end, row_max);
     *count_out = count;
     return PAWL_OK;
 }

@@ -68,7 +68,7 @@ static void list_insert(struct range_list *list, size_t at, struct range range)
     list->count++;
 }
 
-void ranges_remove(struct range_list *list, size_t at)
+static void ranges_remove(struct range_list *list, size_t at)
 {
     range_done(&list->range[at]);
     list->count--;
@@ -168,13 +168,32 @@ void ranges_cut(struct range_list *list, struct bytes key, struct range_keep kee
         ranges_remove(list, at);
 }
 
-size_t ranges_oldest(const struct range_list *list)
+static int used_order(const void *a, const void *b)
 {
-    size_t oldest = 0;
-    for (size_t i = 1; i < list->count; i++)
-        if (list->range[i].used < list->range[oldest].used)
-            oldest = i;
-    return oldest;
+    const uint64_t left = *(const uint64_t *)a, right = *(const uint64_t *)b;
+    return (left > right) - (left < right);
+}
+
+uint64_t ranges_trim(struct range_list *list)
+{
+    enum { SAMPLES = 64 };
+    uint64_t used[SAMPLES], deleted_index = 0;
+    size_t kept = 0;
+    for (size_t i = 0; i < SAMPLES; i++)
+        used[i] = list->range[i * list->count / SAMPLES].used;
+    qsort(used, SAMPLES, sizeof used[0], used_order);
+    for (size_t i = 0; i < list->count; i++) {
+        struct range *range = &list->range[i];
+        if (range->used > used[SAMPLES / 16] || i - kept > list->count / 8) {
+            list->range[kept++] = *range;
+            continue;
+        }
+        if (range->deleted_index > deleted_index)
+            deleted_index = range->deleted_index;
+        range_done(range);
+    }
+    list->count = kept;
+    return deleted_index;
 }
 
 void ranges_done(struct range_list *list)

@@ -2,7 +2,7 @@
  *
  * 1. Ranges are half open, ascending, apart (two that touch are one) and never empty.
  * 2. An end of size 0 is the table's end; a begin of size 0 is its beginning.
- * 3. Adding never fails for want of count: past MEMORY_RANGES_MAX the caller drops the one used
+ * 3. Adding never fails for want of count: past MEMORY_RANGES_MAX the caller drops some used
  *    longest ago.
  */
 #ifndef PAWL_NODE_STORE_RANGES_H
@@ -40,9 +40,9 @@ struct range_keep {
     bool before, after;
 };
 void ranges_cut(struct range_list *list, struct bytes key, struct range_keep keep);
-void ranges_remove(struct range_list *list, size_t at);
-/* The position of the range used longest ago; the list is not empty. */
-size_t ranges_oldest(const struct range_list *list);
+/* Drops about a sixteenth of the ranges, at least one, among those used longest ago, so that the
+ * search is paid once for many. Returns their highest deleted_index. The list is not empty. */
+uint64_t ranges_trim(struct range_list *list);
 void ranges_done(struct range_list *list);
 /* Assert every invariant. */
 void ranges_check(const struct range_list *list);

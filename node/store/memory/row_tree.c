@@ -5,12 +5,16 @@
 
 #include "node/store/memory/memory_rows.h"
 
-enum { FANOUT = 32, HEIGHT_MAX = 32 };
+enum { FANOUT = 32, HEIGHT_MAX = 32, SHARED_MIN = 8, SHARED_MAX = 60 };
 
 struct tree_node {
     struct tree_node *before, *after; /* neighbours of a leaf */
     unsigned count;
     unsigned level; /* 0: leaf */
+    /* Keys that start with a namespace are all equal in their first bytes. The prefixes are taken
+     * after the bytes that the node's keys share, so that a search need not read the rows. */
+    unsigned shared_size; /* 0, or from SHARED_MIN on */
+    uint8_t shared[SHARED_MAX];
     uint64_t prefix[FANOUT];
     struct memory_row *row[FANOUT]; /* of an inner node: the first row under each child */
     struct tree_node *child[];      /* FANOUT of an inner node, none of a leaf */
@@ -41,9 +45,32 @@ static struct tree_node *node_new(unsigned level)
     if (node == NULL)
         return NULL;
     node->before = node->after = NULL;
-    node->count = 0;
+    node->count = node->shared_size = 0;
     node->level = level;
     return node;
+}
+
+/* The key starts with the node's shared bytes. */
+static uint64_t prefix_in(const struct tree_node *node, struct bytes key)
+{
+    return row_prefix(bytes_of(key.data + node->shared_size, key.size - node->shared_size));
+}
+
+/* Finds the shared bytes again, and renews the prefixes if they have changed or `must_renew`. */
+static void node_share(struct tree_node *node, bool must_renew)
+{
+    const struct memory_row *first = node->row[0], *last = node->row[node->count - 1];
+    unsigned size = 0;
+    while (first->prefix == last->prefix && size < SHARED_MAX && size < first->key_size &&
+           size < last->key_size && first->key[size] == last->key[size])
+        size++;
+    size = size >= SHARED_MIN ? size : 0;
+    if (size == node->shared_size && (size == 0 || !must_renew))
+        return;
+    node->shared_size = size;
+    memcpy(node->shared, first->key, size);
+    for (unsigned i = 0; i < node->count; i++)
+        node->prefix[i] = prefix_in(node, memory_row_key(node->row[i]));
 }
 
 static bool is_below(const struct tree_node *node, unsigned at, struct bytes key, uint64_t prefix)
@@ -57,6 +84,12 @@ static bool is_below(const struct tree_node *node, unsigned at, struct bytes key
  * ones leave at the beginning. */
 static unsigned rank_of(const struct tree_node *node, struct bytes key, uint64_t prefix)
 {
+    if (node->shared_size > 0) {
+        const struct bytes shared = bytes_of(node->shared, node->shared_size);
+        if (!bytes_have_prefix(key, shared))
+            return bytes_compare(key, shared) < 0 ? 0 : node->count;
+        prefix = prefix_in(node, key);
+    }
     if (node->count == 0 || is_below(node, node->count - 1, key, prefix))
         return node->count;
     if (!is_below(node, 0, key, prefix))
@@ -78,8 +111,10 @@ static unsigned child_of(const struct tree_node *node, struct bytes key, uint64_
     unsigned rank = rank_of(node, key, prefix);
     if (rank == 0)
         return 0;
-    bool is_first_of_child = rank < node->count && node->prefix[rank] == prefix &&
-                             bytes_equal(memory_row_key(node->row[rank]), key);
+    bool is_first_of_child =
+        rank < node->count &&
+        node->prefix[rank] == (node->shared_size > 0 ? prefix_in(node, key) : prefix) &&
+        bytes_equal(memory_row_key(node->row[rank]), key);
     return is_first_of_child ? rank : rank - 1;
 }
 
@@ -95,7 +130,13 @@ static void entries_move(struct tree_node *to, unsigned to_at, struct tree_node 
 static void entry_name(struct tree_node *node, unsigned at, struct memory_row *row)
 {
     node->row[at] = row;
-    node->prefix[at] = row->prefix;
+    const struct bytes key = memory_row_key(row);
+    if (node->shared_size == 0)
+        node->prefix[at] = row->prefix;
+    else if (bytes_have_prefix(key, bytes_of(node->shared, node->shared_size)))
+        node->prefix[at] = prefix_in(node, key);
+    else
+        node_share(node, true);
 }
 
 static void entry_open(struct tree_node *node, unsigned at)
@@ -136,16 +177,22 @@ static bool child_split(struct tree_node *parent, unsigned at, const struct memo
     struct tree_node *right = node_new(left->level);
     if (right == NULL)
         return false;
-    bool is_past_end = is_below(left, FANOUT - 1, memory_row_key(row), row->prefix);
+    bool is_past_end =
+        bytes_compare(memory_row_key(left->row[FANOUT - 1]), memory_row_key(row)) < 0;
     unsigned keep = is_past_end ? FANOUT - 1 : FANOUT / 2;
     entries_move(right, 0, left, keep, FANOUT - keep);
     right->count = FANOUT - keep;
     left->count = keep;
+    right->shared_size = left->shared_size;
+    memcpy(right->shared, left->shared, sizeof right->shared);
+    node_share(left, false);
+    node_share(right, false);
     if (left->level == 0)
         leaf_chain_after(left, right);
     entry_open(parent, at + 1);
     entry_name(parent, at + 1, right->row[0]);
     parent->child[at + 1] = right;
+    node_share(parent, false);
     return true;
 }
 
@@ -218,6 +265,8 @@ static bool children_join(struct tree_node *parent, unsigned at)
         return false;
     entries_move(left, left->count, right, 0, right->count);
     left->count += right->count;
+    left->shared_size |= right->shared_size; /* not 0 if the prefixes of either half must change */
+    node_share(left, true);
     if (right->level == 0)
         leaf_unchain(right);
     entry_close(parent, at + 1);
@@ -333,7 +382,9 @@ static size_t node_check(const struct tree_node *node, const struct tree_node **
     assert(node->count > 0 && node->count <= FANOUT);
     size_t row_count = 0;
     for (unsigned i = 0; i < node->count; i++) {
-        assert(node->prefix[i] == row_prefix(memory_row_key(node->row[i])));
+        assert(bytes_have_prefix(memory_row_key(node->row[i]),
+                                 bytes_of(node->shared, node->shared_size)));
+        assert(node->prefix[i] == prefix_in(node, memory_row_key(node->row[i])));
         assert(i == 0 || is_below(node, i - 1, memory_row_key(node->row[i]), node->prefix[i]));
         if (node->level == 0)
             continue;
@@ -345,8 +396,9 @@ static size_t node_check(const struct tree_node *node, const struct tree_node **
         return row_count;
     assert(node->before == *leaf_before);
     assert(node->before == NULL || node->before->after == node);
-    assert(node->before == NULL || is_below(node->before, node->before->count - 1,
-                                            memory_row_key(node->row[0]), node->prefix[0]));
+    assert(node->before == NULL ||
+           bytes_compare(memory_row_key(node->before->row[node->before->count - 1]),
+                         memory_row_key(node->row[0])) < 0);
     *leaf_before = node;
     return node->count;
 }

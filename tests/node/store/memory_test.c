@@ -534,7 +534,8 @@ static void test_memory_ranges_are_bounded_and_the_used_one_stays(void **state)
         EXPECT_BOTH(&fixture, "000000", "absent");
     }
     memory_check(fixture.memory);
-    assert_int_equal(fixture.memory->ranges[TABLE_READY].count, MEMORY_RANGES_MAX);
+    assert_in_range(fixture.memory->ranges[TABLE_READY].count, MEMORY_RANGES_MAX * 3 / 4,
+                    MEMORY_RANGES_MAX);
     EXPECT_BOTH(&fixture, "000001", "not loaded");
     done(&fixture);
 }

@@ -88,11 +88,13 @@ static void test_ranges_touching_are_joined_with_the_newer_facts(void **state)
     list.range[0].deleted_index = 9;
     assert_true(ranges_add(&list, BYTES_LITERAL("c"), BYTES_LITERAL("d"), 2));
     assert_int_equal(list.count, 2);
-    assert_int_equal(ranges_oldest(&list), 0);
     assert_true(ranges_add(&list, BYTES_LITERAL("b"), BYTES_LITERAL("c"), 3));
     assert_int_equal(list.count, 1);
     assert_int_equal(list.range[0].used, 3);
     assert_int_equal(list.range[0].deleted_index, 9);
+    assert_true(ranges_add(&list, BYTES_LITERAL("e"), BYTES_LITERAL("f"), 4));
+    assert_int_equal(ranges_trim(&list), 9);
+    assert_true(list.count == 1 && list.range[0].used == 4);
     ranges_done(&list);
 }
 

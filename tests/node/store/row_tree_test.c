@@ -23,8 +23,9 @@ static struct memory_row *row_make(struct random *random, uint64_t number)
     struct memory_row *row = calloc(1, sizeof *row + KEY_BYTES);
     assert_non_null(row);
     row->key_size = KEY_BYTES;
-    /* The first half shares its first eight bytes, so that whole keys must be compared. */
-    be64_put(row->key, number < ROWS / 2 ? 7 : number);
+    /* The first half shares its first eight bytes in groups, so that nodes gain and lose shared
+     * bytes. */
+    be64_put(row->key, number < ROWS / 2 ? number / (ROWS / 8) : number);
     be32_put(row->key + 8, number < ROWS / 2 ? (uint32_t)number : (uint32_t)random_u64(random));
     row->prefix = row_prefix(memory_row_key(row));
     return row;
