@@ -9,8 +9,11 @@ from options import add_json, add_number, add_shared
 MIB = 1 << 20
 
 REPORT = """\
-{events_per_s:.0f} events/s, {steps_per_s:.0f} steps/s: ratio {ratio:.2f}; {lost} lost
-  CPU us/event: all servers {cpu_us_per_event[servers]}, client {cpu_us_per_event[client]}"""
+events: {events[per_s]}/s; each {events[servers_us]} us on all servers, \
+{events[client_us]} us on the client, {events[written_bytes]} bytes written
+steps: {steps[per_s]}/s; each {steps[servers_us]} us on all servers, \
+{steps[client_us]} us on the client, {steps[written_bytes]} bytes written
+ratio {ratio:.2f}; {lost} lost"""
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:

@@ -60,14 +60,19 @@ struct consumer {
 };
 
 struct sample {
-    uint64_t at_us, published, servers_us, client_us;
+    uint64_t at_us, done, servers_us, client_us, written_bytes;
     uint64_t memory_bytes; /* of the largest node, without the store's pages */
     int64_t store_bytes, used_bytes;
 };
 
+/* The costs are those of one step or event. */
+struct rate {
+    double per_s, servers_us, client_us, written_bytes;
+};
+
 /* ---- one run after the other ---- */
 
-static void consumer_start(struct consumer *consumer);
+static void consumer_start(struct consumer *consumer, unsigned event_count);
 
 static int64_t integer_at(const struct pawl_answer *answer, const char *key)
 {
@@ -86,7 +91,7 @@ static void on_result(struct pawl_answer *answer, void *user)
     if (consumer->bench->is_stopping)
         consumer->bench->open--;
     else
-        consumer_start(consumer);
+        consumer_start(consumer, consumer->bench->options.per_run);
 }
 
 static void consumer_continue(struct consumer *consumer)
@@ -125,15 +130,14 @@ static void on_started(struct pawl_answer *answer, void *user)
     consumer_continue(consumer);
 }
 
-static void consumer_start(struct consumer *consumer)
+static void consumer_start(struct consumer *consumer, unsigned event_count)
 {
-    const unsigned per_run = consumer->bench->options.per_run;
     struct pawl_diag diag = {0};
     char input[80];
     const struct pawl_start start = {
         .size = sizeof start, .definition = "consuming", .input_json = input};
-    consumer->key = atomic_fetch_add(&consumer->bench->next_key, per_run);
-    consumer->end = consumer->key + per_run;
+    consumer->key = atomic_fetch_add(&consumer->bench->next_key, event_count);
+    consumer->end = consumer->key + event_count;
     snprintf(input, sizeof input, "{\"key\":%" PRIu64 ",\"end\":%" PRIu64 "}", consumer->key,
              consumer->end);
     if (pawl_start_async(consumer->scope, &start, on_started, consumer, &diag) != PAWL_OK)
@@ -142,19 +146,20 @@ static void consumer_start(struct consumer *consumer)
 
 /* ---- measuring ---- */
 
-static uint64_t anonymous_bytes(long pid)
+/* Returns the number after `name` in the file /proc/PID/FILE. */
+static uint64_t process_number(long pid, const char *file_name, const char *name)
 {
     char path[64], line[256];
-    uint64_t kib = 0;
-    snprintf(path, sizeof path, "/proc/%ld/status", pid);
+    uint64_t number = 0;
+    snprintf(path, sizeof path, "/proc/%ld/%s", pid, file_name);
     FILE *file = fopen(path, "r");
     if (file == NULL)
         load_die("a server is gone", path);
     while (fgets(line, sizeof line, file) != NULL)
-        if (strncmp(line, "RssAnon:", strlen("RssAnon:")) == 0)
-            kib = strtoull(line + strlen("RssAnon:"), NULL, 10);
+        if (strncmp(line, name, strlen(name)) == 0)
+            number = strtoull(line + strlen(name), NULL, 10);
     (void)fclose(file);
-    return kib << 10;
+    return number;
 }
 
 static struct sample sample_take(struct bench *bench)
@@ -165,31 +170,45 @@ static struct sample sample_take(struct bench *bench)
     if (pawl_status(bench->pawl, &status, &diag) != PAWL_OK)
         load_die("cannot read the status of a node", diag.text);
     struct sample sample = {.at_us = load_now_us(),
-                            .published = bench->published,
+                            .done = bench->published,
                             .client_us = load_process_us((long)getpid()),
                             .store_bytes = integer_at(status, "storeBytes"),
                             .used_bytes = integer_at(status, "storeUsedBytes")};
     pawl_answer_free(status);
     for (size_t i = 0; i < load->pid_count; i++) {
-        const uint64_t bytes = anonymous_bytes(load->pids[i]);
+        const uint64_t bytes = process_number(load->pids[i], "status", "RssAnon:") << 10;
+        sample.written_bytes += process_number(load->pids[i], "io", "write_bytes:");
         sample.memory_bytes = bytes > sample.memory_bytes ? bytes : sample.memory_bytes;
         sample.servers_us += load_process_us(load->pids[i]);
     }
     return sample;
 }
 
-static double steps_measure(struct bench *bench)
+static struct rate rate_between(const struct sample *begin, const struct sample *end)
+{
+    const double count = (double)(end->done - begin->done);
+    if (count == 0)
+        load_die("the cluster made no progress", "");
+    return (struct rate){.per_s = count * 1e6 / (double)(end->at_us - begin->at_us),
+                         .servers_us = (double)(end->servers_us - begin->servers_us) / count,
+                         .client_us = (double)(end->client_us - begin->client_us) / count,
+                         .written_bytes =
+                             (double)(end->written_bytes - begin->written_bytes) / count};
+}
+
+static struct rate steps_measure(struct bench *bench)
 {
     struct load *load = load_new(&bench->options.load);
     load_begin(load);
     sleep(1);
-    const struct load_sample begin = load_take_sample(load);
+    struct sample begin = sample_take(bench);
+    begin.done = load_take_sample(load).acknowledged;
     sleep(bench->options.step_seconds);
-    const struct load_sample end = load_take_sample(load);
+    struct sample end = sample_take(bench);
+    end.done = load_take_sample(load).acknowledged;
     bench->lost += load_end(load);
     load_free(load);
-    return (double)(end.acknowledged - begin.acknowledged) * 1e6 /
-           (double)(end.at_us - begin.at_us);
+    return rate_between(&begin, &end);
 }
 
 static void events_measure(struct bench *bench, struct sample samples[SAMPLES + 1])
@@ -207,7 +226,8 @@ static void events_measure(struct bench *bench, struct sample samples[SAMPLES + 
         consumers[i].bench = bench;
         if (pawl_scope(bench->pawl, &scope, &consumers[i].scope, &diag) != PAWL_OK)
             load_die("cannot open a scope", diag.text);
-        consumer_start(&consumers[i]);
+        /* The first runs differ in length, so that they do not all finish together. */
+        consumer_start(&consumers[i], 1 + i % bench->options.per_run);
     }
     for (int i = 1; i <= SAMPLES; i++) {
         usleep(bench->options.seconds * (1000000 / SAMPLES));
@@ -222,26 +242,26 @@ static void events_measure(struct bench *bench, struct sample samples[SAMPLES + 
     free(consumers);
 }
 
-static double rate_between(const struct sample *begin, const struct sample *end)
+static void rate_print(const char *name, struct rate rate)
 {
-    return (double)(end->published - begin->published) * 1e6 / (double)(end->at_us - begin->at_us);
+    printf("\"%s\":{\"per_s\":%.0f,\"servers_us\":%.1f,\"client_us\":%.1f,\"written_bytes\":%.0f},",
+           name, rate.per_s, rate.servers_us, rate.client_us, rate.written_bytes);
 }
 
-static void report(const struct bench *bench, double steps_per_s, const struct sample *samples)
+static void report(const struct bench *bench, struct rate steps, const struct sample *samples)
 {
-    const struct sample *half = &samples[SAMPLES / 2], *end = &samples[SAMPLES];
-    const double events = (double)(end->published - half->published);
-    printf("{\"steps_per_s\":%.0f,\"events_per_s\":%.0f,\"ratio\":%.3f,\"cpu_us_per_event\":"
-           "{\"servers\":%.1f,\"client\":%.1f},\"lost\":%" PRIu64 ",\"samples\":[",
-           steps_per_s, rate_between(half, end), rate_between(half, end) / steps_per_s,
-           (double)(end->servers_us - half->servers_us) / events,
-           (double)(end->client_us - half->client_us) / events, (uint64_t)bench->lost);
+    const struct rate events = rate_between(&samples[SAMPLES / 2], &samples[SAMPLES]);
+    putchar('{');
+    rate_print("steps", steps);
+    rate_print("events", events);
+    printf("\"ratio\":%.3f,\"lost\":%" PRIu64 ",\"samples\":[", events.per_s / steps.per_s,
+           (uint64_t)bench->lost);
     for (int i = 1; i <= SAMPLES; i++)
         printf("%s{\"seconds\":%.1f,\"events\":%" PRIu64 ",\"events_per_s\":%.0f,"
                "\"memory_bytes\":%" PRIu64 ",\"store_bytes\":%" PRId64 ",\"used_bytes\":%" PRId64
                "}",
                i > 1 ? "," : "", (double)(samples[i].at_us - samples[0].at_us) / 1e6,
-               samples[i].published, rate_between(&samples[i - 1], &samples[i]),
+               samples[i].done, rate_between(&samples[i - 1], &samples[i]).per_s,
                samples[i].memory_bytes, samples[i].store_bytes, samples[i].used_bytes);
     puts("]}");
 }
@@ -307,9 +327,9 @@ int main(int argc, char **argv)
     memset(bench.padding, 'x', bench.options.load.payload_bytes);
     bench.pawl = namespace_prepare();
     fill_start(bench.pawl, "waiting", bench.options.waiting, &waiting);
-    const double steps_per_s = steps_measure(&bench);
+    const struct rate steps = steps_measure(&bench);
     events_measure(&bench, samples);
-    report(&bench, steps_per_s, samples);
+    report(&bench, steps, samples);
     pawl_close(bench.pawl);
     return bench.lost == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
