@@ -121,6 +121,7 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
     const struct computation *computed = context->computed;
     const uint64_t seed =
         computed != NULL ? computed->seed : context->seed[0] ^ context->seed[1] << 1;
+    const uint64_t begun_us = context->begun_us != 0 ? context->begun_us : context->now_us;
     struct decision decision = {.answer = value_null, .draft = {.arena = context->arena}};
     struct decide decide = {
         .engine = engine,
@@ -131,7 +132,7 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
         .decision = &decision,
         .changes = {.view = view, .arena = context->arena},
         .heavy = {.next = wf_heavy_first(computed)},
-        .begun_us = computed != NULL ? computed->begun_us : context->now_us,
+        .begun_us = computed != NULL ? computed->begun_us : begun_us,
         .random_state = seed,
         .arena_begin = context->arena->used,
         .fuel_end = MOVE_FUEL,

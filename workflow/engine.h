@@ -66,6 +66,9 @@ bool timer_key_is_runless(struct bytes key);
 bool timer_key_is_listen(struct bytes key);
 /* The run that a timer concerns, the key of its header. False: none, or it is not known which. */
 bool timer_run(const struct row *timer, struct arena *arena, struct id128 *run_out);
+/* Stands for the namespace of all expiries of events. They need no order with other timers, because
+ * they check command_context.overtaken_us. It is not a valid name. */
+#define TIMER_EXPIRY_NAMESPACE BYTES_LITERAL("\0")
 /* Whose timer it is: those of one namespace have to fire in their order. Empty:
  * nobody's, or the view lacks the header of its run. It borrows from the rows. */
 struct bytes timer_namespace(const struct view *view, const struct row *timer, struct arena *arena);

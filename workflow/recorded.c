@@ -58,6 +58,8 @@ struct bytes timer_namespace(const struct view *view, const struct row *timer, s
     struct bytes header;
     if (!timer_read(timer, arena, &row))
         return bytes_of(NULL, 0);
+    if (row.kind == TIMER_EVENT_EXPIRY)
+        return TIMER_EXPIRY_NAMESPACE;
     if (!run_of(timer->key, &row, &run))
         return row.row.size > 0 ? key_namespace(row.row) : row.errand.namespace_name;
     return view->get(view->self, TABLE_INSTANCE, id128_bytes(&run), &header) == PAWL_OK &&

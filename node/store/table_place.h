@@ -31,6 +31,7 @@ static inline enum table_place table_place(enum row_table table)
     case TABLE_INCIDENT:
     case TABLE_ATTEMPT:
     case TABLE_AUDIT:
+    case TABLE_EVENT_ID:
         return PLACE_BY_KEY;
     case TABLE_META:
     case TABLE_LATEST:
@@ -42,7 +43,6 @@ static inline enum table_place table_place(enum row_table table)
     case TABLE_CREDENTIAL:
     case TABLE_RETENTION:
     case TABLE_EVENT:
-    case TABLE_EVENT_ID:
     case TABLE_QUESTION:
     case TABLE_TOPIC:
     case TABLE_TAKEN:

@@ -297,7 +297,7 @@ struct errand {
 
 struct timer_row {
     uint8_t kind;
-    struct errand errand; /* TIMER_ERRAND; of a schedule two names */
+    struct errand errand; /* TIMER_ERRAND; of a schedule two names; EVENT_EXPIRY: see expiry_of */
     struct bytes row;     /* of events: the key of its row in TABLE_EVENT_ID */
     struct bytes after;   /* TELLING: the key of the last who was told */
     uint8_t late_count;   /* EVENT_EXPIRY: how often it was postponed because it fired late */

@@ -8,6 +8,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/events/event.h"
+#include "workflow/run/events/publication.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
@@ -117,9 +118,11 @@ static enum pawl_error event_send(struct decide *decide, struct run *run, const 
     if (run->reliving != NULL) /* it was published then */
         return PAWL_OK;
     TRY(wf_duration(decide, run, place, &spec->keep, &keep_us));
-    const struct publication publication = {run->row.namespace_name, event,
+    const struct publication publication = {run->row.namespace_name,
+                                            event,
                                             keep_us < keep_us_max ? keep_us : keep_us_max,
-                                            PUBLISHER_TASK};
+                                            PUBLISHER_TASK,
+                                            {{0}}};
     const enum pawl_error error = wf_event_publish(decide, &publication, &is_known, &diag);
     return error == PAWL_E_QUOTA || error == PAWL_E_LIMIT
                ? wf_fault(decide, PROBLEM_COMMUNICATION, "%s", diag.text)

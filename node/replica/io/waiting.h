@@ -7,7 +7,7 @@
  * 4. Many that miss the same row wait for one load of it.
  * 5. One that waits for a computation, which may take long, is aside until it is decided, and so
  * are those behind it. Later timers do not wait for one that is aside. The same holds for a
- * timer that makes a run look for events, while it waits for rows.
+ * timer that expires events or makes a run look for them, while it waits for rows.
  */
 #ifndef PAWL_NODE_REPLICA_WAITING_H
 #define PAWL_NODE_REPLICA_WAITING_H
@@ -15,6 +15,12 @@
 #include "node/replica/base/id_map.h"
 #include "node/replica/sessions/types.h"
 #include "workflow/engine.h"
+
+/* The random bits and the time that the expressions of a decision see. */
+struct chance {
+    uint64_t seed[2];
+    uint64_t begun_us; /* 0: the next attempt generates its own */
+};
 
 struct waiting {
     LIST_LINK(struct waiting) link;
@@ -28,6 +34,7 @@ struct waiting {
     struct command command;
     struct id128 subject;
     uint64_t load; /* token of the load it waits for; 0: none */
+    struct chance chance;
     bool is_aside;
 };
 

@@ -69,7 +69,12 @@ static void engine_decide(void *user)
     if (command->kind == CMD_TIMER_FIRE && timer_key_is_runless(command->timer_key))
         context.overtaken_us = timers_overtaken_us(partition);
     arena_reset(arena);
-    random_seed(partition, context.seed);
+    if (attempt->chance.begun_us == 0) {
+        random_seed(partition, attempt->chance.seed);
+        attempt->chance.begun_us = context.now_us;
+    }
+    memcpy(context.seed, attempt->chance.seed, sizeof context.seed);
+    context.begun_us = attempt->chance.begun_us;
     name_asker(partition, call->origin, &context);
     call->error = wf_decide(partition->engine, &view, command, &context, call->decision);
 }

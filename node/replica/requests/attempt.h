@@ -9,6 +9,7 @@
 #define PAWL_NODE_REPLICA_REQUESTS_ATTEMPT_H
 
 #include "node/replica/base/suspect.h"
+#include "node/replica/io/waiting.h"
 #include "node/replica/sessions/types.h"
 #include "node/store/memory/memory.h"
 
@@ -17,6 +18,7 @@ struct partition;
 struct attempt {
     const struct computation *computed; /* for the command so far */
     const struct computation *wanted; /* next; NULL: if it needs more, the reader says which rows */
+    struct chance chance; /* of an earlier attempt, if any; afterwards that of this one */
     struct memory_reader reader;
     struct engine_work work;
     bool must_split; /* the caller retries this CMD_FORGET run by run */

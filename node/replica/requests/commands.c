@@ -247,6 +247,8 @@ static bool conclude(struct partition *partition, const struct command *command,
         if (decision->has_more)
             dispatch_type_waits(partition->dispatch, command->type, decision->more_us);
     }
+    if (payload_bytes > 0 && command->kind == CMD_TIMER_FIRE)
+        pressure_note_fired(partition, outcome->index, payload_bytes);
     if (payload_bytes > 0)
         adopt(partition, decision, outcome, payload_bytes);
     else if (decision->rejection != PAWL_OK)
@@ -311,17 +313,30 @@ static enum pawl_error wait_for_rows(struct partition *partition, struct waiting
     const struct command *command = &waiting->command;
     const uint64_t token = loads_share(partition, reader);
     /* Topics are spread over their table, so most of these timers miss a row. */
-    if (command->kind == CMD_TIMER_FIRE && timer_key_is_listen(command->timer_key))
+    if (command->kind == CMD_TIMER_FIRE && (timer_key_is_listen(command->timer_key) ||
+                                            waiting->origin.correlation == TIMER_LINE_EXPIRY))
         waiting_set_aside(&partition->commands.waiting, waiting);
     return token != 0 && waiting_set_load(&partition->commands.waiting, waiting, token)
                ? PAWL_OK
                : PAWL_E_NO_MEMORY;
 }
 
+/* The key of an event's ID or topic can depend on a generated run ID or on the time. An attempt
+ * with other random bits would then miss another row, again and again. */
+static bool must_keep_chance(const struct memory_reader *reader)
+{
+    for (size_t i = 0; i < reader->missing_count; i++)
+        if (reader->missing[i].table == TABLE_EVENT_ID || reader->missing[i].table == TABLE_TOPIC)
+            return true;
+    return false;
+}
+
 /* It waits for what the attempt has missed. */
 static void wait_for(struct partition *partition, struct waiting *waiting,
                      const struct attempt *attempt)
 {
+    if (must_keep_chance(&attempt->reader))
+        waiting->chance = attempt->chance;
     const enum pawl_error error =
         attempt->wanted != NULL
             ? computing_want(partition, waiting, attempt->wanted, &attempt->work)
@@ -400,7 +415,8 @@ static void decide_waiting(struct partition *partition)
          (is_first || !has_lasted(partition, TURN_US)) && !pressure_holds_decisions(partition) &&
          (waiting = waiting_take_awake(&partition->commands.waiting)) != NULL;
          is_first = false) {
-        struct attempt attempt = {.computed = computing_results(partition, waiting)};
+        struct attempt attempt = {.computed = computing_results(partition, waiting),
+                                  .chance = waiting->chance};
         const struct command *command = &waiting->command;
         if (waiting->origin.connection != 0 && waiting->origin.part == NULL &&
             !session_is_newest(partition, command->session, waiting->origin.attachment)) {

@@ -2,6 +2,7 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/window.h"
+#include "node/replica/requests/timer_lines.h"
 
 enum {
     UNCOMMITTED_BYTES_MAX = 16 << 20,
@@ -35,18 +36,38 @@ bool pressure_holds_steps(const struct partition *partition)
            pressure_is_overloaded(partition);
 }
 
+/* What timers have written within the current round of the quorum. The entries of clients do not
+ * count, or clients that publish events would starve the timers that deliver them. */
+static size_t fired_bytes(const struct partition *partition)
+{
+    const struct timers *timers = &partition->timers;
+    return partition->window.applied_index < timers->fired_index ? timers->fired_bytes : 0;
+}
+
 bool pressure_holds_timers(const struct partition *partition)
 {
     const struct waiting_list *waiting = &partition->commands.waiting;
     return pressure_holds_steps(partition) || waiting->timer_count > waiting->timer_aside_count ||
            waiting->timer_aside_count >= partition->replica->options.timers_aside_max ||
-           partition->window.head_bytes > TIMERS_UNCOMMITTED_BYTES_MAX;
+           (partition->window.head_bytes > TIMERS_UNCOMMITTED_BYTES_MAX &&
+            fired_bytes(partition) > TIMERS_UNCOMMITTED_BYTES_MAX);
+}
+
+void pressure_note_fired(struct partition *partition, uint64_t index, size_t entry_bytes)
+{
+    struct timers *timers = &partition->timers;
+    timers->fired_bytes = fired_bytes(partition);
+    if (timers->fired_bytes == 0)
+        timers->fired_index = index;
+    timers->fired_bytes += entry_bytes;
 }
 
 bool pressure_holds_line(const struct partition *partition, uint64_t line)
 {
     const struct waiting_list *waiting = &partition->commands.waiting;
     const size_t most = partition->replica->options.timers_aside_max;
+    if (line == TIMER_LINE_EXPIRY) /* the one that waits also decides those behind it */
+        return waiting_aside_of(waiting, line) > 0;
     return waiting->timer_aside_count > most / 2 &&
            waiting_aside_of(waiting, line) > most / TIMERS_ASIDE_SHARES;
 }

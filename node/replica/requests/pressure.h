@@ -3,6 +3,7 @@
 #define PAWL_NODE_REPLICA_PRESSURE_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 struct partition;
@@ -21,5 +22,7 @@ bool pressure_holds_timers(const struct partition *partition);
 /* Half of the timers that may wait aside do: the rest is for lines (timers.h) that have few there.
  */
 bool pressure_holds_line(const struct partition *partition, uint64_t line);
+/* A timer has written the entry at that index. */
+void pressure_note_fired(struct partition *partition, uint64_t index, size_t entry_bytes);
 
 #endif

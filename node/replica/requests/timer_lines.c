@@ -80,11 +80,17 @@ static bool line_begin(struct timer_lines *lines, uint64_t number, struct timer_
     return true;
 }
 
+static uint64_t number_of(const struct timer_lines *lines, struct bytes namespace_name)
+{
+    if (bytes_equal(namespace_name, TIMER_EXPIRY_NAMESPACE))
+        return TIMER_LINE_EXPIRY;
+    return namespace_name.size > 0 ? place_hash(lines->by_number.seed, TABLE_TIMER, namespace_name)
+                                   : 0;
+}
+
 bool timer_lines_add(struct timer_lines *lines, struct bytes namespace_name, struct timer_key key)
 {
-    const uint64_t number = namespace_name.size > 0
-                                ? place_hash(lines->by_number.seed, TABLE_TIMER, namespace_name)
-                                : 0;
+    const uint64_t number = number_of(lines, namespace_name);
     struct timer_line *line = id_map_get(&lines->by_number, id_of_number(number));
     const bool is_added =
         line != NULL ? timer_heap_push(&line->keys, key) : line_begin(lines, number, key);

@@ -31,6 +31,8 @@ MUST_USE bool timer_heap_push(struct timer_heap *heap, struct timer_key key);
 struct timer_key timer_heap_pop(struct timer_heap *heap);
 void timer_heap_done(struct timer_heap *heap);
 
+enum { TIMER_LINE_EXPIRY = 1 }; /* the number of the line of TIMER_EXPIRY_NAMESPACE */
+
 struct timer_line {
     LIST_LINK(struct timer_line) link;
     struct timer_heap keys;

@@ -28,7 +28,7 @@ void timers_end(struct partition *partition)
     timer_heap_done(&timers->strays);
     timer_heap_done(&timers->stuck);
     timers->has_gathered = false;
-    timers->slice_ends_us = timers->gather_us = 0;
+    timers->slice_ends_us = timers->gather_us = timers->fired_index = 0;
 }
 
 static struct timer_key key_of(struct bytes bytes)

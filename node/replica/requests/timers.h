@@ -7,7 +7,7 @@
  * another page is gathered. So the more a timer costs, the further gathering runs ahead of firing,
  * and it finds those of other namespaces behind up to a million that are dear.
  * 3. When many timers wait aside (waiting.h), a namespace that has its share of them misses its
- * turns.
+ * turns. The expiries of events have a line of their own, which waits while one of them is aside.
  * 4. One that could not be decided stays in the table, and is tried again after a while.
  * 5. All this is only a view of the table: whenever nothing is left to do, and in a new term,
  * gathering begins at the first row again.

@@ -22,6 +22,8 @@ struct leases {
 };
 
 struct timers {
+    uint64_t fired_index; /* of an entry that a timer wrote ... */
+    size_t fired_bytes;   /* ... and the size of the timers' entries from that one on */
     struct timer_lines lines;
     bool has_gathered;
     struct timer_key gathered; /* the last row that gathering has passed */

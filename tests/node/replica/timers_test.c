@@ -157,6 +157,25 @@ static void test_timers_that_are_not_in_memory_are_loaded_together(void **state)
     assert_in_range(replica_status(single->replica).load_count - loads_before, 1, MANY / 20);
 }
 
+/* Each attempt to decide the start would otherwise generate another run ID, and miss other rows. */
+static void test_start_finds_the_event_rows_that_depend_on_its_run_id(void **state)
+{
+    struct single *single = *state;
+    const struct msg_start message = {.definition = BYTES_LITERAL("own")};
+    single_deploy(
+        single, 8,
+        HEAD("default", "own") "do: [ { tell: { emit: { event: { with: { type: told } } } } },"
+                               " { hear: { listen: { to: { one: { with: { type: paid,"
+                               " subject: '${ $workflow.id }' } } } } } } ]");
+    single_restart(single);
+    single_attach(single, 1, 1, 2);
+    const uint64_t loads_before = replica_status(single->replica).load_count;
+    single_request(single, 1, 2, 1, 30, REQUEST_START, &schema_start, &message);
+    single_sleep(single, 1000);
+    assert_true(single->answers[1].is_here && single->answers[1].error == PAWL_OK);
+    assert_in_range(replica_status(single->replica).load_count - loads_before, 2, 30);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -167,6 +186,7 @@ int main(void)
         TEST(test_event_stays_for_the_child_of_a_namespace_that_is_behind),
         TEST(test_timers_that_are_set_where_gathering_has_passed_fire),
         TEST(test_timers_that_are_not_in_memory_are_loaded_together),
+        TEST(test_start_finds_the_event_rows_that_depend_on_its_run_id),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -6,6 +6,7 @@
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/events/event.h"
+#include "workflow/run/events/publication.h"
 #include "workflow/run/execute/look.h"
 
 static enum pawl_error publish_check(struct decide *decide)
@@ -36,18 +37,6 @@ static enum pawl_error answer_make(struct decide *decide, struct bytes event, bo
         pack_pair_string(out, "workflowId", run->row.workflow_id);
     }
     return wf_scratch_take(decide, begin, &decide->decision->answer);
-}
-
-/* With the `dedup` setting, the request ID is remembered only as long as the event's ID. */
-static enum pawl_error answer_keep(struct decide *decide, struct bytes namespace_name,
-                                   uint64_t ttl_us)
-{
-    struct quota_rule rule;
-    TRY(wf_event_settings(decide, namespace_name, &rule));
-    const uint64_t keep_us = ttl_us + EVENT_GRACE_US + rule.dedup_us;
-    return rule.dedup_us != 0 && keep_us < REQUEST_HORIZON_MS * 1000
-               ? wf_request_answer_keep_for(decide, keep_us)
-               : wf_request_answer_keep(decide);
 }
 
 enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
@@ -101,6 +90,7 @@ enum pawl_error wf_publish(struct decide *decide)
     const struct bytes namespace_name =
         publish->namespace_name.size > 0 ? publish->namespace_name : BYTES_LITERAL("default");
     struct bytes event;
+    struct quota_rule rule;
     bool is_answered, is_known;
     TRY(publish_check(decide));
     TRY(wf_permit(decide, namespace_name));
@@ -110,13 +100,23 @@ enum pawl_error wf_publish(struct decide *decide)
     TRY(event_take(decide, namespace_name, &event));
     if (publish->is_for_run)
         return run_signal(decide, namespace_name, event);
-    const struct publication publication = {namespace_name, event, keep_ms * 1000,
-                                            PUBLISHER_CLIENT};
+    TRY(wf_event_settings(decide, namespace_name, &rule));
+    /* With the `dedup` setting, the request ID is remembered only as long as the event's ID. */
+    const uint64_t id_us = keep_ms * 1000 + EVENT_GRACE_US + rule.dedup_us;
+    const bool is_brief = rule.dedup_us != 0 && id_us < REQUEST_HORIZON_MS * 1000;
+    const struct publication publication = {.namespace_name = namespace_name,
+                                            .event = event,
+                                            .ttl_us = keep_ms * 1000,
+                                            .publisher = PUBLISHER_CLIENT,
+                                            .request = is_brief ? decide->command->request
+                                                                : (struct id128){{0}}};
     const enum pawl_error error =
         wf_event_publish(decide, &publication, &is_known, &decide->decision->diag);
     if (error == PAWL_E_QUOTA || (error == PAWL_OK && !is_known)) /* a retry cannot cure this one */
         TRY(wf_quota_payload(decide, namespace_name, "the event", publish->event));
     TRY(error);
     TRY(answer_make(decide, event, is_known, NULL));
-    return answer_keep(decide, namespace_name, publication.ttl_us);
+    if (is_brief && !is_known)
+        return wf_request_keep(decide, &(struct request_row){.answer = decide->decision->answer});
+    return wf_request_answer_keep_for(decide, is_brief ? id_us : REQUEST_HORIZON_MS * 1000);
 }

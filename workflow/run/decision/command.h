@@ -111,6 +111,7 @@ struct command_context {
     uint64_t term, index; /* of the entry this decision will be */
     uint32_t level;       /* what every node understands: LEVEL_... of peer_messages.h */
     uint64_t seed[2];     /* fresh random bits: ids and jitter are drawn from them */
+    uint64_t begun_us;    /* not 0: the time of an earlier attempt, which had the same seed */
     const struct dispatch *dispatch;
     const struct credential_row *by;    /* who asks, as known now; without a name: it is not known.
                                         NULL: the replica itself */

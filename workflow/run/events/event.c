@@ -2,11 +2,8 @@
 
 #include "proto/text/json.h"
 #include "workflow/definition/read/node.h"
-#include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
-#include "workflow/run/decision/timer_rows.h"
-#include "workflow/run/events/topics.h"
 #include "workflow/time/time.h"
 
 /* ---- what an event is ---- */
@@ -172,68 +169,6 @@ struct id128 wf_event_owner(struct event_number number, uint32_t part)
     be32_put(owner.byte + 8, number.ordinal);
     be32_put(owner.byte + 12, part);
     return owner;
-}
-
-static enum pawl_error timer_put(struct decide *decide, enum timer_kind kind, uint64_t due_us,
-                                 struct event_number number, struct bytes id_key)
-{
-    const struct timer_row row = {.kind = (uint8_t)kind, .row = id_key};
-    return wf_timer_row_put(decide, due_us, wf_event_owner(number, 0), REQUEST_TIMER_NUMBER, &row);
-}
-
-/* A client's event is indexed at its topics immediately, unless an earlier event still waits for
- * that. A task's event is indexed by a timer: scans do not see what its decision has written. */
-static enum pawl_error event_store(struct decide *decide, const struct publication *publication,
-                                   struct bytes id_key, struct pawl_diag *diag)
-{
-    const struct bytes namespace_name = publication->namespace_name;
-    const uint64_t now_us = decide->context->now_us;
-    const struct event_row row = {publication->event};
-    struct event_id_row id = {.bytes = (uint32_t)row.event.size,
-                              .until_us =
-                                  now_us + (publication->ttl_us > 0 ? publication->ttl_us : 1)};
-    struct event_number waiting = {0, 0};
-    struct events_row kept;
-    TRY(find_kept_events(&decide->changes, namespace_name, &kept));
-    TRY(wf_event_budget_charge(decide, namespace_name, publication->publisher, row.event.size,
-                               &kept, diag));
-    if (publication->publisher == PUBLISHER_CLIENT)
-        TRY(wf_event_next(decide, namespace_name, &waiting));
-    id.number = wf_event_number(decide);
-    if (waiting.index == UINT64_MAX) {
-        kept.next = (struct event_number){id.number.index, id.number.ordinal + 1};
-        TRY(wf_event_index(decide, id_key, row.event, &id));
-    } else {
-        TRY(timer_put(decide, TIMER_EVENT, now_us, id.number, id_key));
-    }
-    TRY(changes_put_row(&decide->changes, TABLE_EVENT, key_events(decide->arena, namespace_name),
-                        &schema_events_row, &kept, false));
-    TRY(changes_put_row(&decide->changes, TABLE_EVENT,
-                        key_event(decide->arena, namespace_name, id.number), &schema_event_row,
-                        &row, true));
-    TRY(changes_put_row(&decide->changes, TABLE_EVENT_ID, id_key, &schema_event_id_row, &id, true));
-    return timer_put(decide, TIMER_EVENT_EXPIRY, wf_expiry_tick_us(id.until_us + EVENT_GRACE_US),
-                     id.number, id_key);
-}
-
-enum pawl_error wf_event_publish(struct decide *decide, const struct publication *publication,
-                                 bool *is_known_out, struct pawl_diag *diag)
-{
-    struct bytes value;
-    uint64_t sum[2];
-    wf_event_sum(publication->event, sum);
-    const struct bytes key = key_event_id(decide->arena, publication->namespace_name, sum);
-    const enum pawl_error error = changes_get(&decide->changes, TABLE_EVENT_ID, key, &value);
-    *is_known_out = error == PAWL_OK;
-    if (error == PAWL_E_NOT_FOUND)
-        return event_store(decide, publication, key, diag);
-    if (error == PAWL_E_NOT_LOADED) { /* the event is probably new: load its topics with its ID */
-        const struct heavy heavy = decide->heavy;
-        const enum pawl_error ignored = event_store(decide, publication, key, diag);
-        (void)ignored;
-        decide->heavy = heavy;
-    }
-    return error;
 }
 
 enum pawl_error wf_event_get(struct decide *decide, struct bytes namespace_name,

@@ -6,7 +6,6 @@
 #include "workflow/definition/clauses/event_strategy.h"
 #include "workflow/rows/topic.h"
 #include "workflow/run/decision/decide.h"
-#include "workflow/run/events/event_budget.h"
 
 /* So long after its time an event is still there for all: runs may be a little late. */
 #define EVENT_GRACE_US ((uint64_t)2000000)
@@ -26,17 +25,6 @@ MUST_USE enum pawl_error wf_event_make(struct decide *decide, struct bytes given
 MUST_USE enum pawl_error wf_event_admit(struct bytes given, struct pawl_diag *diag);
 /* The number of the next event of this decision. */
 struct event_number wf_event_number(struct decide *decide);
-
-struct publication {
-    struct bytes namespace_name, event;
-    uint64_t ttl_us;
-    enum publisher publisher;
-};
-/* It is kept, and on its way to all who listen. is_known_out: it had come before, and nothing
- * happens. The errors of wf_event_budget_charge are described in diag. */
-MUST_USE enum pawl_error wf_event_publish(struct decide *decide,
-                                          const struct publication *publication, bool *is_known_out,
-                                          struct pawl_diag *diag);
 /* Whose timers those of an event are, in the place of a run: they sort as the numbers do. */
 struct id128 wf_event_owner(struct event_number number, uint32_t part);
 /* What is handed on of an event: its data, as text if it is asked for raw, or all of it. */

@@ -16,6 +16,7 @@
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event.h"
+#include "workflow/run/events/event_budget.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/run/state/listening.h"
 
@@ -25,14 +26,15 @@
 enum {
     ASKED_MAX = 64, /* listeners, in one decision */
     LATE_COUNT_MAX = 3,
-    BATCH_EVENTS_MAX = 128,
-    BATCH_TOPICS_MAX = 256, /* the rows of a batch must fit into the leader's cache together */
+    BATCH_EVENTS_MAX = 256,
+    BATCH_TOPICS_MAX = 512, /* the rows of a batch must fit into the leader's cache together */
     BATCH_BYTES_MAX = 512 << 10,
 };
 
 struct expiry {
     struct bytes namespace_name, id_key, type;
     struct bytes timer_key;
+    struct id128 request; /* its row is deleted with the ID; none: it has a timer of its own */
     uint8_t late_count;
     bool is_of_id;      /* the event is deleted already */
     bool has_listeners; /* a run may listen at one of its topics */
@@ -151,7 +153,8 @@ static enum pawl_error timer_put(struct decide *decide, const struct expiry *exp
                                   .row = expiry->id_key,
                                   .after = expiry->after,
                                   .late_count = expiry->late_count,
-                                  .is_of_id = expiry->is_of_id};
+                                  .is_of_id = expiry->is_of_id,
+                                  .errand.child = expiry->request};
     return wf_timer_row_put(decide, wait_us > 0 ? wf_expiry_tick_us(due_us) : due_us,
                             wf_event_owner(expiry->id.number, 0), REQUEST_TIMER_NUMBER, &row);
 }
@@ -249,6 +252,9 @@ static bool is_early(const struct decide *decide, struct expiry *expiry)
 
 static enum pawl_error event_expire(struct decide *decide, struct expiry *expiry)
 {
+    if (expiry->is_of_id && !id128_is_none(expiry->request))
+        TRY(changes_delete(&decide->changes, TABLE_REQUEST,
+                           key_run(decide->arena, expiry->request)));
     if (expiry->is_of_id)
         return changes_delete(&decide->changes, TABLE_EVENT_ID,
                               arena_copy(decide->arena, expiry->id_key));
@@ -267,17 +273,22 @@ struct batch {
     size_t count;
 };
 
+/* The first timer of an event has its type, and the topics that it had when it was published. They
+ * spare loading the event, and allow loading the listeners together with the ID. */
 static struct expiry expiry_of(struct bytes timer_key, const struct timer_row *timer)
 {
     return (struct expiry){.namespace_name = key_namespace(timer->row),
                            .id_key = timer->row,
+                           .type = timer->errand.type,
+                           .id.topics = timer->errand.value,
                            .timer_key = timer_key,
+                           .request = timer->errand.child,
                            .late_count = timer->late_count,
                            .is_of_id = timer->is_of_id,
                            .after = timer->after};
 }
 
-/* Takes the namespace's expiries that directly follow the first one and are due at the same time. */
+/* Takes the namespace's expiries that follow the first one and are due at the same time. */
 static enum pawl_error batch_find(struct decide *decide, const struct timer_row *first,
                                   struct batch *batch)
 {
@@ -318,9 +329,10 @@ static enum pawl_error id_read(struct decide *decide, struct expiry *expiry)
     return PAWL_OK;
 }
 
-static enum pawl_error type_read(struct decide *decide, struct expiry *expiry)
+static enum pawl_error type_read(struct decide *decide, struct expiry *expiry, size_t *bytes)
 {
     struct bytes event;
+    *bytes += expiry->id.bytes;
     TRY(wf_event_get(decide, expiry->namespace_name, expiry->id.number, &event));
     expiry->type = value_map_string(event, BYTES_LITERAL("type"));
     return PAWL_OK;
@@ -358,17 +370,15 @@ static enum pawl_error batch_read(struct decide *decide, struct batch *batch)
 {
     enum pawl_error missed = PAWL_OK;
     size_t bytes = 0, topic_count = 0, i;
-    for (i = 0; i < batch->count; i++)
-        if (!batch->all[i].is_of_id)
-            TRY(miss_note(id_read(decide, &batch->all[i]), &missed));
-    TRY(missed);
     for (i = 0; i < batch->count && bytes < BATCH_BYTES_MAX && topic_count < BATCH_TOPICS_MAX;
          i++) {
         struct expiry *expiry = &batch->all[i];
+        const enum pawl_error error = expiry->is_of_id ? PAWL_OK : id_read(decide, expiry);
+        TRY(miss_note(error, &missed));
         if (expiry->is_of_id)
             continue;
-        bytes += expiry->id.bytes;
-        TRY(miss_note(type_read(decide, expiry), &missed));
+        if (error == PAWL_OK && expiry->type.size == 0)
+            TRY(miss_note(type_read(decide, expiry, &bytes), &missed));
         for (size_t at = 0; at < expiry->id.topics.size; at += TOPIC_BYTES, topic_count++)
             TRY(miss_note(listeners_read(decide, expiry, topic_at(expiry->id.topics, at)),
                           &missed));
@@ -383,11 +393,13 @@ enum pawl_error wf_event_expire(struct decide *decide, const struct timer_row *t
 {
     struct expiry first = expiry_of(decide->command->timer_key, timer);
     struct batch batch = {&first, 1};
-    TRY(batch_read(decide, &batch));
+    enum pawl_error missed = PAWL_OK;
+    TRY(miss_note(batch_read(decide, &batch), &missed));
     if (!first.has_listeners) {
         TRY(batch_find(decide, timer, &batch));
         TRY(batch_read(decide, &batch));
     }
+    TRY(missed);
     for (size_t i = 0; i < batch.count; i++) {
         if (i > 0)
             TRY(changes_delete(&decide->changes, TABLE_TIMER,
