@@ -6,12 +6,14 @@ do:
         - reserve:
             call: stock.reserve
             with: { order: '${ .id }', item: '${ .item }' }
+            timeout: { after: PT5M }
             metadata:
               pawl:
                 compensate: { call: stock.release, with: { order: '${ $workflow.input.id }' } }
         - charge:
             call: payment.charge
             with: { order: '${ $workflow.input.id }', card: '${ $workflow.input.card }' }
+            timeout: { after: PT5M }
             metadata:
               pawl:
                 compensate: { call: payment.refund, with: { order: '${ $workflow.input.id }' } }
@@ -23,6 +25,7 @@ do:
               operation: requestPick
               message:
                 payload: { order: '${ $workflow.input.id }', item: '${ $workflow.input.item }' }
+            timeout: { after: PT5M }
         - confirm:
             emit:
               event:

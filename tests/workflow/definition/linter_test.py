@@ -217,7 +217,8 @@ def documents_of(source):
     """The examples, the definitions of the tests, and each example of the language's page."""
     for pattern in ("tests/workflow/*/*.yaml", "tests/process/*/*.yaml", "examples/*/*.yaml"):
         for path in sorted(source.glob(pattern)):
-            if not path.name.endswith(".test.yaml"):  # scenarios
+            # Not scenarios, a Kafka mapping or an AsyncAPI document.
+            if not path.name.endswith((".test.yaml", "kafka.yaml", "warehouse.yaml")):
                 yield path.name, load(path.read_text())
     head = {"dsl": "1.0.3", "namespace": "test", "name": "example", "version": "1.0.0"}
     page = "".join(map(pathlib.Path.read_text, sorted(source.glob("docs/reference/language/*.md"))))
