@@ -21,7 +21,7 @@
 #include "tests/bench/load/fill.h"
 #include "tests/bench/load/load.h"
 
-enum { TTL_MS = 1000, RETENTION_S = 10, SAMPLES = 8, DRAIN_S = 10, DATA_BYTES_MAX = 4096 };
+enum { TTL_MS = 1000, RETENTION_S = 10, SAMPLES = 8, DRAIN_S = 60, DATA_BYTES_MAX = 4096 };
 
 #define LISTEN(key)                                                                                \
     "listen: { to: { one: { with: { type: order.updated }, correlate: { key: "                     \
