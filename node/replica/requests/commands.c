@@ -248,7 +248,7 @@ static bool conclude(struct partition *partition, const struct command *command,
             dispatch_type_waits(partition->dispatch, command->type, decision->more_us);
     }
     if (payload_bytes > 0 && command->kind == CMD_TIMER_FIRE)
-        pressure_note_fired(partition, outcome->index, payload_bytes);
+        timers_note_fired(partition, outcome->index, payload_bytes);
     if (payload_bytes > 0)
         adopt(partition, decision, outcome, payload_bytes);
     else if (decision->rejection != PAWL_OK)

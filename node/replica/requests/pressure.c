@@ -36,9 +36,9 @@ bool pressure_holds_steps(const struct partition *partition)
            pressure_is_overloaded(partition);
 }
 
-/* What timers have written within the current round of the quorum. The entries of clients do not
- * count, or clients that publish events would starve the timers that deliver them. */
-static size_t fired_bytes(const struct partition *partition)
+/* The entries of clients do not count, or publishers would starve the timers that deliver their
+ * events. */
+size_t pressure_fired_bytes(const struct partition *partition)
 {
     const struct timers *timers = &partition->timers;
     return partition->window.applied_index < timers->fired_index ? timers->fired_bytes : 0;
@@ -50,16 +50,7 @@ bool pressure_holds_timers(const struct partition *partition)
     return pressure_holds_steps(partition) || waiting->timer_count > waiting->timer_aside_count ||
            waiting->timer_aside_count >= partition->replica->options.timers_aside_max ||
            (partition->window.head_bytes > TIMERS_UNCOMMITTED_BYTES_MAX &&
-            fired_bytes(partition) > TIMERS_UNCOMMITTED_BYTES_MAX);
-}
-
-void pressure_note_fired(struct partition *partition, uint64_t index, size_t entry_bytes)
-{
-    struct timers *timers = &partition->timers;
-    timers->fired_bytes = fired_bytes(partition);
-    if (timers->fired_bytes == 0)
-        timers->fired_index = index;
-    timers->fired_bytes += entry_bytes;
+            pressure_fired_bytes(partition) > TIMERS_UNCOMMITTED_BYTES_MAX);
 }
 
 bool pressure_holds_line(const struct partition *partition, uint64_t line)

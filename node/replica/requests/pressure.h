@@ -22,7 +22,7 @@ bool pressure_holds_timers(const struct partition *partition);
 /* Half of the timers that may wait aside do: the rest is for lines (timers.h) that have few there.
  */
 bool pressure_holds_line(const struct partition *partition, uint64_t line);
-/* A timer has written the entry at that index. */
-void pressure_note_fired(struct partition *partition, uint64_t index, size_t entry_bytes);
+/* Returns the bytes that timers have written within the current round of the quorum. */
+size_t pressure_fired_bytes(const struct partition *partition);
 
 #endif

@@ -312,3 +312,12 @@ uint64_t timers_deadline_us(const struct partition *partition)
     const bool is_unread = timers->has_gathered && reader.missing_count > 0;
     return is_unread ? partition->replica->now_us : deadline_us;
 }
+
+void timers_note_fired(struct partition *partition, uint64_t index, size_t entry_bytes)
+{
+    struct timers *timers = &partition->timers;
+    timers->fired_bytes = pressure_fired_bytes(partition);
+    if (timers->fired_bytes == 0)
+        timers->fired_index = index;
+    timers->fired_bytes += entry_bytes;
+}
