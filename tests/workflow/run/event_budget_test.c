@@ -238,8 +238,8 @@ static void budget_set(uint64_t count)
 {
     char json[64];
     assert_int_equal(publish("e0", 1), PAWL_OK);
-    (void)snprintf(json, sizeof json, "{\"events\": %llu}",
-                   (unsigned long long)(count * usage_get().used_bytes));
+    const uint64_t bytes = count * usage_get().used_bytes;
+    (void)snprintf(json, sizeof json, "{\"events\": %llu}", (unsigned long long)bytes);
     assert_int_equal(quota_set(json), PAWL_OK);
 }
 

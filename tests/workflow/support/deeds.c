@@ -79,7 +79,8 @@ static void deed_completed(struct deeds *deeds, struct id128 run, uint32_t step)
 static void turns_note(struct deeds *deeds, struct bytes value)
 {
     struct journal_record record;
-    enum pawl_error error = journal_record_read(value, &deeds->arena, &record);
+    struct arena arena = {0};
+    enum pawl_error error = journal_record_read(value, &arena, &record);
     assert(error == PAWL_OK);
     const struct journal_event *events = record.events.elements;
     for (size_t i = 0; i < record.events.count; i++) {
@@ -99,6 +100,7 @@ static void turns_note(struct deeds *deeds, struct bytes value)
             (turn.key.size > 0 && bytes_equal(events[i].detail, BYTES_LITERAL("retry"))))
             add(&deeds->turns, &deeds->turn_count, &deeds->turn_capacity, turn);
     }
+    arena_done(&arena);
 }
 
 /* The deed was done in the body of the try that was run again. */
