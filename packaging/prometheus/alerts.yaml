@@ -181,8 +181,11 @@ groups:
         annotations:
           summary: Feed reader {{ $labels.reader }} is over five minutes behind
           runbook: docs/operating/alerts.md#pawlfeedreaderbehind
+      # A reader finds a gap before its first scrape, so increase() alone would miss it.
       - alert: PawlFeedGap
-        expr: increase(pawl_feed_gaps_total[1h]) > 0
+        expr: |
+          increase(pawl_feed_gaps_total[1h]) > 0
+          or pawl_feed_gaps_total > 0 unless max_over_time(pawl_feed_gaps_total[10m] offset 1h) > 0
         labels: {severity: warning}
         annotations:
           summary: Feed reader {{ $labels.reader }} may have missed history events
@@ -203,7 +206,11 @@ groups:
           summary: The bridge is over 10,000 records behind on topic {{ $labels.topic }}
           runbook: docs/operating/alerts.md#pawlkafkalag
       - alert: PawlKafkaDeadLetters
-        expr: sum by (cluster, topic) (increase(pawl_kafka_dead_letters_total[15m])) > 0
+        expr: |
+          sum by (cluster, topic) (
+            increase(pawl_kafka_dead_letters_total[15m]) > 0
+            or pawl_kafka_dead_letters_total > 0
+            unless max_over_time(pawl_kafka_dead_letters_total[10m] offset 15m) > 0)
         labels: {severity: warning}
         annotations:
           summary: Records of topic {{ $labels.topic }} went to the dead-letter topic

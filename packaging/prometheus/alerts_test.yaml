@@ -209,3 +209,18 @@ tests:
           - {labels: '{alertname="PawlSpansRejected", instance="bad"}', value: 1}
           - {labels: '{alertname="PawlKafkaLag", topic="bad"}', value: 1}
           - {labels: '{alertname="PawlKafkaDeadLetters", topic="bad"}', value: 1}
+
+  - name: a reader counts a gap and a dead letter before its first scrape
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1x80}
+      - {series: 'pawl_raft_has_leader{instance="a"}', values: 1x80}
+      - {series: 'pawl_feed_gaps_total{reader="stats"}', values: _x10 1x70}
+      - {series: 'pawl_kafka_dead_letters_total{topic="orders"}', values: _x10 1x70}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="PawlFeedGap"}', value: 1}
+          - {labels: '{alertname="PawlKafkaDeadLetters"}', value: 1}
+      - {expr: *firing, eval_time: 75m}
