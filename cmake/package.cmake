@@ -3,7 +3,8 @@ set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME pawl)
 set(PAWL_PACKAGE_CONTACT "" CACHE STRING "The maintainer of the packages: NAME <ADDRESS>")
 if(NOT PAWL_PACKAGE_CONTACT OR PAWL_PACKAGE_CONTACT MATCHES "@localhost>") # Debian rejects that
-  set(PAWL_PACKAGE_CONTACT "The authors of pawl <pawl@example.org>")
+  # The field needs an address. The reserved domain says that this one reaches no one.
+  set(PAWL_PACKAGE_CONTACT "Local build <no-address@pawl.invalid>")
 endif()
 set(CPACK_PACKAGE_CONTACT "${PAWL_PACKAGE_CONTACT}")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "replicated workflow engine")
