@@ -1,9 +1,11 @@
 """Builds the images with buildah, on a Debian root from debootstrap instead of a registry's."""
+import contextlib
 import dataclasses
 import fcntl
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -81,16 +83,22 @@ def _ensure_base():
 
 
 def build(name, containerfile, context=ROOT):
-    """Layers are kept between runs. A mirror may need this machine's certificate authorities."""
-    options = [f'--build-arg=BASE={BASE}', f'--tag={name}', f'--file={context}/{containerfile}',
-               '--force-rm']
-    if os.path.isdir(LOCAL_AUTHORITIES):
+    """Keeps the layers of the latest build of each image, and deletes all others."""
+    file = pathlib.Path(context, containerfile)
+    options = ['--isolation=chroot', '--pull-never', '--layers', '--force-rm', f'--file={file}',
+               f'--build-arg=BASE={BASE}']
+    if os.path.isdir(LOCAL_AUTHORITIES):  # a mirror may need them
         options.append(f'--volume={LOCAL_AUTHORITIES}:{LOCAL_AUTHORITIES}:ro')
     STORE.mkdir(parents=True, exist_ok=True)
     with open(STORE / 'lock', 'w') as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # a concurrent case then finds the layers
         _ensure_base()
-        buildah('build', '--isolation=chroot', '--pull-never', '--layers', *options, context)
+        # Only a tag protects the layers of a stage from pruning.
+        for stage in re.findall(r'^FROM \S+ AS (\S+)', file.read_text(), re.M):
+            buildah('build', *options, f'--target={stage}', f'--tag={name}-{stage}', context)
+        buildah('build', *options, f'--tag={name}', context)
+        with contextlib.suppress(Failed):  # a concurrent run may have mounted an older image
+            buildah('rmi', '--prune')
 
 
 @dataclasses.dataclass(frozen=True)
