@@ -68,7 +68,7 @@ kafka:
   replicas: 1
   credential: { key: kafka.pawl }
   mapping: {} # the mapping file of `pawl kafka`
-  secrets: '' # a Secret whose keys become files in /etc/pawl/files
+  secrets: '' # a Secret whose keys become files in /etc/pawl/files, also for AsyncAPI documents
   resources: { requests: { cpu: 50m, memory: 128Mi } }
 
 backup:
