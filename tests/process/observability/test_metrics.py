@@ -16,7 +16,7 @@ import yaml
 from cluster import ROOT, listens, wait_until
 from gateway import Gateway
 from stats import Stats
-from traces import Receiver, Traces, get, metric
+from traces import Receiver, Traces, get
 
 PROMTOOL = os.path.join(ROOT, 'build', 'tools', 'promtool')
 RULES = os.path.join(ROOT, 'packaging', 'prometheus', 'alerts.yaml')
@@ -29,6 +29,10 @@ STUCK = ORDER.replace('order', 'stuck').replace('pay', 'ship')
 def read(*path):
     with open(os.path.join(ROOT, *path)) as file:
         return file.read()
+
+
+def metric(node, series):
+    return float(re.search(rf'^{re.escape(series)} (\S+)$', node.metrics(), re.MULTILINE)[1])
 
 
 def rules():
@@ -60,8 +64,8 @@ def case_durations_span_a_failover(test):
     cluster.wait_level()
     old = cluster.leader()
     series = 'pawl_definition_workflows_total{namespace="shop",definition="order",event="started"}'
-    assert metric(old.http, series) == 1
-    assert metric(old.http, 'pawl_workflows_total{event="started"}') == 2
+    assert metric(old, series) == 1
+    assert metric(old, 'pawl_workflows_total{event="started"}') == 2
     old.kill()
     leader = cluster.leader()
     os.remove(hold)
@@ -80,8 +84,8 @@ def case_durations_span_a_failover(test):
             ('workflow_duration', 'definition="order",status="completed"',
              between('order', 'startedAt', 'endedAt'))):
         histogram, labels = f'pawl_{name}_seconds', f'namespace="shop",{labels}'
-        assert metric(leader.http, f'{histogram}_count{{{labels}}}') == 1
-        measured = metric(leader.http, f'{histogram}_sum{{{labels}}}')
+        assert metric(leader, f'{histogram}_count{{{labels}}}') == 1
+        measured = metric(leader, f'{histogram}_sum{{{labels}}}')
         assert measured == pytest.approx(seconds, abs=0.002)
         buckets = re.findall(rf'{histogram}_bucket{{{labels},le="(.*)"}} (\d+)', leader.metrics())
         assert len(buckets) == 22
@@ -191,12 +195,14 @@ def case_dashboards_and_alerts_in_prometheus(test):
         stop.set()
         loader.join()
 
-    lags = prometheus.now('pawl_feed_events_total > 0')
-    assert {result['metric']['reader'] for result in lags} == {'stats', 'traces'}
-    for address in (stats.address, traces.address, cluster.leader().http):
+    # A scrape that takes longer than the interval hides its target's series until the next one.
+    wait_until('both feed readers to be scraped', lambda: {'stats', 'traces'} == {
+        result['metric']['reader'] for result in prometheus.now('pawl_feed_events_total > 0')})
+    leader, readers = cluster.leader(), (stats.address, traces.address)
+    for address in (*readers, leader.http):
         wait_until('readiness', lambda a=address: get(a, '/readyz') == (200, 'ok\n'))
-        subprocess.run([PROMTOOL, 'check', 'metrics'], input=get(address, '/metrics')[1],
-                       text=True, check=True)
+    for text in (*(get(address, '/metrics')[1] for address in readers), leader.metrics()):
+        subprocess.run([PROMTOOL, 'check', 'metrics'], input=text, text=True, check=True)
     used = {name for rule in rules() for name in re.findall(r'\bpawl_\w+', rule['expr'])}
     missing = used - set(prometheus.ask('label/__name__/values'))
     bridge = ''.join(map(read, glob.glob(os.path.join(ROOT, 'client/export/kafka/*.c'))))

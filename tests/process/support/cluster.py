@@ -19,6 +19,7 @@ import socket
 import subprocess
 import tempfile
 import time
+import urllib.error
 import urllib.request
 
 from failpoints import Failpoints
@@ -31,6 +32,7 @@ DEADLINE_S = 60
 STALL_S = 3  # the longest that a busy machine is assumed to delay a process
 SHIPPED = {'election_timeout': None}  # timing for cases that hold whenever the leader changes
 PR_SET_PDEATHSIG = 1
+STALLED = re.compile(r'loop .*for a second')
 SANITIZER_REPORT = re.compile(r'(WARNING|ERROR): \w+Sanitizer|\.[ch]:\d+:\d+: runtime error: '
                               r'|msg="contained a failed assertion(?!.*planted defect)'
                               r'|workflow/\S+: \w+: Assertion')
@@ -279,10 +281,24 @@ class Node(Program):
     def path(self, *parts):
         return os.path.join(self.data, *parts)
 
+    def get(self, path):
+        """Returns the status and the text from a watched node's event loop, however long a busy
+        machine stalls that loop. The text may be 100 ms old."""
+        def look():
+            try:
+                with urllib.request.urlopen(f'http://{self.http}{path}') as answer:
+                    return answer.status, answer.read().decode()
+            except urllib.error.HTTPError as error:
+                text = error.read().decode()
+                return not STALLED.search(text) and (error.code, text)
+        return wait_until(f'the event loop of {self.name}', look)
+
     def metrics(self):
         """Of one that is watched."""
-        with urllib.request.urlopen(f'http://{self.http}/metrics') as answer:
-            return answer.read().decode()
+        status, text = self.get('/metrics')
+        if status != 200:
+            raise Failed(f'{self.name} has no metrics: {status} {text}')
+        return text
 
     def token(self):
         """With which one more node may join its cluster."""

@@ -6,12 +6,10 @@ import pathlib
 import signal
 import socket
 import subprocess
-import urllib.error
-import urllib.request
 
 import pytest
 
-from cluster import SUPPORT, wait_until
+from cluster import STALLED, SUPPORT, wait_until
 from confinement import Container, Secret, children
 from gateway import Gateway
 
@@ -53,7 +51,11 @@ def start_node(test):
                     PAWLD_NAME='a" b=c', PAWLD_PEER=node.peer, PAWLD_CLIENT=node.client,
                     PAWLD_HTTP=test.unused_address().replace('127.0.0.1', '0.0.0.0'))
     container.wait_healthy('node', '--live')
-    waiting = container.execute('pawl', 'health', 'node')
+
+    def probe():
+        probed = container.execute('pawl', 'health', 'node')
+        return not STALLED.search(probed.stderr) and probed
+    waiting = wait_until('an answer from the event loop', probe)
     assert waiting.returncode == 1 and 'no cluster yet' in waiting.stderr, waiting
     test.pawl_ok('cluster', 'init', '--voters', 1, at=node)
     test.environment['PAWL_CONNECTION'] = node.socket
@@ -199,10 +201,7 @@ def test_settings_from_the_environment(test):
 
 def status_of(node, path):
     try:
-        with urllib.request.urlopen(f'http://{node.http}{path}') as answer:
-            return answer.status
-    except urllib.error.HTTPError as error:
-        return error.code
+        return node.get(path)[0]
     except OSError:
         return None
 

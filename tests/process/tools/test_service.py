@@ -3,8 +3,6 @@ import os
 import socket
 import subprocess
 import threading
-import urllib.error
-import urllib.request
 
 import pytest
 
@@ -13,36 +11,27 @@ from cluster import ROOT
 PROMTOOL = os.path.join(ROOT, 'build', 'tools', 'promtool')
 
 
-def _get(node, path):
-    """The status and the text."""
-    try:
-        with urllib.request.urlopen(f'http://{node.http}{path}', timeout=10) as answer:
-            return answer.status, answer.read().decode()
-    except urllib.error.HTTPError as error:
-        return error.code, error.read().decode()
-
-
 def case_health(test):
     cluster = test.watched(3).start()
     first = cluster.nodes[0]
     test.check('a node without a cluster is live, and not ready',
-               _get(first, '/livez') == (200, 'ok\n')
-               and '[-]member failed: this node has no cluster' in _get(first, '/readyz')[1])
+               first.get('/livez') == (200, 'ok\n')
+               and '[-]member failed: this node has no cluster' in first.get('/readyz')[1])
     formed = cluster.init()
     test.check('the cluster is formed', formed.code == 0, formed)
     for node in cluster.nodes:
-        test.check_soon(f'{node.name} is ready', lambda: _get(node, '/readyz') == (200, 'ok\n'))
+        test.check_soon(f'{node.name} is ready', lambda: node.get('/readyz') == (200, 'ok\n'))
     leader = cluster.leader()
     other = next(node for node in cluster.nodes if node is not leader)
     test.pawl_ok('node', 'drain', other.name)
     test.check_soon('a node that is drained is not ready',
-                    lambda: '[-]drain failed' in _get(other, '/readyz')[1])
+                    lambda: '[-]drain failed' in other.get('/readyz')[1])
     for node in cluster.nodes:
         if node is not other:
             node.kill()
     test.check_soon('nor is one without a leader',
-                    lambda: '[-]leader failed' in _get(other, '/readyz')[1])
-    test.check('but it is live: a restart would not help it', _get(other, '/livez')[0] == 200)
+                    lambda: '[-]leader failed' in other.get('/readyz')[1])
+    test.check('but it is live: a restart would not help it', other.get('/livez')[0] == 200)
 
 
 def _value(text, name):
@@ -57,12 +46,12 @@ def case_metrics(test):
                                              '{"greeting": "hi"}'))
     for i in range(3):
         test.pawl_ok('wf', 'start', 'hello', '-i', '{"name": "x"}', '--wait')
-    texts = [_get(node, '/metrics')[1] for node in cluster.nodes]
+    texts = [node.metrics() for node in cluster.nodes]
     done = 'pawl_steps_total{namespace="default",type="greet",event="completed"}'
     test.check('steps are counted by type', sum(_value(text, done) for text in texts) == 3, texts)
     test.check('one leads', sum(_value(text, 'pawl_raft_is_leader') for text in texts) == 1)
     test.check_soon('every node has the workflows', lambda: all(
-        _value(_get(node, '/metrics')[1], 'pawl_workflows') == 3 for node in cluster.nodes))
+        _value(node.metrics(), 'pawl_workflows') == 3 for node in cluster.nodes))
     test.check('the worker goes on', worker.is_running())
     test.pawl_ok('limit', 'pause', 'greet')
     test.pawl_ok('wf', 'start', 'hello', '-i', '{"name": "x"}')
@@ -70,9 +59,9 @@ def case_metrics(test):
     for name in (f'pawl_queue_steps{greet}}}', f'pawl_queue_age_seconds{greet}}}',
                  f'pawl_gate_shut{greet},by="paused"}}'):
         test.check_soon(f'the leader tells {name}',
-                        lambda: _value(_get(cluster.leader(), '/metrics')[1], name) >= 1)
+                        lambda: _value(cluster.leader().metrics(), name) >= 1)
     for node in cluster.nodes:
-        text = _get(node, '/metrics')[1]
+        text = node.metrics()
         checked = subprocess.run([PROMTOOL, 'check', 'metrics'], input=text, text=True,
                                  capture_output=True, check=False)
         test.check(f'promtool finds nothing wrong on {node.name}',
