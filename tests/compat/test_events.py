@@ -63,15 +63,19 @@ def test_kept_events_survive_a_rolling_upgrade(test, release, today):
     assert publish(test, 'old-0', '1h')
     today.use(test)
 
+    def usage_from_first():
+        """Only the new release reports the usage, and an election can depose it at any time."""
+        lead(test, cluster, first)
+        return usage(test)
+
     # Each release delivers, deduplicates and deletes what the other one has stored.
     upgrade(first, today)
-    lead(test, cluster, first)
-    each = usage(test)['usedBytes']
+    each = wait_until('the new leader to report the usage', usage_from_first)['usedBytes']
     assert test.pawl('quota', 'set', 'events=1MiB', namespace='shop').code != 0
     assert publish(test, 'new-0', '1h') and publish(test, 'new-1', '1h')
     assert not publish(test, 'old-0', '1h')
     assert publish(test, 'new-2', '1s')
-    wait_until('the new leader to delete an event', lambda: usage(test)['count'] == 3)
+    wait_until('the new leader to delete an event', lambda: usage_from_first()['count'] == 3)
     assert publish(test, 'new-3', '1s')
     lead(test, cluster, second)
     assert not publish(test, 'new-2', '1h')
