@@ -169,7 +169,8 @@ def test_backpressure_pauses_one_topic_and_a_redelivery_changes_nothing(test, is
     deploy(test, 'plain', 'do: [ { hold: { listen: { to: { one: { with: { type: go } } } } } } ]')
     wait_committed(kafka, 'orders', [5])
     bridge.wait_metric('consumer_lag', 25)
-    assert started(test) == ids[:5] and bridge.metric('partition_paused') == 1
+    bridge.wait_metric('partition_paused', 1)
+    assert started(test) == ids[:5]
     shop(test, 'event', 'publish', 'go')
     wait_committed(kafka, 'orders', [30])
     bridge.wait_metric('consumer_lag', 0)

@@ -84,7 +84,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             answer.partial_success.error_message = mode['message']
         record['is_accepted'] = status == 200 and 'type' not in mode
         with lock, open(records_path, 'a') as records:
-            print(json.dumps(record), file=records)
+            records.write(json.dumps(record) + '\n')  # one write: the receiver may be killed
         self.send_response(status)
         self.send_header('Content-Type', mode.get('type', PROTOBUF))
         self.send_header('Content-Length', str(answer.ByteSize()))

@@ -11,8 +11,9 @@ from cluster import Failed, Program, die_with_parent, free_ports, wait_until
 from failpoints import Failpoints
 
 PERMISSIONS = 'shop/start,shop/signal,shop/read,shop/serve:asyncapi'
-# A dead member leaves its group sooner, and clients find a restarted broker sooner.
-SETTINGS = {'session.timeout.ms': 3000, 'heartbeat.interval.ms': 300, 'fetch.wait.max.ms': 50,
+# A dead member leaves its group sooner, and clients find a restarted broker sooner. A session
+# outlasts a stall, and the 3 seconds for which the mock broker holds a group's first member.
+SETTINGS = {'session.timeout.ms': 4000, 'heartbeat.interval.ms': 300, 'fetch.wait.max.ms': 50,
             'reconnect.backoff.max.ms': 300}
 
 both_brokers = pytest.mark.parametrize('is_real', [
