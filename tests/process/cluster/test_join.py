@@ -207,7 +207,7 @@ def case_down_together(test):
     for node in early[1:]:
         test.check(f'{node.name} joins', _join(test, node, first).code == 0)
     test.pawl_ok('cluster', 'voters', '5')
-    wait_until('five voters', lambda: len(_voters(test, first)) == 5)
+    cluster.wait_voters(5)
     down = cluster.followers()[:2]
     leaving = [node for node in early if node not in down]
     for node in down:

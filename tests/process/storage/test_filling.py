@@ -110,6 +110,7 @@ def case_late(test):
     wait_until('a node without anything to take the place of the one that it was',
                lambda: lost.log().count(FILLED) > before
                and lost.name in _votes(test, cluster.leader()), deadline_s=120)
+    cluster.wait_voters(3)
     cluster.wait_level()
     others = [node for node in cluster.nodes if node is not lost]
     others[0].kill()
@@ -134,9 +135,9 @@ def case_restored(test):
     for node in cluster.nodes[1:]:
         _join(test, node, first)
     test.pawl_ok('cluster', 'voters', 3)
-    wait_until('three voters', lambda: len(_votes(test, first)) == 3)
+    cluster.wait_voters(3)
     cluster.wait_level()
-    test.check('both were filled', all(map(_has_been_filled, cluster.nodes[1:])))
+    test.check_soon('both were filled', lambda: all(map(_has_been_filled, cluster.nodes[1:])))
     first.kill()
     record.add(1).check('without the node that was restored')
 

@@ -409,6 +409,16 @@ class Cluster:
         leader = self.leader()
         return [node for node in self.running() if node is not leader]
 
+    def wait_voters(self, count):
+        """Waits until a configuration with this many voters is committed. `cluster status` already
+        shows the new voters in the joint configuration, which still needs a quorum of the old ones.
+        """
+        def look():
+            status = self.leader().status()
+            roles = [member['role'] for member in status['members'] if member['role'] != 'learner']
+            return roles == ['voter'] * count and status['commitIndex'] == status['lastIndex']
+        wait_until(f'{count} voters', look)
+
     def wait_level(self, among=None):
         """Until every node runs, votes, and has on disk, in its log and in its store, whatever was
         committed anywhere when this began. What is only in a log goes with it, and then a node
