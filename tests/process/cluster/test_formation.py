@@ -191,7 +191,7 @@ def case_two_wiped_nodes_wait_for_the_third(test):
         second.failpoints.pause_at('founding-confirmed')
         wait_until('a confirmation', lambda: second.failpoints.is_reached('founding-confirmed'))
         second.failpoints.resume('founding-confirmed')
-    assert SILENT.format(survivor.name) in founder.said()
+    _wait_said(founder, SILENT.format(survivor.name))
     assert [node.status()['role'] for node in (founder, second)] == ['waiting'] * 2
 
     survivor.start()

@@ -210,16 +210,19 @@ def case_several_segments(test):
         newest = node.newest_segment()
         for path in glob.glob(node.path('log', 'segment-*')):
             if path != newest:
-                os.truncate(path, test.random.randrange(1024, _written_bytes(path)))
+                # A recycled segment ends with old content, whose loss would damage no entry.
+                end = min(_written_bytes(path), os.path.getsize(path) * 3 // 4)
+                os.truncate(path, test.random.randrange(1024, end))
     late.start().status()  # a new leader that has not heard it cuts the log without reading it
     for node in others:
         node.start(wait=False)
     cluster.wait_level()
     test.check('old entries that are damaged cost nobody his vote',
                not any(WITHHELD in node.said() for node in others))
-    test.check('who lacks them is filled',
-               any('old log entries are corrupt' in node.said() for node in others) and
-               'snapshot received' in late.said() and not record.missing())
+    test.check_soon('who lacks them is filled',
+                    lambda: any('old log entries are corrupt' in node.said() for node in others)
+                    and 'snapshot received' in late.said())
+    test.check('with all that was acknowledged', not record.missing())
     node = test.random.choice(cluster.nodes)
     node.stop()
     shutil.rmtree(node.path('store'))

@@ -73,9 +73,8 @@ def case_wiped_node(test):
     wiped.stop()
     shutil.copy(test.path('identity.json'), wiped.path('identity.json'))
     wiped.start()
-    test.check('with its identity alone it knows that its log is lost',
-               wait_until('its status', wiped.status)['voteWithheld']
-               or 'no log was found' in wiped.said())
+    test.check_soon('with its identity alone it knows that its log is lost',
+                    lambda: wiped.status()['voteWithheld'] or 'no log was found' in wiped.said())
     cluster.wait_level()
     late.kill()
     record.add(1, f'{wiped.client},{member.client}')
@@ -250,8 +249,8 @@ def case_older_copies(test):
                         lambda: keeper.status()['role'] == 'stopped' and keeper.status())
     test.check('its status names the leader that lacks something',
                f'node {leader.status()["node"]} is the leader' in status['stoppedBecause'], status)
-    test.check('its log says so', 'this node has stopped; its data is preserved' in keeper.said(),
-               keeper.said())
+    test.check_soon('its log says so',
+                    lambda: 'this node has stopped; its data is preserved' in keeper.said())
     keeper.kill()
     keeper.start()
     again = wait_until('the status', keeper.status)

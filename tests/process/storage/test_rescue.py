@@ -153,7 +153,7 @@ def case_majority_lost(test):
     status = left.status()
     test.check('terms rise, and with them fences', status['term'] > old['term'] + 2**19, status)
     test.check('what was acknowledged is there', _runs(test, left) >= set(ids))
-    test.check('its log says so', 'from the data of another cluster' in left.said(), left.said())
+    test.check_soon('its log says so', lambda: 'from the data of another cluster' in left.said())
     test.pawl_ok('wf', 'start', 'hold', '--id', 'new', at=left, namespace='shop')
     left.stop()
     refused = _recover(test, left.data, new['cluster'])
