@@ -109,6 +109,7 @@ def case_drain(test):
     held.finish()
     again = test.pawl('-o', 'json', 'node', 'drain', leader.name)
     test.check('again is harmless', again.code == 0 and again.json == drained.json, again)
+    cluster.wait_level()  # otherwise the reason may be that it has not caught up
     refused = _transfer(test, leader.name)
     test.check('nor is it given the leadership', refused.code == 4 and 'drained' in refused.err,
                refused)

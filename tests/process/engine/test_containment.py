@@ -44,7 +44,7 @@ class Supervised:
             text = f'document: {head}\ndo: [ {DEFINITIONS[name]} ]\n'
             if name == 'scheduled':
                 text += 'schedule: { every: PT1S }\n'
-            self.test.pawl_ok('def', 'deploy', self.test.write(f'{name}.yaml', text))
+            self.pawl_ok('def', 'deploy', self.test.write(f'{name}.yaml', text))
 
     def plant(self, site, action, text):
         self.test.write('defect', f'{site} {action} {text}\n')

@@ -321,9 +321,7 @@ def case_many_ask_without_end(test):
 def case_clients_leave_together(test):
     cluster, leader = _formed(test)
     term = leader.status()['term']
-    clients = [Stranger(leader.socket) for _ in range(3000)]
-    for client in clients:
-        client.greet()
+    clients = [Stranger(leader.socket).greet() for _ in range(3000)]
     for client in clients:
         client.close()
     _check_unharmed(test, cluster, leader, term)

@@ -34,10 +34,18 @@ def _hoard_and_let_go(test, count):
     return large
 
 
+def _wait_compacted(node, before):
+    """A node ignores a request while it is still defragmenting."""
+    wait_until(f'{node.name} to have done it',
+               lambda: node.said().count(COMPACTED) > before and not node.status()['compacting'])
+
+
 def _compact(test, node):
+    before = node.said().count(COMPACTED)
     asked = test.pawl('-o', 'json', 'node', 'compact', node.name)
     test.check(f'{node.name} does it for the asking, and says how large its store is',
                asked.code == 0 and asked.json['storeBytes'] >= asked.json['storeUsedBytes'], asked)
+    _wait_compacted(node, before)
 
 
 def _kill_while_copying(test, node):
@@ -58,19 +66,16 @@ def case_under_load(test):
     large = _hoard_and_let_go(test, 100)
     wait_until('the files to be shorter',
                lambda: all(_store_bytes(node) < large[node.name] / 2 for node in cluster.nodes))
+    for node in cluster.nodes:
+        _wait_compacted(node, 0)
     test.note('most of each file was unused, and is gone')
     victim = cluster.followers()[0]
-    before = victim.said().count(COMPACTED)
     _compact(test, victim)
-    wait_until('it to have done it', lambda: victim.said().count(COMPACTED) > before)
     _kill_while_copying(test, victim)
     victim.start()
     wait_until('it to run', lambda: 'msg="running"' in victim.said())
     test.check('what a kill has left is gone', not os.path.exists(victim.path('compacting')))
-    leader = cluster.leader()
-    before = leader.said().count(COMPACTED)
-    _compact(test, leader)
-    wait_until('the leader to have done it', lambda: leader.said().count(COMPACTED) > before)
+    _compact(test, cluster.leader())
     shop.finish()
     cluster.wait_level()
     damaged = [node.name for node in cluster.nodes if 'is corrupt' in node.said()]
