@@ -108,9 +108,12 @@ def test_slow_and_surplus_clients(test):
     parked = start(gateway, 'await', 'one', wait=60)
     strict = Gateway(test, '--read-timeout', '3s', '--idle-timeout', '1s').start()
     waiting = start(strict, 'await', 'two', wait=60)
-    silent, in_head, in_body = strict.socket(), strict.socket(), post(strict, 'Content-Length: 99')
-    idle = send(strict, 'GET /livez HTTP/1.1', 'Host: localhost')
+    wait_until('the start', lambda: gateway.get(f'{SHOP}/workflows/two').status == 200)
+    # The idle timeout starts with a response, which stays readable after the gateway has closed.
+    silent, in_head = strict.socket(), strict.socket()
     in_head.sendall(b'GET /livez HTTP/1.1\r\nHost: local')
+    in_body = post(strict, 'Content-Length: 99')
+    idle = send(strict, 'GET /livez HTTP/1.1', 'Host: localhost')
     assert read_response(idle).status == 200
     for connection in (in_head, in_body):
         check_problem(read_response(connection), 408, 'BUSY')
@@ -157,7 +160,8 @@ def test_authentication_and_rate_limits(test):
                             headers={'X-Forwarded-For': '192.0.2.1'}) for i in range(40)]
     assert sorted(guess.response().status for guess in guesses) == [401] * 3 + [429] * 37
     assert whoami(f'{99:042}A').status == 429
-    assert whoami(f'{99:042}A', '192.0.2.3').status == 401
+    # Addresses share 4,096 buckets by a randomly keyed hash, so one of them can collide.
+    assert 401 in [whoami(f'{99:042}A', f'192.0.2.{host}').status for host in (3, 4)]
     assert whoami(new).json['name'] == 'new', 'a valid caller at the same address is served'
     wait_until('only valid credentials to stay connected',
                lambda: gateway.metric('credentials') == 2)

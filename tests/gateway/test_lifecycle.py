@@ -17,7 +17,7 @@ from serving import SHOP, EventStream, check_problem, open_shop, read_response, 
 
 def test_draining_answers_every_request(test):
     gateway = open_shop(test, '--shutdown-delay', '1h')
-    assert gateway.get('/readyz').status == 200
+    wait_until('readiness', lambda: gateway.get('/readyz').status == 200)
     wait = {'Prefer': 'wait=300'}
     started = start(gateway, 'await', 'one', wait=300)
     wait_until('the start', lambda: gateway.get(f'{SHOP}/workflows/one').status == 200)

@@ -66,7 +66,10 @@ def test_the_event_stream_resumes_after_any_event(test):
         received.append(event['data'])
         last_id = event['id']
     assert received == page['events'] and len(received) >= 6
-    assert last_id == page['next']
+    # The last ID is a cursor. It can be later than the page's, because an idle leader appends an
+    # entry when the minute changes.
+    (index, cluster), (page_index, page_cluster) = last_id.split('-', 1), page['next'].split('-', 1)
+    assert int(index) >= int(page_index) and cluster == page_cluster
     gateway.wait_parked(0)
 
     reader = token_of(test, 'reader', 'read', 'shop')
