@@ -4,6 +4,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/requests/commands.h"
+#include "node/replica/requests/reads.h"
 #include "node/replica/sessions/callers.h"
 
 static bool note(struct partition *partition, struct origin origin, struct command *command)
@@ -14,7 +15,11 @@ static bool note(struct partition *partition, struct origin origin, struct comma
     command->kind = CMD_ACT;
     command->act.by = caller_credential(partition, connection)->name;
     command->act.key = caller_key(connection);
-    return commands_take_now(partition, command) || NODE_MUTANT(ACT_UNRECORDED);
+    if (!commands_take_now(partition, command))
+        return NODE_MUTANT(ACT_UNRECORDED);
+    /* A read round can be confirmed before this entry is committed. */
+    reads_await_audit(partition);
+    return true;
 }
 
 bool act_note(struct partition *partition, struct origin origin, const char *act,

@@ -94,6 +94,7 @@ void reads_take(struct partition *partition, const struct msg_request *request,
     *reading = (struct reading){.origin = origin,
                                 .kind = kind,
                                 .round = rounds_next(partition),
+                                .audit_index = reads->audit_index,
                                 .request = request->request,
                                 .expires_us = request->wait_ms == 0
                                                   ? UINT64_MAX
@@ -116,6 +117,11 @@ void reads_take(struct partition *partition, const struct msg_request *request,
         reading->round = 0;
     LIST_APPEND(&partition->reads.readings, reading, link);
     rounds_want(partition);
+}
+
+void reads_await_audit(struct partition *partition)
+{
+    partition->reads.audit_index = raft_last_index(partition->raft);
 }
 
 /* ---- from a snapshot ---- */
@@ -438,6 +444,7 @@ bool reads_are_due(const struct partition *partition)
     const struct reading *first = partition->reads.readings.first;
     return first != NULL && first->round <= partition->rounds.confirmed &&
            partition->window.applied_index >= partition->rounds.index &&
+           partition->window.applied_index >= first->audit_index &&
            !window_is_remembering(partition);
 }
 
@@ -555,6 +562,7 @@ static void fail_queue(struct partition *partition, struct reading_queue *queue,
 void reads_fail_all(struct partition *partition, enum pawl_error error)
 {
     struct reads *reads = &partition->reads;
+    reads->audit_index = 0; /* the next leader may truncate that entry */
     fail_queue(partition, &reads->readings, error);
     fail_queue(partition, &reads->snapshots, error);
     fail_queue(partition, &reads->found, error);

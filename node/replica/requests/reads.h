@@ -20,6 +20,7 @@ struct reading {
     struct origin origin;
     enum request_kind kind;
     uint64_t round;
+    uint64_t audit_index;       /* reads.audit_index when the request arrived */
     uint64_t index;             /* what must be applied, and seen by a query */
     bool is_settled;            /* the window has nothing that the query would see */
     bool is_parked;             /* it watches its run, or waits for events */
@@ -37,6 +38,8 @@ MUST_USE enum pawl_error reads_init(struct partition *partition, uint64_t map_se
 void reads_done(struct partition *partition);
 void reads_take(struct partition *partition, const struct msg_request *request,
                 struct origin origin);
+/* Makes every later read wait until the newest entry of the log is applied. */
+void reads_await_audit(struct partition *partition);
 /* A command for which everything has been read; reads_end frees it. NULL: there is none. */
 struct reading *reads_found(struct partition *partition);
 void reads_end(struct partition *partition, struct reading *reading_take);

@@ -98,6 +98,7 @@ struct reads {
     struct id_map cancellable; /* connection and correlation -> a reading that may wait */
     uint64_t sweep_us;         /* when to look for expired RESULTs next */
     size_t count;              /* including those that wait */
+    uint64_t audit_index;      /* of this leader's newest audit entry; later reads wait for it */
 };
 
 struct result_waits {
