@@ -560,27 +560,6 @@ static void test_drain_that_means_nobody_is_refused_as_it_comes(void **state)
     single_end(&single);
 }
 
-static void test_drain_is_answered_after_its_audit_record_is_committed(void **state)
-{
-    struct single *single = *state;
-    char session[37];
-    create(single, 1, "admin");
-    create(single, 2, "serve:*");
-    assert_int_equal(attach(single, 1), PAWL_OK);
-    assert_int_equal(attach_worker(single, 2, "a.work"), PAWL_OK);
-    id128_format((struct id128){.byte[15] = 2}, session);
-    single->holds_appends = true;
-    single_request(single, 1, 1, 40, 40, REQUEST_WORKER_DRAIN, &schema_workers,
-                   &(struct msg_workers){.worker = bytes_string(session)});
-    single_run(single, 8);
-    assert_int_equal(single_held(single, JOB_LOG_APPEND), 1);
-    assert_false(single->answers[40].is_here);
-    single->holds_appends = false;
-    single_settle(single);
-    assert_true(single->answers[40].is_here);
-    assert_int_equal(single->answers[40].error, PAWL_OK);
-}
-
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -601,7 +580,6 @@ int main(void)
         TEST(test_a_credential_ends_with_its_time),
         TEST(test_a_worker_gets_nothing_in_the_turn_that_ends_his_time),
         TEST(test_credentials_are_known_after_a_restart),
-        TEST(test_drain_is_answered_after_its_audit_record_is_committed),
         cmocka_unit_test(test_drain_that_means_nobody_is_refused_as_it_comes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -387,6 +387,30 @@ static void test_many_who_ask_for_the_status_of_all_are_all_answered(void **stat
         assert_int_equal(single->answers[i].count, 1);
 }
 
+static void test_drain_is_answered_after_its_audit_record_is_committed(void **state)
+{
+    struct single single;
+    char session[37];
+    (void)state;
+    single_begin(&single);
+    single_attach(&single, 1, 1, 1);
+    single_attach_worker(&single, 2, 2, 1, "a.work");
+    id128_format((struct id128){.byte[15] = 2}, session);
+    for (uint8_t request = 1; request <= 2; request++) { /* the first may have to load rows */
+        single.holds_appends = request == 2;
+        single_request(&single, 1, 1, request, request, REQUEST_WORKER_DRAIN, &schema_workers,
+                       &(struct msg_workers){.worker = bytes_string(session)});
+        single_run(&single, 8);
+    }
+    assert_int_equal(single_held(&single, JOB_LOG_APPEND), 1);
+    assert_false(single.answers[2].is_here);
+    single.holds_appends = false;
+    single_settle(&single);
+    assert_true(single.answers[2].is_here);
+    assert_int_equal(single.answers[2].error, PAWL_OK);
+    single_end(&single);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -416,6 +440,7 @@ int main(void)
             test_status_of_all_waits_for_who_is_there_and_a_second_at_most, begin, end),
         cmocka_unit_test_setup_teardown(test_many_who_ask_for_the_status_of_all_are_all_answered,
                                         begin, end),
+        cmocka_unit_test(test_drain_is_answered_after_its_audit_record_is_committed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
