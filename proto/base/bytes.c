@@ -75,35 +75,28 @@ void id128_format(struct id128 id, char text_out[37])
     text_out[36] = '\0';
 }
 
+/* Returns -1 if it is no digit. A table, because branches on random digits are mispredicted. */
 static int hex_digit(uint8_t c)
 {
-    if (c >= '0' && c <= '9')
-        return c - '0';
-    if (c >= 'a' && c <= 'f')
-        return c - 'a' + 10;
-    if (c >= 'A' && c <= 'F')
-        return c - 'A' + 10;
-    return -1;
+    static const uint8_t successors[256] = {
+        ['0'] = 1, 2,  3,  4,  5,  6,          7,  8,  9,  10, ['A'] = 11,
+        12,        13, 14, 15, 16, ['a'] = 11, 12, 13, 14, 15, 16};
+    return successors[c] - 1;
 }
 
 bool id128_parse(struct bytes text, struct id128 *id_out)
 {
     struct id128 id;
-    int digit_count = 0;
+    const uint8_t *at = text.data;
     if (text.size != 32 && text.size != 36)
         return false;
-    for (size_t i = 0; i < text.size; i++) {
-        if (text.size == 36 && (i == 8 || i == 13 || i == 18 || i == 23)) {
-            if (text.data[i] != '-')
-                return false;
-            continue;
-        }
-        int digit = hex_digit(text.data[i]);
-        if (digit < 0)
+    for (size_t i = 0; i < sizeof id.byte; i++, at += 2) {
+        if (text.size == 36 && (i == 4 || i == 6 || i == 8 || i == 10) && *at++ != '-')
             return false;
-        uint8_t *byte = &id.byte[digit_count / 2];
-        *byte = (uint8_t)(digit_count % 2 == 0 ? digit << 4 : *byte | digit);
-        digit_count++;
+        const int high = hex_digit(at[0]), low = hex_digit(at[1]);
+        if (high < 0 || low < 0)
+            return false;
+        id.byte[i] = (uint8_t)(high << 4 | low);
     }
     *id_out = id;
     return true;

@@ -6,6 +6,7 @@
 #include "proto/base/text_place.h"
 #include "proto/text/json.h"
 #include "proto/text/json_build.h"
+#include "proto/text/json_plain.h"
 #include "proto/value/number.h"
 
 enum expect {
@@ -143,6 +144,9 @@ static enum pawl_error string_scan(struct reader *reader, struct bytes *raw_out,
     const size_t begin = reader->at + 1;
     size_t size = 0;
     for (reader->at = begin;;) {
+        const size_t plain_end = json_plain_end(reader->text, reader->at);
+        size += plain_end - reader->at;
+        reader->at = plain_end;
         const uint8_t c = peek(reader);
         if (c == '"')
             break;

@@ -1,10 +1,10 @@
 /* A value to JSON text. No recursion: a frame per open array or object. */
-#include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
 
 #include "proto/base/limits.h"
 #include "proto/text/json.h"
+#include "proto/text/json_plain.h"
 
 struct frame {
     uint32_t left; /* elements, or pairs, still to be written */
@@ -19,7 +19,7 @@ struct writer {
     struct frame frames[VALUE_STACK_MAX + 1];
 };
 
-static void put_byte(struct buffer *out, char c)
+static inline void put_byte(struct buffer *out, char c)
 {
     buffer_append(out, &c, 1);
 }
@@ -38,11 +38,6 @@ static void new_line(struct writer *writer)
         put_text(writer->out, "  ");
 }
 
-static bool is_escaped(uint8_t c)
-{
-    return c < 0x20 || c == '"' || c == '\\' || c == 0x7f;
-}
-
 static void put_escape(struct buffer *out, uint8_t c)
 {
     static const char codes[] = "\"\\\b\f\n\r\t";
@@ -58,8 +53,7 @@ static void put_string(struct buffer *out, struct bytes text)
 {
     put_byte(out, '"');
     for (size_t i = 0, plain; i < text.size; i = plain) {
-        for (plain = i; plain < text.size && !is_escaped(text.data[plain]);)
-            plain++;
+        plain = json_plain_end(text, i);
         buffer_append(out, text.data + i, plain - i);
         if (plain < text.size)
             put_escape(out, text.data[plain++]);
@@ -85,18 +79,21 @@ static void put_float(struct buffer *out, double real)
     put_text(out, text);
 }
 
-static void put_integer(struct buffer *out, int64_t integer)
-{
-    char text[24];
-    snprintf(text, sizeof text, "%" PRId64, integer);
-    put_text(out, text);
-}
-
 static void put_unsigned(struct buffer *out, uint64_t integer)
 {
-    char text[24];
-    snprintf(text, sizeof text, "%" PRIu64, integer);
-    put_text(out, text);
+    char digits[20];
+    size_t first = sizeof digits;
+    do
+        digits[--first] = (char)('0' + integer % 10);
+    while ((integer /= 10) > 0);
+    buffer_append(out, digits + first, sizeof digits - first);
+}
+
+static void put_integer(struct buffer *out, int64_t integer)
+{
+    if (integer < 0)
+        put_byte(out, '-');
+    put_unsigned(out, integer < 0 ? 0 - (uint64_t)integer : (uint64_t)integer);
 }
 
 static bool put_open(struct writer *writer, const struct value_head *head)
@@ -151,7 +148,9 @@ static bool put_key(struct writer *writer)
     if (value_next(&writer->cursor, &key) != PAWL_OK || key.kind != VALUE_STRING)
         return false;
     put_string(writer->out, key.bytes);
-    put_text(writer->out, writer->layout == JSON_INDENTED ? ": " : ":");
+    put_byte(writer->out, ':');
+    if (writer->layout == JSON_INDENTED)
+        put_byte(writer->out, ' ');
     return true;
 }
 

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-enum { PAIRWISE_MAX = 12 }; /* up to here comparing each with each is faster than sorting */
+enum { PAIRWISE_MAX = 16 }; /* up to here comparing each with each is faster than sorting */
 
 static struct value_key *keys_of(struct value_keys *keys)
 {
