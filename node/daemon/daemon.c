@@ -322,6 +322,7 @@ static void take_turns(struct daemon *daemon)
         if (begin > 0)
             wire_flush(daemon->links.wire);
         replica_turn(daemon->run.replica, first, count);
+        runner_start_loads(daemon->run.runner);
         begin += count;
     } while (begin < inputs->count);
 }

@@ -15,6 +15,7 @@
 #include "proto/base/failpoint.h"
 
 enum { FULL_WAIT_MS = 200, EXIT_DISK_FAILED = 70 };
+enum { LOADS_AT_ONCE = 64 }; /* a load takes less time than waking a thread */
 
 /* A queue of jobs and the thread that empties it. */
 struct lane {
@@ -32,6 +33,8 @@ struct runner {
     struct engine *engine;               /* of queries */
     struct lane log, store, load, query; /* a decision's load never stands behind a query */
     struct lane compute;
+    struct job_list loads; /* submitted, and not yet in their lane */
+    size_t load_count;
     pthread_mutex_t done_mutex;
     struct job_list done;
     bool is_store_full; /* it was said */
@@ -40,12 +43,19 @@ struct runner {
 
 /* ---- lanes ---- */
 
-static void lane_put(struct lane *lane, struct job *job)
+static void lane_join(struct lane *lane, struct job_list *jobs)
 {
     pthread_mutex_lock(&lane->mutex);
-    job_list_put(&lane->jobs, job);
+    job_list_join(&lane->jobs, jobs);
     pthread_mutex_unlock(&lane->mutex);
     pthread_cond_signal(&lane->has_jobs); /* not before: it would only wait for the mutex */
+}
+
+static void lane_put(struct lane *lane, struct job *job)
+{
+    struct job_list jobs = {0};
+    job_list_put(&jobs, job);
+    lane_join(lane, &jobs);
 }
 
 /* All jobs that wait. None: the lane stops and none is left, or it was not to wait for one. */
@@ -259,6 +269,9 @@ static void *store_main(void *user)
 static void *reader_main(void *user)
 {
     struct lane *lane = user;
+    const size_t batch_max = lane == &lane->runner->load ? LOADS_AT_ONCE : 1;
+    struct job_list done = {0};
+    size_t done_count = 0;
     struct crash_stack stack;
     crash_use_stack(&stack);
     crash_blames_store(lane == &lane->runner->load); /* a query has more to do */
@@ -266,7 +279,9 @@ static void *reader_main(void *user)
         for (struct job *job; (job = job_list_take(&jobs)) != NULL;) {
             job_run_read(&lane->runner->options.rows, lane->runner->engine, job);
             die_if_failed("cannot read the store; exiting", job);
-            finish_one(lane->runner, job);
+            job_list_put(&done, job);
+            if (jobs.first == NULL || ++done_count % batch_max == 0)
+                finish(lane->runner, &done);
         }
     return NULL;
 }
@@ -337,8 +352,16 @@ enum pawl_error runner_new(const struct runner_options *options, struct runner *
     return PAWL_OK;
 }
 
+void runner_start_loads(struct runner *runner)
+{
+    if (runner->load_count > 0)
+        lane_join(&runner->load, &runner->loads);
+    runner->load_count = 0;
+}
+
 void runner_stop(struct runner *runner)
 {
+    runner_start_loads(runner);
     lane_stop(&runner->log);
     lane_stop(&runner->store);
     lane_stop(&runner->load);
@@ -372,7 +395,9 @@ static void submit(void *self, struct job *job)
         lane_put(&runner->store, job);
         return;
     case JOB_LOAD:
-        lane_put(&runner->load, job);
+        job_list_put(&runner->loads, job);
+        if (++runner->load_count == LOADS_AT_ONCE)
+            runner_start_loads(runner);
         return;
     case JOB_QUERY:
     case JOB_PAGE:

@@ -31,6 +31,9 @@ void runner_stop(struct runner *runner);
 /* It is stopped first. Jobs not taken are freed. */
 void runner_free(struct runner *runner);
 struct jobs_port runner_port(struct runner *runner);
+/* Submitted loads are collected, so that one wake-up serves many. Call this after each loop
+ * iteration. */
+void runner_start_loads(struct runner *runner);
 /* Readable while finished jobs wait. */
 int runner_fd(const struct runner *runner);
 /* All finished jobs, linked by next; NULL: none. */

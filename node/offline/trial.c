@@ -71,6 +71,7 @@ static void turn(struct running *run)
         replica_turn(run->replica, &(struct replica_input){.kind = REPLICA_JOB_DONE, .job = job},
                      1);
     }
+    runner_start_loads(run->runner);
 }
 
 static void wait_for_work(const struct running *run)

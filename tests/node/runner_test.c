@@ -77,6 +77,7 @@ static void test_runner_finished_jobs_are_told_by_the_descriptor(void **state)
     bed_open(&bed);
     assert_null(runner_take(bed.runner));
     submit_loads(&bed, LOADS);
+    runner_start_loads(bed.runner);
     for (size_t taken = 0; taken < LOADS;) {
         assert_true(is_readable(&bed, PATIENCE_MS));
         const size_t count = take_in_order(&bed, taken);

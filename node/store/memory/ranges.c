@@ -4,33 +4,35 @@
 #include <stdlib.h>
 
 #include "proto/base/array.h"
-#include "proto/messages/rows.h"
 
-/* Room for any key of a row and a zero after it, so that a bound moves without an allocation. */
-enum { BOUND_BYTES = ROW_KEY_BYTES_MAX + 1 };
-
-/* A copy of a bound; data NULL: no memory. */
-static struct bytes key_new(struct bytes key)
+/* Copies a bound and appends zero bytes; data NULL: no memory. Exact sizes keep the bounds close
+ * together, which matters because every search compares about ten of them. */
+static struct bytes key_new(struct bytes key, size_t zero_count)
 {
-    uint8_t *copy = malloc(key.size > BOUND_BYTES ? key.size : BOUND_BYTES);
-    if (copy != NULL && key.size > 0)
+    uint8_t *copy = malloc(key.size + 1);
+    assert(zero_count <= 1);
+    if (copy == NULL)
+        return bytes_of(NULL, 0);
+    if (key.size > 0)
         memcpy(copy, key.data, key.size);
-    return bytes_of(copy, copy == NULL ? 0 : key.size);
-}
-
-/* Move a bound to a row's key with some zero bytes after it. */
-static void key_set(struct bytes *bound, struct bytes key, size_t zero_count)
-{
-    assert(key.size + zero_count <= BOUND_BYTES);
-    uint8_t *room = (uint8_t *)(uintptr_t)bound->data;
-    memcpy(room, key.data, key.size);
-    memset(room + key.size, 0, zero_count);
-    bound->size = key.size + zero_count;
+    copy[key.size] = 0;
+    return bytes_of(copy, key.size + zero_count);
 }
 
 static void key_free(struct bytes key)
 {
     free((void *)(uintptr_t)key.data);
+}
+
+/* Returns false, and leaves the bound unchanged, if there is no memory. */
+static bool key_set(struct bytes *bound, struct bytes key, size_t zero_count)
+{
+    const struct bytes copy = key_new(key, zero_count);
+    if (copy.data == NULL)
+        return false;
+    key_free(*bound);
+    *bound = copy;
+    return true;
 }
 
 static void range_done(struct range *range)
@@ -113,7 +115,7 @@ static bool range_reaches(const struct range *range, struct bytes key)
 bool ranges_add(struct range_list *list, struct bytes begin, struct bytes end, uint64_t used)
 {
     assert(key_is_before_end(begin, end));
-    struct range range = {.begin = key_new(begin), .end = key_new(end), .used = used};
+    struct range range = {.begin = key_new(begin, 0), .end = key_new(end, 0), .used = used};
     if (range.begin.data == NULL || range.end.data == NULL ||
         !ARRAY_RESERVE(&list->range, &list->capacity, list->count + 1)) {
         range_done(&range);
@@ -138,15 +140,14 @@ static bool is_next(struct bytes key, struct bytes end)
 static bool range_split(struct range_list *list, size_t at, struct bytes key)
 {
     struct range after = list->range[at];
-    after.begin = key_new(key);
-    struct bytes before_end = key_new(key);
+    after.begin = key_new(key, 1);
+    struct bytes before_end = key_new(key, 0);
     if (after.begin.data == NULL || before_end.data == NULL ||
         !ARRAY_RESERVE(&list->range, &list->capacity, list->count + 1)) {
         key_free(after.begin);
         key_free(before_end);
         return false;
     }
-    key_set(&after.begin, key, 1);
     list->range[at].end = before_end;
     list_insert(list, at + 1, after);
     return true;
@@ -160,11 +161,7 @@ void ranges_cut(struct range_list *list, struct bytes key, struct range_keep kee
     bool has_after = keep.after && !is_next(key, whole->end);
     if (has_before && has_after && range_split(list, at, key))
         return;
-    if (has_before)
-        key_set(&whole->end, key, 0);
-    else if (has_after)
-        key_set(&whole->begin, key, 1);
-    else
+    if (has_before ? !key_set(&whole->end, key, 0) : !has_after || !key_set(&whole->begin, key, 1))
         ranges_remove(list, at);
 }
 
