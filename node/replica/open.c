@@ -49,7 +49,7 @@ static void defaults(struct replica_options *options)
                                             .session_lease_ms = SESSION_LEASE_MS,
                                             .flush_interval_ms = 200,
                                             .flush_bytes = (size_t)8 << 20,
-                                            .flush_slot_bytes = (size_t)1 << 20,
+                                            .flush_slot_bytes = (size_t)512 << 10,
                                             .clean_bytes_max = (size_t)3 << 20,
                                             .window_bytes_busy = (size_t)32 << 20,
                                             .window_bytes_stop = (size_t)64 << 20,

@@ -12,6 +12,7 @@
 
 enum { RETRY_US = 100 * 1000, SOON_US = 10 * 1000, WATCH_US = 500 * 1000 };
 enum { SLOT_US = 10 * 1000, SLOTS_MIN = 3 };
+enum { REST_FACTOR = 3 };            /* flushes in slots take at most a third of the time */
 enum { FLUSH_BYTES_MAX = 16 << 20 }; /* of payloads in one flush, and one more */
 
 void flush_init(struct partition *partition, uint64_t flushed_index, uint64_t cut_index)
@@ -105,12 +106,14 @@ static void begin_flush(struct partition *partition, uint64_t index)
     }
     partition->flush.is_under_way = true;
     partition->flush.index = index;
+    partition->flush.begun_us = partition->replica->now_us;
     partition->flush.due_us = 0;
     partition_submit(partition, job);
 }
 
 /* Returns the time until this node's next slot. The members take turns by the cluster clock, so
- * that a quorum's log syncs do not wait behind flushes. */
+ * that a quorum's log syncs do not wait behind flushes. A node skips slots after a slow flush:
+ * scattered rows rewrite the same pages each time, so larger flushes cost much less per row. */
 static uint64_t slot_wait_us(const struct partition *partition)
 {
     const struct members *members = &partition->members;
@@ -120,7 +123,10 @@ static uint64_t slot_wait_us(const struct partition *partition)
         rank += members->at[i].who.node < partition->replica->options.node;
     }
     const uint64_t period_us = (others + 1 > SLOTS_MIN ? others + 1 : SLOTS_MIN) * SLOT_US;
-    return period_us - (timekeeper_now_us(partition) + period_us - rank * SLOT_US) % period_us;
+    const uint64_t now_us = partition->replica->now_us, rested_us = partition->flush.rested_us;
+    const uint64_t rest_us = rested_us > now_us ? rested_us - now_us : 0;
+    return rest_us + period_us -
+           (timekeeper_now_us(partition) + rest_us + period_us - rank * SLOT_US) % period_us;
 }
 
 /* What is flushed together is written once: a row that changes with every step, and what is born
@@ -283,7 +289,9 @@ void flush_finished(struct partition *partition, struct job *job)
     assert(job->error == PAWL_OK || job->error == PAWL_E_DISK_FULL ||
            partition->quarantine.is_in_force);
     note_space(partition, job);
+    const uint64_t took_us = partition->replica->now_us - partition->flush.begun_us;
     partition->flush.is_under_way = false;
+    partition->flush.rested_us = partition->flush.begun_us + REST_FACTOR * took_us;
     if (job->error == PAWL_OK) {
         partition->flush.count++;
         note_rows(&partition->flush, job->flush.sums);

@@ -20,6 +20,8 @@ struct flush {
     uint64_t planned_index;   /* applied, and counted in due_us */
     uint64_t wanted_index;    /* a snapshot reader waits for the store to have this; 0: none */
     uint64_t retry_us;        /* not before, after a full disk */
+    uint64_t begun_us;        /* of the last flush */
+    uint64_t rested_us;       /* no slot is used before this */
     uint64_t cut_index;       /* the log begins behind this */
     uint64_t lag_index;       /* whose store has less than this is not waited for */
     uint64_t lag_bytes;       /* of the entries behind that, up to ... */

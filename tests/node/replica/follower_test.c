@@ -353,6 +353,21 @@ static void test_follower_flushes_a_busy_window_in_its_slot(void **state)
     }
 }
 
+static void test_follower_skips_slots_after_a_slow_flush(void **state)
+{
+    struct follower *follower = *state;
+    follower->replica->options.flush_slot_bytes = VALUE_BYTES;
+    follower->holds_flushes = true;
+    apply_one(follower);
+    while (!follower->replica->partition.flush.is_under_way)
+        heartbeat(follower);
+    follower->now_us += 40000;
+    follower->holds_flushes = false;
+    (void)flush_await(follower);
+    apply_one(follower);
+    assert_in_range(flush_await(follower), 75, 115);
+}
+
 /* A leader of the next term begins anew behind the first `kept` entries. */
 static void hear_one_who_lost(struct follower *follower, uint64_t kept)
 {
@@ -547,6 +562,7 @@ int main(void)
                                         begin, end),
         cmocka_unit_test_setup_teardown(
             test_follower_does_not_count_a_running_flush_towards_the_next, begin, end),
+        cmocka_unit_test_setup_teardown(test_follower_skips_slots_after_a_slow_flush, begin, end),
         cmocka_unit_test_setup_teardown(test_follower_flushes_a_busy_window_in_its_slot, begin,
                                         end),
         cmocka_unit_test_setup_teardown(
