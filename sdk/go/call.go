@@ -3,6 +3,7 @@ package pawl
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -15,6 +16,8 @@ const (
 	// A shorter attempt would only turn an error without effect into an unknown outcome.
 	attemptTimeoutMin = 2 * time.Second
 	longPoll          = 20 * time.Second
+	// The cluster stores the keys of starts in time order if they begin with this and the time.
+	timedKeyPrefix = "pawl.timed."
 )
 
 // CallOption changes one call.
@@ -60,6 +63,14 @@ func (c *call) attempt() (attempt, error) {
 	}
 	if line := c.method + c.path; !isPrintable(line) || strings.Contains(line, " ") {
 		return a, invalid("the method must be one word, and the path must be percent-encoded")
+	}
+	if c.method == http.MethodPost && c.path == "workflows" {
+		if c.key == "" {
+			c.key = fmt.Sprintf("%s%012x-%s", timedKeyPrefix, time.Now().UnixMilli(), newUUID())
+		}
+		if strings.HasPrefix(c.key, timedKeyPrefix) {
+			a.path += "?timedKey=true" // a start has no other query
+		}
 	}
 	if c.method != http.MethodGet {
 		if c.key == "" {

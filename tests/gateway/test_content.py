@@ -104,6 +104,23 @@ def test_a_credential_lifetime_cannot_overflow(api):
     assert api.whoami(token=century['token'])['expiresAt'] > '2100'
 
 
+def test_timed_keys_give_ids_in_time_order(api):
+    api.deploy(ECHO)
+
+    def start(key, **options):
+        return api.request('startWorkflow', {'definition': 'echo'},
+                           headers={'Idempotency-Key': key}, **options)
+
+    first = start('pawl.timed.019b76daa800-a', timedKey=True).json
+    assert first['workflowId'].startswith('019b76da-a800-')
+    assert start('pawl.timed.019b76daa800-a').json == first
+    assert start('pawl.timed.019b76daa800-b').json['run'] != first['run']
+    for key in ('a', 'pawl.timed.019b76daa80-a', 'pawl.timed.019b76daa800'):
+        rejected = start(key, timedKey=True)
+        assert (rejected.status, rejected.json['outcome']) == (400, 'none')
+    assert api.countWorkflows()['count'] == 2
+
+
 def test_idempotency_keys(api):
     api.deploy(pathlib.Path(SUPPORT, 'hold.yaml').read_text())
     api.deploy(ECHO)

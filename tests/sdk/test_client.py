@@ -105,6 +105,7 @@ def test_failover_and_outcomes(test, sdk):
     sdk.client(PAWL_URL=f'{down}, {proxy.url}/').call('start', definition='instant')
     assert len(proxy.seen('workflows')) == 5
     assert len({seen.headers['Idempotency-Key'] for seen in proxy.seen('workflows')}) == 1
+    assert all(seen.path.endswith('?timedKey=true') for seen in proxy.seen('workflows'))
     assert count() == 1
 
     unreachable = sdk.client(1000, PAWL_URL=down).send('start', definition='instant')

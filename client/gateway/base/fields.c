@@ -1,12 +1,11 @@
 #include "client/gateway/base/fields.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <strings.h>
 
 #include "proto/base/suggestion.h"
 #include "proto/base/utf8.h"
-
-#define ALPHANUMERIC "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 
 struct bytes text_split(struct bytes *rest, char separator)
 {
@@ -170,6 +169,17 @@ struct bytes field_cookie(const char *header, const char *name)
     return bytes_of(NULL, 0);
 }
 
+uint64_t field_key_time_ms(const char *key)
+{
+    static const char prefix[] = "pawl.timed.";
+    enum { DIGITS = 12 };
+    if (!bytes_have_prefix(bytes_string(key), bytes_string(prefix)))
+        return 0;
+    const char *time = key + strlen(prefix);
+    const bool is_timed = strspn(time, "0123456789abcdef") == DIGITS && time[DIGITS] == '-';
+    return is_timed ? strtoull(time, NULL, 16) : 0;
+}
+
 struct bytes field_host_name(const char *host)
 {
     struct bytes rest = text_trim(bytes_string(host));
@@ -191,7 +201,9 @@ void tokens_mask(char *text)
 {
     enum { TOKEN_BYTES = KEY_TEXT_BYTES - 1, ESCAPED_BYTES = TOKEN_BYTES + 2 };
     for (char *at = text; *at != '\0';) {
-        const size_t size = strspn(at, ALPHANUMERIC "-_");
+        size_t size = 0; /* strspn would build a table in each call */
+        while (isalnum((unsigned char)at[size]) || at[size] == '-' || at[size] == '_')
+            size++;
         /* After an escape such as %20, the two digits precede the token. */
         if (size == TOKEN_BYTES || (size == ESCAPED_BYTES && at > text && at[-1] == '%'))
             memset(at, '*', size);

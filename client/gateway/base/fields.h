@@ -38,6 +38,8 @@ uint32_t field_wait_s(const char *prefer);
 struct bytes field_bearer(const char *authorization);
 /* Returns the value of a cookie; data is NULL if it is absent. */
 struct bytes field_cookie(const char *header, const char *name);
+/* Returns the Unix time in milliseconds of a timed idempotency key, or 0 for any other key. */
+uint64_t field_key_time_ms(const char *key);
 /* Returns a Host header without its port. */
 struct bytes field_host_name(const char *host);
 /* Returns whether a comma-separated list has the item, ignoring ASCII case. */

@@ -26,13 +26,13 @@ static void answered(struct pawl_answer *answer, void *user)
  * the namespace and the operation. The cluster rejects a known id with other content only for
  * starts and events, and otherwise replays the first answer, so there the id covers the content
  * too. */
-static void request_id_derive(struct exchange *exchange, const char *key, const char *salt,
-                              char text_out[37])
+static void request_id_derive(struct exchange *exchange, const char *key,
+                              const struct call_options *call, char text_out[37])
 {
     const struct request *request = &exchange->request;
-    const char *const parts[] = {"pawl request id",
-                                 request->namespace_name != NULL ? request->namespace_name : "",
-                                 request->operation->id, salt != NULL ? salt : "", key};
+    const char *const parts[] = {
+        "pawl request id", request->namespace_name != NULL ? request->namespace_name : "",
+        request->operation->id, call->id_salt != NULL ? call->id_salt : "", key};
     crypto_generichash_state state;
     struct id128 id;
     (void)crypto_generichash_init(&state, caller_secret(&exchange->use), KEY_BYTES, sizeof id);
@@ -46,6 +46,10 @@ static void request_id_derive(struct exchange *exchange, const char *key, const 
         }
     }
     (void)crypto_generichash_final(&state, id.byte, sizeof id);
+    /* Random IDs cost a lookup in the store and a page write each. This leaves 80 bits of hash. */
+    const uint64_t time_ms = call->may_be_timed ? field_key_time_ms(key) : 0;
+    if (time_ms != 0)
+        be64_put(id.byte, time_ms << 16 | (be64_get(id.byte) & UINT16_MAX));
     id128_format(id, text_out);
 }
 
@@ -70,7 +74,7 @@ static enum pawl_error scope_open(struct exchange *exchange, const struct call_o
     if (parent == NULL)
         return diag_fail(&request->diag, PAWL_E_INTERNAL, "the request has no credential");
     if (key != NULL)
-        request_id_derive(exchange, key, call->id_salt, id);
+        request_id_derive(exchange, key, call, id);
     if (call->node != NULL) {
         pawl_close(exchange->node_handle);
         exchange->node_handle = NULL;

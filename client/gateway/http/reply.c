@@ -128,6 +128,15 @@ void request_reply_bytes(struct request *request, unsigned status, const char *c
     out_send(exchange, status, content_type);
 }
 
+void request_reply_verbatim(struct request *request, unsigned status, struct bytes value)
+{
+    struct exchange *exchange = exchange_of(request);
+    if (!may_reply(exchange))
+        return;
+    json_write(value, JSON_COMPACT, &exchange->out);
+    out_send(exchange, status, "application/json");
+}
+
 void reply_project(struct request *request, const struct shape *shape, struct bytes value,
                    struct buffer *json_out)
 {

@@ -72,6 +72,8 @@ void request_on_end(struct request *request, request_handler on_end);
 void request_reply(struct request *request, unsigned status, struct bytes value);
 /* The same for a packed buffer, which may have failed, and is freed. */
 void request_reply_take(struct request *request, unsigned status, struct buffer *value);
+/* Sends the value as JSON, without projecting it. */
+void request_reply_verbatim(struct request *request, unsigned status, struct bytes value);
 /* Sends the bytes unchanged. content_type is NULL for an empty body. */
 void request_reply_bytes(struct request *request, unsigned status, const char *content_type,
                          struct bytes body);
@@ -132,6 +134,7 @@ struct call_options {
     uint32_t timeout_ms;        /* default: the gateway's request timeout */
     const char *id_salt;        /* a handler that makes several changes gives each a stable text */
     const char *node;           /* "host:port" of the node to ask; never text from the client */
+    bool may_be_timed;          /* a timed idempotency key gives a request ID in time order */
     /* Marks a long poll. When the gateway drains, the call is cancelled and this function runs
      * instead of the continuation. Other calls are awaited. */
     request_handler on_drain;

@@ -207,8 +207,14 @@ void service_start(struct request *request)
         .priority = (uint32_t)request_member_integer(body, "priority", 0),
         .traceparent = request_text(request, "traceparent")};
     request->state = ARENA_NEW(&request->arena, struct bytes);
+    request_next_call(request, &(struct call_options){.may_be_timed = true});
     if (request->state == NULL)
         request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
+    else if (request_flag(request, "timedKey") &&
+             field_key_time_ms(request_text(request, "Idempotency-Key")) == 0)
+        request_fail(request, PAWL_E_INVALID,
+                     "timedKey requires an Idempotency-Key that starts with 'pawl.timed.', 12 "
+                     "hexadecimal digits and '-'; nothing was started");
     else
         REQUEST_CALL(request, started, pawl_start, &start);
 }

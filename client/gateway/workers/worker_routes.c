@@ -24,13 +24,10 @@ static void relay_unchanged(struct request *request, struct pawl_answer *answer)
     }
     if (request_relay_error(request, answer))
         return;
-    const char *json = pawl_answer_json(answer);
-    if (json == NULL)
-        request_fail_with(request, &(struct problem){.error = PAWL_E_UNKNOWN_OUTCOME});
-    else if (operation_success(request->operation) == 204)
+    if (operation_success(request->operation) == 204)
         request_reply(request, 204, value_null);
     else
-        request_reply_bytes(request, 200, "application/json", bytes_string(json));
+        request_reply_verbatim(request, 200, answer_value(answer));
 }
 
 static void fail_as_diag(struct request *request, enum pawl_error error)

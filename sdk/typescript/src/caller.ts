@@ -12,6 +12,13 @@ const ATTEMPT_MS = 10_000;
 /** A shorter attempt would only turn an error without effect into an unknown outcome. */
 const ATTEMPT_MS_MIN = 2000;
 
+const TIMED_KEY_PREFIX = 'pawl.timed.';
+
+/** A new idempotency key for a start. The cluster stores such keys in time order. */
+function timedKey(): string {
+  return `${TIMED_KEY_PREFIX}${Date.now().toString(16).padStart(12, '0')}-${randomUUID()}`;
+}
+
 /** The duration of one long poll, in seconds. */
 export const WAIT_S = 20;
 
@@ -69,7 +76,11 @@ export class Caller {
   /** `path` is relative to the namespace unless it starts with a slash. */
   async call<Response>(method: string, path: string, call: Call = {}): Promise<Response> {
     const { signal, waitS = 0 } = call;
-    const key = method === 'GET' ? undefined : (call.idempotencyKey ?? randomUUID());
+    const isStart = method === 'POST' && path === 'workflows';
+    const newKey = isStart ? timedKey : randomUUID;
+    const key = method === 'GET' ? undefined : (call.idempotencyKey ?? newKey());
+    const isTimed = isStart && key?.startsWith(TIMED_KEY_PREFIX);
+    const query = isTimed ? { ...call.query, timedKey: true } : call.query;
     const headers = { ...call.headers };
     if (key !== undefined) headers['Idempotency-Key'] = key;
     if (waitS > 0) headers.Prefer = `wait=${waitS}`;
@@ -77,7 +88,7 @@ export class Caller {
       throw invalid('an idempotency key or a traceparent must be printable ASCII');
     }
     if (signal) setMaxListeners(0, signal);
-    const target = (path.startsWith('/') ? path : this.#base + path) + queryText(call.query);
+    const target = (path.startsWith('/') ? path : this.#base + path) + queryText(query);
     if (!/^[A-Z]+$/.test(method) || !/^[!-~]+$/.test(target)) {
       throw invalid('the method must be in upper case, and the path must be percent-encoded');
     }

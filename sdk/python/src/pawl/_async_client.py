@@ -16,7 +16,7 @@ from pawl import types as api
 from pawl._async_transport import AsyncTransport
 from pawl._errors import FeedGap, PawlError
 from pawl._gateways import Gateways, Request, Settings, segment
-from pawl._retries import Retries
+from pawl._retries import TIMED_KEY_PREFIX, Retries, timed_key
 from pawl._values import convert, encode
 
 _T = TypeVar("_T")
@@ -185,6 +185,10 @@ class AsyncClient:
         fields = dict(headers or {})
         if wait:
             fields["Prefer"] = f"wait={wait}"
+        if (method, path) == ("POST", "workflows"):
+            idempotency_key = idempotency_key or timed_key()
+            if idempotency_key.startswith(TIMED_KEY_PREFIX):
+                query = {**(query or {}), "timedKey": True}
         if method != "GET":
             fields["Idempotency-Key"] = idempotency_key or str(uuid.uuid4())
         data = None if body is None else encode(body)

@@ -2,9 +2,17 @@
 
 import random
 import time
+import uuid
 
 from pawl._errors import PawlError
 from pawl._gateways import Gateway, Gateways, Request
+
+TIMED_KEY_PREFIX = "pawl.timed."
+
+
+def timed_key() -> str:
+    """Return a new idempotency key for a start. The cluster stores such keys in time order."""
+    return f"{TIMED_KEY_PREFIX}{time.time_ns() // 1_000_000:012x}-{uuid.uuid4()}"
 
 
 def backoff(failures: int, gateways: Gateways) -> float:
