@@ -1,7 +1,6 @@
 package pawl
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -54,16 +53,20 @@ func (g *gateways) closeIdle() {
 	}
 }
 
-func (g *gateways) requestText(pool *links, a attempt) []byte {
-	prefix := pool.url.EscapedPath()
-	if !strings.HasPrefix(a.path, "/") {
-		prefix += g.base
+// appendRequest appends the head and the body of a request.
+func (g *gateways) appendRequest(text []byte, pool *links, a attempt) []byte {
+	base := g.base
+	if strings.HasPrefix(a.path, "/") {
+		base = ""
 	}
-	const format = "%s %s%s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\n" +
-		"%sContent-Length: %d\r\n\r\n"
-	text := fmt.Appendf(make([]byte, 0, 384+len(a.body)), format,
-		a.method, prefix, a.path, pool.url.Host, g.token, a.headers, len(a.body))
-	return append(text, a.body...)
+	for _, part := range [...]string{
+		a.method, " ", pool.url.EscapedPath(), base, a.path, " HTTP/1.1\r\nHost: ", pool.url.Host,
+		"\r\nAuthorization: Bearer ", g.token, "\r\n", a.headers, "Content-Length: ",
+	} {
+		text = append(text, part...)
+	}
+	text = strconv.AppendInt(text, int64(len(a.body)), 10)
+	return append(append(text, "\r\n\r\n"...), a.body...)
 }
 
 func (g *gateways) exchange(ctx context.Context, pool *links, a attempt, out any) *Error {
@@ -74,10 +77,12 @@ func (g *gateways) exchange(ctx context.Context, pool *links, a attempt, out any
 		l, err = pool.take(ctx, deadline)
 	}
 	if err == nil {
-		var response *http.Response
-		var body []byte
-		if response, body, err = pool.roundTrip(ctx, l, g.requestText(pool, a), deadline); err == nil {
-			return decodeResponse(pool.url, response, body, out)
+		buffer := buffers.take()
+		defer buffers.give(buffer)
+		*buffer = g.appendRequest(*buffer, pool, a)
+		var head responseHead
+		if head, err = pool.roundTrip(ctx, l, buffer, deadline); err == nil {
+			return decodeResponse(pool.url, head, *buffer, out)
 		}
 		if outcome = OutcomeUnknown; errors.Is(err, os.ErrDeadlineExceeded) {
 			code = "TIMEOUT"
@@ -90,12 +95,13 @@ func (g *gateways) exchange(ctx context.Context, pool *links, a attempt, out any
 	return &Error{Code: code, Message: message, Outcome: outcome, Retryable: true, cause: err}
 }
 
-func decodeResponse(url *url.URL, response *http.Response, body []byte, out any) *Error {
-	status := response.StatusCode
+// decodeResponse keeps no reference to body.
+func decodeResponse(url *url.URL, head responseHead, body []byte, out any) *Error {
+	status := head.status
 	if status < 300 && (out == nil || status == http.StatusNoContent || decodeBody(body, out) == nil) {
 		return nil
 	}
-	seconds, _ := strconv.Atoi(response.Header.Get("Retry-After"))
+	seconds, _ := strconv.Atoi(head.retryAfter)
 	failure := &Error{Outcome: OutcomeUnknown, RetryAfter: time.Duration(seconds) * time.Second}
 	var problem api.Problem
 	_ = json.Unmarshal(body, &problem) // a member of an unexpected type does not hide the others
@@ -132,13 +138,6 @@ func decodeBody(body []byte, out any) error {
 		partial.Set(reflect.Zero(partial.Type()))
 	}
 	return decode(body, out)
-}
-
-// decode is json.Unmarshal, but keeps the numbers in interface values exact.
-func decode(data []byte, out any) error {
-	decoder := json.NewDecoder(bytes.NewReader(data))
-	decoder.UseNumber()
-	return decoder.Decode(out)
 }
 
 // backoff is the pause after this many consecutive failures. Each gateway is tried once without one.

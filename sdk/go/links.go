@@ -4,9 +4,7 @@ import (
 	"bufio"
 	"context"
 	"crypto/tls"
-	"io"
 	"net"
-	"net/http"
 	"net/url"
 	"sync"
 	"time"
@@ -17,7 +15,7 @@ const (
 	idleTimeout    = 15 * time.Second // shorter than that of gateways and common proxies
 )
 
-// link is an HTTP/1.1 connection that carries one request at a time. [http.Transport] is not used:
+// link is an HTTP/1.1 connection that carries one request at a time. [net/http.Transport] is not used:
 // it resends requests by itself, which hides their outcome, and passes each between goroutines.
 type link struct {
 	conn     net.Conn
@@ -70,28 +68,29 @@ func (p *links) closeIdle() {
 	p.idle = nil
 }
 
-// roundTrip sends a request, reads the whole response, and returns the link to the pool or closes it.
+// roundTrip sends the request in buffer, replaces it with the body of the response, and returns the
+// link to the pool or closes it.
 func (p *links) roundTrip(
-	ctx context.Context, l *link, request []byte, deadline time.Time,
-) (*http.Response, []byte, error) {
+	ctx context.Context, l *link, buffer *[]byte, deadline time.Time,
+) (responseHead, error) {
 	_ = l.conn.SetDeadline(deadline)
 	stopWatching := l.watch(ctx)
 	// A server may reject a large request before it has read it, so look for a response anyway.
-	_, writeErr := l.conn.Write(request)
-	response, body, err := l.read()
+	_, writeErr := l.conn.Write(*buffer)
+	head, err := readResponse(l.reader, buffer)
 	stopWatching()
-	if err != nil || writeErr != nil || response.Close || l.reader.Buffered() > 0 {
+	if err != nil || writeErr != nil || head.closes || l.reader.Buffered() > 0 {
 		l.conn.Close()
 		if err != nil && ctx.Err() == nil {
 			p.closeIdle() // they probably lead to the same failed process
 		}
-		return response, body, err
+		return head, err
 	}
 	l.lastUsed = time.Now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.idle = append(p.idle, l)
-	return response, body, nil
+	return head, nil
 }
 
 // watch interrupts the link's input and output when ctx is done, until stop is called.
@@ -109,19 +108,4 @@ func (l *link) watch(ctx context.Context) (stop func()) {
 		}
 	}()
 	return func() { stopped <- struct{}{} }
-}
-
-func (l *link) read() (response *http.Response, body []byte, err error) {
-	for response == nil || response.StatusCode < http.StatusOK {
-		if response, err = http.ReadResponse(l.reader, nil); err != nil {
-			return nil, nil, err
-		}
-	}
-	if response.ContentLength < 0 || response.ContentLength > 16<<20 {
-		body, err = io.ReadAll(response.Body)
-	} else {
-		body = make([]byte, response.ContentLength)
-		_, err = io.ReadFull(response.Body, body)
-	}
-	return response, body, err
 }

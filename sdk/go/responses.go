@@ -35,7 +35,6 @@ func (r *pollResponse) scan(s *scanner) {
 
 func (a *assignment) scanMember(s *scanner, name []byte) {
 	if string(name) == "input" {
-		// A copy, so that a slow step does not keep the whole response in memory.
 		a.Input = append(json.RawMessage(nil), s.raw()...)
 		return
 	}
@@ -111,7 +110,7 @@ func (r *executeResponse) scan(s *scanner) {
 	s.object(func(name []byte) {
 		switch string(name) {
 		case "output":
-			r.Output = s.raw()
+			r.Output = append(json.RawMessage(nil), s.raw()...)
 		case "run":
 			r.Run = s.string()
 		case "status":

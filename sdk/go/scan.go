@@ -13,7 +13,7 @@ type scanner struct {
 	failed bool
 }
 
-// scannable is a response that a scanner can read.
+// scannable is a response that a scanner can read. It must copy the text that it keeps.
 type scannable interface{ scan(s *scanner) }
 
 // scan reads body into out. If it returns false, out must be decoded again.

@@ -185,19 +185,23 @@ func (s *session) deliver(ctx context.Context, batch []*task) {
 			batch, failures = batch[half:], -1
 		} else if !replaced {
 			problem := problemOf(finalError("the handler's result was rejected: " + failure.Message))
-			batch[0].report, replaced = batch[0].encodeReport(failed, problem), true
+			s.mu.Lock()
+			batch[0].outcome, batch[0].value, replaced = failed, problem, true
+			s.mu.Unlock()
 		}
 	}
 }
 
 // sendReports returns the reports that must be sent again.
 func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Error) {
-	body := append(make([]byte, 0, 512*len(batch)), `{"reports":[`...)
+	body := buffers.take()
+	defer buffers.give(body)
+	*body = append(*body, `{"reports":[`...)
 	for _, t := range batch {
-		body = append(append(body, t.report...), ',')
+		*body = append(t.appendReport(*body), ',')
 	}
 	request := s.post("/reports", nil, attemptTimeout)
-	request.body = append(body[:len(body)-1], "]}"...)
+	request.body = append((*body)[:len(*body)-1], "]}"...)
 	var response reportsResponse
 	if failure := s.gateways.send(ctx, request, &response); failure != nil {
 		return batch, failure

@@ -23,10 +23,11 @@ const (
 type task struct {
 	*assignment
 	expires   time.Time          // zero: never
+	ctx       context.Context    // of the handler
 	cancel    context.CancelFunc // set once the handler has started
 	cancelled string             // revoked or handedOver
 	outcome   string             // empty until the step has ended
-	report    []byte
+	value     []byte             // the output or the problem
 }
 
 // appendPlain appends a JSON string that needs no escapes.
@@ -34,17 +35,16 @@ func appendPlain(text []byte, value string) []byte {
 	return append(append(append(text, '"'), value...), '"')
 }
 
-// encodeReport returns the report of a task. The value is the output or the problem.
-func (t *task) encodeReport(outcome string, value []byte) []byte {
-	text := make([]byte, 0, len(value)+160)
+// appendReport appends the report of a task that has ended.
+func (t *task) appendReport(text []byte) []byte {
 	text = appendPlain(append(text, `{"fence":`...), t.Fence)
 	text = appendPlain(append(text, `,"run":`...), t.Run)
 	text = strconv.AppendInt(append(text, `,"step":`...), int64(t.Number), 10)
-	text = appendPlain(append(text, `,"outcome":`...), outcome)
-	if outcome == completed {
-		text = append(append(text, `,"output":`...), value...)
-	} else if outcome == failed {
-		text = append(append(text, `,"error":`...), value...)
+	text = appendPlain(append(text, `,"outcome":`...), t.outcome)
+	if t.outcome == completed {
+		text = append(append(text, `,"output":`...), t.value...)
+	} else if t.outcome == failed {
+		text = append(append(text, `,"error":`...), t.value...)
 	}
 	return append(text, '}')
 }
@@ -64,6 +64,8 @@ type tasks struct {
 	// contain them.
 	released   map[string]bool
 	waiting    []*task
+	starting   []*task // counted as running; each is about to get a goroutine
+	hasSpare   bool    // a goroutine has been started, and has not taken its task yet
 	unsent     []*task
 	running    int
 	leaseUntil time.Time
@@ -133,14 +135,33 @@ func (ts *tasks) advance() {
 		case now.After(ts.leaseUntil) || ts.running >= ts.worker.options.Concurrency:
 			return
 		default:
-			var ctx context.Context
-			ctx, t.cancel = context.WithCancel(ts.values)
+			t.ctx, t.cancel = context.WithCancel(ts.values)
 			ts.running++
-			go ts.execute(ctx, t)
+			ts.starting = append(ts.starting, t)
+			ts.keepSpare()
 		}
 		ts.waiting[0] = nil
 		ts.waiting = ts.waiting[1:]
 	}
+}
+
+// keepSpare starts the goroutine of the next task. Each goroutine starts its successor before it
+// calls its handler, so quick handlers reuse a few stacks. The caller holds the lock.
+func (ts *tasks) keepSpare() {
+	if len(ts.starting) > 0 && !ts.hasSpare {
+		ts.hasSpare = true
+		go ts.execute()
+	}
+}
+
+func (ts *tasks) takeStarting() *task {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	t := ts.starting[0]
+	ts.starting[0] = nil
+	ts.starting, ts.hasSpare = ts.starting[1:], false
+	ts.keepSpare()
+	return t
 }
 
 // growStack enlarges a new goroutine's stack while it is empty. Growing it inside encoding/json,
@@ -152,8 +173,9 @@ func growStack(index int) byte {
 	return frame[index]
 }
 
-func (ts *tasks) execute(ctx context.Context, t *task) {
+func (ts *tasks) execute() {
 	growStack(0)
+	t := ts.takeStarting()
 	var value []byte
 	err := errExited
 	defer func() {
@@ -177,7 +199,7 @@ func (ts *tasks) execute(ctx context.Context, t *task) {
 		ts.advance()
 		notify(ts.changed)
 	}()
-	value, err = ts.worker.handlers[t.Type](ctx, t.assignment)
+	value, err = ts.worker.handlers[t.Type](t.ctx, t.assignment)
 }
 
 var errExited = errors.New("the handler exited its goroutine")
@@ -188,7 +210,7 @@ func (ts *tasks) end(t *task, outcome string, value []byte) {
 		ts.release(t)
 		return
 	}
-	t.report = t.encodeReport(outcome, value)
+	t.value = value
 	ts.unsent = append(ts.unsent, t)
 	notify(ts.reportable)
 }
@@ -206,7 +228,7 @@ func (ts *tasks) takeReports() []*task {
 	defer ts.mu.Unlock()
 	count, size := 0, 0
 	for _, t := range ts.unsent {
-		if size += len(t.report); count == reportsMax || (count > 0 && size > reportBytesMax) {
+		if size += len(t.value); count == reportsMax || (count > 0 && size > reportBytesMax) {
 			notify(ts.reportable)
 			break
 		}
