@@ -3,13 +3,17 @@
 import argparse
 import json
 
-from figures import median, report
+from figures import Figures, median, report
 from harness import PROGRAMS, build, run
 from options import add_json, add_shared
 
 REPORT = """\
 {exchanges_per_s} exchanges/s; CPU us/exchange: server {cpu_us_per_exchange[server]}, \
 clients {cpu_us_per_exchange[client]} (medians of {runs} runs)"""
+
+
+def measure(concurrency: int, seconds: int, connections: int) -> Figures:
+    return dict(json.loads(run(PROGRAMS / 'echo', connections, concurrency, seconds)))
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -19,6 +23,6 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 def main(options: argparse.Namespace) -> None:
     build('echo')
-    words = (options.workers, options.concurrency, options.seconds)
-    runs = [json.loads(run(PROGRAMS / 'echo', *words)) for _ in range(options.runs)]
+    load = (options.concurrency, options.seconds, options.workers)
+    runs = [measure(*load) for _ in range(options.runs)]
     report(options, median(runs), REPORT)
