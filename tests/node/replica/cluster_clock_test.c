@@ -5,6 +5,10 @@
 
 #include <cmocka.h>
 
+#include "node/replica/base/mutant.h"
+#include "node/replica/base/partition.h"
+#include "node/replica/membership/timekeeper.h"
+
 #include "node/replica/membership/cluster_clock.h"
 
 enum { SECOND = 1000000 };
@@ -273,6 +277,28 @@ static void test_clock_hears_newcomers_however_many_there_have_been(void **state
     }
 }
 
+/* Returns a follower's clock after a new leader has announced a time four seconds behind it. */
+static uint64_t clock_under_a_late_leader_us(void)
+{
+    static struct replica replica;
+    replica = (struct replica){.partition.replica = &replica};
+    timekeeper_follow(&replica.partition, &(struct msg_raft){.term = 1, .clock_us = 100 * SECOND});
+    replica.now_us += 5 * SECOND;
+    timekeeper_follow(&replica.partition, &(struct msg_raft){.term = 2, .clock_us = 101 * SECOND});
+    return timekeeper_now_us(&replica.partition);
+}
+
+static void test_follower_sets_its_clock_back_to_that_of_a_new_leader(void **state)
+{
+    (void)state;
+    assert_int_equal(clock_under_a_late_leader_us(), 101 * SECOND);
+#ifdef PAWL_MUTANTS
+    node_mutant_set(NODE_MUTANT_CLOCK_COPY_RUNS_ON);
+    assert_int_equal(clock_under_a_late_leader_us(), 105 * SECOND);
+    node_mutant_set(NODE_MUTANT_NONE);
+#endif
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -284,6 +310,7 @@ int main(void)
         cmocka_unit_test(test_clock_of_who_decides_jumps_when_it_is_far_behind_and_never_back),
         cmocka_unit_test(test_clock_of_a_new_leader_is_right_before_it_decides),
         cmocka_unit_test(test_clock_of_a_node_that_stayed_up_follows_one_that_is_late),
+        cmocka_unit_test(test_follower_sets_its_clock_back_to_that_of_a_new_leader),
         cmocka_unit_test(test_clock_of_a_follower_never_falls_behind_its_log),
         cmocka_unit_test(test_clock_of_a_follower_is_not_set_back_by_slow_messages),
         cmocka_unit_test(test_clock_hearing_a_bare_quorum_is_not_pushed_by_a_minority),
