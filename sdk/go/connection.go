@@ -1,15 +1,12 @@
 package pawl
 
 import (
-	"bufio"
 	"crypto/rand"
 	"crypto/tls"
 	"encoding/hex"
-	"io"
 	"net/url"
 	"os"
 	"strings"
-	"sync"
 )
 
 // Connection selects the gateways, the credential and the namespace.
@@ -90,18 +87,9 @@ func segment(id string) string {
 	return url.PathEscape(id)
 }
 
-// randomness spares most IDs a system call.
-var randomness = struct {
-	*sync.Mutex
-	*bufio.Reader
-}{new(sync.Mutex), bufio.NewReaderSize(rand.Reader, 512)}
-
 func newUUID() string {
 	var id [16]byte
-	randomness.Lock()
-	_, err := io.ReadFull(randomness, id[:])
-	randomness.Unlock()
-	if err != nil {
+	if _, err := rand.Read(id[:]); err != nil {
 		panic("pawl: the system has no randomness: " + err.Error())
 	}
 	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80
