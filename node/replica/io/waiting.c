@@ -111,6 +111,12 @@ static bool join_subject(struct waiting_list *list, struct waiting *waiting)
     return true;
 }
 
+static void timer_note(struct waiting_list *list, uint64_t due_us)
+{
+    if (list->timer_count++ == list->timer_aside_count || due_us < list->timer_ahead_us)
+        list->timer_ahead_us = due_us;
+}
+
 struct waiting *waiting_add(struct waiting_list *list, const struct command *command,
                             struct origin origin)
 {
@@ -127,7 +133,8 @@ struct waiting *waiting_add(struct waiting_list *list, const struct command *com
     LIST_APPEND(&list->all, waiting, link);
     list->count++;
     list->bytes += weight(waiting);
-    list->timer_count += command->kind == CMD_TIMER_FIRE;
+    if (command->kind == CMD_TIMER_FIRE)
+        timer_note(list, timer_key_due_us(command->timer_key));
     list->forget_count += command->kind == CMD_FORGET;
     list->batch_count += command->kind == CMD_BATCH_STEP;
     if (waiting->ahead != NULL && waiting->ahead->is_aside)

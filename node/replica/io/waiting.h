@@ -57,6 +57,7 @@ struct waiting_list {
     size_t row_load_count; /* ever */
     size_t count, bytes;
     size_t timer_count, forget_count, batch_count; /* of them */
+    uint64_t timer_ahead_us; /* no waiting timer that is not aside was due before this */
     size_t timer_aside_count;
     uint64_t timer_aside_us;    /* when the earliest of those was due */
     struct id_map aside_counts; /* the line that they came from -> how many, as a number */

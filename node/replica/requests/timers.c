@@ -285,7 +285,9 @@ bool timers_take(struct partition *partition, struct timer_key *key_out, uint64_
 uint64_t timers_overtaken_us(const struct partition *partition)
 {
     const struct waiting_list *waiting = &partition->commands.waiting;
-    const uint64_t oldest_us = timer_lines_oldest_us(&partition->timers.lines);
+    uint64_t oldest_us = timer_lines_oldest_us(&partition->timers.lines);
+    if (waiting->timer_count > waiting->timer_aside_count && waiting->timer_ahead_us < oldest_us)
+        oldest_us = waiting->timer_ahead_us;
     if (waiting->timer_aside_count > 0 && waiting->timer_aside_us < oldest_us)
         return waiting->timer_aside_us;
     return oldest_us != UINT64_MAX ? oldest_us : 0;

@@ -176,6 +176,20 @@ static void test_start_finds_the_event_rows_that_depend_on_its_run_id(void **sta
     assert_in_range(replica_status(single->replica).load_count - loads_before, 2, 30);
 }
 
+/* Otherwise an expiry whose rows arrive first deletes an event that the timer's run is to get. */
+static void test_timer_that_waits_for_rows_counts_as_overtaken(void **state)
+{
+    struct single *single = *state;
+    struct partition *partition = &single->replica->partition;
+    struct timer_key key = {{0}};
+    be64_put(key.byte, 77);
+    const struct command command = {.kind = CMD_TIMER_FIRE, .timer_key = timer_key_bytes(&key)};
+    struct waiting *timer = waiting_add(&partition->commands.waiting, &command, (struct origin){0});
+    assert_int_equal(timers_overtaken_us(partition), 77);
+    waiting_remove(&partition->commands.waiting, timer);
+    assert_int_equal(timers_overtaken_us(partition), 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -186,6 +200,7 @@ int main(void)
         TEST(test_event_stays_for_the_child_of_a_namespace_that_is_behind),
         TEST(test_timers_that_are_set_where_gathering_has_passed_fire),
         TEST(test_timers_that_are_not_in_memory_are_loaded_together),
+        TEST(test_timer_that_waits_for_rows_counts_as_overtaken),
         TEST(test_start_finds_the_event_rows_that_depend_on_its_run_id),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
