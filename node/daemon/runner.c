@@ -12,10 +12,12 @@
 #include "node/replica/io/guarded_jobs.h"
 #include "node/replica/io/log_queue.h"
 #include "node/replica/io/page_jobs.h"
+#include "node/storage/system.h"
 #include "proto/base/failpoint.h"
 
 enum { FULL_WAIT_MS = 200, EXIT_DISK_FAILED = 70 };
-enum { LOADS_AT_ONCE = 64 }; /* a load takes less time than waking a thread */
+/* A load usually takes less time than waking a thread, so loads are passed on in batches. */
+enum { LOADS_AT_ONCE = 64, LOAD_RESULTS_US = 500 };
 
 /* A queue of jobs and the thread that empties it. */
 struct lane {
@@ -266,23 +268,30 @@ static void *store_main(void *user)
     return NULL;
 }
 
+/* Results wait only briefly for each other: the loop takes silence for a stalled disk. */
+static void run_reads(struct lane *lane, struct job_list *jobs)
+{
+    struct runner *runner = lane->runner;
+    const uint64_t until_us = lane == &runner->load ? system_now_us() + LOAD_RESULTS_US : 0;
+    struct job_list done = {0};
+    do {
+        struct job *job = job_list_take(jobs);
+        job_run_read(&runner->options.rows, runner->engine, job);
+        die_if_failed("cannot read the store; exiting", job);
+        job_list_put(&done, job);
+    } while (jobs->first != NULL && system_now_us() < until_us);
+    finish(runner, &done);
+}
+
 static void *reader_main(void *user)
 {
     struct lane *lane = user;
-    const size_t batch_max = lane == &lane->runner->load ? LOADS_AT_ONCE : 1;
-    struct job_list done = {0};
-    size_t done_count = 0;
     struct crash_stack stack;
     crash_use_stack(&stack);
     crash_blames_store(lane == &lane->runner->load); /* a query has more to do */
     for (struct job_list jobs; (jobs = lane_take(lane, true)).first != NULL;)
-        for (struct job *job; (job = job_list_take(&jobs)) != NULL;) {
-            job_run_read(&lane->runner->options.rows, lane->runner->engine, job);
-            die_if_failed("cannot read the store; exiting", job);
-            job_list_put(&done, job);
-            if (jobs.first == NULL || ++done_count % batch_max == 0)
-                finish(lane->runner, &done);
-        }
+        while (jobs.first != NULL)
+            run_reads(lane, &jobs);
     return NULL;
 }
 
