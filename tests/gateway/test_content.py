@@ -107,16 +107,16 @@ def test_a_credential_lifetime_cannot_overflow(api):
 def test_timed_keys_give_ids_in_time_order(api):
     api.deploy(ECHO)
 
-    def start(key, **options):
+    def start(key, is_timed=True):
         return api.request('startWorkflow', {'definition': 'echo'},
-                           headers={'Idempotency-Key': key}, **options)
+                           headers={'Idempotency-Key': key}, timedKey=is_timed)
 
-    first = start('pawl.timed.019b76daa800-a', timedKey=True).json
+    key = 'pawl.timed.019b76daa800-a'
+    first = start(key).json
     assert first['workflowId'].startswith('019b76da-a800-')
-    assert start('pawl.timed.019b76daa800-a').json == first
-    assert start('pawl.timed.019b76daa800-b').json['run'] != first['run']
-    for key in ('a', 'pawl.timed.019b76daa80-a', 'pawl.timed.019b76daa800'):
-        rejected = start(key, timedKey=True)
+    assert start(key).json == first
+    assert start(key + 'b').json['run'] != first['run']
+    for rejected in (start('a'), start(key[:-2]), start(key.replace('8', '')), start(key, False)):
         assert (rejected.status, rejected.json['outcome']) == (400, 'none')
     assert api.countWorkflows()['count'] == 2
 

@@ -18,10 +18,10 @@ paths:
         - name: timedKey
           in: query
           description: >-
-            Declares that the `Idempotency-Key` starts with `pawl.timed.`, the Unix time in
-            milliseconds as 12 lower-case hexadecimal digits, and `-`. The cluster stores such keys
-            in time order, which is faster. A gateway that does not know them rejects this
-            parameter, instead of missing a repetition.
+            Must be true if, and only if, the `Idempotency-Key` starts with `pawl.timed.`, the Unix
+            time in milliseconds as 12 lower-case hexadecimal digits, and `-`. The cluster stores
+            such keys in time order, which is faster. A gateway that does not know them rejects
+            this parameter, instead of missing a repetition.
           schema: {type: boolean}
       requestBody:
         required: true

@@ -47,9 +47,8 @@ static void request_id_derive(struct exchange *exchange, const char *key,
     }
     (void)crypto_generichash_final(&state, id.byte, sizeof id);
     /* Random IDs cost a lookup in the store and a page write each. This leaves 80 bits of hash. */
-    const uint64_t time_ms = call->may_be_timed ? field_key_time_ms(key) : 0;
-    if (time_ms != 0)
-        be64_put(id.byte, time_ms << 16 | (be64_get(id.byte) & UINT16_MAX));
+    if (call->id_time_ms != 0)
+        be64_put(id.byte, call->id_time_ms << 16 | (be64_get(id.byte) & UINT16_MAX));
     id128_format(id, text_out);
 }
 

@@ -207,14 +207,16 @@ void service_start(struct request *request)
         .priority = (uint32_t)request_member_integer(body, "priority", 0),
         .traceparent = request_text(request, "traceparent")};
     request->state = ARENA_NEW(&request->arena, struct bytes);
-    request_next_call(request, &(struct call_options){.may_be_timed = true});
+    /* An older gateway derives another request ID from a timed key, but rejects the parameter. */
+    const uint64_t key_time_ms = field_key_time_ms(request_text(request, "Idempotency-Key"));
+    request_next_call(request, &(struct call_options){.id_time_ms = key_time_ms});
     if (request->state == NULL)
         request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
-    else if (request_flag(request, "timedKey") &&
-             field_key_time_ms(request_text(request, "Idempotency-Key")) == 0)
-        request_fail(request, PAWL_E_INVALID,
-                     "timedKey requires an Idempotency-Key that starts with 'pawl.timed.', 12 "
-                     "hexadecimal digits and '-'; nothing was started");
+    else if (request_flag(request, "timedKey") != (key_time_ms != 0))
+        request_fail(
+            request, PAWL_E_INVALID,
+            "the query timedKey=true and an Idempotency-Key that starts with 'pawl.timed.', "
+            "12 hexadecimal digits and '-' require each other; nothing was started");
     else
         REQUEST_CALL(request, started, pawl_start, &start);
 }
