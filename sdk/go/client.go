@@ -75,7 +75,7 @@ func outputOf[Output any](data json.RawMessage) (output Output, err error) {
 	if len(data) == 0 {
 		return output, nil
 	}
-	if err := decode(data, &output); err != nil {
+	if err := decodePayload(data, &output); err != nil {
 		return output, fmt.Errorf("pawl: the workflow completed with an unexpected output: %w", err)
 	}
 	return output, nil

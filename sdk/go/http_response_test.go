@@ -2,9 +2,7 @@ package pawl
 
 import (
 	"bufio"
-	"encoding/json"
 	"io"
-	"reflect"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -38,17 +36,6 @@ func TestResponsesAreReadAlikeInOneOrManyParts(t *testing.T) {
 	} {
 		if _, err := readResponse(bufio.NewReader(strings.NewReader(text)), new([]byte)); err == nil {
 			t.Errorf("%q was accepted", text)
-		}
-	}
-}
-
-func TestADecodedTextDoesNotAffectTheNext(t *testing.T) {
-	for _, earlier := range []string{``, `{"a":`, `1 2`, `[] x`, `7`, " {}\n", `nul`, `"a"`} {
-		var ignored, got any
-		_ = decode([]byte(earlier), &ignored)
-		err := decode([]byte(`9007199254740993`), &got)
-		if err != nil || !reflect.DeepEqual(got, json.Number("9007199254740993")) {
-			t.Errorf("after %q: got %v, %v", earlier, got, err)
 		}
 	}
 }

@@ -54,7 +54,7 @@ type handler func(context.Context, *assignment) ([]byte, error)
 func typed[Input, Output any](f func(context.Context, Step[Input]) (Output, error)) handler {
 	return func(ctx context.Context, assigned *assignment) ([]byte, error) {
 		step := Step[Input]{StepInfo: assigned.StepInfo}
-		if err := decode(assigned.Input, &step.Input); err != nil {
+		if err := decodePayload(assigned.Input, &step.Input); err != nil {
 			detail := "the input does not match the handler's type: " + err.Error()
 			return nil, &StepError{Type: "validation", Status: 400, Detail: detail, NonRetryable: true}
 		}
