@@ -132,6 +132,7 @@ def test_the_ledger_check_can_fail(test):
 
     def lose_the_key(request):
         has_key = request.headers.pop('Idempotency-Key', None)
+        request.path = request.path.removesuffix('?timedKey=true')
         return 'repeat-request' if has_key else 'pass'
     load.proxy.plan = lose_the_key
     load.start_workflows(1)
