@@ -15,6 +15,8 @@ enum {
     SMALL_BODY_BYTES = 16 << 10, /* the most that a request without a token may have */
     UNTRUSTED_BODIES_BYTES = 64 << 20,
     ALL_BODIES_BYTES = 512 << 20,
+    SPARE_EXCHANGES_MAX = 256,
+    SPARE_ARENA_BYTES = 4096, /* its first chunk */
 };
 
 static void reject(struct exchange *exchange, enum pawl_error error, unsigned status,
@@ -24,22 +26,63 @@ static void reject(struct exchange *exchange, enum pawl_error error, unsigned st
                       &(struct problem){.error = error, .status = status, .detail = detail});
 }
 
+/* An exchange and its arena are too large for malloc's quick paths, so some are used again. */
+static struct exchange *spare_take(struct gateway *gateway)
+{
+    struct exchange *exchange = gateway->spare_exchanges.first;
+    if (exchange == NULL)
+        return calloc(1, sizeof *exchange);
+    LIST_REMOVE(&gateway->spare_exchanges, exchange, link);
+    gateway->spare_exchange_count--;
+    return exchange;
+}
+
+static void spare_give(struct gateway *gateway, struct exchange *exchange)
+{
+    struct arena *arena = &exchange->request.arena;
+    if (gateway->spare_exchange_count == SPARE_EXCHANGES_MAX || arena->used > SPARE_ARENA_BYTES) {
+        arena_done(arena);
+        free(exchange);
+        return;
+    }
+    arena_reset(arena);
+    LIST_PREPEND(&gateway->spare_exchanges, exchange, link);
+    gateway->spare_exchange_count++;
+}
+
+void exchanges_free_spare(struct gateway *gateway)
+{
+    while (gateway->spare_exchanges.first != NULL) {
+        struct exchange *exchange = spare_take(gateway);
+        arena_done(&exchange->request.arena);
+        free(exchange);
+    }
+}
+
 struct exchange *exchange_new(struct connection *connection, const char *target)
 {
     struct gateway *gateway = connection->gateway;
     const size_t size = strlen(target), path_size = strcspn(target, "?");
-    struct exchange *exchange = malloc(sizeof *exchange + size + 1);
+    struct exchange *exchange = spare_take(gateway);
     if (exchange == NULL)
         return NULL;
-    char *copy = memcpy(exchange + 1, target, size + 1);
+    char *copy = arena_string(&exchange->request.arena, bytes_of(target, size));
+    if (copy == NULL) {
+        spare_give(gateway, exchange);
+        return NULL;
+    }
+    const struct arena arena = exchange->request.arena;
     copy[path_size] = '\0';
-    *exchange = (struct exchange){
-        .request = {.gateway = gateway, .loop = &gateway->loop, .body = value_empty_map},
-        .connection = connection,
-        .began_us = loop_clock_us(),
-        .path = bytes_of(copy, path_size),
-        .query = path_size < size ? bytes_string(copy + path_size + 1) : bytes_of(NULL, 0),
-        .client = connection->address};
+    *exchange = (struct exchange){.request = {.gateway = gateway,
+                                              .loop = &gateway->loop,
+                                              .body = value_empty_map,
+                                              .arena = arena},
+                                  .connection = connection,
+                                  .began_us = loop_clock_us(),
+                                  .path = bytes_of(copy, path_size),
+                                  .query = path_size < size ? bytes_string(copy + path_size + 1)
+                                                            : bytes_of(NULL, 0),
+                                  .client = connection->address};
     /* The absolute form, which proxies may send (RFC 9112, section 3.2.2). */
     if (strncasecmp(copy, "http://", 7) == 0 || strncasecmp(copy, "https://", 8) == 0) {
         const char *path = strchr(strstr(copy, "//") + 2, '/');
@@ -277,6 +320,5 @@ void exchange_free(struct exchange *exchange)
     input_done(&exchange->input);
     buffer_done(&exchange->received);
     buffer_done(&exchange->out);
-    arena_done(&request->arena);
-    free(exchange);
+    spare_give(gateway, exchange);
 }

@@ -12,5 +12,7 @@ void exchange_take_body(struct exchange *exchange, struct bytes part);
 /* Routes, authenticates and validates the complete request, and calls its handler. */
 void exchange_dispatch(struct exchange *exchange);
 void exchange_free(struct exchange *exchange);
+/* Frees the exchanges that were kept for later requests. */
+void exchanges_free_spare(struct gateway *gateway);
 
 #endif

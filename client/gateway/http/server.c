@@ -251,4 +251,5 @@ void server_close(struct gateway *gateway)
     loop_unwatch(&gateway->loop, &gateway->daemon_watch);
     MHD_stop_daemon(gateway->daemon);
     gateway->daemon = NULL;
+    exchanges_free_spare(gateway);
 }

@@ -52,7 +52,8 @@ struct gateway {
     bool is_loopback;
     uint32_t connection_count;
     size_t body_bytes; /* of all request bodies in memory */
-    LIST_OF(struct exchange) exchanges;
+    LIST_OF(struct exchange) exchanges, spare_exchanges;
+    uint32_t spare_exchange_count;
     bool is_stopping; /* /readyz fails */
     bool is_draining; /* long polls are answered, and connections are not kept alive */
 };
