@@ -29,7 +29,7 @@ void timers_gather(struct partition *partition);
 /* The next to fire, and the number of its line. False: none may now; what it needs may be loading.
  */
 bool timers_take(struct partition *partition, struct timer_key *key_out, uint64_t *line_out);
-/* When the oldest was due that waits for rows or in a line; 0: none does. It looks at every line. */
+/* When the oldest was due that waits for rows or in a line; 0: none does. Looks at every line. */
 uint64_t timers_overtaken_us(const struct partition *partition);
 /* It could not be decided. */
 void timers_pass_over(struct partition *partition, struct bytes key);
