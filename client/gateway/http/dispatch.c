@@ -52,11 +52,13 @@ static void spare_give(struct gateway *gateway, struct exchange *exchange)
 
 void exchanges_free_spare(struct gateway *gateway)
 {
-    while (gateway->spare_exchanges.first != NULL) {
-        struct exchange *exchange = spare_take(gateway);
-        arena_done(&exchange->request.arena);
-        free(exchange);
+    for (struct exchange *at = gateway->spare_exchanges.first, *next; at != NULL; at = next) {
+        next = at->link.next;
+        arena_done(&at->request.arena);
+        free(at);
     }
+    gateway->spare_exchanges.first = gateway->spare_exchanges.last = NULL;
+    gateway->spare_exchange_count = 0;
 }
 
 struct exchange *exchange_new(struct connection *connection, const char *target)
