@@ -13,7 +13,6 @@ enum { HEAD_WORDS = 5, HEAD_BYTES = 8 * HEAD_WORDS };
 
 /* A row that was written. */
 struct written_row {
-    uint64_t hash;
     uint64_t head[HEAD_WORDS];
     struct row_write newest; /* is_new: its first write was */
 };
@@ -25,7 +24,7 @@ struct ranked_row {
     const struct written_row *row;
 };
 
-enum { ROWS_FIRST = 1024, ROWS_KEPT_MAX = 1 << 16 };
+enum { ROWS_FIRST = 1024, ROWS_KEPT_MAX = 1 << 16, ROWS_PREFETCHED_MIN = 1 << 16 };
 
 void net_change_done(struct net_change *change)
 {
@@ -39,8 +38,9 @@ void net_change_done(struct net_change *change)
 
 void net_change_begin(struct net_change *change, uint64_t hash_seed)
 {
-    if (change->row_capacity > ROWS_KEPT_MAX || change->rising_capacity > ROWS_KEPT_MAX)
-        net_change_done(change); /* few runs are as long */
+    const size_t capacity = change->row_capacity + change->rising_capacity;
+    if (capacity > ROWS_KEPT_MAX && change->row_count + change->rising_count < capacity / 8)
+        net_change_done(change); /* the long runs are over */
     change->hash_seed = hash_seed;
     change->row_count = change->rising_count = 0;
     change->is_rising = true;
@@ -57,7 +57,7 @@ void net_change_unsettled(struct net_change *change)
 
 static size_t slot_home(const struct net_change *change, uint64_t hash)
 {
-    return (size_t)(hash >> 16) & (2 * change->row_capacity - 1);
+    return (size_t)(hash >> 32) & (2 * change->row_capacity - 1);
 }
 
 static size_t slot_after(const struct net_change *change, size_t slot)
@@ -72,18 +72,20 @@ static bool rows_grow(struct net_change *change)
     if (rows == NULL)
         return false;
     change->rows = rows;
-    uint32_t *slots = calloc(2 * capacity, sizeof *slots);
+    uint64_t *const old = change->slots;
+    const size_t old_count = 2 * change->row_capacity;
+    uint64_t *slots = calloc(2 * capacity, sizeof *slots);
     if (slots == NULL)
         return false;
-    free(change->slots);
     change->slots = slots;
     change->row_capacity = capacity;
-    for (size_t i = 0; i < change->row_count; i++) {
-        size_t slot = slot_home(change, rows[i].hash);
-        while (slots[slot] != 0)
+    for (size_t i = 0; i < old_count; i++) {
+        size_t slot = slot_home(change, old[i]);
+        while (old[i] != 0 && slots[slot] != 0)
             slot = slot_after(change, slot);
-        slots[slot] = (uint32_t)(i + 1);
+        slots[slot] |= old[i];
     }
+    free(old);
     return true;
 }
 
@@ -119,11 +121,11 @@ static uint64_t hash_of(uint64_t seed, const struct row_write *write,
     return place_hash_mix(hash, seed);
 }
 
-static bool is_of(const struct written_row *row, uint64_t hash, const uint64_t head[HEAD_WORDS],
+static bool is_of(const struct written_row *row, const uint64_t head[HEAD_WORDS],
                   const struct row_write *write)
 {
     const struct bytes key = row->newest.key;
-    if (row->hash != hash || row->newest.table != write->table || key.size != write->key.size)
+    if (row->newest.table != write->table || key.size != write->key.size)
         return false;
     for (size_t i = 0; i < HEAD_WORDS; i++)
         if (row->head[i] != head[i])
@@ -138,11 +140,11 @@ static bool row_write(struct net_change *change, const struct row_write *write)
         return false;
     struct written_row *row = &change->rows[change->row_count]; /* if it is a new one */
     head_of(write->key, row->head);
-    row->hash = hash_of(change->hash_seed, write, row->head);
-    size_t slot = slot_home(change, row->hash);
+    const uint64_t tag = hash_of(change->hash_seed, write, row->head) & ~(uint64_t)UINT32_MAX;
+    size_t slot = slot_home(change, tag);
     for (; change->slots[slot] != 0; slot = slot_after(change, slot)) {
-        struct written_row *known = &change->rows[change->slots[slot] - 1];
-        if (is_of(known, row->hash, row->head, write)) {
+        struct written_row *known = &change->rows[(uint32_t)change->slots[slot] - 1];
+        if ((change->slots[slot] ^ tag) <= UINT32_MAX && is_of(known, row->head, write)) {
             const bool is_new = known->newest.is_new;
             known->newest = *write;
             known->newest.is_new = is_new;
@@ -151,7 +153,7 @@ static bool row_write(struct net_change *change, const struct row_write *write)
     }
     row->newest = *write;
     row->newest.is_new = write->is_new && !change->is_unsettled;
-    change->slots[slot] = (uint32_t)++change->row_count;
+    change->slots[slot] = tag | ++change->row_count;
     return true;
 }
 
@@ -202,8 +204,21 @@ static bool write_add(struct net_change *change, const struct row_write *write)
     return (is_deleted_before(change, write) || rising_end(change)) && row_write(change, write);
 }
 
+/* The slots of a long run do not fit into the processor's cache. Fetching those of one entry
+ * together is then worth hashing its keys twice. */
+static void slots_prefetch(const struct net_change *change, const struct entry *entry)
+{
+    for (size_t i = 0; change->row_capacity >= ROWS_PREFETCHED_MIN && i < entry->write_count; i++) {
+        uint64_t head[HEAD_WORDS];
+        head_of(entry->writes[i].key, head);
+        __builtin_prefetch(
+            &change->slots[slot_home(change, hash_of(change->hash_seed, &entry->writes[i], head))]);
+    }
+}
+
 enum pawl_error net_change_add(struct net_change *change, const struct entry *entry)
 {
+    slots_prefetch(change, entry);
     for (size_t i = 0; i < entry->write_count; i++)
         if (!write_add(change, &entry->writes[i]))
             return PAWL_E_NO_MEMORY;

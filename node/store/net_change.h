@@ -21,7 +21,9 @@ struct net_change {
     uint64_t hash_seed;
     struct written_row *rows; /* in the order of their first writes */
     size_t row_count, row_capacity;
-    uint32_t *slots; /* twice row_capacity; hash -> place in rows plus 1; 0: free */
+    /* Twice row_capacity. A slot is 0, or the high half of a hash and an index into rows plus 1.
+     * A search therefore reads only the row that it finds. */
+    uint64_t *slots;
     /* The rows of a table whose keys rise: each is written once, in order, and is not searched. */
     struct row_write *rising;
     size_t rising_count, rising_capacity;
