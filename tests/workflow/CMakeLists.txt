@@ -29,6 +29,7 @@ pawl_test(workflow_tokens_test SOURCES run/tokens_test.c ROOMS workflow LIBRARIE
 pawl_test(workflow_greed_test SOURCES run/greed_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_heavy_test SOURCES run/heavy_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_large_test SOURCES run/large_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_text_cache_test SOURCES run/text_cache_test.c ROOMS workflow)
 pawl_test(workflow_event_expiry_test SOURCES run/event_expiry_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_event_budget_test SOURCES run/event_budget_test.c ROOMS workflow LIBRARIES

@@ -1,5 +1,6 @@
 #include "workflow/run/eval/ask.h"
 
+#include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/heavy.h"
 
 enum pawl_error wf_ask(struct decide *decide, const struct expression *expression,
@@ -19,11 +20,10 @@ enum pawl_error wf_ask(struct decide *decide, const struct expression *expressio
 enum pawl_error wf_ask_text(struct decide *decide, struct bytes text, struct asked asked,
                             struct bytes *answer_out, bool *is_given_out)
 {
-    static const struct expression_names nothing = {NULL, 0};
     const struct expression *expression;
     *is_given_out = false;
     const enum pawl_error error =
-        expression_compile(text, &nothing, decide->arena, &expression, NULL);
+        text_cache_get(engine_texts(decide->engine), text, decide->arena, &expression);
     if (error != PAWL_OK)
         return error == PAWL_E_NO_MEMORY ? error : PAWL_OK;
     return wf_ask(decide, expression, asked, answer_out, is_given_out);

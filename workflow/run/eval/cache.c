@@ -24,6 +24,7 @@ struct engine {
     size_t cached_count, cached_capacity;
     size_t cached_bytes;
     uint64_t uses;
+    struct text_cache texts;
 };
 
 static size_t bytes_of_cached(const struct cached *cached)
@@ -76,6 +77,7 @@ void engine_discard_cache(struct engine *engine)
     while (engine->cached_count > 0)
         cached_free(&engine->cached[--engine->cached_count]);
     engine->cached_bytes = 0;
+    text_cache_clear(&engine->texts);
 }
 
 void engine_know_zones(struct engine *engine, const struct zones *zones)
@@ -93,9 +95,15 @@ const struct zones *engine_zones(const struct engine *engine)
     return engine->zones;
 }
 
+struct text_cache *engine_texts(struct engine *engine)
+{
+    return &engine->texts;
+}
+
 struct buffer *engine_scratch(struct engine *engine)
 {
     buffer_reset(&engine->scratch);
+    text_cache_trim(&engine->texts);
     while (engine->cached_count > DEFINITIONS_CACHED_MAX ||
            (engine->cached_count > 1 && engine->cached_bytes > DEFINITIONS_CACHED_BYTES_MAX))
         cache_drop_oldest(engine);

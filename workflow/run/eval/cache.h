@@ -1,4 +1,4 @@
-/* The cache of compiled definitions, which is all that an engine keeps between decisions.
+/* The cache of compiled definitions. It and text_cache.h are all that an engine keeps.
  *
  * 1. An entry is found by the very bytes of its row: the document, which names itself.
  * 2. Entries go, least recently used first, only before a decision begins; one in use never goes.
@@ -9,6 +9,7 @@
 #include "workflow/definition/definition.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/state.h"
+#include "workflow/run/eval/text_cache.h"
 #include "workflow/time/zone.h"
 
 struct engine;
@@ -18,6 +19,7 @@ struct engine;
 struct engine *engine_of_kinds(const struct task_kind *const kinds[]);
 const struct task_kind *const *engine_kinds(const struct engine *engine);
 const struct zones *engine_zones(const struct engine *engine);
+struct text_cache *engine_texts(struct engine *engine);
 
 /* Empties the engine's buffer for packing, makes room in the cache, and returns the buffer. */
 struct buffer *engine_scratch(struct engine *engine);
