@@ -412,6 +412,7 @@ static void submit(void *self, struct job *job)
     case JOB_PAGE:
     case JOB_ENDED:
     case JOB_BACKLOG:
+    case JOB_KEYS:
     case JOB_BATCHES:
         lane_put(&runner->query, job);
         return;

@@ -59,6 +59,8 @@ static void defaults(struct replica_options *options)
                                             .query_window_bytes = (size_t)4 << 20,
                                             .light_bytes_max = DEFINITION_LIGHT_BYTES,
                                             .timers_aside_max = 8192,
+                                            .filter_loads_min = 256,
+                                            .filter_chunk_rows = 2048,
                                             .backup_bytes = (size_t)1 << 20,
                                             .direct_bytes_max = 64 << 10,
                                             .compare_interval_ms = 60 * 1000,
@@ -89,6 +91,8 @@ static void defaults(struct replica_options *options)
     DEFAULT(query_window_bytes);
     DEFAULT(light_bytes_max);
     DEFAULT(timers_aside_max);
+    DEFAULT(filter_loads_min);
+    DEFAULT(filter_chunk_rows);
     DEFAULT(backup_bytes);
     DEFAULT(direct_bytes_max);
     DEFAULT(compare_interval_ms);

@@ -19,6 +19,7 @@
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/stopped.h"
 #include "node/replica/consensus/window.h"
+#include "node/replica/io/filter_scans.h"
 #include "node/replica/io/loads.h"
 #include "node/replica/maintenance/backups.h"
 #include "node/replica/maintenance/compacting.h"
@@ -156,6 +157,10 @@ static void job_done(struct replica *replica, struct job *job)
         token = loads_finished(partition, job);
         commands_loaded(partition, token);
         handouts_loaded(partition, token);
+        filter_scans_consider(partition);
+        return;
+    case JOB_KEYS:
+        filter_scans_finished(partition, job);
         return;
     case JOB_QUERY:
         reads_queried(partition, job);

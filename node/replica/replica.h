@@ -67,7 +67,7 @@ struct replica_options {
     uint32_t session_lease_ms;        /* 0: SESSION_LEASE_MS */
     uint32_t flush_interval_ms;       /* from the first entry of a window to its flush; 0: 200 */
     size_t flush_bytes;               /* ... at once when its payloads come to this; 0: 8 MiB */
-    size_t flush_slot_bytes;          /* ... in the node's next time slot at this size; 0: 1 MiB */
+    size_t flush_slot_bytes;   /* ... in the node's next time slot at this size; 0: 512 KiB */
     size_t clean_bytes_max;    /* rows kept in memory although the store has them; 0: 3 MiB */
     size_t window_bytes_busy;  /* unflushed payloads from which starts are told BUSY; 0: 32 MiB */
     size_t window_bytes_stop;  /* ... from which nothing is handed out, timers wait and who follows
@@ -76,6 +76,8 @@ struct replica_options {
                                   behind more a query waits for a flush; 0: 4 MiB */
     size_t light_bytes_max;    /* of a definition that the loop compiles itself; 0: 4 KiB */
     size_t timers_aside_max;   /* that wait for a computation (waiting.h); 0: 8192 */
+    size_t filter_loads_min;   /* that find nothing, before a table gets a filter; 0: 256 */
+    size_t filter_chunk_rows;  /* that one job reads for a filter; 0: 2048 */
     size_t backup_bytes;       /* in one piece of a backup, or one page for a node that is filled,
                                   about; 0: 1 MiB */
     size_t cache_bytes_max;    /* payloads of applied entries kept for followers; 0: 2 MiB */

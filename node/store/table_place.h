@@ -59,6 +59,23 @@ static inline enum table_place table_place(enum row_table table)
     return PLACE_IN_ORDER;
 }
 
+/* Returns true if decisions often look for absent rows at unrelated keys of the table, so that
+ * loading the neighbours of a row does not help. */
+static inline bool table_is_scattered(enum row_table table)
+{
+    return table == TABLE_EVENT_ID || table == TABLE_TOPIC || table == TABLE_TAKEN;
+}
+
+/* Returns the start of the key that the rows of one scan share, or nothing if the key is in no such
+ * group. The events at one topic are a group, and so are its listeners. */
+static inline struct bytes table_group(enum row_table table, struct bytes key)
+{
+    const uint8_t *end =
+        table == TABLE_TOPIC && key.size > 0 ? memchr(key.data, 0, key.size) : NULL;
+    const size_t size = end != NULL ? (size_t)(end - key.data) + 1 + TOPIC_GROUP_BYTES : 0;
+    return bytes_of(key.data, size <= key.size ? size : 0);
+}
+
 /* Its keys rise with the log: each is written once, and deleted at some later entry or never. */
 static inline bool table_is_rising(enum row_table table)
 {

@@ -39,7 +39,7 @@ enum row_table {
     TABLE_ATTRIBUTES = 21, /* run -> what it is found by */
     TABLE_SEARCH = 22,     /* namespace NUL name NUL value run -> nothing: the run is found by it */
     TABLE_EVENT = 23,      /* namespace NUL number -> an event that is kept; 0 -> how many are */
-    TABLE_EVENT_ID = 24,   /* namespace NUL sum of source and id -> that the event has come */
+    TABLE_EVENT_ID = 24,   /* namespace NUL id, sum of source and id -> that the event has come */
     TABLE_QUESTION = 25,   /* namespace NUL type NUL sum -> what listeners ask of events */
     TABLE_TOPIC = 26,      /* namespace NUL question kind answer, event or listener */
     TABLE_TAKEN = 27,      /* run, sum of source and id -> nothing: it has had that event */
@@ -55,6 +55,7 @@ enum row_table {
     TABLE_QUOTA = 35,      /* namespace -> what it may use, and what it does */
 };
 enum { TABLE_COUNT = 36 };
+enum { TOPIC_GROUP_BYTES = 8 + 1 + 8 }; /* question, kind and answer in a key of TABLE_TOPIC */
 
 /* In TABLE_META: ids of the clusters whose backup this one was made of, 16 bytes each, the newest
  * first. Their clients are welcome. */

@@ -205,6 +205,9 @@ struct plan plan_draw(const struct random *root, bool has_event_budgets)
     struct random compiling = random_fork(root, 19);
     plan.light_bytes_max = random_chance(&compiling, 400000) ? 1 : 0;
     plan.timers_aside_max = random_chance(&compiling, 500000) ? 3 : 0;
+    struct random filtering = random_fork(root, 47);
+    plan.filter_loads_min = random_chance(&filtering, 700000) ? 1 : 0;
+    plan.filter_chunk_rows = (size_t)random_between(&filtering, 1, 16);
     draw_members(root, &plan);
     draw_whole_logs(root, &plan);
     if (plan.change != CHANGE_NONE)

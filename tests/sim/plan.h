@@ -121,6 +121,7 @@ struct plan {
     uint64_t clean_bytes_max, cache_bytes_max, window_bytes_busy;
     uint64_t cut_step, cut_keep, cut_bytes, lag_bytes_max;
     size_t query_window_bytes, backup_bytes, light_bytes_max, timers_aside_max;
+    size_t filter_loads_min, filter_chunk_rows;
     uint32_t append_bytes_max, direct_bytes_max;
     size_t remember_bytes; /* 0: as shipped; 1: an entry each turn */
     uint32_t flush_interval_ms;

@@ -52,6 +52,7 @@ enum node_mutant {
     NODE_MUTANT_REMOTE_INHERITED_UNSENT,   /* what an earlier leader sent counts as never sent */
     NODE_MUTANT_FOUNDING_SILENCE_CONFIRMS, /* an unreachable member counts as empty */
     NODE_MUTANT_FOUNDING_NAME_UNCHECKED,   /* one node confirms for another's address */
+    NODE_MUTANT_FILTER_SCAN_CUT_SHORT,     /* a filter is used after the first chunk */
 };
 
 #ifdef PAWL_MUTANTS

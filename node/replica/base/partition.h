@@ -66,6 +66,7 @@ struct partition {
 
     /* What is asked and decided */
     struct loads loads;
+    struct filter_scans filter_scans;
     struct timers timers;
     struct commands commands;
     struct computing computing;

@@ -116,6 +116,9 @@ static enum pawl_error flush_window(const struct rows_port *rows, struct job *jo
     net_change_begin(job->flush.change, job->flush.hash_seed);
     TRY(net_change(job->flush.change, job->flush.payloads, job->flush.payload_count, &stored,
                    &writes, &job->flush.write_count, &job->diag));
+    job->flush.scattered_count = 0;
+    for (size_t i = 0; i < job->flush.write_count; i++)
+        job->flush.scattered_count += table_is_scattered((enum row_table)writes[i].table);
     return rows->flush(rows->self, job->partition, &job->flush.mark, writes, job->flush.write_count,
                        &job->diag);
 }
@@ -317,6 +320,23 @@ static enum pawl_error load_parts(const struct rows_port *rows, struct rows_snap
     return PAWL_OK;
 }
 
+static enum pawl_error hash_keys(const struct rows_port *rows, struct rows_snapshot *snapshot,
+                                 struct job *job)
+{
+    struct row *found = arena_array(&job->arena, job->keys.row_max, sizeof *found);
+    job->keys.hashes = arena_array(&job->arena, job->keys.row_max, sizeof *job->keys.hashes);
+    if (found == NULL || job->keys.hashes == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(rows->scan(rows->self, snapshot, job->keys.table, job->keys.begin, bytes_of(NULL, 0), false,
+                   job->keys.row_max, found, &job->keys.count));
+    for (size_t i = 0; i < job->keys.count; i++)
+        job->keys.hashes[i] = memory_filters_hash(job->keys.seed, job->keys.table, found[i].key);
+    if (job->keys.count == 0)
+        return PAWL_OK;
+    job->keys.begin = arena_next(&job->arena, found[job->keys.count - 1].key);
+    return job->keys.begin.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 /* What the snapshot, which may be newer than the store was when the query was asked for, lacks of
  * the query's entries lies over it. */
 static enum pawl_error lay_over(struct job *job, const struct rows_mark *stored,
@@ -447,6 +467,8 @@ void job_run_read(const struct rows_port *rows, struct engine *engine, struct jo
         struct net_change change = {0};
         job->error = run_query(rows, snapshot, engine, &change, job);
         net_change_done(&change);
+    } else if (job->kind == JOB_KEYS) {
+        job->error = hash_keys(rows, snapshot, job);
     } else {
         job->load.label = mark.index;
         job->error = load_parts(rows, snapshot, job);

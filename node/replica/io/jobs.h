@@ -33,6 +33,7 @@ enum job_kind {
     JOB_ENDED,   /* runs that have ended, for which something is due */
     JOB_BATCHES, /* to which runs batches come next */
     JOB_BACKLOG, /* queues and gates, for metrics */
+    JOB_KEYS,    /* the next chunk of a table's keys, for a filter */
     JOB_COMPUTE, /* what is too heavy for a decision; needs no disk */
 };
 
@@ -96,8 +97,9 @@ struct job {
                                       filled, or there was no memory */
             size_t bytes;          /* brought back: of the payloads */
             size_t write_count;    /* brought back: of the net change */
-            uint64_t free_bytes;   /* brought back: of the data directory; UINT64_MAX: not known */
-            struct rows_size size; /* brought back: of the store */
+            size_t scattered_count; /* brought back: of those writes, to scattered tables */
+            uint64_t free_bytes;    /* brought back: of the data directory; UINT64_MAX: not known */
+            struct rows_size size;  /* brought back: of the store */
         } flush;
         struct {
             bool is_first;      /* piece of a round */
@@ -153,6 +155,14 @@ struct job {
             uint64_t now_us;            /* the cluster's time */
             struct bytes steps, limits; /* brought back: as STEPS and LIMIT_LIST answer; or empty */
         } backlog;
+        struct {
+            enum row_table table;
+            struct bytes begin; /* brought back: where the next chunk begins */
+            uint64_t seed;
+            size_t row_max;
+            uint64_t *hashes; /* brought back: one for each row */
+            size_t count;
+        } keys;
         struct computations computations; /* brought back: the result of the last */
     };
 };

@@ -15,4 +15,8 @@ struct loads {
     uint64_t count;
 };
 
+struct filter_scans {
+    bool is_running;
+};
+
 #endif

@@ -12,7 +12,10 @@
 
 enum { RETRY_US = 100 * 1000, SOON_US = 10 * 1000, WATCH_US = 500 * 1000 };
 enum { SLOT_US = 10 * 1000, SLOTS_MIN = 3 };
-enum { REST_FACTOR = 3 };            /* flushes in slots take at most a third of the time */
+enum { REST_FACTOR = 3 }; /* flushes in slots take at most a third of the time */
+/* Scattered rows rewrite the same pages in each flush, so larger flushes cost much less per row. */
+enum { SCATTERED_REST_FACTOR = 8, SCATTERED_INTERVAL_FACTOR = 3 };
+enum { PAGE_BYTES = 4096 };
 enum { FLUSH_BYTES_MAX = 16 << 20 }; /* of payloads in one flush, and one more */
 
 void flush_init(struct partition *partition, uint64_t flushed_index, uint64_t cut_index)
@@ -112,8 +115,7 @@ static void begin_flush(struct partition *partition, uint64_t index)
 }
 
 /* Returns the time until this node's next slot. The members take turns by the cluster clock, so
- * that a quorum's log syncs do not wait behind flushes. A node skips slots after a slow flush:
- * scattered rows rewrite the same pages each time, so larger flushes cost much less per row. */
+ * that a quorum's log syncs do not wait behind flushes. A node skips slots after a slow flush. */
 static uint64_t slot_wait_us(const struct partition *partition)
 {
     const struct members *members = &partition->members;
@@ -140,8 +142,13 @@ static void plan(struct partition *partition)
     const size_t bytes = flush->is_under_way ? 0 : partition->window.bytes;
     const bool is_enough = bytes >= options->flush_bytes || bytes >= options->flush_slot_bytes;
     uint64_t wait_us = (uint64_t)options->flush_interval_ms * 1000;
+    size_t bytes_max = options->flush_bytes;
+    if (flush->is_scattered) {
+        wait_us *= SCATTERED_INTERVAL_FACTOR;
+        bytes_max = options->window_bytes_busy / 2;
+    }
     if (is_enough) {
-        const uint64_t slot_us = bytes >= options->flush_bytes ? 1 : slot_wait_us(partition);
+        const uint64_t slot_us = bytes >= bytes_max ? 1 : slot_wait_us(partition);
         wait_us = slot_us < wait_us ? slot_us : wait_us;
     }
     uint64_t due_us = partition->replica->now_us + wait_us;
@@ -268,6 +275,17 @@ static void note_rows(struct flush *flush, const struct rows_sum *sums)
         flush->row_counts[i] = sums[i].count;
 }
 
+/* A large flush is scattered if a page for each scattered row is more than all its entries. */
+static void note_cost(struct partition *partition, const struct job *job)
+{
+    struct flush *flush = &partition->flush;
+    const uint64_t took_us = partition->replica->now_us - flush->begun_us;
+    flush->is_scattered = job->flush.bytes >= partition->replica->options.flush_slot_bytes &&
+                          job->flush.scattered_count > job->flush.bytes / PAGE_BYTES;
+    flush->rested_us =
+        flush->begun_us + took_us * (flush->is_scattered ? SCATTERED_REST_FACTOR : REST_FACTOR);
+}
+
 static void plan_next(struct partition *partition)
 {
     const struct window *window = &partition->window;
@@ -289,9 +307,8 @@ void flush_finished(struct partition *partition, struct job *job)
     assert(job->error == PAWL_OK || job->error == PAWL_E_DISK_FULL ||
            partition->quarantine.is_in_force);
     note_space(partition, job);
-    const uint64_t took_us = partition->replica->now_us - partition->flush.begun_us;
+    note_cost(partition, job);
     partition->flush.is_under_way = false;
-    partition->flush.rested_us = partition->flush.begun_us + REST_FACTOR * took_us;
     if (job->error == PAWL_OK) {
         partition->flush.count++;
         note_rows(&partition->flush, job->flush.sums);

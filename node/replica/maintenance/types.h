@@ -29,6 +29,7 @@ struct flush {
     uint64_t free_bytes; /* of this node's disk; UINT64_MAX: not known */
     bool is_store_full;  /* the last flush found no room */
     uint64_t count;
+    bool is_scattered;                /* the last one was large, and had many scattered rows */
     uint64_t row_counts[TABLE_COUNT]; /* of the store, after the last one */
 };
 

@@ -23,7 +23,7 @@ static void watch(struct disk_watch *disk, bool has_work, uint64_t done_count, b
 static uint64_t query_count(const uint64_t by_kind[JOB_KIND_COUNT])
 {
     return by_kind[JOB_QUERY] + by_kind[JOB_PAGE] + by_kind[JOB_ENDED] + by_kind[JOB_BATCHES] +
-           by_kind[JOB_BACKLOG];
+           by_kind[JOB_BACKLOG] + by_kind[JOB_KEYS];
 }
 
 /* A leader whose reads hang writes nothing, because its decisions wait for rows. */

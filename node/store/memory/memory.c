@@ -27,6 +27,8 @@ struct memory *memory_new(const struct memory_options *options)
     if (memory == NULL)
         return NULL;
     memory->options = *options;
+    memory->usual_bytes_max = options->clean_bytes_max;
+    memory->filters.seed = options->hash_seed;
     if (cover_everything(memory))
         return memory;
     memory_free(memory);
@@ -43,6 +45,7 @@ static void forget_rows(struct memory *memory)
         row_tree_done(&memory->trees[i]);
         ranges_done(&memory->ranges[i]);
     }
+    memory_filters_clear(&memory->filters);
     pool_done(&memory->pool);
     memory->clean.first = memory->clean.last = NULL;
     memory->dirty.first = memory->dirty.count = 0;
@@ -107,6 +110,8 @@ static void row_evict(struct memory *memory, struct memory_row *row)
             uncover_key(memory, row, range);
     }
     enum row_table table = row->table;
+    if (!version->is_deleted)
+        memory_filters_note_eviction(&memory->filters, table, memory_row_key(row));
     memory_row_forget(memory, row);
     ranges_bound(memory, table);
 }
@@ -136,6 +141,11 @@ static void evict(struct memory *memory, uint64_t used)
 void memory_clean_bound(struct memory *memory, size_t clean_bytes_max)
 {
     memory->options.clean_bytes_max = clean_bytes_max;
+}
+
+struct memory_filters *memory_filters(struct memory *memory)
+{
+    return &memory->filters;
 }
 
 static bool write_is_sound(const struct row_write *write)
@@ -220,7 +230,7 @@ static size_t dirty_count_to(const struct memory *memory, uint64_t index)
 static size_t keep_count(const struct memory *memory)
 {
     const size_t write_bytes = memory->dirty_bytes / memory->dirty.count + 1;
-    return memory->options.clean_bytes_max / write_bytes;
+    return memory->usual_bytes_max / write_bytes;
 }
 
 /* The row's newest version is in the store. A deleted row is a copy worth keeping only where
@@ -229,6 +239,7 @@ static void row_became_clean(struct memory *memory, struct memory_row *row, bool
 {
     const bool is_told = row->versions.first->is_deleted &&
                          (!is_in_order((enum row_table)row->table) ||
+                          table_is_scattered((enum row_table)row->table) ||
                           ranges_find(&memory->ranges[row->table], memory_row_key(row)) != NULL);
     if (is_told || !(is_kept || row->was_read))
         row_evict(memory, row);
@@ -297,6 +308,8 @@ enum pawl_error memory_loaded(struct memory *memory, uint64_t label,
     if (label < memory->forgotten)
         return PAWL_E_STALE;
     uint64_t used_before = memory->use_count;
+    memory->filters.empty_loads[missing->table] +=
+        row_count == 0 && table_is_scattered(missing->table);
     for (size_t i = 0; i < row_count; i++)
         if (!load_one(memory, missing->table, rows[i].key, false, rows[i].value))
             return PAWL_E_NO_MEMORY;

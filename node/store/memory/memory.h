@@ -6,7 +6,8 @@
  *    clean copy.
  * 2. A read never guesses: a row is found, known to be absent, or PAWL_E_NOT_LOADED with what is
  *    missing noted.
- * 3. Absence is known inside covered ranges and for keys that were loaded or deleted one by one.
+ * 3. Absence is known inside covered ranges, for keys that were loaded or deleted one by one, and
+ *    where a filter shows it (memory_filters.h).
  * 4. A load is labelled with the index of its snapshot; one that is older than what memory has
  *    forgotten is refused.
  * 5. Clean copies are bounded (clean_bytes_max) and evicted oldest use first; of a flush that
@@ -21,6 +22,7 @@
 #ifndef PAWL_NODE_STORE_MEMORY_H
 #define PAWL_NODE_STORE_MEMORY_H
 
+#include "node/store/memory/memory_filters.h"
 #include "proto/base/arena.h"
 #include "proto/messages/rows.h"
 
@@ -41,6 +43,9 @@ MUST_USE enum pawl_error memory_reset(struct memory *memory, uint64_t flushed_in
 
 /* Change the bound of clean copies; takes effect with the next flush or load. */
 void memory_clean_bound(struct memory *memory, size_t clean_bytes_max);
+
+/* Returns the filters, which the caller builds. */
+struct memory_filters *memory_filters(struct memory *memory);
 
 /* What a decide wanted and memory does not hold. */
 struct memory_missing {

@@ -222,10 +222,15 @@ static void dirty_append(struct memory *memory, struct memory_row *row, uint64_t
 static void dirty_near(const struct memory *memory)
 {
     enum { ROW_AHEAD = 12, VERSION_AHEAD = 6 };
-    if (ROW_AHEAD < memory->dirty.count)
-        __builtin_prefetch(&memory_dirty_at(memory, ROW_AHEAD)->row->versions.first);
-    if (VERSION_AHEAD < memory->dirty.count)
-        __builtin_prefetch(memory_dirty_at(memory, VERSION_AHEAD)->row->versions.first);
+    if (ROW_AHEAD < memory->dirty.count) {
+        __builtin_prefetch(&memory_dirty_at(memory, ROW_AHEAD)->row->hash);
+        __builtin_prefetch(memory_dirty_at(memory, ROW_AHEAD)->row->key);
+    }
+    if (VERSION_AHEAD < memory->dirty.count) {
+        const struct memory_row *row = memory_dirty_at(memory, VERSION_AHEAD)->row;
+        __builtin_prefetch(row->versions.first);
+        row_index_expect(&memory->index, row->hash);
+    }
 }
 
 struct dirty_row memory_dirty_take(struct memory *memory)

@@ -67,6 +67,7 @@ struct dirty_queue {
 
 struct memory {
     struct memory_options options;
+    size_t usual_bytes_max; /* of clean copies; a higher bound makes room only for loads */
     uint64_t flushed, committed;
     uint64_t
         forgotten; /* the newest change that memory no longer shows; older labels are refused */
@@ -74,6 +75,7 @@ struct memory {
     struct row_index index;
     struct row_tree trees[TABLE_COUNT];
     struct range_list ranges[TABLE_COUNT];
+    struct memory_filters filters;
     LIST_OF(struct memory_row) clean; /* the list of use: used longest ago first */
     struct dirty_queue dirty;
     struct pool pool; /* of rows and versions */

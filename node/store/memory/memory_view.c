@@ -29,6 +29,8 @@ static enum pawl_error view_get(void *self, enum row_table table, struct bytes k
 {
     struct memory_reader *reader = self;
     struct memory *memory = reader->memory;
+    /* The filter is read first, so that its cache miss overlaps that of the index. */
+    const bool is_covered = memory_filters_cover_key(&memory->filters, table, key);
     struct memory_row *row = memory_row_find(memory, table, key);
     const struct memory_version *version =
         row == NULL ? NULL : memory_version_at(memory, row, reader->level);
@@ -41,6 +43,8 @@ static enum pawl_error view_get(void *self, enum row_table table, struct bytes k
         *value_out = memory_version_value(version);
         return PAWL_OK;
     }
+    if (is_covered)
+        return PAWL_E_NOT_FOUND;
     struct range *range = ranges_find(&memory->ranges[table], key);
     if (range == NULL)
         return miss(reader, &(struct memory_missing){.table = table, .begin = key});
@@ -109,6 +113,10 @@ static enum pawl_error view_scan(void *self, enum row_table table, struct bytes 
     struct memory_reader *reader = self;
     if (!key_is_before_end(begin, end)) {
         *count_out = 0;
+        return PAWL_OK;
+    }
+    if (memory_filters_cover_range(&reader->memory->filters, table, begin, end)) {
+        *count_out = scan_covered(reader, table, begin, end, row_max, rows_out);
         return PAWL_OK;
     }
     struct range *range = ranges_find(&reader->memory->ranges[table], begin);

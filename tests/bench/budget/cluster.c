@@ -96,6 +96,7 @@ static void submit(void *self, struct job *job_take)
     case JOB_PAGE:
     case JOB_ENDED:
     case JOB_BACKLOG:
+    case JOB_KEYS:
     case JOB_BATCHES:
         job_list_put(&node->waiting[WORK_READ], job_take);
         return;

@@ -33,7 +33,7 @@ struct follower {
     struct rows_map *rows;
     struct job *jobs;
     uint64_t now_us;
-    bool holds_flushes;
+    bool holds_flushes, writes_topics;
     bool hears_pieces;    /* its leader's messages arrive in one each */
     uint64_t match_index; /* as it told its leader */
 };
@@ -178,7 +178,7 @@ static void append_one(struct follower *follower)
     static uint8_t value[VALUE_BYTES];
     uint8_t key[12] = {0};
     be64_put(key, follower->match_index + 1);
-    struct row_write write = {.table = TABLE_JOURNAL,
+    struct row_write write = {.table = follower->writes_topics ? TABLE_TOPIC : TABLE_JOURNAL,
                               .is_new = true,
                               .key = bytes_of(key, sizeof key),
                               .value = bytes_of(value, sizeof value)};
@@ -353,9 +353,9 @@ static void test_follower_flushes_a_busy_window_in_its_slot(void **state)
     }
 }
 
-static void test_follower_skips_slots_after_a_slow_flush(void **state)
+/* Returns the milliseconds from a flush that took 40 to the next one. */
+static uint64_t rest_after_a_slow_flush(struct follower *follower)
 {
-    struct follower *follower = *state;
     follower->replica->options.flush_slot_bytes = VALUE_BYTES;
     follower->holds_flushes = true;
     apply_one(follower);
@@ -365,7 +365,19 @@ static void test_follower_skips_slots_after_a_slow_flush(void **state)
     follower->holds_flushes = false;
     (void)flush_await(follower);
     apply_one(follower);
-    assert_in_range(flush_await(follower), 75, 115);
+    return flush_await(follower);
+}
+
+static void test_follower_skips_slots_after_a_slow_flush(void **state)
+{
+    assert_in_range(rest_after_a_slow_flush(*state), 75, 115);
+}
+
+static void test_follower_rests_for_longer_after_a_scattered_flush(void **state)
+{
+    struct follower *follower = *state;
+    follower->writes_topics = true;
+    assert_in_range(rest_after_a_slow_flush(follower), 275, 330);
 }
 
 /* A leader of the next term begins anew behind the first `kept` entries. */
@@ -563,6 +575,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(
             test_follower_does_not_count_a_running_flush_towards_the_next, begin, end),
         cmocka_unit_test_setup_teardown(test_follower_skips_slots_after_a_slow_flush, begin, end),
+        cmocka_unit_test_setup_teardown(test_follower_rests_for_longer_after_a_scattered_flush,
+                                        begin, end),
         cmocka_unit_test_setup_teardown(test_follower_flushes_a_busy_window_in_its_slot, begin,
                                         end),
         cmocka_unit_test_setup_teardown(

@@ -198,6 +198,7 @@ static void run(struct single *single, struct job *job)
     case JOB_PAGE:
     case JOB_ENDED:
     case JOB_BACKLOG:
+    case JOB_KEYS:
     case JOB_BATCHES:
         job_run_read(&rows, single->engine, job);
         return;

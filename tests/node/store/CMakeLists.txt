@@ -1,5 +1,5 @@
-pawl_test(store_memory_model_test SOURCES memory_model_test.c memory_model.c ROOMS store proto
-  LIBRARIES support_disk)
+pawl_test(store_memory_model_test SOURCES memory_model_test.c memory_model.c memory_model_filter.c
+  ROOMS store proto LIBRARIES support_disk)
 pawl_test(store_rows_model_test SOURCES rows_model_test.c subject.c scratch.c ROOMS store_lmdb store
   proto LIBRARIES support_disk)
 pawl_test(store_walk_test SOURCES walk_test.c subject.c scratch.c ROOMS store_lmdb store proto

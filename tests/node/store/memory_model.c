@@ -10,10 +10,11 @@
 
 static const struct bytes no_bytes = {NULL, 0};
 
-/* One of each place: in order, by key, and not in memory at all. */
+/* One of each place: in order, by key, and not in memory at all; and one with a filter. */
 static enum row_table table_of(size_t table)
 {
-    static const enum row_table tables[MODEL_TABLES] = {TABLE_WORKFLOW, TABLE_STEP, TABLE_JOURNAL};
+    static const enum row_table tables[MODEL_TABLES] = {TABLE_WORKFLOW, TABLE_STEP, TABLE_JOURNAL,
+                                                        TABLE_TOPIC};
     return tables[table];
 }
 
@@ -32,6 +33,18 @@ static void key_draw(struct random *random, struct model_key *key)
         key->key[i] = i < 7 && random_chance(random, 700000)
                           ? 'a'
                           : letters[random_below(random, sizeof letters)];
+}
+
+/* Most keys are in one of 16 groups; the others are too short for a group. */
+static void topic_key_draw(struct random *random, struct model_key *key)
+{
+    static const uint8_t letters[] = {0x00, 'a', 0xfe, 0xff};
+    enum { GROUP_BYTES = 2 + TOPIC_GROUP_BYTES };
+    key->key_size = (size_t)random_between(random, GROUP_BYTES - 1, GROUP_BYTES + 2);
+    memset(key->key, 'n', key->key_size);
+    key->key[1] = 0;
+    for (size_t i = GROUP_BYTES - 2; i < key->key_size; i++)
+        key->key[i] = letters[random_below(random, sizeof letters)];
 }
 
 static int key_order(const void *a, const void *b)
@@ -53,7 +66,8 @@ static void keys_draw(struct model *model)
         struct model_key *keys = model->keys[table];
         for (size_t i = 0; i < MODEL_KEYS; i++) {
             do
-                key_draw(&model->random, &keys[i]);
+                (table_of(table) == TABLE_TOPIC ? topic_key_draw : key_draw)(&model->random,
+                                                                             &keys[i]);
             while (keys_have(keys, i, &keys[i]));
         }
         qsort(keys, MODEL_KEYS, sizeof keys[0], key_order);
@@ -479,10 +493,8 @@ static void scan_compare(const struct model *model, size_t table, uint64_t index
     assert_int_equal(expected, count);
 }
 
-static void step_scan(struct model *model)
+static void scan_check(struct model *model, size_t table, struct bytes begin, struct bytes end)
 {
-    size_t table = (size_t)random_below(&model->random, model->table_count);
-    struct bytes begin = bound_draw(model, table), end = bound_draw(model, table);
     size_t row_max = (size_t)random_below(&model->random, 12);
     enum memory_level level =
         random_chance(&model->random, 500000) ? MEMORY_HEAD : MEMORY_COMMITTED;
@@ -504,6 +516,33 @@ static void step_scan(struct model *model)
                                   bytes_compare(reader.missing[0].end, end) <= 0));
     model->missed_count++;
     load_missing(model, &reader.missing[0]);
+}
+
+static void step_scan(struct model *model)
+{
+    const size_t table = (size_t)random_below(&model->random, model->table_count);
+    const struct bytes begin = bound_draw(model, table);
+    scan_check(model, table, begin, bound_draw(model, table));
+}
+
+/* From a key to the end of its group, or just past that end. */
+static void step_scan_group(struct model *model)
+{
+    size_t table;
+    const struct bytes begin = model_key_bytes(key_any(model, &table));
+    const struct bytes group = table_group(table_of(table), begin);
+    uint8_t end[ROW_KEY_BYTES_MAX];
+    size_t size = group.size;
+    if (size == 0)
+        return;
+    memcpy(end, group.data, size);
+    while (++end[size - 1] == 0)
+        size--;
+    if (random_chance(&model->random, 200000))
+        end[size++] = 0xff;
+    model->filtered_count += memory_filters_cover_range(
+        memory_filters(model->memory), table_of(table), begin, bytes_of(end, size));
+    scan_check(model, table, begin, bytes_of(end, size));
 }
 
 static void step_snapshot(struct model *model)
@@ -530,9 +569,9 @@ static const struct {
     unsigned weight;
     void (*step)(struct model *model);
 } steps[] = {
-    {30, step_get},         {20, step_scan},      {20, step_write},  {10, step_commit},
-    {3, step_seal},         {3, step_store},      {3, step_flushed}, {2, step_snapshot},
-    {2, step_load_unasked}, {1, step_new_leader},
+    {30, step_get},         {20, step_scan},      {20, step_write},      {10, step_commit},
+    {3, step_seal},         {3, step_store},      {3, step_flushed},     {2, step_snapshot},
+    {2, step_load_unasked}, {1, step_new_leader}, {20, step_scan_group}, {6, model_step_filter},
 };
 
 void model_step(struct model *model)

@@ -15,7 +15,7 @@
 #include "tests/sim/world/random.h"
 
 enum {
-    MODEL_TABLES = 3,
+    MODEL_TABLES = 4,
     MODEL_KEYS = 48,     /* in each table */
     MODEL_CHANGES = 512, /* of one key, between two restarts of the history */
     MODEL_SNAPSHOTS = 4,
@@ -53,7 +53,14 @@ struct model {
     uint64_t sealed_index; /* 0: no flush is under way */
     bool is_sealed_written;
     struct rows_snapshot *snapshots[MODEL_SNAPSHOTS];
-    size_t missed_count, stale_count, evicted_count;
+    struct model_scan {
+        bool is_running, has_chunk, is_last;
+        uint8_t begin[ROW_KEY_BYTES_MAX + 1];
+        size_t begin_size;
+        uint64_t hashes[MODEL_KEYS];
+        size_t count;
+    } scan; /* for a filter */
+    size_t missed_count, stale_count, evicted_count, filtered_count;
     uint32_t restarts_per_million; /* steps */
     bool is_role_kept;
 };
@@ -62,5 +69,7 @@ struct model {
 void model_open(struct model *model, uint64_t seed, size_t clean_bytes_max, bool is_store_new);
 void model_close(struct model *model);
 void model_step(struct model *model);
+/* Starts a filter, reads a chunk for it, or delivers the chunk; anything can happen in between. */
+void model_step_filter(struct model *model);
 
 #endif

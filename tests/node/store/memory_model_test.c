@@ -14,11 +14,11 @@ struct run {
 static void test_memory_random_steps_agree_with_history(void **state)
 {
     (void)state;
-    enum { SEEDS = 18, STEPS = 3000 };
+    enum { SEEDS = 18, STEPS = 5000 };
     static const struct run runs[] = {
         {0, false}, {600, true}, {2000, false}, {4000, true}, {9000, false}, {1 << 20, false},
     };
-    size_t missed_count = 0, stale_count = 0, evicted_count = 0;
+    size_t missed_count = 0, stale_count = 0, evicted_count = 0, filtered_count = 0;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         const struct run *run = &runs[seed % (sizeof runs / sizeof runs[0])];
         static struct model model;
@@ -30,10 +30,12 @@ static void test_memory_random_steps_agree_with_history(void **state)
         missed_count += model.missed_count;
         stale_count += model.stale_count;
         evicted_count += model.evicted_count;
+        filtered_count += model.filtered_count;
         model_close(&model);
     }
     /* The runs must have met what they are for. */
     assert_true(missed_count > 1000 && stale_count > 100 && evicted_count > 1000);
+    assert_true(filtered_count > 100);
 }
 
 /* In a new store every absence of a table that is in order is known, and without eviction and a

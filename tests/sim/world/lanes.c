@@ -125,6 +125,7 @@ static void submit(void *self, struct job *job_take)
     case JOB_PAGE:
     case JOB_ENDED:
     case JOB_BACKLOG:
+    case JOB_KEYS:
     case JOB_BATCHES:
         trip_add(node, job_take, false,
                  node->sim->events.now_us +

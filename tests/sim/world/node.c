@@ -396,6 +396,8 @@ static enum pawl_error new_replica(struct sim_node *node, const struct replica_r
         .query_window_bytes = plan->query_window_bytes,
         .light_bytes_max = plan->light_bytes_max,
         .timers_aside_max = plan->timers_aside_max,
+        .filter_loads_min = plan->filter_loads_min,
+        .filter_chunk_rows = plan->filter_chunk_rows,
         .backup_bytes = plan->backup_bytes,
         .quarantined = bytes_string(node->quarantined),
         .compare_interval_ms = ROT_COMPARE_MS,
