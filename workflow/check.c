@@ -9,8 +9,8 @@
 #include "workflow/rows/changes.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/state.h"
-#include "workflow/run/decision/sum.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/run/events/event_ids.h"
 
 struct check {
     struct changes rows;
@@ -504,13 +504,11 @@ static void check_event(struct check *check, const struct row *row, struct event
     const struct event_number number = key_topic_number(row->key);
     struct event_row event;
     struct event_id_row id;
-    uint64_t sum[2];
+    struct bytes id_key;
     enum pawl_error error =
         codec_decode(&schema_event_row, row->value, &check->arena, &event, NULL);
     assert(error == PAWL_OK);
-    wf_event_sum(event.event, sum);
-    error = changes_get_row(&check->rows, TABLE_EVENT_ID, key_event_id(&check->arena, space, sum),
-                            &schema_event_id_row, &id);
+    error = wf_event_id_find(&check->rows, space, event.event, &id_key, &id);
     assert(error == PAWL_OK && !id.is_over && id.bytes == event.event.size);
     assert(id.number.index == number.index && id.number.ordinal == number.ordinal);
     assert((id.topics.size > 0) == event_number_is_before(number, left->next));

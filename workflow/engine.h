@@ -64,6 +64,8 @@ uint64_t timer_key_due_us(struct bytes key);
 bool timer_key_is_runless(struct bytes key);
 /* Returns true if the timer makes a run look for events. Timers of other runs may overtake it. */
 bool timer_key_is_listen(struct bytes key);
+/* Returns true if the key of an expiry is that of a range of events. */
+bool timer_key_is_range(struct bytes key);
 /* The run that a timer concerns, the key of its header. False: none, or it is not known which. */
 bool timer_run(const struct row *timer, struct arena *arena, struct id128 *run_out);
 /* Stands for the namespace of all expiries of events. They need no order with other timers, because

@@ -27,6 +27,15 @@ bool timer_key_is_listen(struct bytes key)
     return key_timer_parse(key, &due_us, &owner, &number) && number == LISTEN_TIMER_NUMBER;
 }
 
+bool timer_key_is_range(struct bytes key)
+{
+    uint64_t due_us;
+    struct id128 owner;
+    uint32_t number;
+    return key_timer_parse(key, &due_us, &owner, &number) &&
+           be32_get(owner.byte + 12) == EVENT_RANGE_PART;
+}
+
 static bool timer_read(const struct row *timer, struct arena *arena, struct timer_row *row_out)
 {
     return codec_decode(&schema_timer_row, timer->value, arena, row_out, NULL) == PAWL_OK;

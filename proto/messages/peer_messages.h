@@ -52,6 +52,8 @@ enum {
     LEVEL_REMOTE_WORKERS = 8,
     LEVEL_EVENT_BUDGET = 9,
     LEVEL_RECYCLED_LOG = 9,
+    LEVEL_ORDERED_EVENT_IDS = 9,
+    LEVEL_EVENT_RANGES = 9, /* one timer for many events, and for many of their IDs */
     RELEASE_LEVEL = 9,
 };
 

@@ -132,6 +132,7 @@ static const struct mutant {
     WORKFLOW(QUOTA_PASSED),
     WORKFLOW(BUDGET_PASSED),
     WORKFLOW(BUDGET_LEAKED),
+    WORKFLOW(RANGE_LEFT_OPEN),
     WORKFLOW(CENSUS_STALE),
     WORKFLOW(MOVE_KEEPS_KEYS),
     NODE(ACT_UNRECORDED),
@@ -146,6 +147,7 @@ static const struct mutant {
     NODE(REMOTE_INHERITED_UNSENT),
     NODE(FOUNDING_SILENCE_CONFIRMS),
     NODE(FOUNDING_NAME_UNCHECKED),
+    NODE(FILTER_SCAN_CUT_SHORT),
 };
 static const size_t mutant_count = sizeof mutants / sizeof mutants[0];
 

@@ -48,6 +48,7 @@ enum wf_mutant {
     WF_MUTANT_ORPHAN_RETRIED,          /* a child continues although its parent has given it up */
     WF_MUTANT_BUDGET_PASSED,           /* clients can use the reserve of the event budget */
     WF_MUTANT_BUDGET_LEAKED,           /* an expired event is still charged to the budget */
+    WF_MUTANT_RANGE_LEFT_OPEN,         /* a range timer also deletes later events */
 };
 
 #ifdef PAWL_MUTANTS

@@ -271,13 +271,21 @@ static const struct field errand_fields[] = {
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 
+static const struct field expired_id_fields[] = {
+    FIELD(struct expired_id, key, 1, FIELD_BINARY),
+    FIELD(struct expired_id, request, 2, FIELD_ID),
+};
+static const struct schema schema_expired_id =
+    SCHEMA("expired-id", struct expired_id, expired_id_fields);
+
 static const struct field timer_row_fields[] = {
     FIELD(struct timer_row, kind, 1, FIELD_U8),
     FIELD(struct timer_row, errand, 2, FIELD_MESSAGE, .schema = &schema_errand),
     FIELD(struct timer_row, row, 3, FIELD_BINARY),
     FIELD(struct timer_row, after, 4, FIELD_BINARY),
     FIELD(struct timer_row, late_count, 5, FIELD_U8),
-    FIELD(struct timer_row, is_of_id, 6, FIELD_BOOL),
+    FIELD(struct timer_row, ids, 6, FIELD_MESSAGE, .is_list = true, .schema = &schema_expired_id),
+    FIELD(struct timer_row, end, 7, FIELD_BINARY),
 };
 const struct schema schema_timer_row = SCHEMA("timer-row", struct timer_row, timer_row_fields);
 

@@ -295,13 +295,20 @@ struct errand {
     bool leaves_undos;           /* REPORT: what it has done could be undone */
 };
 
+/* The ID of a deleted event. */
+struct expired_id {
+    struct bytes key;     /* of its row in TABLE_EVENT_ID */
+    struct id128 request; /* its row is deleted with the ID; none: it has a timer of its own */
+};
+
 struct timer_row {
     uint8_t kind;
     struct errand errand; /* TIMER_ERRAND; of a schedule two names; EVENT_EXPIRY: see expiry_of */
-    struct bytes row;     /* of events: the key of its row in TABLE_EVENT_ID */
+    struct bytes row;     /* of one event: the key of its row in TABLE_EVENT_ID */
     struct bytes after;   /* TELLING: the key of the last who was told */
     uint8_t late_count;   /* EVENT_EXPIRY: how often it was postponed because it fired late */
-    bool is_of_id;        /* EVENT_EXPIRY: the event is deleted, and only its ID remains */
+    struct list ids;      /* EVENT_EXPIRY: struct expired_id, if the events are deleted already */
+    struct bytes end;     /* EVENT_EXPIRY of a range: `row` and this are keys in TABLE_EVENT */
 };
 
 struct workflow_row {
@@ -538,6 +545,7 @@ struct bytes key_timer(struct arena *arena, uint64_t due_us, struct id128 run, u
  * a run look for events. */
 enum { REQUEST_TIMER_NUMBER = 0 };
 #define LISTEN_TIMER_NUMBER UINT32_MAX
+#define EVENT_RANGE_PART    UINT32_MAX          /* ends the owner in the key of a range timer */
 #define TIMER_PARKED_US     ((uint64_t)1 << 62) /* the due time of all parked timers */
 bool key_timer_parse(struct bytes key, uint64_t *due_out, struct id128 *run_out,
                      uint32_t *number_out);

@@ -16,6 +16,9 @@ static const struct field events_row_fields[] = {
     NUMBER(struct events_row, next, 3),
     NUMBER(struct events_row, owed, 5),
     FIELD(struct events_row, owed_to, 7, FIELD_ID),
+    FIELD(struct events_row, expiry_us, 8, FIELD_U64),
+    NUMBER(struct events_row, range, 9),
+    FIELD(struct events_row, streak, 11, FIELD_U32),
 };
 const struct schema schema_events_row = SCHEMA("events-row", struct events_row, events_row_fields);
 
@@ -28,6 +31,7 @@ static const struct field event_id_row_fields[] = {
     FIELD(struct event_id_row, is_over, 7, FIELD_BOOL),
     FIELD(struct event_id_row, timer_last, 8, FIELD_U32),
     FIELD(struct event_id_row, closed_us, 9, FIELD_U64),
+    FIELD(struct event_id_row, request, 10, FIELD_ID),
 };
 const struct schema schema_event_id_row =
     SCHEMA("event-id-row", struct event_id_row, event_id_row_fields);
@@ -142,9 +146,13 @@ struct bytes key_events(struct arena *arena, struct bytes namespace_name)
     return key_event(arena, namespace_name, (struct event_number){0, 0});
 }
 
-struct bytes key_event_id(struct arena *arena, struct bytes namespace_name, const uint64_t sum[2])
+struct bytes key_event_id(struct arena *arena, struct bytes namespace_name, struct bytes id,
+                          const uint64_t sum[2])
 {
-    struct key key = key_in(arena, namespace_name, 16);
+    enum { ID_BYTES_MAX = 64 };
+    const size_t id_bytes = id.size < ID_BYTES_MAX ? id.size : ID_BYTES_MAX;
+    struct key key = key_in(arena, namespace_name, id_bytes + 16);
+    add(&key, id.data, id_bytes);
     add_u64(&key, sum[0]);
     add_u64(&key, sum[1]);
     return key_bytes(&key);
@@ -164,7 +172,7 @@ struct bytes key_question(struct arena *arena, struct bytes namespace_name, stru
 static struct key key_at_topic(struct arena *arena, struct bytes namespace_name, struct topic topic,
                                uint8_t kind)
 {
-    struct key key = key_in(arena, namespace_name, 8 + 1 + 8 + LISTENER_BYTES);
+    struct key key = key_in(arena, namespace_name, TOPIC_GROUP_BYTES + LISTENER_BYTES);
     add_u64(&key, topic.question);
     add(&key, &kind, 1);
     if (topic.answer != 0)

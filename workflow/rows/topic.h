@@ -45,22 +45,26 @@ struct event_row {
 /* How many are kept in a namespace, beside them. */
 struct events_row {
     uint64_t count, bytes;
-    struct event_number next; /* they come to their topics in their order: this one, or the first
+    struct event_number next;  /* they come to their topics in their order: this one, or the first
                                  behind it */
-    struct event_number owed; /* the oldest that was found to stay for a run beyond its time ... */
-    struct id128 owed_to;     /* ... and that run; none: no such event. Only people are told. */
+    struct event_number owed;  /* the oldest that was found to stay for a run beyond its time ... */
+    struct id128 owed_to;      /* ... and that run; none: no such event. Only people are told. */
+    uint64_t expiry_us;        /* of the newest event, if the next may share its timer; else 0 */
+    uint32_t streak;           /* consecutive events with that expiry and a timer each */
+    struct event_number range; /* the first event of the open range timer; 0: there is none */
 };
 
 /* That an event has come: an id is remembered for longer than its event. */
 struct event_id_row {
     struct event_number number;
-    uint32_t bytes;      /* of its row */
-    uint64_t until_us;   /* the event goes then; or this row does, when that has gone */
-    struct bytes topics; /* where it is found; none: it has gone, or is on its way there */
-    uint32_t telling;    /* topics with listeners, and schedules, that still have to be told */
-    bool is_over;        /* it has gone */
-    uint32_t timer_last; /* number of the last of the timers that do so */
-    uint64_t closed_us;  /* it stays only for tasks that began before; 0: its time is not over */
+    uint32_t bytes;       /* of its row */
+    uint64_t until_us;    /* the event goes then; or this row does, when that has gone */
+    struct bytes topics;  /* where it is found; none: it has gone, or is on its way there */
+    uint32_t telling;     /* topics with listeners, and schedules, that still have to be told */
+    bool is_over;         /* it has gone */
+    uint32_t timer_last;  /* number of the last of the timers that do so */
+    uint64_t closed_us;   /* it stays only for tasks that began before; 0: its time is not over */
+    struct id128 request; /* its row is deleted with this one; none: it has a timer of its own */
 };
 
 struct question_row {
@@ -104,8 +108,9 @@ struct bytes key_event(struct arena *arena, struct bytes namespace_name,
                        struct event_number number);
 /* The place of the events_row. */
 struct bytes key_events(struct arena *arena, struct bytes namespace_name);
-/* sum: two of source and id. */
-struct bytes key_event_id(struct arena *arena, struct bytes namespace_name, const uint64_t sum[2]);
+/* sum: two of source and id. The start of `id`, which may be empty, only orders the keys. */
+struct bytes key_event_id(struct arena *arena, struct bytes namespace_name, struct bytes id,
+                          const uint64_t sum[2]);
 /* question 0: the prefix of all of a type; type empty: of those that ask for any type. */
 struct bytes key_question(struct arena *arena, struct bytes namespace_name, struct bytes type,
                           uint64_t question);

@@ -301,7 +301,9 @@ static void add_bursts(struct workload *workload, const struct random *root,
         snprintf(event.workflow_id, sizeof event.workflow_id, "burst-%u", (unsigned)burst);
         for (event.step = 0; event.step < 24; event.step++) {
             event.request = random_id(&random);
-            event.input = (int32_t)random_below(&random, 5);
+            const int32_t input = (int32_t)random_below(&random, 5);
+            /* In the second burst, enough events have one time to live to share a timer. */
+            event.input = burst == 1 && event.step < 21 ? 0 : input;
             *intent_add(workload) = event;
         }
     }

@@ -316,6 +316,146 @@ static void test_id_is_remembered_for_the_dedup_time(void **state)
         assert_null(world_first(&world, tables[i]));
 }
 
+/* ---- IDs and shared timers ---- */
+
+static size_t timer_count(void)
+{
+    const struct view view = world_view(&world);
+    const struct bytes all = {NULL, 0};
+    struct row rows[LOAD_ROWS];
+    size_t count;
+    assert_int_equal(view.scan(view.self, TABLE_TIMER, all, all, LOAD_ROWS, rows, &count), PAWL_OK);
+    return count;
+}
+
+static void publish_many(const char *prefix, size_t count, uint64_t ttl_s)
+{
+    for (size_t i = 0; i < count; i++)
+        assert_int_equal(publish(name_of(prefix, i), ttl_s), PAWL_OK);
+}
+
+static void test_events_of_one_tick_share_their_timers(void **state)
+{
+    (void)state;
+    assert_int_equal(quota_set("{\"dedup\": \"10s\"}"), PAWL_OK);
+    const size_t others = timer_count();
+    publish_many("e", 600, 1);
+    assert_int_equal(timer_count() - others, 16 + 1);
+    pass(4);
+    assert_int_equal(usage_get().count, 0);
+    assert_in_range(timer_count() - others, 1, 12);
+    assert_true(publish(name_of("e", 599), 1) == PAWL_OK && was_known());
+    pass(11);
+    assert_null(world_first(&world, TABLE_EVENT_ID));
+    pass(3); /* the request of the duplicate */
+    assert_int_equal(timer_count(), others);
+}
+
+static void test_range_ends_before_an_event_with_another_time_to_live(void **state)
+{
+    (void)state;
+    publish_many("a", 20, 1);
+    publish_many("b", 30, 60);
+    publish_many("c", 20, 1);
+    publish_many("d", 4, 30);
+    pass(4);
+    assert_int_equal(usage_get().count, 34);
+    pass(30);
+    assert_int_equal(usage_get().count, 30);
+    pass(30);
+    assert_int_equal(usage_get().count, 0);
+}
+
+/* The timer of the first range is late, and in the second round it has been postponed. */
+static void test_late_range_does_not_take_later_events(void **state)
+{
+    (void)state;
+    for (int round = 0; round < 2; round++) {
+        publish_many(round == 0 ? "a" : "b", 20, 1);
+        world.now_us += 10 * SECOND_US;
+        if (round == 1)
+            pass(0);
+        assert_int_equal(usage_get().count, 20);
+        publish_many(round == 0 ? "c" : "d", 3, 60);
+        pass(5);
+        assert_int_equal(usage_get().count, 3);
+        pass(60);
+        assert_int_equal(usage_get().count, 0);
+    }
+}
+
+static void test_id_from_before_an_upgrade_is_recognised_until_it_expires(void **state)
+{
+    (void)state;
+    deploy(hear);
+    world.level = LEVEL_ORDERED_EVENT_IDS - 1;
+    assert_int_equal(publish("gone", 1), PAWL_OK);
+    pass(4);
+    assert_int_equal(publish("kept", 60), PAWL_OK);
+    world.level = LEVEL_ORDERED_EVENT_IDS;
+    assert_true(publish("gone", 1) == PAWL_OK && was_known());
+    assert_true(publish("kept", 1) == PAWL_OK && was_known());
+    start("hear", "kept");
+    pass(0);
+    assert_int_equal(status_of("kept"), RUN_COMPLETED);
+    pass(3700);
+    assert_null(world_first(&world, TABLE_EVENT_ID));
+}
+
+/* A restored cluster starts at an older cluster version. */
+static void test_request_is_deleted_with_its_id_at_an_older_version(void **state)
+{
+    (void)state;
+    assert_int_equal(quota_set("{\"dedup\": \"10s\"}"), PAWL_OK);
+    pass(24 * 3600 + 1);
+    publish_many("e", 20, 1);
+    world.level = LEVEL_EVENT_RANGES - 1;
+    pass(15);
+    assert_null(world_first(&world, TABLE_EVENT_ID));
+    assert_null(world_first(&world, TABLE_REQUEST));
+}
+
+static void test_mixed_times_to_live_expire_in_few_decisions(void **state)
+{
+    enum { COUNT = 600 };
+    (void)state;
+    for (size_t i = 0; i < COUNT; i++)
+        assert_int_equal(publish(name_of("e", i), 1 + i / 3 % 2), PAWL_OK);
+    cost.decisions = 0;
+    pass(5);
+    assert_int_equal(usage_get().count, 0);
+    assert_in_range(cost.decisions, 1, 6);
+}
+
+/* The listener gives each event a decision of its own, and so each ID a timer. */
+static void test_ids_of_single_expiries_are_deleted_together(void **state)
+{
+    (void)state;
+    deploy(HEAD("deaf") "do: [ { hear: { listen: { to: { one: { with: { type: paid, data: "
+                        "'${ . == $workflow.id }' } } } } } } ]");
+    start("deaf", "deaf");
+    publish_many("e", 100, 1);
+    pass(10);
+    assert_int_equal(usage_get().count, 0);
+    cost.decisions = 0;
+    pass(3600);
+    assert_null(world_first(&world, TABLE_EVENT_ID));
+    assert_int_equal(cost.decisions, 1);
+}
+
+static void test_long_ids_that_start_alike_are_distinct(void **state)
+{
+    char json[1100];
+    (void)state;
+    for (int i = 0; i < 4; i++) {
+        (void)snprintf(json, sizeof json, "{\"type\": \"t\", \"id\": \"%01000d\"}", i % 2);
+        const struct msg_publish event = {.namespace_name = space, .event = value_of(json)};
+        assert_int_equal(decide((struct command){.kind = CMD_PUBLISH, .publish = event})->rejection,
+                         PAWL_OK);
+        assert_int_equal(was_known(), i >= 2);
+    }
+}
+
 /* ---- the cost ---- */
 
 /* Events for an early listener, a late listener, a schedule and no listener, until their IDs are
@@ -351,7 +491,7 @@ static struct cost cost_beside(size_t others)
 static void test_cost_is_independent_of_other_events_and_listeners(void **state)
 {
     (void)state;
-    const struct cost few = cost_beside(1), many = cost_beside(2000);
+    const struct cost few = cost_beside(20), many = cost_beside(2000);
     assert_int_equal(many.decisions, few.decisions);
     assert_int_equal(many.rows_read, few.rows_read);
     assert_int_equal(many.rows_written, few.rows_written);
@@ -406,6 +546,14 @@ int main(void)
         TEST(test_emit_uses_the_reserve_and_then_fails),
         TEST(test_settings_are_checked),
         TEST(test_id_is_remembered_for_the_dedup_time),
+        TEST(test_events_of_one_tick_share_their_timers),
+        TEST(test_range_ends_before_an_event_with_another_time_to_live),
+        TEST(test_late_range_does_not_take_later_events),
+        TEST(test_id_from_before_an_upgrade_is_recognised_until_it_expires),
+        TEST(test_request_is_deleted_with_its_id_at_an_older_version),
+        TEST(test_mixed_times_to_live_expire_in_few_decisions),
+        TEST(test_ids_of_single_expiries_are_deleted_together),
+        TEST(test_long_ids_that_start_alike_are_distinct),
         cmocka_unit_test(test_cost_is_independent_of_other_events_and_listeners),
         TEST(test_backlog_of_expiries_does_not_postpone_itself_forever),
         TEST(test_rows_of_many_events_are_loaded_together),

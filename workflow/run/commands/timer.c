@@ -6,7 +6,7 @@
 #include "workflow/run/control/parked.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/request.h"
-#include "workflow/run/events/event_expiry.h"
+#include "workflow/run/events/expiry_batches.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/fire.h"

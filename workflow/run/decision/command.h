@@ -119,7 +119,7 @@ struct command_context {
     struct arena *arena;                /* everything the decision points to */
     const struct computation *computed; /* the first of those for this command; NULL: none */
     /* For a timer that is runless: when the oldest was due that has not fired yet, because it waits
-     * for a computation or is of another namespace; or 0. */
+     * for a computation or is of another namespace; or 0. Expiries of events do not count. */
     uint64_t overtaken_us;
     struct id128 *run_at_work;   /* receives the run to blame for a defect; may be NULL */
     const struct defect *defect; /* not NULL: quarantine its run instead of deciding the command */

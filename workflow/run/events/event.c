@@ -3,7 +3,7 @@
 #include "proto/text/json.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
-#include "workflow/run/decision/sum.h"
+#include "workflow/run/events/event_ids.h"
 #include "workflow/time/time.h"
 
 /* ---- what an event is ---- */
@@ -184,9 +184,6 @@ enum pawl_error wf_event_get(struct decide *decide, struct bytes namespace_name,
 enum pawl_error wf_event_id_get(struct decide *decide, struct bytes namespace_name,
                                 struct bytes event, struct event_id_row *id_out)
 {
-    uint64_t sum[2];
-    wf_event_sum(event, sum);
-    return changes_get_row(&decide->changes, TABLE_EVENT_ID,
-                           key_event_id(decide->arena, namespace_name, sum), &schema_event_id_row,
-                           id_out);
+    struct bytes key;
+    return wf_event_id_find(&decide->changes, namespace_name, event, &key, id_out);
 }

@@ -94,7 +94,9 @@ enum pawl_error wf_event_budget_release(struct decide *decide, struct bytes name
     if (--kept.count == 0)
         return changes_delete(&decide->changes, TABLE_EVENT, key);
     kept.bytes -= WF_MUTANT(BUDGET_LEAKED) ? 0 : id->bytes;
-    if (kept.owed.index == id->number.index && kept.owed.ordinal == id->number.ordinal)
-        kept = (struct events_row){.count = kept.count, .bytes = kept.bytes, .next = kept.next};
+    if (kept.owed.index == id->number.index && kept.owed.ordinal == id->number.ordinal) {
+        kept.owed = (struct event_number){0, 0};
+        kept.owed_to = (struct id128){{0}};
+    }
     return changes_put_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept, false);
 }

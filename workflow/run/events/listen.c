@@ -172,8 +172,9 @@ static enum pawl_error topic_find(struct decide *decide, const struct run *run,
 
 /* What has changed of it changes where it listens: a filter may be met, or know what its events
  * have in common. */
-enum pawl_error wf_listening_move(struct decide *decide, const struct run *run,
-                                  struct task_frame *frame, struct listening *listening)
+static enum pawl_error listening_place(struct decide *decide, const struct run *run,
+                                       struct task_frame *frame, struct listening *listening,
+                                       bool is_new)
 {
     const struct task *task = wf_run_task(run, frame);
     struct listening before;
@@ -182,8 +183,14 @@ enum pawl_error wf_listening_move(struct decide *decide, const struct run *run,
     for (size_t i = 0; i < listening->filters.count; i++)
         if (!filters[i].is_met)
             TRY(topic_find(decide, run, &task->filters[i], listening, &filters[i]));
-    TRY(wf_listening_rows(decide, run, &before, listening));
+    TRY(wf_listening_rows(decide, run, &before, listening, is_new));
     return wf_listening_keep(decide, frame, listening);
+}
+
+enum pawl_error wf_listening_move(struct decide *decide, const struct run *run,
+                                  struct task_frame *frame, struct listening *listening)
+{
+    return listening_place(decide, run, frame, listening, false);
 }
 
 enum pawl_error wf_listen_again(struct decide *decide, struct run *run, struct task_frame *frame)
@@ -281,7 +288,7 @@ enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct t
     TRY(wf_place_of_input(decide, run, token, frame, &place));
     for (uint32_t i = 0; i < task->filter_count; i++)
         TRY(expected_make(decide, run, &place, &task->filters[i], &filters[i].expected));
-    TRY(wf_listening_move(decide, run, frame, &listening));
+    TRY(listening_place(decide, run, frame, &listening, true));
     TRY(filters_count(decide, run, &count));
     if (count > LISTENERS_MAX)
         return wf_fault(decide, PROBLEM_RUNTIME,

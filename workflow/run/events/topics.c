@@ -14,6 +14,7 @@
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/ask.h"
 #include "workflow/run/events/event.h"
+#include "workflow/run/events/event_ids.h"
 
 #define SECOND_US ((uint64_t)1000000)
 #define HOUR_US   (3600 * SECOND_US)
@@ -188,6 +189,17 @@ static enum pawl_error arrival_open(struct decide *decide, struct bytes id_key,
     TRY(changes_get_row(&decide->changes, TABLE_EVENT_ID, id_key, &schema_event_id_row,
                         &arrival->id));
     return wf_event_get(decide, arrival->namespace_name, arrival->id.number, &arrival->event);
+}
+
+static enum pawl_error arrival_find(struct decide *decide, struct bytes namespace_name,
+                                    struct event_number number, struct arrival_at *arrival,
+                                    size_t *read_bytes)
+{
+    *arrival = (struct arrival_at){.namespace_name = namespace_name};
+    TRY(wf_event_get(decide, namespace_name, number, &arrival->event));
+    *read_bytes += arrival->event.size;
+    return wf_event_id_find(&decide->changes, namespace_name, arrival->event, &arrival->id_key,
+                            &arrival->id);
 }
 
 /* A name of its own for one of the timers that the event does not go before. */
@@ -406,13 +418,8 @@ static enum pawl_error older_take(struct decide *decide, struct bytes namespace_
                                   size_t *read_bytes)
 {
     struct arrival_at arrival;
-    struct bytes event;
-    uint64_t sum[2];
     bool is_fit;
-    TRY(wf_event_get(decide, namespace_name, number, &event));
-    *read_bytes += event.size;
-    wf_event_sum(event, sum);
-    TRY(arrival_open(decide, key_event_id(decide->arena, namespace_name, sum), &arrival));
+    TRY(arrival_find(decide, namespace_name, number, &arrival, read_bytes));
     if (arrival.id.topics.size == 0) /* it is on its way, and comes to this question too */
         return PAWL_OK;
     TRY(question_answer(decide, &arrival, type, text, &is_fit));
@@ -508,16 +515,11 @@ static enum pawl_error next_open(struct decide *decide, struct bytes namespace_n
     const struct bytes key = key_events(decide->arena, namespace_name);
     struct event_number number;
     struct events_row kept;
-    struct bytes event;
-    uint64_t sum[2];
     TRY(changes_get_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept));
     TRY(older_find(decide, namespace_name, bytes_of(NULL, 0), kept.next, &number));
-    TRY(wf_event_get(decide, namespace_name, number, &event));
-    *read_bytes += event.size;
-    wf_event_sum(event, sum);
     kept.next = (struct event_number){number.index, number.ordinal + 1};
     TRY(changes_put_row(&decide->changes, TABLE_EVENT, key, &schema_events_row, &kept, false));
-    return arrival_open(decide, key_event_id(decide->arena, namespace_name, sum), arrival);
+    return arrival_find(decide, namespace_name, number, arrival, read_bytes);
 }
 
 enum pawl_error wf_event_next(struct decide *decide, struct bytes namespace_name,

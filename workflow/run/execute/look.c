@@ -38,10 +38,10 @@ static enum pawl_error had_find(struct decide *decide, const struct run *run, st
     *has_had_out = false;
     if (!run->row.has_taken || WF_MUTANT(EVENT_REPEATED))
         return PAWL_OK;
-    /* This loads its neighbours. A fork has none, and gets another ID in each attempt. */
-    if (!run->is_new)
-        TRY(wf_first_row(decide, TABLE_TAKEN, id128_bytes(&run->id), *key_out, &near));
     const enum pawl_error error = changes_get(&decide->changes, TABLE_TAKEN, *key_out, &value);
+    /* This loads its neighbours. A fork has none, and gets another ID in each attempt. */
+    if (error == PAWL_E_NOT_LOADED && !run->is_new)
+        TRY(wf_first_row(decide, TABLE_TAKEN, id128_bytes(&run->id), *key_out, &near));
     *has_had_out = error == PAWL_OK;
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }

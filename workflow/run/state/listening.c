@@ -35,7 +35,8 @@ bool wf_listening_is_at(const struct listening *listening, struct topic topic)
 }
 
 enum pawl_error wf_listening_rows(struct decide *decide, const struct run *run,
-                                  const struct listening *before, const struct listening *listening)
+                                  const struct listening *before, const struct listening *listening,
+                                  bool is_new)
 {
     const struct listening *sides[] = {before, listening};
     for (int side = 0; side < 2; side++) {
@@ -45,8 +46,11 @@ enum pawl_error wf_listening_rows(struct decide *decide, const struct run *run,
                                                    filters[i].topic, run->id, sides[side]->number);
             if (filters[i].is_met || wf_listening_is_at(sides[1 - side], filters[i].topic))
                 continue;
-            TRY(side == 0 ? changes_delete(&decide->changes, TABLE_TOPIC, key)
-                          : changes_put(&decide->changes, TABLE_TOPIC, key, bytes_of(NULL, 0)));
+            if (side == 0)
+                TRY(changes_delete(&decide->changes, TABLE_TOPIC, key));
+            else
+                TRY((is_new ? changes_put_new : changes_put)(&decide->changes, TABLE_TOPIC, key,
+                                                             bytes_of(NULL, 0)));
         }
     }
     return PAWL_OK;
@@ -60,5 +64,5 @@ enum pawl_error wf_listening_end(struct decide *decide, const struct run *run,
     if (frame->listening.size == 0)
         return PAWL_OK;
     TRY(wf_listening_get(decide, frame, &listening));
-    return wf_listening_rows(decide, run, &listening, &nowhere_left);
+    return wf_listening_rows(decide, run, &listening, &nowhere_left, false);
 }

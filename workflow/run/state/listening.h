@@ -12,10 +12,11 @@ MUST_USE enum pawl_error wf_listening_keep(struct decide *decide, struct task_fr
 /* Up to this event it needs none to stay at its topics. */
 struct event_number wf_listening_reach(const struct listening *listening);
 bool wf_listening_is_at(const struct listening *listening, struct topic topic);
-/* The run listens where `listening` says, and no longer where only `before` does. */
+/* The run listens where `listening` says, and no longer where only `before` does. is_new: the
+ * number of `listening` is new, so none of its rows exists. */
 MUST_USE enum pawl_error wf_listening_rows(struct decide *decide, const struct run *run,
                                            const struct listening *before,
-                                           const struct listening *listening);
+                                           const struct listening *listening, bool is_new);
 /* The task ends, and nobody listens for it any more. */
 MUST_USE enum pawl_error wf_listening_end(struct decide *decide, const struct run *run,
                                           const struct task_frame *frame);

@@ -91,11 +91,15 @@ static bool was_waiting(const struct page *page, struct id128 run, const struct 
 
 static bool id_before(const struct page *page, struct bytes event, struct event_id_row *id_out)
 {
+    const struct bytes starts[] = {value_map_string(event, BYTES_LITERAL("id")), {NULL, 0}};
     struct bytes value;
     uint64_t sum[2];
     wf_event_sum(event, sum);
-    return row_before(page, TABLE_EVENT_ID, key_event_id(page->arena, space, sum), &value) &&
-           codec_decode(&schema_event_id_row, value, page->arena, id_out, NULL) == PAWL_OK;
+    for (size_t i = 0; i < 2; i++)
+        if (row_before(page, TABLE_EVENT_ID, key_event_id(page->arena, space, starts[i], sum),
+                       &value))
+            return codec_decode(&schema_event_id_row, value, page->arena, id_out, NULL) == PAWL_OK;
+    return false;
 }
 
 static bool event_before(const struct page *page, struct event_number number,
@@ -258,6 +262,9 @@ static void event_gone(const struct page *page, const struct row_write *write)
     struct bytes event;
     if (!event_before(page, number, &event) || !id_before(page, event, &known))
         return;
+    if (page->entry->clock_us < known.until_us)
+        sim_fail(page->sim, "P7", "entry %llu: event %llu is deleted before its time to live ends",
+                 (ull)page->index, (ull)number.index);
     if (known.closed_us != 0)
         totals_count(&page->sim->totals, TOTAL_EVENTS_OWED);
     for (size_t at = 0; at < known.topics.size; at += TOPIC_BYTES) {
