@@ -111,6 +111,14 @@ static bool join_subject(struct waiting_list *list, struct waiting *waiting)
     return true;
 }
 
+/* An expiry makes no run listen, so no event needs to wait for it. */
+static uint64_t due_us_of(const struct waiting *timer)
+{
+    if (timer->origin.correlation == TIMER_LINE_EXPIRY)
+        return UINT64_MAX;
+    return timer_key_due_us(timer->command.timer_key);
+}
+
 static void timer_note(struct waiting_list *list, uint64_t due_us)
 {
     if (list->timer_count++ == list->timer_aside_count || due_us < list->timer_ahead_us)
@@ -134,7 +142,7 @@ struct waiting *waiting_add(struct waiting_list *list, const struct command *com
     list->count++;
     list->bytes += weight(waiting);
     if (command->kind == CMD_TIMER_FIRE)
-        timer_note(list, timer_key_due_us(command->timer_key));
+        timer_note(list, due_us_of(waiting));
     list->forget_count += command->kind == CMD_FORGET;
     list->batch_count += command->kind == CMD_BATCH_STEP;
     if (waiting->ahead != NULL && waiting->ahead->is_aside)
@@ -152,11 +160,6 @@ const struct waiting *waiting_youngest(const struct waiting_list *list, struct i
 static bool is_timer_aside(const struct waiting *waiting)
 {
     return waiting->is_aside && waiting->command.kind == CMD_TIMER_FIRE;
-}
-
-static uint64_t due_us_of(const struct waiting *timer)
-{
-    return timer_key_due_us(timer->command.timer_key);
 }
 
 size_t waiting_aside_of(const struct waiting_list *list, uint64_t line)

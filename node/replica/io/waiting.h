@@ -47,6 +47,7 @@ struct row_load {
 };
 
 enum { ROW_LOADS_KEPT = 8 };
+enum { TIMER_LINE_EXPIRY = 1 }; /* the number of the line of TIMER_EXPIRY_NAMESPACE */
 
 struct waiting_list {
     LIST_OF(struct waiting) all; /* oldest first */
@@ -59,7 +60,7 @@ struct waiting_list {
     size_t timer_count, forget_count, batch_count; /* of them */
     uint64_t timer_ahead_us; /* no waiting timer that is not aside was due before this */
     size_t timer_aside_count;
-    uint64_t timer_aside_us;    /* when the earliest of those was due */
+    uint64_t timer_aside_us;    /* when the earliest of those was due, expiries excepted */
     struct id_map aside_counts; /* the line that they came from -> how many, as a number */
 };
 

@@ -10,6 +10,8 @@ enum {
     WAITING_BYTES_MAX = 64 << 20,
     TIMERS_UNCOMMITTED_BYTES_MAX = 256 << 10,
     TIMERS_ASIDE_SHARES = 128,
+    TIMER_BYTES_PER_PUBLISHED_BYTE = 3,
+    EXPIRIES_ASIDE_MAX = 16,
 };
 
 bool pressure_holds_decisions(const struct partition *partition)
@@ -36,12 +38,20 @@ bool pressure_holds_steps(const struct partition *partition)
            pressure_is_overloaded(partition);
 }
 
-/* The entries of clients do not count, or publishers would starve the timers that deliver their
- * events. */
-size_t pressure_fired_bytes(const struct partition *partition)
+size_t pressure_round_bytes(const struct partition *partition, const struct round_bytes *round)
 {
-    const struct timers *timers = &partition->timers;
-    return partition->window.applied_index < timers->fired_index ? timers->fired_bytes : 0;
+    return partition->window.applied_index < round->index ? round->bytes : 0;
+}
+
+/* A burst of timers must not delay the commits of clients. But timers deliver and expire events, so
+ * their share of a round grows with that of the publishers. */
+static bool have_timers_used_their_share(const struct partition *partition)
+{
+    const size_t fired_bytes = pressure_round_bytes(partition, &partition->timers.fired);
+    return partition->window.head_bytes > TIMERS_UNCOMMITTED_BYTES_MAX &&
+           fired_bytes > TIMERS_UNCOMMITTED_BYTES_MAX +
+                             TIMER_BYTES_PER_PUBLISHED_BYTE *
+                                 pressure_round_bytes(partition, &partition->timers.published);
 }
 
 bool pressure_holds_timers(const struct partition *partition)
@@ -49,16 +59,26 @@ bool pressure_holds_timers(const struct partition *partition)
     const struct waiting_list *waiting = &partition->commands.waiting;
     return pressure_holds_steps(partition) || waiting->timer_count > waiting->timer_aside_count ||
            waiting->timer_aside_count >= partition->replica->options.timers_aside_max ||
-           (partition->window.head_bytes > TIMERS_UNCOMMITTED_BYTES_MAX &&
-            pressure_fired_bytes(partition) > TIMERS_UNCOMMITTED_BYTES_MAX);
+           have_timers_used_their_share(partition);
 }
 
-bool pressure_holds_line(const struct partition *partition, uint64_t line)
+/* Several expiries wait for rows together, or a backlog would take loop iterations for each. The
+ * timer of a single event also decides the later ones of its tick, so those wait for it. */
+static bool are_expiries_held(const struct partition *partition, const struct timer_line *line)
+{
+    const size_t count = waiting_aside_of(&partition->commands.waiting, line->number);
+    const struct bytes next = timer_key_bytes(&line->keys.at[0]);
+    return count >= EXPIRIES_ASIDE_MAX ||
+           (count > 0 && !timer_key_is_range(next) &&
+            timer_key_due_us(next) == partition->timers.expiry_due_us);
+}
+
+bool pressure_holds_line(const struct partition *partition, const struct timer_line *line)
 {
     const struct waiting_list *waiting = &partition->commands.waiting;
     const size_t most = partition->replica->options.timers_aside_max;
-    if (line == TIMER_LINE_EXPIRY) /* the one that waits also decides those behind it */
-        return waiting_aside_of(waiting, line) > 0;
+    if (line->number == TIMER_LINE_EXPIRY)
+        return are_expiries_held(partition, line);
     return waiting->timer_aside_count > most / 2 &&
-           waiting_aside_of(waiting, line) > most / TIMERS_ASIDE_SHARES;
+           waiting_aside_of(waiting, line->number) > most / TIMERS_ASIDE_SHARES;
 }

@@ -7,6 +7,8 @@
 #include <stdint.h>
 
 struct partition;
+struct round_bytes;
+struct timer_line;
 
 /* So much is not committed yet that nothing more is decided. */
 bool pressure_holds_decisions(const struct partition *partition);
@@ -21,8 +23,8 @@ bool pressure_holds_steps(const struct partition *partition);
 bool pressure_holds_timers(const struct partition *partition);
 /* Half of the timers that may wait aside do: the rest is for lines (timers.h) that have few there.
  */
-bool pressure_holds_line(const struct partition *partition, uint64_t line);
-/* Returns the bytes that timers have written within the current round of the quorum. */
-size_t pressure_fired_bytes(const struct partition *partition);
+bool pressure_holds_line(const struct partition *partition, const struct timer_line *line);
+/* Returns the bytes of the round, or 0 if it has ended. */
+size_t pressure_round_bytes(const struct partition *partition, const struct round_bytes *round);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "node/replica/io/waiting.h"
 #include "node/store/place_hash.h"
 #include "proto/base/array.h"
 
@@ -117,7 +118,8 @@ uint64_t timer_lines_oldest_us(const struct timer_lines *lines)
     for (const struct timer_line *line = lines->circle.first; line != NULL;
          line = line->link.next) {
         const uint64_t due_us = timer_key_due_us(timer_key_bytes(&line->keys.at[0]));
-        oldest_us = due_us < oldest_us ? due_us : oldest_us;
+        if (line->number != TIMER_LINE_EXPIRY && due_us < oldest_us)
+            oldest_us = due_us;
     }
     return oldest_us;
 }

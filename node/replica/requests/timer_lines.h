@@ -31,8 +31,6 @@ MUST_USE bool timer_heap_push(struct timer_heap *heap, struct timer_key key);
 struct timer_key timer_heap_pop(struct timer_heap *heap);
 void timer_heap_done(struct timer_heap *heap);
 
-enum { TIMER_LINE_EXPIRY = 1 }; /* the number of the line of TIMER_EXPIRY_NAMESPACE */
-
 struct timer_line {
     LIST_LINK(struct timer_line) link;
     struct timer_heap keys;
@@ -52,7 +50,7 @@ MUST_USE bool timer_lines_add(struct timer_lines *lines, struct bytes namespace_
                               struct timer_key key);
 /* The least of the first line, which is there. */
 struct timer_key timer_lines_take(struct timer_lines *lines);
-/* When the least of all was due; UINT64_MAX: there is none. It looks at every line. */
+/* When the least of all was due, expiries excepted; UINT64_MAX: none. It looks at every line. */
 uint64_t timer_lines_oldest_us(const struct timer_lines *lines);
 /* The first line, which is there, becomes the last. */
 void timer_lines_rotate(struct timer_lines *lines);

@@ -28,7 +28,8 @@ void timers_end(struct partition *partition)
     timer_heap_done(&timers->strays);
     timer_heap_done(&timers->stuck);
     timers->has_gathered = false;
-    timers->slice_ends_us = timers->gather_us = timers->fired_index = 0;
+    timers->slice_ends_us = timers->gather_us = 0;
+    timers->fired = timers->published = (struct round_bytes){0, 0};
 }
 
 static struct timer_key key_of(struct bytes bytes)
@@ -200,7 +201,7 @@ static bool are_held(const struct partition *partition)
 static const struct timer_line *line_next(const struct partition *partition)
 {
     const struct timer_line *line = partition->timers.lines.circle.first;
-    while (line != NULL && pressure_holds_line(partition, line->number))
+    while (line != NULL && pressure_holds_line(partition, line))
         line = line->link.next;
     return line;
 }
@@ -279,6 +280,9 @@ bool timers_take(struct partition *partition, struct timer_key *key_out, uint64_
         if (error == PAWL_OK || error == PAWL_E_NOT_FOUND)
             *key_out = first_take(timers, now_us);
     }
+    if (error == PAWL_OK && *line_out == TIMER_LINE_EXPIRY &&
+        !timer_key_is_range(timer_key_bytes(key_out)))
+        timers->expiry_due_us = timer_key_due_us(timer_key_bytes(key_out));
     return error == PAWL_OK;
 }
 
@@ -315,11 +319,14 @@ uint64_t timers_deadline_us(const struct partition *partition)
     return is_unread ? partition->replica->now_us : deadline_us;
 }
 
-void timers_note_fired(struct partition *partition, uint64_t index, size_t entry_bytes)
+void timers_note_entry(struct partition *partition, enum command_kind kind, uint64_t index,
+                       size_t entry_bytes)
 {
     struct timers *timers = &partition->timers;
-    timers->fired_bytes = pressure_fired_bytes(partition);
-    if (timers->fired_bytes == 0)
-        timers->fired_index = index;
-    timers->fired_bytes += entry_bytes;
+    if (kind != CMD_TIMER_FIRE && kind != CMD_PUBLISH)
+        return;
+    struct round_bytes *round = kind == CMD_PUBLISH ? &timers->published : &timers->fired;
+    if (pressure_round_bytes(partition, round) == 0)
+        *round = (struct round_bytes){.index = index};
+    round->bytes += entry_bytes;
 }

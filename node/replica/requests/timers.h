@@ -37,7 +37,8 @@ void timers_pass_over(struct partition *partition, struct bytes key);
 void timers_decided(struct partition *partition, const struct row_write *writes, size_t count);
 /* When there is something to gather or to take, by the node's own clock. */
 uint64_t timers_deadline_us(const struct partition *partition);
-/* Records that a timer has written the entry at this index. */
-void timers_note_fired(struct partition *partition, uint64_t index, size_t entry_bytes);
+/* Records that a command has written the entry at this index. */
+void timers_note_entry(struct partition *partition, enum command_kind kind, uint64_t index,
+                       size_t entry_bytes);
 
 #endif

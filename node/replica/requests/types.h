@@ -21,9 +21,14 @@ struct leases {
     struct buffer cursor; /* recorded hand-outs from this key on are still to be found */
 };
 
+/* The entries of one kind in a round of the quorum, which ends when `index` is applied. */
+struct round_bytes {
+    uint64_t index; /* of the first */
+    size_t bytes;
+};
+
 struct timers {
-    uint64_t fired_index; /* of an entry that a timer wrote ... */
-    size_t fired_bytes;   /* ... and the size of the timers' entries from that one on */
+    struct round_bytes fired, published;
     struct timer_lines lines;
     bool has_gathered;
     struct timer_key gathered; /* the last row that gathering has passed */
@@ -33,6 +38,7 @@ struct timers {
     uint64_t stuck_count;      /* ever */
     uint64_t slice_ends_us;    /* of the first line; 0: it begins with the next one that fires */
     uint64_t gather_us;        /* when the next page is; 0: a slice after the next one that fires */
+    uint64_t expiry_due_us;    /* of the last expiry that was taken, ranges excepted */
 };
 
 enum { SUSPECTS_MAX = 64 }; /* beyond this, the oldest is dropped, crashes last */

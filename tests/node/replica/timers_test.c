@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/replica/base/partition.h"
+#include "node/replica/requests/pressure.h"
 #include "node/replica/requests/timers.h"
 #include "tests/node/replica/single.h"
 
@@ -190,6 +191,81 @@ static void test_timer_that_waits_for_rows_counts_as_overtaken(void **state)
     assert_int_equal(timers_overtaken_us(partition), 0);
 }
 
+static void test_expiry_that_waits_for_rows_holds_only_its_own_tick(void **state)
+{
+    struct single *single = *state;
+    struct partition *partition = &single->replica->partition;
+    struct timer_key key = {{0}}, next = {{0}};
+    const struct timer_line line = {.number = TIMER_LINE_EXPIRY, .keys = {.at = &next, .count = 1}};
+    be64_put(key.byte, partition->timers.expiry_due_us = 77);
+    const struct command command = {.kind = CMD_TIMER_FIRE, .timer_key = timer_key_bytes(&key)};
+    struct waiting *timer = waiting_add(&partition->commands.waiting, &command,
+                                        (struct origin){.correlation = TIMER_LINE_EXPIRY});
+    waiting_set_aside(&partition->commands.waiting, timer);
+    waiting_check(&partition->commands.waiting);
+    assert_int_equal(timers_overtaken_us(partition), 0);
+    be64_put(next.byte, 77);
+    assert_true(pressure_holds_line(partition, &line));
+    be32_put(next.byte + 20, EVENT_RANGE_PART);
+    assert_false(pressure_holds_line(partition, &line));
+    be32_put(next.byte + 20, 0);
+    be64_put(next.byte, 78);
+    assert_false(pressure_holds_line(partition, &line));
+    waiting_remove(&partition->commands.waiting, timer);
+}
+
+static void test_timers_get_a_share_that_grows_with_that_of_publishers(void **state)
+{
+    struct single *single = *state;
+    struct partition *partition = &single->replica->partition;
+    const uint64_t index = partition->window.applied_index + 1;
+    partition->window.head_bytes = 4 << 20; /* such as the rest of an earlier round */
+    timers_note_entry(partition, CMD_TIMER_FIRE, index, 600 << 10);
+    assert_true(pressure_holds_timers(partition));
+    timers_note_entry(partition, CMD_PUBLISH, index + 1, 200 << 10);
+    assert_false(pressure_holds_timers(partition));
+}
+
+/* Publishes the events with IDs from `first` on, and returns how many loads that took. */
+static uint64_t publish_many(struct single *single, uint64_t attachment, uint8_t first_request,
+                             int first, int count)
+{
+    const uint64_t loads_before = replica_status(single->replica).load_count;
+    for (int i = 0; i < count; i++) {
+        struct buffer event = {.limit = 0};
+        char id[16];
+        snprintf(id, sizeof id, "%d", first + i);
+        pack_map(&event, 2);
+        pack_pair_string(&event, "type", BYTES_LITERAL("news"));
+        pack_pair_string(&event, "id", bytes_string(id));
+        const struct msg_publish publish = {.event = buffer_bytes(&event)};
+        single_request(single, 1, attachment, 1, (uint8_t)(first_request + i), REQUEST_PUBLISH,
+                       &schema_publish, &publish);
+        buffer_done(&event);
+        single_sleep(single, 1000);
+        assert_int_equal(single->answers[1].error, PAWL_OK);
+    }
+    return replica_status(single->replica).load_count - loads_before;
+}
+
+static void test_filter_avoids_the_loads_for_new_events_and_finds_old_ones(void **state)
+{
+    struct single *single = *state;
+    (void)publish_many(single, 1, 30, 0, 20);
+    single_restart(single);
+    const struct partition *partition = &single->replica->partition;
+    single->replica->options.filter_loads_min = 8;
+    single->replica->options.filter_chunk_rows = 3;
+    single_attach(single, 1, 1, 2);
+    assert_true(publish_many(single, 2, 50, 20, 4) >= 4);
+    (void)publish_many(single, 2, 60, 24, 10);
+    assert_int_equal(publish_many(single, 2, 70, 34, 40), 0);
+    (void)publish_many(single, 2, 110, 0, 20);
+    single_sleep(single, 1000000);
+    assert_int_equal(partition->flush.row_counts[TABLE_EVENT_ID], 74);
+    assert_int_equal(partition->flush.row_counts[TABLE_EVENT], 74 + 1);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -201,6 +277,9 @@ int main(void)
         TEST(test_timers_that_are_set_where_gathering_has_passed_fire),
         TEST(test_timers_that_are_not_in_memory_are_loaded_together),
         TEST(test_timer_that_waits_for_rows_counts_as_overtaken),
+        TEST(test_expiry_that_waits_for_rows_holds_only_its_own_tick),
+        TEST(test_timers_get_a_share_that_grows_with_that_of_publishers),
+        TEST(test_filter_avoids_the_loads_for_new_events_and_finds_old_ones),
         TEST(test_start_finds_the_event_rows_that_depend_on_its_run_id),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
