@@ -20,6 +20,9 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, concurrency=256, seconds=48, payload=200)
     add_number(parser, 'waiting', 100_000, 'runs that wait for other events', zero=True)
     add_number(parser, 'per-run', 100, 'events that one run consumes')
+    parser.add_argument(
+        '--random-ids', action='store_true', help='give events IDs that do not increase with time'
+    )
     add_json(parser)
 
 
@@ -30,7 +33,7 @@ def main(options: argparse.Namespace) -> None:
             *(PROGRAMS / 'events', '--pids', commas(nodes.node_pids)),
             *('--concurrency', options.concurrency, '--seconds', options.seconds),
             *('--payload', options.payload, '--waiting', options.waiting),
-            *('--per-run', options.per_run),
+            *('--per-run', options.per_run, '--random-ids', int(options.random_ids)),
         )
     rows: list[list[object]] = [
         ['seconds', 'events', 'events/s', 'memory MiB', 'store MiB', 'used MiB']

@@ -1,7 +1,7 @@
 /* Correlated events per second, next to the steps per second of the same cluster.
  *
  *   events --pids P,P,P [--concurrency C] [--waiting N] [--per-run N] [--payload BYTES]
- *          [--seconds S] [--step-seconds S]
+ *          [--seconds S] [--step-seconds S] [--random-ids 1]
  *
  * N runs wait for events of the same type and filter that never come. C more runs each consume
  * --per-run events, one key after the other, and are replaced when they finish. Each run's next
@@ -41,7 +41,7 @@ static const char consuming_definition[] =
 
 struct options {
     struct load_options load;
-    unsigned waiting, per_run, seconds, step_seconds;
+    unsigned waiting, per_run, seconds, step_seconds, has_random_ids;
 };
 
 struct bench {
@@ -97,10 +97,15 @@ static void on_result(struct pawl_answer *answer, void *user)
 static void consumer_continue(struct consumer *consumer)
 {
     struct pawl_diag diag = {0};
-    char data[DATA_BYTES_MAX + 64];
+    char data[DATA_BYTES_MAX + 64], id[40];
     const struct pawl_target target = {.size = sizeof target, .run = consumer->run};
-    const struct pawl_publish event = {
-        .size = sizeof event, .type = "order.updated", .data_json = data, .keep_ms = TTL_MS};
+    const struct pawl_publish event = {.size = sizeof event,
+                                       .type = "order.updated",
+                                       .data_json = data,
+                                       .keep_ms = TTL_MS,
+                                       .id = consumer->bench->options.has_random_ids ? id : NULL};
+    snprintf(id, sizeof id, "%016" PRIx64 "-%019" PRIu64, consumer->key * 0x9e3779b97f4a7c15u,
+             consumer->key);
     snprintf(data, sizeof data, "{\"key\":%" PRIu64 ",\"text\":\"%s\"}", consumer->key,
              consumer->bench->padding);
     const enum pawl_error error =
@@ -280,7 +285,8 @@ static struct options options_read(int argc, char **argv)
         unsigned *value;
     } numbers[] = {{"--concurrency", &options.load.concurrency}, {"--waiting", &options.waiting},
                    {"--payload", &options.load.payload_bytes},   {"--per-run", &options.per_run},
-                   {"--step-seconds", &options.step_seconds},    {"--seconds", &options.seconds}};
+                   {"--step-seconds", &options.step_seconds},    {"--seconds", &options.seconds},
+                   {"--random-ids", &options.has_random_ids}};
     for (int i = 1; i < argc; i += 2) {
         size_t k = 0;
         while (k < sizeof numbers / sizeof numbers[0] && strcmp(argv[i], numbers[k].name) != 0)
