@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/sessions/remote.h"
 #include "proto/messages/fence_text.h"
@@ -190,6 +191,12 @@ static void test_a_poll_needs_the_cluster_version_and_a_quorum(void **state)
     assert_true(single->answers[2].is_here);
     single->are_followers_silent = true;
     assert_false(poll(single, GATEWAY, 1, 3, 0)->is_here);
+#ifdef PAWL_MUTANTS
+    node_mutant_set(NODE_MUTANT_REMOTE_POLL_UNCONFIRMED);
+    const bool is_answered = poll(single, GATEWAY, 1, 4, 0)->is_here;
+    node_mutant_set(NODE_MUTANT_NONE);
+    assert_true(is_answered);
+#endif
 }
 
 static void test_fences_are_read_as_they_are_written(void **state)
