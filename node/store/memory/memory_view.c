@@ -1,4 +1,5 @@
 #include "node/store/memory/memory_rows.h"
+#include "node/store/table_place.h"
 #include "proto/base/array.h"
 
 static enum pawl_error miss(struct memory_reader *reader, const struct memory_missing *missing)
@@ -30,7 +31,8 @@ static enum pawl_error view_get(void *self, enum row_table table, struct bytes k
     struct memory_reader *reader = self;
     struct memory *memory = reader->memory;
     /* The filter is read first, so that its cache miss overlaps that of the index. */
-    const bool is_covered = memory_filters_cover_key(&memory->filters, table, key);
+    const bool is_covered =
+        table_is_scattered(table) && memory_filters_cover_key(&memory->filters, table, key);
     struct memory_row *row = memory_row_find(memory, table, key);
     const struct memory_version *version =
         row == NULL ? NULL : memory_version_at(memory, row, reader->level);
@@ -115,7 +117,8 @@ static enum pawl_error view_scan(void *self, enum row_table table, struct bytes 
         *count_out = 0;
         return PAWL_OK;
     }
-    if (memory_filters_cover_range(&reader->memory->filters, table, begin, end)) {
+    if (table_is_scattered(table) &&
+        memory_filters_cover_range(&reader->memory->filters, table, begin, end)) {
         *count_out = scan_covered(reader, table, begin, end, row_max, rows_out);
         return PAWL_OK;
     }
