@@ -37,9 +37,12 @@ class Record:
 
     def cut_logs_now(self, cluster):
         """With rows for a snapshot of several chunks, and more than the 8 MiB that a leader may
-        have queued for a follower before it compacts."""
-        self.add(12)
+        have queued for a follower before it compacts. The first segment must be deleted too: a
+        restarted node reads it again, and would send its entries instead of a snapshot."""
+        self.add(20)
         cluster.compact_logs(lambda: self.add(1, is_large=False))
+        wait_until('the first segments to be deleted', lambda: not any(
+            os.path.exists(node.path('log', f'segment-{1:020}')) for node in cluster.running()))
         return self
 
     def check(self, what):
