@@ -11,26 +11,39 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   return()
 endif()
 
+if(PROJECT_BINARY_DIR STREQUAL PROJECT_SOURCE_DIR)
+  message(FATAL_ERROR "pawl cannot be built in its source directory; pass -B build/NAME")
+endif()
+
 include(CTest)
 set(CMAKE_SKIP_INSTALL_ALL_DEPENDENCY ON) # what is packaged needs no tests
+
+# What a user runs; the tests are built by `all`.
+add_custom_target(programs DEPENDS order-payment order-inventory order-shipping order-review
+                                   order-feed order-audit)
 
 add_subdirectory(raft)
 add_subdirectory(runtime)
 add_subdirectory(workflow)
-add_subdirectory(node)
+add_subdirectory(node objects/node) # node/ of the build is the link below
 add_subdirectory(client)
+add_subdirectory(programs)
 add_subdirectory(examples)
 if(BUILD_TESTING)
   add_subdirectory(tests)
 endif()
-
-include(cmake/package.cmake)
-
-# What a user runs; the tests are built by `all`.
-add_custom_target(programs DEPENDS pawld pawl_command pawl_connector order-payment order-inventory
-                                   order-shipping order-review order-feed order-audit
-                                   pawl_gateway_program pawl_stats_program pawl_traces_program)
-add_dependencies(programs pawl_kafka_program)
 if(PAWL_FAILPOINTS AND BUILD_TESTING)
   add_dependencies(programs client_live_cases) # a process test runs it
 endif()
+
+include(cmake/package.cmake)
+
+# Users have the two folders of release 0.2.0 on their PATH, so both are links to bin/.
+function(pawl_link_to_bin link bin)
+  if(NOT IS_SYMLINK ${PROJECT_BINARY_DIR}/${link})
+    file(REMOVE_RECURSE ${PROJECT_BINARY_DIR}/${link}) # the output of an older build
+    file(CREATE_LINK ${bin} ${PROJECT_BINARY_DIR}/${link} SYMBOLIC)
+  endif()
+endfunction()
+pawl_link_to_bin(node bin)
+pawl_link_to_bin(client/cli ../bin)

@@ -30,6 +30,7 @@ COPY wire wire
 COPY workflow workflow
 COPY node node
 COPY client client
+COPY programs programs
 COPY examples examples
 COPY packaging packaging
 RUN --mount=type=cache,target=/ccache export CCACHE_DIR=/ccache \

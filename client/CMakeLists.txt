@@ -55,15 +55,3 @@ install(EXPORT pawl NAMESPACE pawl:: FILE pawl-config.cmake
   DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/pawl COMPONENT development)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/pawl-config-version.cmake
   DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/pawl COMPONENT development)
-
-if(NOT PROJECT_IS_TOP_LEVEL)
-  return()
-endif()
-add_subdirectory(shell)
-add_subdirectory(exec)
-add_subdirectory(admin)
-add_subdirectory(authoring)
-add_subdirectory(cli)
-add_subdirectory(connect)
-add_subdirectory(gateway)
-add_subdirectory(export)

@@ -80,6 +80,18 @@ function(pawl_room name)
   endif()
 endfunction()
 
+# pawl_program(TARGET NAME ... ROOM ... COMPONENT ...): a program for users, from main.c in the
+# current folder. All of them are built into bin/, where they find each other.
+function(pawl_program target)
+  cmake_parse_arguments(PROGRAM "" "NAME;ROOM;COMPONENT" "" ${ARGN})
+  add_executable(${target} main.c)
+  set_target_properties(${target} PROPERTIES OUTPUT_NAME ${PROGRAM_NAME}
+    RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+  target_link_libraries(${target} PRIVATE pawl_${PROGRAM_ROOM})
+  install(TARGETS ${target} RUNTIME COMPONENT ${PROGRAM_COMPONENT})
+  add_dependencies(programs ${target})
+endfunction()
+
 # pawl_support(NAME SOURCES ... ROOMS ...): code that several tests share. A test lists
 # support_NAME under LIBRARIES.
 function(pawl_support name)

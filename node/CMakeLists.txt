@@ -16,6 +16,4 @@ pawl_room(node
   LIBRARIES PkgConfig::SODIUM Threads::Threads)
 target_compile_definitions(pawl_node PUBLIC PAWL_VERSION="${PROJECT_VERSION}")
 
-add_executable(pawld main.c)
-target_link_libraries(pawld PRIVATE pawl_node)
-install(TARGETS pawld RUNTIME COMPONENT node)
+pawl_program(pawld NAME pawld ROOM node COMPONENT node)

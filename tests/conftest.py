@@ -68,8 +68,8 @@ def _options(request):
     is_release = request.node.get_closest_marker('release') is not None
     build = os.path.join(ROOT, 'build', 'release') if is_release else os.path.abspath(option.build)
     options = types.SimpleNamespace(
-        build=build, pawld=os.path.join(build, 'node', 'pawld'),
-        pawl=os.path.join(build, 'client', 'cli', 'pawl'), examples=os.path.join(build, 'examples'),
+        build=build, pawld=os.path.join(build, 'bin', 'pawld'),
+        pawl=os.path.join(build, 'bin', 'pawl'), examples=os.path.join(build, 'examples'),
         seed=option.seed, seconds=option.seconds)
     for program in (options.pawld, options.pawl):
         if not os.path.exists(program):

@@ -17,6 +17,9 @@ import subprocess
 import sys
 import tempfile
 
+SHELL, EXEC, ADMIN, AUTHORING, EXPORT = (
+    f"programs/common/{name}" for name in ("shell", "exec", "admin", "authoring", "export"))
+
 # room: (rooms it may use, libraries it may use), each below what it uses
 ARROWS = {
     "raft": ([], []),
@@ -60,29 +63,27 @@ ARROWS = {
     "node": (["proto", "workflow", "wire", "node/log", "node/store", "node/replica", "node/host",
               "node/cluster", "node/backup", "node/http", "workflow/time", "runtime"], ["sodium"]),
     "client": (["proto", "wire"], ["sodium"]),
-    "client/shell": (["proto", "runtime", "wire", "client", "workflow/time"], ["sodium"]),
-    "client/exec": (["proto", "client", "client/shell"], []),
-    "client/admin": (["proto", "client"], ["sodium"]),
-    "client/authoring": (["proto", "workflow/time", "workflow/definition", "workflow/expression",
-                          "workflow/tasks", "workflow/trial"], []),
-    "client/cli": (["proto", "wire", "client", "client/shell", "client/exec", "workflow/time",
-                    "workflow/definition", "workflow/expression", "workflow/tasks",
-                    "workflow/trial", "client/admin", "client/authoring"], ["sodium", "zstd"]),
-    "client/connect": (["proto", "client", "client/shell", "client/exec", "workflow/expression"],
-                       ["curl", "sodium"]),
-    "client/gateway": (["proto", "client", "client/shell", "client/exec", "workflow/regex",
-                        "workflow/definition", "client/admin", "client/authoring", "workflow/time",
-                        "workflow/tasks", "workflow/expression", "workflow/trial"],
-                       ["microhttpd", "gnutls", "sodium"]),
-    "client/export/common": (["proto", "client", "client/shell", "client/admin", "workflow/time"],
-                             ["microhttpd"]),
-    "client/export/traces": (["proto", "runtime", "client", "client/shell", "client/exec",
-                              "workflow/time", "client/export/common"], ["curl", "zlib"]),
-    "client/export/kafka": (["proto", "runtime", "client", "client/shell", "client/exec",
-                             "client/export/common", "workflow/definition", "workflow/expression",
-                             "workflow/rows"], ["rdkafka", "sodium"]),
-    "client/export/stats": (["proto", "client", "client/shell", "client/admin", "workflow/time",
-                             "client/export/common"], ["lmdb", "sodium"]),
+    SHELL: (["proto", "runtime", "wire", "client", "workflow/time"], ["sodium"]),
+    EXEC: (["proto", "client", SHELL], []),
+    ADMIN: (["proto", "client"], ["sodium"]),
+    AUTHORING: (["proto", "workflow/time", "workflow/definition", "workflow/expression",
+                 "workflow/tasks", "workflow/trial"], []),
+    EXPORT: (["proto", "client", SHELL, ADMIN, "workflow/time"], ["microhttpd"]),
+    "programs/cli": (["proto", "wire", "client", SHELL, EXEC, "workflow/time",
+                      "workflow/definition", "workflow/expression", "workflow/tasks",
+                      "workflow/trial", ADMIN, AUTHORING], ["sodium", "zstd"]),
+    "programs/connect": (["proto", "client", SHELL, EXEC, "workflow/expression"],
+                         ["curl", "sodium"]),
+    "programs/gateway": (["proto", "client", SHELL, EXEC, "workflow/regex", "workflow/definition",
+                          ADMIN, AUTHORING, "workflow/time", "workflow/tasks",
+                          "workflow/expression", "workflow/trial"],
+                         ["microhttpd", "gnutls", "sodium"]),
+    "programs/traces": (["proto", "runtime", "client", SHELL, EXEC, "workflow/time", EXPORT],
+                        ["curl", "zlib"]),
+    "programs/kafka": (["proto", "runtime", "client", SHELL, EXEC, EXPORT, "workflow/definition",
+                        "workflow/expression", "workflow/rows"], ["rdkafka", "sodium"]),
+    "programs/stats": (["proto", "client", SHELL, ADMIN, "workflow/time", EXPORT],
+                       ["lmdb", "sodium"]),
 }
 
 # Files of a room that call each other in a ring by their nature, and why.
@@ -97,7 +98,7 @@ NATURAL_RINGS = {
 }
 
 # Rooms that may have threads, and all inside them.
-THREADED = ("node", "client", "wire")
+THREADED = ("node", "client", "programs", "wire")
 
 # library: (headers, as a pattern over their paths; what the linker is told)
 LIBRARIES = {
@@ -151,7 +152,7 @@ ALLOWED_SYMBOLS = {
 
 def room_of(path):
     """the innermost room that a path lies in; None: it lies in none"""
-    for folder in pathlib.PurePosixPath(path).parents:
+    for folder in pathlib.PurePosixPath(path.removeprefix("objects/")).parents:
         if folder.as_posix() in ARROWS:
             return folder.as_posix()
     return None
@@ -218,7 +219,7 @@ def judge_include(room, header):
     """header: as a source of ours names it. None: allowed; else why not"""
     other = room_of(header)
     allowed = other is None or other == room or other in ARROWS[room][0]
-    allowed |= other == "runtime" and "client/shell" in ARROWS[room][0]  # any program may log
+    allowed |= other == "runtime" and SHELL in ARROWS[room][0]  # any program may log
     return None if allowed else f"it may not enter {other}"
 
 

@@ -21,10 +21,10 @@ ORDER = {
     "node/replica": "base membership io sessions consensus maintenance requests remote admin .",
     "node": "storage daemon offline .",
     "client": "core lib worker .",
-    "client/cli": "workflow definition admin .",
-    "client/connect": "call http openapi .",
-    "client/export/kafka": "config records .",
-    "client/gateway": "base openapi http routes workers authoring service .",
+    "programs/cli": "workflow definition admin .",
+    "programs/connect": "call http openapi .",
+    "programs/kafka": "config records .",
+    "programs/gateway": "base openapi http routes workers authoring service .",
 }
 
 # Headers that lower sub-folders include for their types and constants, as they may any header
@@ -43,7 +43,7 @@ TYPE_HEADERS = {
     "workflow/run/eval/run.h",
 }
 
-PRODUCT = ("raft", "proto", "runtime", "wire", "workflow", "node", "client")
+PRODUCT = ("raft", "proto", "runtime", "wire", "workflow", "node", "client", "programs")
 FILES_MAX = 30
 RANKS = {os.path.normpath(f"{module}/{folder}"): (module, rank)
          for module, folders in ORDER.items() for rank, folder in enumerate(folders.split())}

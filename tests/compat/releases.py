@@ -30,7 +30,7 @@ class Programs:
 
     @property
     def pawld(self):
-        return str(self.build / 'node' / 'pawld')
+        return str(self.build / 'node' / 'pawld')  # every release has this path, or a link
 
     @property
     def library(self):

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import tempfile
 
-PRODUCT = ("client", "node", "proto", "runtime", "wire", "workflow")
+PRODUCT = ("client", "node", "programs", "proto", "runtime", "wire", "workflow")
 
 
 def prose(path):

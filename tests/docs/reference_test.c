@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "client/shell/print.h"
+#include "programs/common/shell/print.h"
 #include "proto/base/limits.h"
 #include "proto/messages/remote_messages.h"
 

@@ -2,9 +2,9 @@
  * comes of it is a value, or an error that says why. */
 #include <assert.h>
 
-#include "client/connect/call/secrets.h"
-#include "client/connect/openapi/binding.h"
-#include "client/connect/openapi/operation.h"
+#include "programs/connect/call/secrets.h"
+#include "programs/connect/openapi/binding.h"
+#include "programs/connect/openapi/operation.h"
 #include "proto/text/json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

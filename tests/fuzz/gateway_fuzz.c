@@ -2,11 +2,11 @@
  * gateway's header parsers, its router, and the validation against its real document. */
 #include <assert.h>
 
-#include "client/admin/ticket.h"
-#include "client/gateway/base/fields.h"
-#include "client/gateway/openapi/document.h"
-#include "client/gateway/openapi/input.h"
-#include "client/gateway/workers/report_repair.h"
+#include "programs/common/admin/ticket.h"
+#include "programs/gateway/base/fields.h"
+#include "programs/gateway/openapi/document.h"
+#include "programs/gateway/openapi/input.h"
+#include "programs/gateway/workers/report_repair.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/fence_text.h"
 #include "proto/text/json.h"

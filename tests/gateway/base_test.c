@@ -8,10 +8,10 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "client/admin/ticket.h"
-#include "client/gateway/base/bucket.h"
-#include "client/gateway/base/fields.h"
-#include "client/gateway/base/loop.h"
+#include "programs/common/admin/ticket.h"
+#include "programs/gateway/base/bucket.h"
+#include "programs/gateway/base/fields.h"
+#include "programs/gateway/base/loop.h"
 
 #define TOKEN "jIEOnOlw4dm1LjCoVtE2T8-CopV9iXMXU6XKNGYK_CI"
 

@@ -7,10 +7,10 @@
 #include <cmocka.h>
 #include <stdio.h>
 
-#include "client/gateway/base/fields.h"
-#include "client/gateway/bindings.h"
-#include "client/gateway/openapi/document.h"
-#include "client/gateway/openapi/input.h"
+#include "programs/gateway/base/fields.h"
+#include "programs/gateway/bindings.h"
+#include "programs/gateway/openapi/document.h"
+#include "programs/gateway/openapi/input.h"
 
 static const char paths[] =
     "paths:\n"

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "client/gateway/openapi/project.h"
+#include "programs/gateway/openapi/project.h"
 #include "proto/text/json.h"
 
 struct example {

@@ -173,8 +173,9 @@ def render_schema(name, schema):
 def render(document):
     yield '# HTTP API\n'
     yield paragraph('The [HTTP guide](../guides/http.md) has examples. This page and '
-                    '[openapi.json](openapi.json) are generated from `client/gateway/api/`. Every '
-                    'operation can fail with a [Problem](#problem). Required items are marked *.')
+                    '[openapi.json](openapi.json) are generated from `programs/gateway/api/`. '
+                    'Every operation can fail with a [Problem](#problem). Required items are '
+                    'marked *.')
     yield document.root['info']['description'].partition('\n\n')[2]
     by_route = {(each.method, each.path): each for each in document.operations.values()}
     tags = document.root['tags']

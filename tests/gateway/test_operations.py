@@ -391,7 +391,7 @@ def call_the_rest_with_examples(api):
 
 def response_fields(document):
     """Returns the fields of the schemas whose names the gateway maps from the cluster's."""
-    fragments = pathlib.Path(SUPPORT).parents[2].glob('client/gateway/api/*.yaml')
+    fragments = pathlib.Path(SUPPORT).parents[2].glob('programs/gateway/api/*.yaml')
     mapped = re.findall(r'^    (\w+):\n(?:      .*\n)*?.*x-from', ''.join(
         path.read_text() for path in fragments), re.M)
     return {f'{name}.{field}' for name in [*mapped, 'FeedEvent']

@@ -44,9 +44,9 @@ function childrenOf(pid: number): { pid: number; words: string[] }[] {
 
 export async function startCluster(...options: string[]): Promise<Cluster> {
   const home = mkdtempSync(join(tmpdir(), 'pawl-console-'));
-  const PATH = [join(BUILD, 'node'), process.env.PATH].join(delimiter);
+  const PATH = [join(BUILD, 'bin'), process.env.PATH].join(delimiter);
   const dev = spawn(
-    join(BUILD, 'client/cli/pawl'),
+    join(BUILD, 'bin/pawl'),
     ['dev', '--listen', '127.0.0.1:0', '-o', 'json', ...options],
     {
       env: { ...process.env, PATH, XDG_CONFIG_HOME: home },

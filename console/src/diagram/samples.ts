@@ -61,7 +61,7 @@ export const samples: Sample[] = [
 
 /** Returns the path of the `pawl` program in the build under test. */
 export function pawlProgram(): string {
-  const path = join(process.env.PAWL_BUILD ?? join(ROOT, 'build/sim'), 'client/cli/pawl');
+  const path = join(process.env.PAWL_BUILD ?? join(ROOT, 'build/sim'), 'bin/pawl');
   if (!existsSync(path)) throw new Error(`${path} is missing; run scripts/build sim programs`);
   return path;
 }

@@ -15,7 +15,7 @@ from typing import IO, Any
 
 ROOT = Path(__file__).resolve().parents[3]
 BUILD = Path(os.environ.get('PAWL_BUILD') or ROOT / 'build' / 'release').resolve()
-PAWL = BUILD / 'client' / 'cli' / 'pawl'
+PAWL = BUILD / 'bin' / 'pawl'
 PROGRAMS = BUILD / 'tests' / 'bench'
 HTTP_LOAD = PROGRAMS / 'http_load'
 CLUSTER_SCRIPT = ROOT / 'scripts' / 'cluster'

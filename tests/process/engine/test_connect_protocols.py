@@ -1,6 +1,6 @@
 """The connector against the specifications of HTTP, OAuth 2 and OpenAPI, and as a program runner.
 
-How requests are built is tested without processes, in tests/client/connect/.
+How requests are built is tested without processes, in tests/programs/connect/.
 """
 import base64
 import email

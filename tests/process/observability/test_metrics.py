@@ -205,7 +205,7 @@ def case_dashboards_and_alerts_in_prometheus(test):
         subprocess.run([PROMTOOL, 'check', 'metrics'], input=text, text=True, check=True)
     used = {name for rule in rules() for name in re.findall(r'\bpawl_\w+', rule['expr'])}
     missing = used - set(prometheus.ask('label/__name__/values'))
-    bridge = ''.join(map(read, glob.glob(os.path.join(ROOT, 'client/export/kafka/*.c'))))
+    bridge = ''.join(map(read, glob.glob(os.path.join(ROOT, 'programs/kafka/*.c'))))
     assert {name for name in missing if f'"{name}"' not in bridge} == set()
 
     for node in cluster.running():

@@ -67,7 +67,7 @@ class Container:
             pytest.skip('needs mount and PID namespaces')
         self.test, self.name, self.volume = test, name, test.path(f'{name}-volume')
         self.environment = {'PATH': ':'.join(
-            [test.path('image/node'), test.path('image/client/cli'), '/usr/bin', '/bin'])}
+            [test.path('image/bin'), '/usr/bin', '/bin'])}
         os.chmod(test.directory, 0o755)
         os.makedirs(test.path('image'), exist_ok=True)
         os.mkdir(self.volume)

@@ -1,8 +1,0 @@
-#include "client/exec/health.h"
-
-#include "client/cli/commands.h"
-
-enum exit_code health_show(const struct arguments *arguments)
-{
-    return health_check(arguments, NULL);
-}

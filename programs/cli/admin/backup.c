@@ -1,0 +1,199 @@
+/* pawl backup ...: the file is written here, piece by piece as a node makes it. What needs the rows
+ * in it is done by pawld, which knows them. */
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "programs/cli/admin/commands.h"
+#include "programs/cli/admin/pawld.h"
+#include "programs/common/shell/session.h"
+#include "proto/value/value.h"
+
+enum { PATH_BYTES = 4096, TRIES_MAX = 5, PAUSE_MS = 200, PATIENCE_S = 10 };
+
+/* ---- create ---- */
+
+struct copy {
+    struct session session;
+    char path[PATH_BYTES]; /* until it is whole */
+    int fd;
+    struct buffer place;
+    bool is_over;
+    uint64_t bytes;
+    int64_t index;
+};
+
+static enum pawl_error fail(struct copy *copy, const char *what)
+{
+    return diag_fail(&copy->session.diag, PAWL_E_IO, "cannot %s %s: %s", what, copy->path,
+                     strerror(errno));
+}
+
+static enum pawl_error write_all(struct copy *copy, struct bytes data)
+{
+    for (size_t done = 0; done < data.size;) {
+        const ssize_t count = write(copy->fd, data.data + done, data.size - done);
+        if (count < 0 && errno != EINTR)
+            return fail(copy, "write");
+        done += count > 0 ? (size_t)count : 0;
+    }
+    copy->bytes += data.size;
+    return PAWL_OK;
+}
+
+static enum pawl_error take_piece(struct copy *copy)
+{
+    const struct bytes answer = session_value(&copy->session);
+    const struct bytes place = value_map_binary(answer, BYTES_LITERAL("place"));
+    struct bytes index;
+    TRY(write_all(copy, value_map_binary(answer, BYTES_LITERAL("data"))));
+    buffer_reset(&copy->place);
+    buffer_append(&copy->place, place.data, place.size);
+    copy->is_over = value_map_is_true(answer, BYTES_LITERAL("isOver"));
+    if (value_map_get(answer, BYTES_LITERAL("index"), &index))
+        (void)value_integer(index, &copy->index);
+    return copy->place.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+static enum pawl_error next_piece(struct copy *copy)
+{
+    struct session *session = &copy->session;
+    const enum pawl_error error = pawl_backup(session->pawl, copy->place.data, copy->place.size,
+                                              &session->answer, &session->diag);
+    const enum pawl_error taken = error == PAWL_OK ? take_piece(copy) : error;
+    pawl_answer_free(session->answer);
+    session->answer = NULL;
+    return taken;
+}
+
+static time_t now_s(void)
+{
+    struct timespec now;
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec;
+}
+
+/* From its beginning; a change of leader, or a node that starts again, is waited for, but not
+ * longer than PATIENCE_S and the time limit of one request. */
+static enum pawl_error copy_once(struct copy *copy)
+{
+    time_t served_s = now_s();
+    if (ftruncate(copy->fd, 0) != 0 || lseek(copy->fd, 0, SEEK_SET) != 0)
+        return fail(copy, "truncate");
+    buffer_reset(&copy->place);
+    copy->bytes = 0;
+    copy->is_over = false;
+    while (!copy->is_over) {
+        const enum pawl_error error = next_piece(copy);
+        if (error != PAWL_OK &&
+            (!pawl_error_is_retryable(error) || now_s() - served_s >= PATIENCE_S))
+            return error;
+        if (error == PAWL_OK)
+            served_s = now_s();
+        else
+            pause_ms(PAUSE_MS);
+    }
+    return PAWL_OK;
+}
+
+/* The name is that of a whole file only. */
+static enum pawl_error name_file(struct copy *copy, const char *path)
+{
+    char folder[PATH_BYTES];
+    if (fsync(copy->fd) != 0)
+        return fail(copy, "sync");
+    if (rename(copy->path, path) != 0)
+        return fail(copy, "rename");
+    snprintf(folder, sizeof folder, "%s", path);
+    const int fd = open(dirname(folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const bool is_synced = fd >= 0 && fsync(fd) == 0;
+    if (fd >= 0)
+        close(fd);
+    return is_synced ? PAWL_OK : fail(copy, "sync the directory of");
+}
+
+/* Only an older file may lose its name to the new one, never a device, a folder or a link. */
+static enum pawl_error check_place(struct copy *copy, const char *path)
+{
+    struct stat there;
+    if (lstat(path, &there) != 0 || S_ISREG(there.st_mode))
+        return PAWL_OK;
+    return diag_fail(
+        &copy->session.diag, PAWL_E_INVALID,
+        "%s exists and is not a regular file; nothing was written; choose another path", path);
+}
+
+static enum pawl_error copy_all(struct copy *copy, const char *path)
+{
+    TRY(check_place(copy, path));
+    snprintf(copy->path, sizeof copy->path, "%s.part-%ld", path, (long)getpid());
+    copy->fd = open(copy->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (copy->fd < 0)
+        return fail(copy, "create");
+    enum pawl_error error = PAWL_E_NOT_FOUND;
+    for (int try = 0; try < TRIES_MAX && error == PAWL_E_NOT_FOUND; try++)
+        error = copy_once(copy);
+    if (error == PAWL_OK)
+        error = name_file(copy, path);
+    if (error != PAWL_OK)
+        unlink(copy->path);
+    close(copy->fd);
+    return error;
+}
+
+enum exit_code backup_create(const struct arguments *arguments)
+{
+    struct copy copy = {.fd = -1};
+    enum exit_code code = session_open(&copy.session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error = copy_all(&copy, arguments->words[0]);
+    if (error == PAWL_E_NOT_FOUND)
+        code = session_fail(&copy.session, error,
+                            "the cluster changes faster than the backup is written; retry under "
+                            "less load, or write to a faster disk");
+    else if (error != PAWL_OK)
+        code = session_fail(&copy.session, error, NULL);
+    else
+        printf("%s: %llu bytes, up to log index %lld\n", arguments->words[0],
+               (unsigned long long)copy.bytes, (long long)copy.index);
+    buffer_done(&copy.place);
+    session_close(&copy.session);
+    return code;
+}
+
+/* ---- what pawld does ---- */
+
+enum exit_code backup_inspect(const struct arguments *arguments)
+{
+    const struct pawld_words words = {.word = {"--inspect", arguments->words[0]}};
+    return pawld_ask(arguments, &words);
+}
+
+enum exit_code backup_verify(const struct arguments *arguments)
+{
+    const bool must_run = arguments->values[OPTION_BOOT] != NULL;
+    const struct pawld_words words = {
+        .word = {must_run ? "--trial" : "--verify", arguments->words[0]}};
+    return pawld_ask(arguments, &words);
+}
+
+enum exit_code backup_restore(const struct arguments *arguments)
+{
+    static const enum option passed[] = {OPTION_DATA, OPTION_NAME, OPTION_PEER, OPTION_CLIENT};
+    const bool has_new_key = arguments->values[OPTION_NEW_KEY] != NULL;
+    const struct pawld_words words = {
+        .word = {"--restore", arguments->words[0], has_new_key ? "--new-key" : NULL},
+        .passed = passed,
+        .passed_count = sizeof passed / sizeof passed[0]};
+    if (arguments->values[OPTION_DATA] != NULL)
+        return pawld_ask(arguments, &words);
+    (void)error_print(arguments, PAWL_E_INVALID,
+                      "missing data directory of the new node; pass --data DIR", NULL);
+    return EXIT_USAGE;
+}

@@ -1,0 +1,447 @@
+/* pawl cluster ..., pawl node ... */
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "programs/cli/admin/cluster.h"
+#include "programs/cli/admin/commands.h"
+#include "programs/cli/admin/credential.h"
+#include "programs/common/admin/members.h"
+#include "programs/common/admin/report.h"
+#include "programs/common/shell/session.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
+
+/* ---- one node ---- */
+
+static void members_print(struct bytes answer)
+{
+    static const struct column columns[] = {
+        {"NODE", "node"},
+        {"NAME", "name"},
+        {"ROLE", "role"},
+        {"PEER", "peerAddress"},
+        {"CLIENT", "clientAddress"},
+        {"MATCH", "matchIndex"},
+        {"LAST SEEN (MS)", "lastHeardMs"},
+        {0},
+    };
+    struct bytes members;
+    if (value_map_get(answer, BYTES_LITERAL("members"), &members))
+        table_print(members, columns);
+}
+
+/* Everything but the members, who get a table. */
+static void status_print(struct bytes answer)
+{
+    static const char *const apart[] = {"members", NULL};
+    struct buffer map = {0};
+    map_without(answer, apart, &map);
+    map_print(buffer_bytes(&map));
+    buffer_done(&map);
+    members_print(answer);
+}
+
+enum exit_code node_status(const struct arguments *arguments)
+{
+    struct session session;
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    code = session_answered(&session, pawl_status(session.pawl, &session.answer, &session.diag),
+                            status_print);
+    session_close(&session);
+    return code;
+}
+
+/* ---- all of them ---- */
+
+/* Who did not answer the node that was asked: another one may still reach it, or be of an earlier
+ * release, which does not pass the question on. By a thread of its own: who is gone costs no other
+ * one any time. */
+struct look {
+    pthread_t thread;
+    bool is_started;
+    const struct arguments *arguments;
+    char address[NAME_BYTES_MAX + 1];
+    int64_t node;
+    struct pawl_answer *answer; /* its own; NULL: it did not answer */
+};
+
+static struct bytes value_of(const struct pawl_answer *answer)
+{
+    size_t size;
+    const void *data = pawl_answer_msgpack(answer, &size);
+    return bytes_of(data, size);
+}
+
+/* A handle like that of the session, to one node. */
+static enum pawl_error open_at(const struct arguments *arguments, const char *address,
+                               uint32_t timeout_ms, struct pawl **pawl_out, struct pawl_diag *diag)
+{
+    char path[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    TRY(session_options(arguments, path, &options, diag));
+    options.nodes = address;
+    options.timeout_ms = timeout_ms;
+    return pawl_open(&options, pawl_out, diag);
+}
+
+static void *look_at(void *user)
+{
+    enum { ASK_MS = 1500 };
+    struct look *look = user;
+    struct pawl *pawl = NULL;
+    if (open_at(look->arguments, look->address, ASK_MS, &pawl, NULL) == PAWL_OK)
+        (void)pawl_status(pawl, &look->answer, NULL);
+    pawl_close(pawl);
+    if (look->answer != NULL && member_node_id(value_of(look->answer)) != look->node) {
+        pawl_answer_free(look->answer); /* another node answered for it */
+        look->answer = NULL;
+    }
+    return NULL;
+}
+
+/* Ask every member that the first status names and none is of; their number. */
+static size_t look_at_others(const struct arguments *arguments, const struct statuses *statuses,
+                             struct look looks[MEMBERS_MAX])
+{
+    struct bytes members, member;
+    struct value_head head;
+    size_t count = 0;
+    if (!value_map_get(statuses->at[0], BYTES_LITERAL("members"), &members))
+        return 0;
+    struct value_cursor cursor = value_cursor_of(members);
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return 0;
+    for (uint32_t i = 0; i < head.count && count < MEMBERS_MAX; i++) {
+        if (value_take(&cursor, &member) != PAWL_OK)
+            break;
+        const struct bytes address = value_map_string(member, BYTES_LITERAL("clientAddress"));
+        struct look *look = &looks[count];
+        *look = (struct look){.arguments = arguments, .node = member_node_id(member)};
+        if (statuses_find(statuses, look->node).size > 0 || address.size >= sizeof look->address)
+            continue;
+        memcpy(look->address, address.data, address.size);
+        look->is_started = pthread_create(&look->thread, NULL, look_at, look) == 0;
+        count++;
+    }
+    return count;
+}
+
+static void nodes_print(struct bytes report)
+{
+    static const struct column columns[] = {
+        {"NAME", "name"},
+        {"ROLE", "role"},
+        {"UP", "up"},
+        {"BEHIND", "behind"},
+        {"VERSION", "version"},
+        {"FREE", "freeBytes"},
+        {"PEER", "peerAddress"},
+        {"CLIENT", "clientAddress"},
+        {0},
+    };
+    struct bytes nodes;
+    if (value_map_get(report, BYTES_LITERAL("nodes"), &nodes))
+        table_print(nodes, columns);
+}
+
+static void report_print(struct bytes report)
+{
+    static const char *const apart[] = {"problems", "nodes", NULL};
+    struct buffer map = {0};
+    map_without(report, apart, &map);
+    map_print(buffer_bytes(&map));
+    buffer_done(&map);
+    problems_print(stdout, report);
+    nodes_print(report);
+}
+
+static void report_make(const struct arguments *arguments, struct statuses *statuses,
+                        struct buffer *report)
+{
+    struct look looks[MEMBERS_MAX];
+    const size_t count = look_at_others(arguments, statuses, looks);
+    for (size_t i = 0; i < count; i++) {
+        if (looks[i].is_started)
+            pthread_join(looks[i].thread, NULL);
+        if (looks[i].answer != NULL)
+            statuses->at[statuses->count++] = value_of(looks[i].answer);
+    }
+    cluster_report(statuses->at, statuses->count, report);
+    for (size_t i = 0; i < count; i++)
+        pawl_answer_free(looks[i].answer);
+}
+
+enum pawl_error cluster_look(struct session *session, struct buffer *report)
+{
+    struct statuses statuses;
+    struct bytes members;
+    TRY(pawl_cluster_status(session->pawl, &session->answer, &session->diag));
+    statuses_split(session_value(session), &statuses);
+    if (value_map_get(statuses.at[0], BYTES_LITERAL("members"), &members))
+        report_make(session->arguments, &statuses, report);
+    return PAWL_OK;
+}
+
+/* Adds the fields of the first release, which printed the status of the node that was asked. */
+static void report_json_print(struct bytes report, struct bytes answer)
+{
+    static const char *const keys[] = {
+        "node",        "name",           "role",         "term",        "active",     "lastIndex",
+        "commitIndex", "syncedIndex",    "flushedIndex", "clockUs",     "clockOffMs", "clockOff",
+        "sessions",    "resultsWaiting", "timersStuck",  "decisions",   "logSyncs",   "flushes",
+        "loads",       "outOfSpace",     "voteWithheld", "memoryBytes", "members"};
+    const uint32_t key_count = sizeof keys / sizeof keys[0];
+    struct value_cursor pairs = value_cursor_of(report);
+    struct value_head head;
+    struct statuses statuses;
+    struct buffer map = {0};
+    if (value_next(&pairs, &head) != PAWL_OK)
+        return;
+    statuses_split(answer, &statuses);
+    pack_map(&map, head.count + key_count);
+    buffer_append(&map, pairs.at, (size_t)(pairs.end - pairs.at));
+    for (uint32_t i = 0; i < key_count; i++) {
+        struct bytes value;
+        pack_text(&map, keys[i]);
+        pack_value(&map, value_map_get(statuses.at[0], bytes_string(keys[i]), &value) ? value
+                                                                                      : value_null);
+    }
+    json_print(buffer_bytes(&map));
+    buffer_done(&map);
+}
+
+enum exit_code cluster_status(const struct arguments *arguments)
+{
+    struct session session;
+    struct buffer report = {0};
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error = cluster_look(&session, &report);
+    if (report.size == 0)
+        code = session_answered(&session, error, status_print);
+    else if (wants_json(arguments))
+        report_json_print(buffer_bytes(&report), session_value(&session));
+    else
+        report_print(buffer_bytes(&report));
+    buffer_done(&report);
+    session_close(&session);
+    return code;
+}
+
+/* ---- who belongs to it ---- */
+
+/* A command that asks for one thing, and prints the answer. */
+static enum exit_code ask(const struct arguments *arguments,
+                          enum pawl_error (*call)(struct session *session))
+{
+    struct session session;
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error = call(&session);
+    if (error == PAWL_E_NOT_BOOTSTRAPPED)
+        code = session_fail(
+            &session, error,
+            "create the cluster with pawl cluster init on one node, then repeat this command");
+    else if (pawl_error_is_retryable(error))
+        code = session_fail(&session, error, "repeat the command; it continues where it stopped");
+    else
+        code = session_answered(&session, error, status_print);
+    session_close(&session);
+    return code;
+}
+
+static enum pawl_error call_init(struct session *session)
+{
+    TRY(pawl_init(session->pawl, option_number(session->arguments, OPTION_VOTERS), &session->answer,
+                  &session->diag));
+    administrator_begin(session);
+    return PAWL_OK;
+}
+
+enum exit_code cluster_init(const struct arguments *arguments)
+{
+    return ask(arguments, call_init);
+}
+
+/* The cluster has as many members as it wants, and will take work in a moment. A node that has not
+ * heard yet who they are does not know. */
+static bool is_about_to_form(struct bytes status)
+{
+    struct bytes members, value;
+    struct value_head head;
+    bool is_formed = false;
+    int64_t wanted = 0;
+    if (!value_map_get(status, BYTES_LITERAL("members"), &members))
+        return true;
+    if (value_map_get(status, BYTES_LITERAL("formed"), &value))
+        (void)value_boolean(value, &is_formed);
+    if (value_map_get(status, BYTES_LITERAL("votersWanted"), &value))
+        (void)value_integer(value, &wanted);
+    struct value_cursor cursor = value_cursor_of(members);
+    return !is_formed && value_next(&cursor, &head) == PAWL_OK &&
+           (head.count == 0 || head.count >= wanted);
+}
+
+/* So that whoever lets the last node join can go on with the next command. */
+static void forming_await(struct session *session)
+{
+    enum { LOOK_MS = 20, PATIENCE_MS = 5000 };
+    bool does_wait = true;
+    for (uint32_t waited_ms = 0; does_wait && waited_ms < PATIENCE_MS; waited_ms += LOOK_MS) {
+        struct pawl_answer *answer = NULL;
+        does_wait = pawl_status(session->pawl, &answer, NULL) == PAWL_OK &&
+                    is_about_to_form(value_of(answer));
+        pawl_answer_free(answer);
+        if (does_wait)
+            pause_ms(LOOK_MS);
+    }
+}
+
+static enum pawl_error call_join(struct session *session)
+{
+    TRY(pawl_join(session->pawl, session->arguments->words[0], &session->answer, &session->diag));
+    forming_await(session);
+    return PAWL_OK;
+}
+
+enum exit_code cluster_join(const struct arguments *arguments)
+{
+    return ask(arguments, call_join);
+}
+
+static enum pawl_error call_remove(struct session *session)
+{
+    const struct arguments *arguments = session->arguments;
+    const struct pawl_members members = {.size = sizeof members,
+                                         .remove = (const char *const *)arguments->words,
+                                         .remove_count = arguments->word_count,
+                                         .voters = option_number(arguments, OPTION_VOTERS)};
+    return pawl_change_members(session->pawl, &members, &session->answer, &session->diag);
+}
+
+enum exit_code cluster_remove(const struct arguments *arguments)
+{
+    return ask(arguments, call_remove);
+}
+
+static enum pawl_error call_voters(struct session *session)
+{
+    struct pawl_members members = {.size = sizeof members};
+    TRY(cli_number(session->arguments->words[0], MEMBERS_MAX, &members.voters, &session->diag));
+    return pawl_change_members(session->pawl, &members, &session->answer, &session->diag);
+}
+
+enum exit_code cluster_voters(const struct arguments *arguments)
+{
+    return ask(arguments, call_voters);
+}
+
+/* ---- who leads it ---- */
+
+static enum pawl_error call_transfer(struct session *session)
+{
+    const struct arguments *arguments = session->arguments;
+    return pawl_transfer(session->pawl, arguments->word_count > 0 ? arguments->words[0] : NULL,
+                         &session->answer, &session->diag);
+}
+
+enum exit_code cluster_transfer(const struct arguments *arguments)
+{
+    return ask(arguments, call_transfer);
+}
+
+static enum pawl_error call_unblock(struct session *session)
+{
+    return pawl_unblock(session->pawl, &session->answer, &session->diag);
+}
+
+enum exit_code cluster_unblock(const struct arguments *arguments)
+{
+    return ask(arguments, call_unblock);
+}
+
+/* What one node is asked for, whoever leads. */
+typedef enum pawl_error (*node_request)(struct pawl *pawl, uint64_t node,
+                                        struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+/* It is not the leader that is asked: there need not be one. */
+static enum pawl_error ask_at(struct session *session, const char *address, uint64_t node,
+                              node_request request)
+{
+    enum { ASK_MS = 5000 };
+    struct pawl *pawl = NULL;
+    TRY(open_at(session->arguments, address, session->timeout_ms > 0 ? session->timeout_ms : ASK_MS,
+                &pawl, &session->diag));
+    enum pawl_error error = request(pawl, node, &session->answer, &session->diag);
+    if (error == PAWL_E_NO_LEADER) /* nobody was asked */
+        error =
+            diag_fail(&session->diag, PAWL_E_NOT_READY, "%s does not answer at %s; nothing changed",
+                      session->arguments->words[0], address);
+    pawl_close(pawl);
+    return error;
+}
+
+static enum pawl_error ask_node(struct session *session, node_request request)
+{
+    const char *name = session->arguments->words[0];
+    struct bytes member;
+    char address[NAME_BYTES_MAX + 1];
+    TRY(pawl_status(session->pawl, &session->answer, &session->diag));
+    if (!member_find(session_value(session), name, &member))
+        return diag_fail(&session->diag, PAWL_E_NOT_FOUND,
+                         "the cluster has no member %s; pawl cluster status lists the members",
+                         name);
+    const uint64_t node = (uint64_t)member_node_id(member);
+    const struct bytes told = value_map_string(member, BYTES_LITERAL("clientAddress"));
+    snprintf(address, sizeof address, "%.*s", (int)told.size, (const char *)told.data);
+    pawl_answer_free(session->answer);
+    session->answer = NULL;
+    return ask_at(session, address, node, request);
+}
+
+static enum pawl_error drain(struct pawl *pawl, uint64_t node, struct pawl_answer **answer_out,
+                             struct pawl_diag *diag)
+{
+    return pawl_drain(pawl, node, false, answer_out, diag);
+}
+
+static enum pawl_error call_drain(struct session *session)
+{
+    return ask_node(session, drain);
+}
+
+enum exit_code node_drain(const struct arguments *arguments)
+{
+    return ask(arguments, call_drain);
+}
+
+static enum pawl_error resume(struct pawl *pawl, uint64_t node, struct pawl_answer **answer_out,
+                              struct pawl_diag *diag)
+{
+    return pawl_drain(pawl, node, true, answer_out, diag);
+}
+
+static enum pawl_error call_resume(struct session *session)
+{
+    return ask_node(session, resume);
+}
+
+enum exit_code node_resume(const struct arguments *arguments)
+{
+    return ask(arguments, call_resume);
+}
+
+static enum pawl_error call_compact(struct session *session)
+{
+    return ask_node(session, pawl_compact);
+}
+
+enum exit_code node_compact(const struct arguments *arguments)
+{
+    return ask(arguments, call_compact);
+}

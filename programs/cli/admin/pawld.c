@@ -1,0 +1,150 @@
+#include "programs/cli/admin/pawld.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "programs/common/shell/print.h"
+#include "programs/common/shell/sibling.h"
+#include "proto/text/json.h"
+
+const char pawld_missing[] = "pawld was not found; install it, or add its directory to PATH";
+
+/* ---- running it ---- */
+
+void pawld_become(char *const *words)
+{
+    sibling_become(words);
+    _exit(PAWLD_NOT_INSTALLED);
+}
+
+static void read_all(int fd, struct buffer *out)
+{
+    char chunk[4096];
+    ssize_t count;
+    while ((count = read(fd, chunk, sizeof chunk)) > 0 || (count < 0 && errno == EINTR))
+        if (count > 0)
+            buffer_append(out, chunk, (size_t)count);
+}
+
+/* Its exit status; -1: it did not come to one. It does not outlive this program: who has killed a
+ * command may run it again at once. */
+static int run(char *const *words, struct buffer *output)
+{
+    int ends[2], status;
+    if (pipe(ends) != 0)
+        return -1;
+    const pid_t child = fork();
+    if (child == 0) {
+        (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+        dup2(ends[1], STDOUT_FILENO);
+        close(ends[0]);
+        close(ends[1]);
+        pawld_become(words);
+    }
+    close(ends[1]);
+    if (child > 0)
+        read_all(ends[0], output);
+    close(ends[0]);
+    if (child < 0 || waitpid(child, &status, 0) != child || !WIFEXITED(status))
+        return -1;
+    return WEXITSTATUS(status);
+}
+
+static int run_words(const struct arguments *arguments, const struct pawld_words *words,
+                     struct buffer *output)
+{
+    enum { TEXTS_MAX = 8 };
+    char texts[TEXTS_MAX][SIBLING_PATH_BYTES];
+    char *all[1 + PAWLD_WORDS_MAX + TEXTS_MAX + 1] = {(char[]){"pawld"}};
+    size_t count = 1;
+    for (size_t i = 0; words->word[i] != NULL; i++)
+        all[count++] = (char *)(uintptr_t)words->word[i];
+    for (size_t i = 0; i < words->passed_count && i < TEXTS_MAX; i++) {
+        const char *value = arguments->values[words->passed[i]];
+        if (value == NULL)
+            continue;
+        snprintf(texts[i], sizeof texts[i], "--%s=%s", option_rows[words->passed[i]].name, value);
+        all[count++] = texts[i];
+    }
+    return run(all, output);
+}
+
+/* ---- printing what it says ---- */
+
+static void members_print(struct bytes answer)
+{
+    static const struct column columns[] = {
+        {"NAME", "name"},
+        {"ROLE", "role"},
+        {"PEER", "peerAddress"},
+        {"CLIENT", "clientAddress"},
+        {0},
+    };
+    struct bytes members;
+    if (value_map_get(answer, BYTES_LITERAL("members"), &members))
+        table_print(members, columns);
+}
+
+static void answer_print(const struct arguments *arguments, struct bytes answer)
+{
+    static const char *const apart[] = {"members", "problems", NULL};
+    struct buffer map = {0};
+    if (wants_json(arguments)) {
+        json_print(answer);
+        return;
+    }
+    map_without(answer, apart, &map);
+    map_print(buffer_bytes(&map));
+    buffer_done(&map);
+    problems_print(stdout, answer);
+    members_print(answer);
+}
+
+static enum exit_code failure_print(const struct arguments *arguments, struct bytes failure)
+{
+    struct bytes number;
+    int64_t error = PAWL_E_INTERNAL;
+    char text[sizeof((struct pawl_diag *)NULL)->text];
+    const struct bytes detail = value_map_string(failure, BYTES_LITERAL("detail"));
+    if (value_map_get(failure, BYTES_LITERAL("number"), &number))
+        (void)value_integer(number, &error);
+    snprintf(text, sizeof text, "%.*s", (int)detail.size, (const char *)detail.data);
+    return error_print(arguments, (enum pawl_error)error, text, NULL);
+}
+
+static enum exit_code outcome_print(const struct arguments *arguments, struct bytes text)
+{
+    struct buffer value = {0};
+    struct bytes answer, failure;
+    enum exit_code code = EXIT_OK;
+    if (json_read(text, NULL, &value, NULL) != PAWL_OK) {
+        code = error_print(arguments, PAWL_E_INTERNAL, "pawld exited without reporting a result",
+                           NULL);
+    } else {
+        if (value_map_get(buffer_bytes(&value), BYTES_LITERAL("answer"), &answer))
+            answer_print(arguments, answer);
+        if (value_map_get(buffer_bytes(&value), BYTES_LITERAL("error"), &failure))
+            code = failure_print(arguments, failure);
+    }
+    buffer_done(&value);
+    return code;
+}
+
+enum exit_code pawld_ask(const struct arguments *arguments, const struct pawld_words *words)
+{
+    struct buffer output = {0};
+    const int status = run_words(arguments, words, &output);
+    enum exit_code code;
+    if (status == PAWLD_NOT_INSTALLED)
+        code = error_print(arguments, PAWL_E_NOT_FOUND, pawld_missing, NULL);
+    else if (status == EXIT_USAGE) /* it has said why */
+        code = EXIT_USAGE;
+    else
+        code = outcome_print(arguments, buffer_bytes(&output));
+    buffer_done(&output);
+    return code;
+}

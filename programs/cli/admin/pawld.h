@@ -1,0 +1,26 @@
+/* What needs the rows of a backup or of a stopped node is done by pawld, which knows them. It says
+ * what came of it as JSON, and this prints that as any other command's answer.
+ */
+#ifndef PAWL_CLI_PAWLD_H
+#define PAWL_CLI_PAWLD_H
+
+#include "programs/common/shell/command.h"
+
+enum { PAWLD_WORDS_MAX = 16, PAWLD_NOT_INSTALLED = 127 };
+
+/* Options for pawld, and after them those of the command line that it knows too. */
+struct pawld_words {
+    const char *word[PAWLD_WORDS_MAX]; /* NULL-terminated */
+    const enum option *passed;
+    size_t passed_count;
+};
+
+/* Run it to its end and print what it says. */
+enum exit_code pawld_ask(const struct arguments *arguments, const struct pawld_words *words);
+
+/* In a child process: become the one that was installed with this program, or else the first on the
+ * path. Ends with PAWLD_NOT_INSTALLED where there is none; what that means, for people. */
+_Noreturn void pawld_become(char *const *words);
+extern const char pawld_missing[];
+
+#endif

@@ -1,0 +1,235 @@
+/* pawl def ... */
+#include <stdio.h>
+#include <unistd.h>
+
+#include "programs/cli/definition/commands.h"
+#include "programs/cli/definition/functions.h"
+#include "programs/cli/definition/lint.h"
+#include "programs/common/shell/session.h"
+#include "programs/common/shell/text_file.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
+#include "workflow/definition/definition.h"
+#include "workflow/tasks/kinds.h"
+
+static void place_print(const char *path, const struct pawl_diag *diag, const char *kind)
+{
+    if (diag->line > 0)
+        fprintf(stderr, "%s:%d:%d: %s: %s\n", path, diag->line, diag->column, kind, diag->text);
+    else
+        fprintf(stderr, "%s: %s: %s\n", path, kind, diag->text);
+}
+
+static int place_of(struct bytes warning, const char *key)
+{
+    struct bytes value;
+    int64_t number = 0;
+    if (value_map_get(warning, bytes_string(key), &value))
+        (void)value_integer(value, &number);
+    return (int)number;
+}
+
+static void warnings_print(const char *path, struct bytes answer)
+{
+    struct bytes warnings, warning;
+    struct value_cursor cursor;
+    struct value_head head;
+    if (!value_map_get(answer, BYTES_LITERAL("warnings"), &warnings))
+        return;
+    cursor = value_cursor_of(warnings);
+    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY)
+        return;
+    for (uint32_t i = 0; i < head.count && value_take(&cursor, &warning) == PAWL_OK; i++) {
+        struct bytes text = value_map_string(warning, BYTES_LITERAL("text"));
+        struct pawl_diag diag = {.line = place_of(warning, "line"),
+                                 .column = place_of(warning, "column")};
+        (void)diag_fail(&diag, PAWL_OK, "%.*s", (int)text.size, (const char *)text.data);
+        place_print(path, &diag, "warning");
+    }
+}
+
+static void deployed_print(struct session *session, const char *path)
+{
+    struct bytes answer = session_value(session);
+    if (wants_json(session->arguments)) {
+        json_print(answer);
+        return;
+    }
+    warnings_print(path, answer);
+    printf("%s ", value_map_is_true(answer, BYTES_LITERAL("existing")) ? "unchanged" : "deployed");
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("namespace")));
+    putchar('/');
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("name")));
+    putchar('@');
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("version")));
+    putchar('\n');
+}
+
+/* The cluster says no; say where in the file, if that can be found here. */
+static enum exit_code refused(struct session *session, const char *path, struct bytes source,
+                              enum pawl_error error)
+{
+    struct definition *definition;
+    struct pawl_diag here = {0};
+    const char *hint = NULL;
+    if (error == PAWL_E_INVALID || error == PAWL_E_UNSUPPORTED) {
+        if (definition_read(source, task_kinds, &definition, &here) == PAWL_OK)
+            definition_free(definition);
+        else
+            hint = "pawl def lint lists all errors in the file";
+        session->diag.line = here.line;
+        session->diag.column = here.column;
+    }
+    diag_locate(path, &session->diag);
+    return session_fail(session, error, hint);
+}
+
+/* The document names its namespace, so -n can only confirm it. */
+static enum pawl_error namespace_check(const struct arguments *arguments, const char *path,
+                                       const struct definition *definition, struct pawl_diag *diag)
+{
+    const char *wanted = arguments->values[OPTION_NAMESPACE];
+    const struct bytes actual = definition_namespace(definition);
+    if (wanted == NULL || bytes_equal(actual, bytes_string(wanted)))
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "%s has document.namespace \"%.*s\", but -n is \"%s\"; the file was not "
+                     "deployed; change document.namespace or omit -n",
+                     path_name(path), (int)actual.size, (const char *)actual.data, wanted);
+}
+
+/* Functions that stand elsewhere come into the text; false: one cannot, or is wrong, and that was
+ * told. What else is wrong the cluster says. */
+static bool source_complete(const struct arguments *arguments, const char *path,
+                            struct buffer *source, enum pawl_error *error_out,
+                            struct pawl_diag *diag)
+{
+    struct arena arena = {.limit = 0};
+    struct document document;
+    *error_out =
+        document_read(arguments, bytes_of(source->data, source->size - 1), &arena, &document);
+    const bool is_wrong = *error_out == PAWL_OK && document.definition == NULL &&
+                          (document.is_completed || document.findings.wanted_count > 0);
+    if (is_wrong)
+        findings_print(path, &document.findings);
+    else if (*error_out == PAWL_OK && document.definition != NULL)
+        *error_out = document_write(&document, source);
+    if (*error_out == PAWL_OK && document.definition != NULL)
+        *error_out = namespace_check(arguments, path, document.definition, diag);
+    definition_free(document.definition);
+    arena_done(&arena);
+    return !is_wrong;
+}
+
+static enum exit_code deploy_one(struct session *session, const char *path)
+{
+    struct buffer source = {0};
+    enum exit_code code = EXIT_OK;
+    pawl_answer_free(session->answer);
+    session->answer = NULL;
+    session->diag = (struct pawl_diag){0};
+    enum pawl_error error = text_read(path, DEFINITION_BYTES_MAX, &source, &session->diag);
+    if (error == PAWL_OK &&
+        !source_complete(session->arguments, path, &source, &error, &session->diag)) {
+        code = EXIT_FAILED;
+    } else if (error != PAWL_OK) {
+        diag_locate(path_name(path), &session->diag);
+        code = session_fail(session, error, NULL);
+    } else {
+        error =
+            pawl_deploy(session->pawl, (const char *)source.data, &session->answer, &session->diag);
+        if (error == PAWL_OK)
+            deployed_print(session, path_name(path));
+        else
+            code = refused(session, path_name(path), bytes_of(source.data, source.size - 1), error);
+    }
+    buffer_done(&source);
+    return code;
+}
+
+/* Each file by itself: one that is refused keeps no other from being deployed. */
+enum exit_code definition_deploy(const struct arguments *arguments)
+{
+    struct session session;
+    size_t done = 0;
+    enum exit_code code = session_open(&session, arguments), worst = code;
+    if (code != EXIT_OK)
+        return code;
+    for (; done < arguments->word_count && code != EXIT_UNAVAILABLE; done++) {
+        code = deploy_one(&session, arguments->words[done]);
+        worst = code != EXIT_OK ? code : worst;
+    }
+    if (done < arguments->word_count)
+        fprintf(stderr, "not attempted: %zu files, starting with %s\n",
+                arguments->word_count - done, arguments->words[done]);
+    session_close(&session);
+    return worst;
+}
+
+static void list_print(struct bytes answer)
+{
+    static const struct column columns[] = {
+        {"NAMESPACE", "namespace"},
+        {"NAME", "name"},
+        {"VERSION", "version"},
+        {"DEPLOYED", "deployedAt"},
+        {0},
+    };
+    struct bytes definitions;
+    if (value_map_get(answer, BYTES_LITERAL("definitions"), &definitions))
+        table_print(definitions, columns);
+}
+
+enum exit_code definition_ls(const struct arguments *arguments)
+{
+    return session_list(arguments, pawl_definition_list, list_print);
+}
+
+static void shown_print(struct bytes answer)
+{
+    static const char *const apart[] = {"source", NULL};
+    struct buffer rest = {0};
+    map_without(answer, apart, &rest);
+    map_print(buffer_bytes(&rest));
+    buffer_done(&rest);
+}
+
+/* A file or pipe gets the exact bytes, and a terminal no control characters. */
+static void source_print(struct bytes answer)
+{
+    struct bytes rest = value_map_string(answer, BYTES_LITERAL("source"));
+    if (!isatty(STDOUT_FILENO)) {
+        fwrite(rest.data, 1, rest.size, stdout);
+        return;
+    }
+    while (rest.size > 0) {
+        const uint8_t *end = memchr(rest.data, '\n', rest.size);
+        const size_t size = end != NULL ? (size_t)(end - rest.data) : rest.size;
+        text_print(stdout, bytes_of(rest.data, size - (size > 0 && rest.data[size - 1] == '\r')));
+        putchar('\n');
+        rest = bytes_of(rest.data + size + (end != NULL), rest.size - size - (end != NULL));
+    }
+}
+
+enum exit_code definition_show(const struct arguments *arguments)
+{
+    struct session session;
+    char name[NAME_BYTES_MAX * 2 + 2];
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    snprintf(name, sizeof name, "%s", arguments->words[0]);
+    char *at = strrchr(name, '@');
+    if (at != NULL)
+        *at = '\0';
+    enum pawl_error error = pawl_definition_show(session.pawl, name, at != NULL ? at + 1 : NULL,
+                                                 &session.answer, &session.diag);
+    const bool wants_source = arguments->values[OPTION_SOURCE_TEXT] != NULL;
+    if (error == PAWL_OK && wants_source && pawl_answer_text(session.answer, "source") == NULL)
+        error = diag_fail(&session.diag, PAWL_E_NOT_FOUND,
+                          "an earlier release of pawl deployed this version and did not store its "
+                          "text; omit --source to see the parsed definition");
+    code = session_answered(&session, error, wants_source ? source_print : shown_print);
+    session_close(&session);
+    return code;
+}

@@ -1,0 +1,120 @@
+/* pawl def lint: all that is wrong with definitions, and what is probably not meant. */
+#include "programs/cli/definition/lint.h"
+
+#include <stdio.h>
+
+#include "programs/cli/definition/commands.h"
+#include "programs/cli/definition/functions.h"
+#include "programs/common/shell/print.h"
+#include "programs/common/shell/text_file.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
+
+static const char *severity(const struct finding *finding)
+{
+    return finding->error == PAWL_OK ? "warning" : "error";
+}
+
+static void finding_print(const char *path, const struct finding *finding)
+{
+    const struct pawl_diag *diag = &finding->diag;
+    fputs(path, stderr);
+    if (diag->line > 0)
+        fprintf(stderr, ":%d:%d", diag->line, diag->column);
+    fprintf(stderr, ": %s: ", severity(finding));
+    text_print(stderr, bytes_string(diag->text));
+    fputc('\n', stderr);
+}
+
+static void finding_pack(const char *path, const struct finding *finding, struct buffer *out)
+{
+    pack_map(out, finding->diag.line > 0 ? 5 : 3);
+    pack_pair_string(out, "file", bytes_string(path));
+    if (finding->diag.line > 0) {
+        pack_text(out, "line");
+        pack_integer(out, finding->diag.line);
+        pack_text(out, "column");
+        pack_integer(out, finding->diag.column);
+    }
+    pack_pair_string(out, "severity", bytes_string(severity(finding)));
+    pack_pair_string(out, "text", bytes_string(finding->diag.text));
+}
+
+/* What is found in a file; one that cannot be read is an error, too. */
+static void file_lint(const struct arguments *arguments, const char *path, struct arena *arena,
+                      struct document *document_out)
+{
+    struct buffer source = {0};
+    struct finding *unread = ARENA_NEW(arena, struct finding);
+    struct pawl_diag *diag = unread != NULL ? &unread->diag : NULL;
+    enum pawl_error error = text_read(path, DEFINITION_BYTES_MAX, &source, diag);
+    *document_out = (struct document){.definition = NULL};
+    if (error == PAWL_OK)
+        error =
+            document_read(arguments, bytes_of(source.data, source.size - 1), arena, document_out);
+    if (error == PAWL_E_NO_MEMORY)
+        (void)diag_fail(diag, error, "not enough memory to check this file");
+    if (error != PAWL_OK)
+        document_out->findings =
+            (struct findings){.finding = unread, .count = unread != NULL, .error_count = 1};
+    if (unread != NULL)
+        unread->error = error;
+    buffer_done(&source);
+}
+
+void findings_print(const char *path, const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->count; i++)
+        if (findings->finding[i].error != PAWL_OK)
+            finding_print(path_name(path), &findings->finding[i]);
+}
+
+struct definition *definition_of(const struct arguments *arguments, const char *path)
+{
+    struct arena arena = {.limit = 0};
+    struct document document;
+    file_lint(arguments, path, &arena, &document);
+    findings_print(path, &document.findings);
+    arena_done(&arena);
+    return document.definition;
+}
+
+static void definition_praise(const char *path, const struct definition *definition)
+{
+    const struct bytes name = definition_name(definition), version = definition_version(definition);
+    printf("%s: %.*s@%.*s is well formed\n", path, (int)name.size, (const char *)name.data,
+           (int)version.size, (const char *)version.data);
+}
+
+enum exit_code lint_run(const struct arguments *arguments)
+{
+    const bool is_json = wants_json(arguments), is_strict = arguments->values[OPTION_STRICT];
+    enum exit_code code = EXIT_OK;
+    struct buffer all = {0}, list = {0};
+    uint32_t count = 0;
+    for (size_t i = 0; i < arguments->word_count; i++) {
+        const char *path = path_name(arguments->words[i]);
+        struct arena arena = {.limit = 0};
+        struct document document;
+        file_lint(arguments, arguments->words[i], &arena, &document);
+        const struct findings findings = document.findings;
+        for (size_t k = 0; k < findings.count; k++, count++)
+            if (is_json)
+                finding_pack(path, &findings.finding[k], &all);
+            else
+                finding_print(path, &findings.finding[k]);
+        if (document.definition != NULL && !is_json)
+            definition_praise(path, document.definition);
+        if (findings.error_count > 0 || (is_strict && findings.count > 0))
+            code = EXIT_FAILED;
+        definition_free(document.definition);
+        arena_done(&arena);
+    }
+    pack_array(&list, count);
+    pack_value(&list, buffer_bytes(&all));
+    if (is_json)
+        json_print(buffer_bytes(&list));
+    buffer_done(&all);
+    buffer_done(&list);
+    return code;
+}

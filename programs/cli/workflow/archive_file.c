@@ -1,0 +1,161 @@
+#include "programs/cli/workflow/archive_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/random.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include <zstd.h>
+
+/* Under this one a file is written; what a killed program has left of one is written over. */
+static const char unfinished[] = "unfinished.jsonl.zst";
+
+static enum pawl_error fail(const struct archive_file *file, const char *what,
+                            struct pawl_diag *diag)
+{
+    return diag_fail(diag, PAWL_E_IO, "cannot %s %s: %s", what, file->folder, strerror(errno));
+}
+
+/* A folder that was made is there for good only with this: what is durable in it must not go with
+ * it. One that others made may stand where only they can read. */
+static enum pawl_error parent_sync(const struct archive_file *file, bool is_made,
+                                   struct pawl_diag *diag)
+{
+    const int fd = openat(file->folder_fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd < 0 && errno == EACCES && !is_made)
+        return PAWL_OK;
+    const bool is_synced = fd >= 0 && fsync(fd) == 0;
+    const enum pawl_error error =
+        is_synced ? PAWL_OK : fail(file, "sync the parent directory of", diag);
+    if (fd >= 0)
+        close(fd);
+    return error;
+}
+
+enum pawl_error archive_open(const char *folder, struct archive_file *file_out,
+                             struct pawl_diag *diag)
+{
+    struct archive_file file = {.folder = folder, .fd = -1, .zstd = ZSTD_createCCtx()};
+    enum pawl_error error = PAWL_OK;
+    const bool is_made = mkdir(folder, 0700) == 0;
+    file.folder_fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (file.folder_fd < 0)
+        error = fail(&file, "open", diag);
+    else if (file.zstd == NULL)
+        error = diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for compression");
+    else if (flock(file.folder_fd, LOCK_EX | LOCK_NB) != 0)
+        error = errno == EWOULDBLOCK
+                    ? diag_fail(diag, PAWL_E_LOCKED,
+                                "another pawl archive process is writing to %s", folder)
+                    : fail(&file, "lock", diag);
+    else
+        error = parent_sync(&file, is_made, diag);
+    if (error != PAWL_OK)
+        archive_close(&file);
+    else
+        *file_out = file;
+    return error;
+}
+
+/* ---- a file ---- */
+
+static enum pawl_error begin(struct archive_file *file, struct pawl_diag *diag)
+{
+    file->fd = openat(file->folder_fd, unfinished, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (file->fd < 0)
+        return fail(file, "create a file in", diag);
+    file->bytes = 0;
+    (void)ZSTD_CCtx_reset(file->zstd, ZSTD_reset_session_only);
+    return PAWL_OK;
+}
+
+static enum pawl_error write_all(const struct archive_file *file, const uint8_t *data, size_t size,
+                                 struct pawl_diag *diag)
+{
+    while (size > 0) {
+        const ssize_t count = write(file->fd, data, size);
+        if (count < 0 && errno != EINTR)
+            return fail(file, "write to", diag);
+        data += count > 0 ? count : 0;
+        size -= count > 0 ? (size_t)count : 0;
+    }
+    return PAWL_OK;
+}
+
+/* ZSTD_e_end: until everything is written. */
+static enum pawl_error compress(const struct archive_file *file, struct bytes text,
+                                ZSTD_EndDirective how, struct pawl_diag *diag)
+{
+    uint8_t room[16 << 10];
+    ZSTD_inBuffer in = {.src = text.data, .size = text.size};
+    size_t left = 1;
+    while (in.pos < in.size || (how == ZSTD_e_end && left > 0)) {
+        ZSTD_outBuffer out = {.dst = room, .size = sizeof room};
+        left = ZSTD_compressStream2(file->zstd, &out, &in, how);
+        if (ZSTD_isError(left))
+            return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot compress: %s",
+                             ZSTD_getErrorName(left));
+        TRY(write_all(file, room, out.pos, diag));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error archive_write(struct archive_file *file, struct bytes text, struct pawl_diag *diag)
+{
+    if (file->fd < 0)
+        TRY(begin(file, diag));
+    file->bytes += text.size;
+    return compress(file, text, ZSTD_e_continue, diag);
+}
+
+/* Sorted by time, and never given twice. */
+static bool name_draw(char name_out[ARCHIVE_NAME_BYTES])
+{
+    const time_t now = time(NULL);
+    struct tm utc;
+    char moment[32];
+    uint64_t drawn;
+    if (getrandom(&drawn, sizeof drawn, 0) != sizeof drawn || gmtime_r(&now, &utc) == NULL)
+        return false;
+    strftime(moment, sizeof moment, "%Y%m%dT%H%M%SZ", &utc);
+    snprintf(name_out, ARCHIVE_NAME_BYTES, "%s-%016llx.jsonl.zst", moment,
+             (unsigned long long)drawn);
+    return true;
+}
+
+enum pawl_error archive_finish(struct archive_file *file, struct pawl_diag *diag)
+{
+    TRY(compress(file, bytes_of(NULL, 0), ZSTD_e_end, diag));
+    if (fsync(file->fd) != 0)
+        return fail(file, "sync a file in", diag);
+    if (!name_draw(file->name) ||
+        renameat(file->folder_fd, unfinished, file->folder_fd, file->name) != 0)
+        return fail(file, "rename a file in", diag);
+    if (fsync(file->folder_fd) != 0)
+        return fail(file, "sync", diag);
+    close(file->fd);
+    file->fd = -1;
+    return PAWL_OK;
+}
+
+void archive_drop(struct archive_file *file)
+{
+    if (file->fd < 0)
+        return;
+    close(file->fd);
+    file->fd = -1;
+    (void)unlinkat(file->folder_fd, unfinished, 0);
+}
+
+void archive_close(struct archive_file *file)
+{
+    archive_drop(file);
+    if (file->folder_fd >= 0)
+        close(file->folder_fd);
+    ZSTD_freeCCtx(file->zstd);
+}

@@ -1,0 +1,304 @@
+/* pawl batch ... */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "programs/cli/workflow/commands.h"
+#include "programs/cli/workflow/event_argument.h"
+#include "programs/common/shell/json_given.h"
+#include "programs/common/shell/rate.h"
+#include "programs/common/shell/session.h"
+#include "proto/base/limits.h"
+#include "proto/value/value.h"
+
+static uint64_t number_of(struct bytes map, const char *key)
+{
+    struct bytes value;
+    int64_t number = 0;
+    if (value_map_get(map, bytes_string(key), &value))
+        (void)value_integer(value, &number);
+    return (uint64_t)number;
+}
+
+/* ---- what has become of them ---- */
+
+static void batches_print(struct bytes answer)
+{
+    static const struct column columns[] = {
+        {"BATCH", "batch"},     {"NAMESPACE", "namespace"}, {"OPERATION", "verb"},
+        {"STATE", "state"},     {"DONE", "done"},           {"REJECTED", "refused"},
+        {"STARTED", "begunAt"}, {"QUERY", "query"},         {0}};
+    struct bytes batches;
+    if (value_map_get(answer, BYTES_LITERAL("batches"), &batches))
+        table_print(batches, columns);
+}
+
+/* "cancel of: customer = acme" */
+static void title_print(struct bytes batch)
+{
+    text_print(stdout, value_map_string(batch, BYTES_LITERAL("batch")));
+    fputs(" is ", stdout);
+    text_print(stdout, value_map_string(batch, BYTES_LITERAL("state")));
+    fputs(": ", stdout);
+    text_print(stdout, value_map_string(batch, BYTES_LITERAL("verb")));
+    fputs(", for workflows matching ", stdout);
+    text_print(stdout, value_map_string(batch, BYTES_LITERAL("query")));
+    putchar('\n');
+}
+
+static void refusals_print(struct bytes batch)
+{
+    static const struct column columns[] = {
+        {"REJECTED", "count"}, {"WHY", "reason"}, {"FIRST RUN", "run"}, {0}};
+    struct bytes refusals;
+    if (number_of(batch, "refused") > 0 &&
+        value_map_get(batch, BYTES_LITERAL("refusals"), &refusals))
+        table_print(refusals, columns);
+}
+
+static void batch_print(struct bytes answer)
+{
+    struct bytes batches, batch;
+    struct value_head head;
+    if (!value_map_get(answer, BYTES_LITERAL("batches"), &batches))
+        return;
+    struct value_cursor cursor = value_cursor_of(batches);
+    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY || head.count == 0 ||
+        value_take(&cursor, &batch) != PAWL_OK)
+        return;
+    const bool are_more = value_map_is_true(batch, BYTES_LITERAL("leftAreMore"));
+    title_print(batch);
+    printf("done %llu, rejected %llu, remaining %s%llu\n",
+           (unsigned long long)number_of(batch, "done"),
+           (unsigned long long)number_of(batch, "refused"), are_more ? "more than " : "",
+           (unsigned long long)number_of(batch, "left"));
+    if (number_of(batch, "passed") > 0)
+        printf("%llu skipped: they no longer matched, or finish with their parent workflow\n",
+               (unsigned long long)number_of(batch, "passed"));
+    refusals_print(batch);
+}
+
+static enum exit_code look(const struct arguments *arguments, const char *batch,
+                           void (*print)(struct bytes answer))
+{
+    struct session session;
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error = pawl_batches(session.pawl, batch, &session.answer, &session.diag);
+    code = session_answered(&session, error, print);
+    session_close(&session);
+    return code;
+}
+
+enum exit_code batch_ls(const struct arguments *arguments)
+{
+    return look(arguments, NULL, batches_print);
+}
+
+enum exit_code batch_show(const struct arguments *arguments)
+{
+    return look(arguments, arguments->words[0], batch_print);
+}
+
+/* ---- one that has begun ---- */
+
+enum exit_code batch_move(const struct arguments *arguments)
+{
+    const char *verb = arguments->command->verb;
+    struct pawl_batch batch = {.size = sizeof batch,
+                               .act = verb[0] == 'p'   ? PAWL_BATCH_PAUSE
+                                      : verb[0] == 'r' ? PAWL_BATCH_RESUME
+                                                       : PAWL_BATCH_STOP,
+                               .batch = arguments->words[0],
+                               .request_id = arguments->values[OPTION_REQUEST]};
+    static const enum option of_query[] = {OPTION_DRY_RUN, OPTION_RATE, OPTION_REASON,
+                                           OPTION_COUNT};
+    struct pawl_diag diag;
+    struct session session;
+    if (options_refuse(arguments, of_query, "a running batch", &diag) != PAWL_OK) {
+        (void)error_print(arguments, PAWL_E_INVALID, diag.text,
+                          "the option applies only with --query; pawl batch show prints a batch");
+        return EXIT_USAGE;
+    }
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error = pawl_batch(session.pawl, &batch, &session.answer, &session.diag);
+    code = session_answered(&session, error, title_print);
+    session_close(&session);
+    return code;
+}
+
+/* ---- beginning ---- */
+
+/* "100/s", "5/m", "20/h"; a number alone is of a second. */
+static bool rate_read(const char *text, struct pawl_batch *batch)
+{
+    struct rate rate;
+    if (!rate_parse(text, &rate))
+        return false;
+    batch->rate = rate.count;
+    batch->rate_s = rate.period_s;
+    return true;
+}
+
+static enum pawl_act act_of(const char *verb)
+{
+    static const struct {
+        const char *verb;
+        enum pawl_act act;
+    } acts[] = {{"cancel", PAWL_ACT_CANCEL},   {"terminate", PAWL_ACT_TERMINATE},
+                {"pause", PAWL_ACT_PAUSE},     {"resume", PAWL_ACT_RESUME},
+                {"retry", PAWL_ACT_RETRY},     {"delete", PAWL_ACT_DELETE},
+                {"migrate", PAWL_ACT_MIGRATE}, {"signal", 0}};
+    size_t i = 0;
+    while (strcmp(acts[i].verb, verb) != 0)
+        i++;
+    return acts[i].act;
+}
+
+/* How many workflows it would come to now. */
+static enum pawl_error count(struct session *session, const char *query, uint64_t *count_out)
+{
+    char next[64];
+    struct pawl_list list = {.size = sizeof list, .query = query};
+    *count_out = 0;
+    do {
+        struct pawl_answer *answer;
+        size_t size;
+        TRY(pawl_count(session->pawl, &list, &answer, &session->diag));
+        const void *data = pawl_answer_msgpack(answer, &size);
+        const char *text = pawl_answer_text(answer, "next");
+        *count_out += number_of(bytes_of(data, size), "count");
+        snprintf(next, sizeof next, "%s", text != NULL ? text : "");
+        pawl_answer_free(answer);
+        list.after = next;
+        list.after_bytes = strlen(next);
+    } while (next[0] != '\0');
+    return PAWL_OK;
+}
+
+/* A handle that names no namespace counts in all of them, and a batch is of one. */
+static enum exit_code preview(const struct session *of_batch, const char *query, bool is_dry)
+{
+    struct arguments arguments = *of_batch->arguments;
+    struct session session;
+    uint64_t run_count;
+    arguments.values[OPTION_NAMESPACE] = pawl_namespace(of_batch->pawl);
+    enum exit_code code = session_open(&session, &arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error = count(&session, query, &run_count);
+    if (error == PAWL_OK) {
+        printf("%llu matching workflow(s) in namespace \"%s\"; nothing was changed%s\n",
+               (unsigned long long)run_count, pawl_namespace(session.pawl),
+               is_dry ? "" : "; add --yes to start the batch");
+        code = is_dry ? EXIT_OK : EXIT_USAGE;
+    } else {
+        code = session_fail(&session, error, NULL);
+    }
+    session_close(&session);
+    return code;
+}
+
+static void begun(struct bytes batch)
+{
+    const struct bytes id = value_map_string(batch, BYTES_LITERAL("batch"));
+    title_print(batch);
+    printf("progress: pawl batch show %.*s\n", (int)id.size, (const char *)id.data);
+}
+
+static enum exit_code begin(struct session *session, struct pawl_batch *batch)
+{
+    const struct arguments *arguments = session->arguments;
+    const bool is_dry = arguments->values[OPTION_DRY_RUN] != NULL;
+    char request[37], by[NAME_BYTES_MAX], hint[128];
+    if (is_dry || arguments->values[OPTION_YES] == NULL)
+        return preview(session, batch->query, is_dry);
+    batch->by = asker_name(by);
+    if (batch->request_id == NULL) {
+        request_draw(request);
+        batch->request_id = request[0] != '\0' ? request : NULL;
+    }
+    const enum pawl_error error =
+        pawl_batch(session->pawl, batch, &session->answer, &session->diag);
+    if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN)
+        return session_answered(session, error, begun);
+    snprintf(hint, sizeof hint, "to retry safely, repeat the command with --request %s",
+             batch->request_id != NULL ? batch->request_id : "UUID");
+    return session_fail(session, error, hint);
+}
+
+/* What a batch takes from the command line as JSON. */
+struct given {
+    struct buffer whole, data, input, map;
+    struct pawl_publish event;
+};
+
+static enum pawl_error given_read(struct session *session, struct given *given,
+                                  struct pawl_batch *batch)
+{
+    const struct arguments *arguments = session->arguments;
+    const char *word = arguments->word_count > 0 ? arguments->words[0] : NULL;
+    if (word != NULL)
+        TRY(event_argument_read(word, &given->whole, &session->diag));
+    TRY(json_given_text("--data", arguments->values[OPTION_DATA], &given->data, &session->diag));
+    TRY(json_given_text("--input", arguments->values[OPTION_INPUT], &given->input, &session->diag));
+    TRY(pairs_given_text(arguments, &given->map, &session->diag));
+    given->event = (struct pawl_publish){.size = sizeof given->event,
+                                         .type = given->whole.size > 0 ? NULL : word,
+                                         .event_json = (const char *)given->whole.data,
+                                         .data_json = (const char *)given->data.data,
+                                         .id = arguments->values[OPTION_ID],
+                                         .source = arguments->values[OPTION_SOURCE],
+                                         .subject = arguments->values[OPTION_SUBJECT]};
+    batch->event = word != NULL ? &given->event : NULL;
+    batch->input_json = (const char *)given->input.data;
+    batch->map_json = (const char *)given->map.data;
+    return PAWL_OK;
+}
+
+static enum exit_code query_begin(const struct arguments *arguments, struct pawl_batch *batch)
+{
+    struct given given = {.whole = {0}};
+    struct session session;
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error = given_read(&session, &given, batch);
+    code = error == PAWL_OK ? begin(&session, batch) : session_fail(&session, error, NULL);
+    session_close(&session);
+    buffer_done(&given.whole);
+    buffer_done(&given.data);
+    buffer_done(&given.input);
+    buffer_done(&given.map);
+    return code;
+}
+
+enum exit_code batch_begin(const struct arguments *arguments)
+{
+    const char *const *values = arguments->values;
+    const char *verb = arguments->command->verb, *wrong = NULL;
+    struct pawl_batch batch = {.size = sizeof batch,
+                               .act = PAWL_BATCH_BEGIN,
+                               .asks = act_of(verb),
+                               .query = values[OPTION_QUERY],
+                               .version = values[OPTION_TO],
+                               .reason = values[OPTION_REASON],
+                               .request_id = values[OPTION_REQUEST]};
+    if (arguments->word_count > 0 && batch.asks != 0 && batch.query == NULL)
+        return batch_move(arguments); /* pause and resume: a batch, by its id */
+    if (batch.query == NULL)
+        wrong = "missing query; pass --query QUERY to select the workflows";
+    else if (arguments->word_count > 0 && batch.asks != 0)
+        wrong = "pass either a batch ID or --query, not both";
+    else if (batch.asks == PAWL_ACT_MIGRATE && batch.version == NULL)
+        wrong = "missing target version; pass --to VERSION";
+    else if (values[OPTION_RATE] != NULL && !rate_read(values[OPTION_RATE], &batch))
+        wrong = "invalid --rate; expected a rate such as 100/s, 5/m or 20/h";
+    if (wrong == NULL)
+        return query_begin(arguments, &batch);
+    (void)error_print(arguments, PAWL_E_INVALID, wrong, NULL);
+    return EXIT_USAGE;
+}

@@ -1,0 +1,44 @@
+/* The functions that commands.def of this folder refers to. */
+#ifndef PAWL_CLI_WORKFLOW_COMMANDS_H
+#define PAWL_CLI_WORKFLOW_COMMANDS_H
+
+#include "programs/common/shell/command.h"
+
+enum exit_code archive_make(const struct arguments *arguments);
+enum exit_code event_publish(const struct arguments *arguments);
+enum exit_code events_ls(const struct arguments *arguments);
+enum exit_code workflow_start(const struct arguments *arguments);
+enum exit_code workflow_show(const struct arguments *arguments);
+enum exit_code workflow_result(const struct arguments *arguments);
+enum exit_code workflow_ls(const struct arguments *arguments);
+enum exit_code workflow_count(const struct arguments *arguments);
+enum exit_code workflow_history(const struct arguments *arguments);
+enum exit_code workflow_cancel(const struct arguments *arguments);
+enum exit_code workflow_terminate(const struct arguments *arguments);
+enum exit_code workflow_pause(const struct arguments *arguments);
+enum exit_code workflow_resume(const struct arguments *arguments);
+enum exit_code workflow_retry(const struct arguments *arguments);
+enum exit_code workflow_skip(const struct arguments *arguments);
+enum exit_code workflow_move(const struct arguments *arguments);
+enum exit_code workflow_migrate(const struct arguments *arguments);
+enum exit_code workflow_fork(const struct arguments *arguments);
+enum exit_code workflow_signal(const struct arguments *arguments);
+enum exit_code workflow_set(const struct arguments *arguments);
+enum exit_code workflow_delete(const struct arguments *arguments);
+enum exit_code batch_begin(const struct arguments *arguments);
+enum exit_code batch_move(const struct arguments *arguments);
+enum exit_code batch_ls(const struct arguments *arguments);
+enum exit_code batch_show(const struct arguments *arguments);
+enum exit_code retention_set(const struct arguments *arguments);
+enum exit_code retention_unset(const struct arguments *arguments);
+enum exit_code retention_ls(const struct arguments *arguments);
+enum exit_code schedule_ls(const struct arguments *arguments);
+enum exit_code schedule_pause(const struct arguments *arguments);
+enum exit_code schedule_resume(const struct arguments *arguments);
+enum exit_code schedule_trigger(const struct arguments *arguments);
+enum exit_code schedule_backfill(const struct arguments *arguments);
+enum exit_code incident_ls(const struct arguments *arguments);
+enum exit_code incident_show(const struct arguments *arguments);
+enum exit_code incident_resolve(const struct arguments *arguments);
+
+#endif

@@ -1,0 +1,483 @@
+/* pawl wf cancel, terminate, pause, resume, retry, skip, set, move, migrate, fork, delete */
+#include <stdio.h>
+#include <string.h>
+
+#include "programs/cli/workflow/commands.h"
+#include "programs/cli/workflow/history.h"
+#include "programs/common/shell/json_given.h"
+#include "programs/common/shell/target.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
+#include "proto/value/value.h"
+
+static int64_t number_of(struct bytes answer, const char *key)
+{
+    struct bytes value;
+    int64_t number = 0;
+    if (value_map_get(answer, bytes_string(key), &value))
+        (void)value_integer(value, &number);
+    return number;
+}
+
+/* "order-17b goes on from /do/2/charge, as run 018..." */
+static void told_fork(struct bytes answer)
+{
+    const struct bytes run = value_map_string(answer, BYTES_LITERAL("run"));
+    const struct bytes undoer = value_map_string(answer, BYTES_LITERAL("undoneBy"));
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
+    fputs(" continues from ", stdout);
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("task")));
+    printf(", as run %.*s\n", (int)run.size, (const char *)run.data);
+    if (undoer.size > 0 && !bytes_equal(undoer, run))
+        printf("cancelling this run does not compensate the earlier steps; run %.*s remains "
+               "responsible for them\n",
+               (int)undoer.size, (const char *)undoer.data);
+}
+
+/* A pause does not reach the children that the workflow waits for. */
+static void children_print(struct bytes answer)
+{
+    struct bytes children, child;
+    struct value_head head;
+    if (!value_map_get(answer, BYTES_LITERAL("awaitedChildren"), &children))
+        return;
+    struct value_cursor cursor = value_cursor_of(children);
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    while (value_take(&cursor, &child) == PAWL_OK) {
+        const struct bytes id = value_map_string(child, BYTES_LITERAL("workflowId"));
+        printf("its child workflow is not paused; to pause it: pawl wf pause %.*s -n ",
+               (int)id.size, (const char *)id.data);
+        text_print(stdout, value_map_string(child, BYTES_LITERAL("namespace")));
+        putchar('\n');
+    }
+}
+
+/* What has become of it, in a sentence. */
+static void told(struct bytes answer)
+{
+    const struct bytes status = value_map_string(answer, BYTES_LITERAL("status"));
+    const struct bytes limit = value_map_string(answer, BYTES_LITERAL("limitAt"));
+    const struct bytes version = value_map_string(answer, BYTES_LITERAL("version"));
+    const int64_t to_undo = number_of(answer, "toUndo");
+    if (value_map_string(answer, BYTES_LITERAL("from")).size > 0) {
+        told_fork(answer);
+        return;
+    }
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
+    printf(" is %.*s", (int)status.size, (const char *)status.data);
+    if (version.size > 0)
+        printf(", on version %.*s", (int)version.size, (const char *)version.data);
+    if (to_undo > 0)
+        printf(", and finishes after compensation: %lld %s remaining", (long long)to_undo,
+               to_undo == 1 ? "step" : "steps");
+    else if (bytes_equal(status, BYTES_LITERAL("paused")) && limit.size > 0)
+        printf("; its timeouts keep running, and the first expires at %.*s", (int)limit.size,
+               (const char *)limit.data);
+    else if (version.size > 0 && bytes_equal(status, BYTES_LITERAL("faulted")))
+        fputs("; pawl wf retry continues it", stdout);
+    putchar('\n');
+    children_print(answer);
+}
+
+static void told_change(struct bytes answer, const char *key)
+{
+    struct bytes change, value;
+    if (!value_map_get(answer, bytes_string(key), &change))
+        return;
+    for (int i = 0; i < 2; i++) {
+        const char *when = i == 0 ? "before" : "after";
+        struct buffer text = {0};
+        if (value_map_get(change, bytes_string(when), &value))
+            json_write(value, JSON_COMPACT, &text);
+        printf("%s %-6s ", key, when);
+        text_print(stdout, buffer_bytes(&text));
+        putchar('\n');
+        buffer_done(&text);
+    }
+}
+
+/* "/do/1/pay goes on as /do/2/pay" */
+static void told_tasks(struct bytes answer)
+{
+    struct bytes tasks, task;
+    struct value_head head;
+    if (!value_map_get(answer, BYTES_LITERAL("tasks"), &tasks))
+        return;
+    struct value_cursor cursor = value_cursor_of(tasks);
+    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY)
+        return;
+    for (uint32_t i = 0; i < head.count && value_take(&cursor, &task) == PAWL_OK; i++) {
+        const struct bytes how = value_map_string(task, BYTES_LITERAL("how"));
+        const struct bytes before = value_map_string(task, BYTES_LITERAL("before"));
+        if (before.size == 0) { /* the document itself, which has no name and no other place */
+            printf("the workflow itself %.*s\n", (int)how.size, (const char *)how.data);
+            continue;
+        }
+        text_print(stdout, before);
+        printf(" %.*s as ", (int)how.size, (const char *)how.data);
+        text_print(stdout, value_map_string(task, BYTES_LITERAL("after")));
+        putchar('\n');
+    }
+}
+
+static void told_dry(struct bytes answer)
+{
+    fputs("dry run, nothing was changed: ", stdout);
+    told(answer);
+    told_change(answer, "variables");
+    told_change(answer, "input");
+    told_tasks(answer);
+}
+
+/* ---- where it goes on ---- */
+
+static bool is_event(struct bytes event, const char *key, const char *value)
+{
+    return bytes_equal(value_map_string(event, bytes_string(key)), bytes_string(value));
+}
+
+/* What followed from the newest request for that: the event that tells of a skip, and the first
+ * task to which anything has happened since. No bytes: none. */
+static void places_find(struct bytes events, const char *act, struct bytes *skipped_out,
+                        struct bytes *next_out)
+{
+    struct bytes event;
+    struct value_head head;
+    struct value_cursor cursor = value_cursor_of(events);
+    *skipped_out = *next_out = bytes_of(NULL, 0);
+    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY)
+        return;
+    bool was_asked = false;
+    for (uint32_t i = 0; i < head.count && value_take(&cursor, &event) == PAWL_OK; i++) {
+        const struct bytes task = value_map_string(event, BYTES_LITERAL("task"));
+        if (is_event(event, "event", "asked-for") && is_event(event, "type", act)) {
+            *skipped_out = *next_out = bytes_of(NULL, 0);
+            was_asked = true;
+        } else if (was_asked && is_event(event, "event", "step-skipped")) {
+            *skipped_out = event;
+        } else if (was_asked && next_out->size == 0 &&
+                   !is_event(event, "event", "step-abandoned")) {
+            *next_out = task;
+        }
+    }
+}
+
+static void told_skipped(struct bytes event)
+{
+    const struct bytes child = value_map_string(event, BYTES_LITERAL("session"));
+    text_print(stdout, value_map_string(event, BYTES_LITERAL("task")));
+    puts(" is skipped");
+    if (child.size == 0)
+        return;
+    fputs("the child workflow ", stdout);
+    text_print(stdout, child);
+    puts(" is terminated without compensation");
+}
+
+/* The history has it, in the entry of the request: nothing is said where it cannot be had. */
+static void places_tell(struct session *session, const char *act)
+{
+    const struct pawl_target run = {.size = sizeof run,
+                                    .run = pawl_answer_text(session->answer, "run"),
+                                    .timeout_ms = session->timeout_ms};
+    const char *status = pawl_answer_text(session->answer, "status");
+    struct pawl_answer *history;
+    struct bytes skipped, next;
+    if (run.run == NULL || pawl_history(session->pawl, &run, &history, NULL) != PAWL_OK)
+        return;
+    places_find(history_events(history), act, &skipped, &next);
+    if (skipped.size > 0)
+        told_skipped(skipped);
+    const bool is_ending = number_of(session_value(session), "toUndo") > 0;
+    if (next.size > 0 && !is_ending && status != NULL && strcmp(status, "running") == 0) {
+        fputs("it continues at ", stdout);
+        text_print(stdout, next);
+        putchar('\n');
+    } else if (strcmp(act, "move") == 0 && status != NULL && strcmp(status, "paused") == 0) {
+        fputs("it continues at ", stdout);
+        text_print(stdout, bytes_string(session->arguments->values[OPTION_TO]));
+        puts(" when it is resumed");
+    }
+    pawl_answer_free(history);
+}
+
+/* As the history calls it; NULL: what it does is said by the status. */
+static const char *act_that_moves(enum pawl_act act)
+{
+    if (act == PAWL_ACT_MOVE)
+        return "move";
+    if (act == PAWL_ACT_RETRY)
+        return "retry";
+    return act == PAWL_ACT_SKIP ? "skip" : NULL;
+}
+
+/* What an act brings in JSON. */
+struct given {
+    const char *output, *variables, *input, *map;
+};
+static const struct given nothing;
+
+/* The option that names the task which an act is about. */
+static enum option task_option(enum pawl_act act)
+{
+    if (act == PAWL_ACT_FORK)
+        return OPTION_FROM;
+    return act == PAWL_ACT_MOVE ? OPTION_TO : OPTION_TASK;
+}
+
+static enum exit_code ask(struct session *session, const struct pawl_target *target,
+                          enum pawl_act act, const struct given *given)
+{
+    const struct arguments *arguments = session->arguments;
+    char request[37], by[NAME_BYTES_MAX], hint[128];
+    struct pawl_control control = {
+        .size = sizeof control,
+        .act = act,
+        .workflow_id = target->workflow_id,
+        .run = target->run,
+        .task = arguments->values[task_option(act)],
+        .version = arguments->values[act == PAWL_ACT_MIGRATE ? OPTION_TO : OPTION_VERSION],
+        .new_id = arguments->values[OPTION_ID],
+        .output_json = given->output,
+        .variables_json = given->variables,
+        .input_json = given->input,
+        .map_json = given->map,
+        .reason = arguments->values[OPTION_REASON],
+        .by = asker_name(by),
+        .request_id = arguments->values[OPTION_REQUEST],
+        .is_dry_run = arguments->values[OPTION_DRY_RUN] != NULL};
+    if (control.request_id == NULL) {
+        request_draw(request);
+        control.request_id = request[0] != '\0' ? request : NULL;
+    }
+    const enum pawl_error error =
+        pawl_control(session->pawl, &control, &session->answer, &session->diag);
+    if (error == PAWL_E_NOT_FOUND)
+        return session_missed_or(
+            session, control.version != NULL ? "pawl def ls lists the deployed versions" : NULL);
+    if (error == PAWL_E_CONFLICT && act == PAWL_ACT_SKIP)
+        return session_fail(session, error,
+                            "pawl wf why explains what the workflow is waiting for");
+    if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN) {
+        const enum exit_code code =
+            session_answered(session, error, control.is_dry_run ? told_dry : told);
+        if (error == PAWL_OK && act_that_moves(act) != NULL && !control.is_dry_run &&
+            !wants_json(arguments))
+            places_tell(session, act_that_moves(act));
+        return code;
+    }
+    snprintf(hint, sizeof hint, "to retry safely, repeat the command with --request %s",
+             control.request_id != NULL ? control.request_id : "UUID");
+    return session_fail(session, error, hint);
+}
+
+static enum exit_code cancel(struct session *session, const struct pawl_target *target)
+{
+    return ask(session, target, PAWL_ACT_CANCEL, &nothing);
+}
+
+static enum exit_code terminate(struct session *session, const struct pawl_target *target)
+{
+    return ask(session, target, PAWL_ACT_TERMINATE, &nothing);
+}
+
+static enum exit_code pause_it(struct session *session, const struct pawl_target *target)
+{
+    return ask(session, target, PAWL_ACT_PAUSE, &nothing);
+}
+
+static enum exit_code resume(struct session *session, const struct pawl_target *target)
+{
+    return ask(session, target, PAWL_ACT_RESUME, &nothing);
+}
+
+static enum exit_code retry(struct session *session, const struct pawl_target *target)
+{
+    return ask(session, target, PAWL_ACT_RETRY, &nothing);
+}
+
+/* Its id means the newest run alone: who deletes for somebody's privacy has to know of others. */
+static void earlier_tell(struct session *session, const char *id)
+{
+    char query[256];
+    struct pawl_answer *answer;
+    struct bytes runs, run;
+    struct value_head head;
+    size_t size;
+    const int length = snprintf(query, sizeof query, "id = \"%s\"", id);
+    if (length < 0 || (size_t)length >= sizeof query || strpbrk(id, "\"\\*") != NULL)
+        return;
+    const struct pawl_list list = {.size = sizeof list, .query = query};
+    if (pawl_list(session->pawl, &list, &answer, &session->diag) != PAWL_OK)
+        return;
+    const void *data = pawl_answer_msgpack(answer, &size);
+    if (value_map_get(bytes_of(data, size), BYTES_LITERAL("instances"), &runs)) {
+        struct value_cursor cursor = value_cursor_of(runs);
+        uint32_t left = value_next(&cursor, &head) == PAWL_OK ? head.count : 0;
+        while (left-- > 0 && value_take(&cursor, &run) == PAWL_OK) {
+            const struct bytes name = value_map_string(run, BYTES_LITERAL("run"));
+            printf("an earlier run of this ID remains; to delete it: pawl wf delete %.*s\n",
+                   (int)name.size, (const char *)name.data);
+        }
+    }
+    pawl_answer_free(answer);
+}
+
+static enum exit_code delete_it(struct session *session, const struct pawl_target *target)
+{
+    const enum exit_code code = ask(session, target, PAWL_ACT_DELETE, &nothing);
+    const struct arguments *arguments = session->arguments;
+    if (code == EXIT_OK && target->workflow_id != NULL && !wants_json(arguments) &&
+        arguments->values[OPTION_DRY_RUN] == NULL)
+        earlier_tell(session, target->workflow_id);
+    return code;
+}
+
+/* The JSON that an option gives, in text; no bytes: it is absent. */
+static enum pawl_error json_take(struct session *session, enum option option, struct buffer *text)
+{
+    char name[32];
+    snprintf(name, sizeof name, "--%s", option_rows[option].name);
+    return json_given_text(name, session->arguments->values[option], text, &session->diag);
+}
+
+static enum exit_code skip(struct session *session, const struct pawl_target *target)
+{
+    struct buffer text = {0};
+    const enum pawl_error error = json_take(session, OPTION_RESULT, &text);
+    const struct given given = {.output = (const char *)text.data};
+    const enum exit_code code =
+        error == PAWL_OK
+            ? ask(session, target, PAWL_ACT_SKIP, &given)
+            : session_fail(session, error,
+                           json_given_advice(session->arguments->values[OPTION_RESULT]));
+    buffer_done(&text);
+    return code;
+}
+
+static enum exit_code data_ask(struct session *session, const struct pawl_target *target,
+                               enum pawl_act act)
+{
+    struct buffer variables = {0}, input = {0};
+    enum option option = OPTION_VARIABLES;
+    enum pawl_error error = json_take(session, option, &variables);
+    if (error == PAWL_OK)
+        error = json_take(session, option = OPTION_INPUT, &input);
+    const struct given given = {.variables = (const char *)variables.data,
+                                .input = (const char *)input.data};
+    const enum exit_code code =
+        error == PAWL_OK
+            ? ask(session, target, act, &given)
+            : session_fail(session, error, json_given_advice(session->arguments->values[option]));
+    buffer_done(&variables);
+    buffer_done(&input);
+    return code;
+}
+
+static enum exit_code version_ask(struct session *session, const struct pawl_target *target,
+                                  enum pawl_act act)
+{
+    struct buffer input = {0}, map = {0};
+    enum exit_code code;
+    enum pawl_error error = json_take(session, OPTION_INPUT, &input);
+    if (error != PAWL_OK) {
+        code = session_fail(session, error,
+                            json_given_advice(session->arguments->values[OPTION_INPUT]));
+    } else if ((error = pairs_given_text(session->arguments, &map, &session->diag)) != PAWL_OK) {
+        code = session_fail(session, error, NULL);
+    } else {
+        const struct given given = {.input = (const char *)input.data,
+                                    .map = (const char *)map.data};
+        code = ask(session, target, act, &given);
+    }
+    buffer_done(&input);
+    buffer_done(&map);
+    return code;
+}
+
+static enum exit_code migrate(struct session *session, const struct pawl_target *target)
+{
+    return version_ask(session, target, PAWL_ACT_MIGRATE);
+}
+
+static enum exit_code fork_it(struct session *session, const struct pawl_target *target)
+{
+    return version_ask(session, target, PAWL_ACT_FORK);
+}
+
+static enum exit_code set(struct session *session, const struct pawl_target *target)
+{
+    return data_ask(session, target, PAWL_ACT_SET);
+}
+
+static enum exit_code move(struct session *session, const struct pawl_target *target)
+{
+    return data_ask(session, target, PAWL_ACT_MOVE);
+}
+
+enum exit_code workflow_cancel(const struct arguments *arguments)
+{
+    return with_target(arguments, cancel);
+}
+
+enum exit_code workflow_terminate(const struct arguments *arguments)
+{
+    return with_target(arguments, terminate);
+}
+
+enum exit_code workflow_pause(const struct arguments *arguments)
+{
+    return with_target(arguments, pause_it);
+}
+
+enum exit_code workflow_resume(const struct arguments *arguments)
+{
+    return with_target(arguments, resume);
+}
+
+enum exit_code workflow_retry(const struct arguments *arguments)
+{
+    return with_target(arguments, retry);
+}
+
+enum exit_code workflow_delete(const struct arguments *arguments)
+{
+    return with_target(arguments, delete_it);
+}
+
+/* Without --to there is nothing to ask a cluster for. */
+static enum exit_code with_goal(const struct arguments *arguments, const char *missing,
+                                enum exit_code (*act)(struct session *session,
+                                                      const struct pawl_target *target))
+{
+    if (arguments->values[OPTION_TO] != NULL)
+        return with_target(arguments, act);
+    (void)error_print(arguments, PAWL_E_INVALID, missing, NULL);
+    return EXIT_USAGE;
+}
+
+enum exit_code workflow_move(const struct arguments *arguments)
+{
+    return with_goal(arguments, "missing target task; pass --to TASK", move);
+}
+
+enum exit_code workflow_migrate(const struct arguments *arguments)
+{
+    return with_goal(arguments, "missing target version; pass --to VERSION", migrate);
+}
+
+enum exit_code workflow_fork(const struct arguments *arguments)
+{
+    return with_target(arguments, fork_it);
+}
+
+enum exit_code workflow_set(const struct arguments *arguments)
+{
+    return with_target(arguments, set);
+}
+
+enum exit_code workflow_skip(const struct arguments *arguments)
+{
+    return with_target(arguments, skip);
+}

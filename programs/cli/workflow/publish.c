@@ -1,0 +1,99 @@
+/* pawl event publish, and pawl wf signal: an event, for all who listen or for one workflow. */
+#include <stdio.h>
+#include <string.h>
+
+#include "programs/cli/workflow/commands.h"
+#include "programs/cli/workflow/event_argument.h"
+#include "programs/cli/workflow/wait.h"
+#include "programs/common/shell/json_given.h"
+#include "programs/common/shell/session.h"
+#include "programs/common/shell/target.h"
+#include "proto/value/value.h"
+
+static void told(struct bytes answer)
+{
+    const struct bytes id = value_map_string(answer, BYTES_LITERAL("id"));
+    const struct bytes workflow = value_map_string(answer, BYTES_LITERAL("workflowId"));
+    text_print(stdout, id);
+    if (value_map_is_true(answer, BYTES_LITERAL("known")))
+        fputs(" is a duplicate and was ignored", stdout);
+    else
+        fputs(workflow.size > 0 ? " is delivered to " : " is published", stdout);
+    if (workflow.size > 0 && !value_map_is_true(answer, BYTES_LITERAL("known")))
+        text_print(stdout, workflow);
+    putchar('\n');
+}
+
+static enum exit_code publish(struct session *session, struct pawl_publish *event)
+{
+    const struct arguments *arguments = session->arguments;
+    char request[37], by[NAME_BYTES_MAX], hint[128];
+    event->id = arguments->values[OPTION_ID];
+    event->source = arguments->values[OPTION_SOURCE];
+    event->subject = arguments->values[OPTION_SUBJECT];
+    event->keep_ms = option_duration_ms(arguments, OPTION_TTL);
+    event->by = asker_name(by);
+    event->request_id = arguments->values[OPTION_REQUEST];
+    if (event->request_id == NULL) {
+        request_draw(request);
+        event->request_id = request[0] != '\0' ? request : NULL;
+    }
+    const enum pawl_error error =
+        pawl_publish(session->pawl, event, &session->answer, &session->diag);
+    if (error == PAWL_E_NOT_FOUND)
+        return session_missed_or(session, "the workflow ID comes first: pawl wf signal ID TYPE");
+    if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN)
+        return session_answered(session, error, told);
+    snprintf(hint, sizeof hint, "to retry safely, repeat the command with --request %s",
+             event->request_id != NULL ? event->request_id : "UUID");
+    return session_fail(session, error, hint);
+}
+
+/* The event that a word names, as its type or as a whole (@FILE, -), with what --data says. */
+static enum exit_code event_send(struct session *session, const char *word,
+                                 struct pawl_publish *event)
+{
+    const char *given = session->arguments->values[OPTION_DATA];
+    struct buffer whole = {0}, data = {0};
+    enum pawl_error error = event_argument_read(word, &whole, &session->diag);
+    const bool is_event_read = error == PAWL_OK;
+    if (error == PAWL_OK)
+        error = json_given_text("--data", given, &data, &session->diag);
+    event->type = whole.size > 0 ? NULL : word;
+    event->event_json = (const char *)whole.data;
+    event->data_json = (const char *)data.data;
+    const enum exit_code code =
+        error == PAWL_OK
+            ? publish(session, event)
+            : session_fail(session, error, is_event_read ? json_given_advice(given) : NULL);
+    buffer_done(&whole);
+    buffer_done(&data);
+    return code;
+}
+
+enum exit_code event_publish(const struct arguments *arguments)
+{
+    struct session session;
+    struct pawl_publish event = {.size = sizeof event};
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    code = event_send(&session, arguments->words[0], &event);
+    session_close(&session);
+    return code;
+}
+
+static enum exit_code signal_send(struct session *session, const struct pawl_target *target)
+{
+    struct pawl_publish event = {
+        .size = sizeof event, .workflow_id = target->workflow_id, .run = target->run};
+    const enum exit_code code = event_send(session, session->arguments->words[1], &event);
+    if (code == EXIT_OK && !wants_json(session->arguments))
+        pending_events_print(session, target, stderr);
+    return code;
+}
+
+enum exit_code workflow_signal(const struct arguments *arguments)
+{
+    return with_target(arguments, signal_send);
+}

@@ -1,0 +1,376 @@
+#include "programs/common/admin/report.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/value/value.h"
+
+enum {
+    LEVEL_ENTRIES = 1000, /* who is no further behind can take over at once */
+    TEXT_BYTES = 512,
+};
+
+struct node {
+    struct bytes member; /* as the cluster knows it */
+    struct bytes status; /* as it says itself; size 0: it does not answer */
+    struct bytes name, role;
+    uint64_t behind;
+    bool votes, voted; /* among the voters, and, while they change, among those before */
+    bool is_sound;     /* it has a leader, and would count in an election now */
+};
+
+struct scene {
+    struct bytes best; /* status of who is right */
+    bool has_leader;
+    bool is_joint;
+    uint64_t commit_index;
+    struct node nodes[MEMBERS_MAX];
+    size_t node_count;
+    struct buffer problems;
+    uint32_t problem_count;
+};
+
+#define TEXT(bytes) (int)(bytes).size, (const char *)(bytes).data
+
+/* ---- reading ---- */
+
+static uint64_t number_of(struct bytes map, const char *key)
+{
+    struct bytes value;
+    int64_t number;
+    return value_map_get(map, bytes_string(key), &value) && value_integer(value, &number) &&
+                   number > 0
+               ? (uint64_t)number
+               : 0;
+}
+
+static bool flag_of(struct bytes map, const char *key)
+{
+    struct bytes value;
+    struct value_head head;
+    if (!value_map_get(map, bytes_string(key), &value))
+        return false;
+    struct value_cursor cursor = value_cursor_of(value);
+    return value_next(&cursor, &head) == PAWL_OK && head.kind == VALUE_BOOL && head.boolean;
+}
+
+static struct bytes text_of(struct bytes map, const char *key)
+{
+    return value_map_string(map, bytes_string(key));
+}
+
+static bool is_text(struct bytes text, const char *wanted)
+{
+    return bytes_equal(text, bytes_string(wanted));
+}
+
+/* ---- who is right ---- */
+
+static bool is_leading(struct bytes status)
+{
+    return is_text(text_of(status, "role"), "leader");
+}
+
+static bool is_better(struct bytes status, struct bytes than)
+{
+    if (is_leading(status) != is_leading(than))
+        return is_leading(status);
+    if (is_leading(status))
+        return number_of(status, "term") > number_of(than, "term");
+    return number_of(status, "commitIndex") > number_of(than, "commitIndex");
+}
+
+static struct bytes status_of(const struct bytes *statuses, size_t count, uint64_t node)
+{
+    for (size_t i = 0; i < count; i++)
+        if (number_of(statuses[i], "node") == node)
+            return statuses[i];
+    return (struct bytes){NULL, 0};
+}
+
+/* Up to which entry it has the log. Who leads tells it of the others as of one moment; what they
+ * say themselves is a little older or newer, which under load is thousands of entries. */
+static uint64_t reach_of(const struct scene *scene, const struct node *node)
+{
+    const uint64_t committed = number_of(node->status, "commitIndex");
+    const uint64_t synced = number_of(node->status, "syncedIndex");
+    const uint64_t match = number_of(node->member, "matchIndex");
+    if (scene->has_leader && match > 0)
+        return match;
+    return committed < synced ? committed : synced;
+}
+
+static void look_at(struct scene *scene, struct node *node)
+{
+    const struct bytes told = text_of(node->member, "role");
+    const struct bytes role = told.size > 0 ? told : BYTES_LITERAL("voter"); /* earlier releases */
+    const uint64_t has = reach_of(scene, node);
+    node->name = text_of(node->member, "name");
+    node->votes = is_text(role, "voter") || is_text(role, "arriving");
+    node->voted = is_text(role, "voter") || is_text(role, "leaving");
+    node->role = node->votes && node->status.size > 0 ? text_of(node->status, "role") : role;
+    node->behind = scene->commit_index > has ? scene->commit_index - has : 0;
+    node->is_sound = node->status.size > 0 && !flag_of(node->status, "voteWithheld") &&
+                     text_of(node->status, "stoppedBecause").size == 0 &&
+                     text_of(node->status, "quarantinedBecause").size == 0 &&
+                     text_of(node->status, "waitingFor").size == 0 && node->behind <= LEVEL_ENTRIES;
+    scene->is_joint = scene->is_joint || is_text(role, "arriving") || is_text(role, "leaving");
+}
+
+static void look(struct scene *scene, const struct bytes *statuses, size_t count)
+{
+    struct bytes members;
+    struct value_head head;
+    scene->best = statuses[0];
+    for (size_t i = 1; i < count; i++)
+        if (is_better(statuses[i], scene->best))
+            scene->best = statuses[i];
+    scene->has_leader = is_leading(scene->best);
+    scene->commit_index = number_of(scene->best, "commitIndex");
+    if (!value_map_get(scene->best, BYTES_LITERAL("members"), &members))
+        return;
+    struct value_cursor cursor = value_cursor_of(members);
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    for (uint32_t i = 0; i < head.count && scene->node_count < MEMBERS_MAX; i++) {
+        struct node *node = &scene->nodes[scene->node_count++];
+        if (value_take(&cursor, &node->member) != PAWL_OK)
+            return;
+        node->status = status_of(statuses, count, number_of(node->member, "node"));
+        look_at(scene, node);
+    }
+}
+
+/* ---- what follows ---- */
+
+/* How many more of a set may fail; -1: it has lost its quorum. */
+static int spare_of(const struct scene *scene, bool of_before)
+{
+    int voters = 0, sound = 0;
+    for (size_t i = 0; i < scene->node_count; i++) {
+        const struct node *node = &scene->nodes[i];
+        const bool is_voter = of_before ? node->voted : node->votes;
+        voters += is_voter;
+        sound += is_voter && node->is_sound;
+    }
+    return sound - (voters / 2 + 1);
+}
+
+static int spare(const struct scene *scene)
+{
+    const int now = spare_of(scene, false), before = spare_of(scene, true);
+    const int least = scene->is_joint && before < now ? before : now;
+    return scene->has_leader ? least : -1;
+}
+
+/* As numbers between dots: 0.10 comes after 0.9, and releases that do not say theirs first. */
+static int compare_releases(const struct node *a, const struct node *b)
+{
+    char texts[2][TEXT_BYTES];
+    snprintf(texts[0], TEXT_BYTES, "%.*s", TEXT(text_of(a->status, "version")));
+    snprintf(texts[1], TEXT_BYTES, "%.*s", TEXT(text_of(b->status, "version")));
+    return strverscmp(texts[0], texts[1]);
+}
+
+/* Who was drained for it, then the oldest release, then who was started longest ago; the leader
+ * last. */
+static bool is_before(const struct node *a, const struct node *b)
+{
+    if (flag_of(a->status, "drained") != flag_of(b->status, "drained"))
+        return flag_of(a->status, "drained");
+    const int release = compare_releases(a, b);
+    if (release != 0)
+        return release < 0;
+    if (is_leading(a->status) != is_leading(b->status))
+        return is_leading(b->status);
+    return number_of(a->status, "uptimeMs") > number_of(b->status, "uptimeMs");
+}
+
+static const struct node *restart_next(const struct scene *scene)
+{
+    const struct node *next = NULL;
+    if (spare(scene) < 1 || scene->is_joint)
+        return NULL;
+    for (size_t i = 0; i < scene->node_count; i++) {
+        const struct node *node = &scene->nodes[i];
+        if (node->votes && node->is_sound && (next == NULL || is_before(node, next)))
+            next = node;
+    }
+    return next;
+}
+
+/* ---- what is wrong ---- */
+
+static void problem(struct scene *scene, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+static void problem(struct scene *scene, const char *format, ...)
+{
+    char text[TEXT_BYTES];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    pack_string(&scene->problems, utf8_cut(bytes_string(text), sizeof text));
+    scene->problem_count++;
+}
+
+static void node_problems(struct scene *scene, const struct node *node)
+{
+    const struct bytes waits = text_of(node->status, "waitingFor");
+    const struct bytes stopped = text_of(node->status, "stoppedBecause");
+    const struct bytes quarantined = text_of(node->status, "quarantinedBecause");
+    const struct bytes unfit = text_of(node->status, "unfitToLead");
+    if (node->status.size == 0) {
+        problem(scene, "%.*s does not answer at %.*s", TEXT(node->name),
+                TEXT(text_of(node->member, "clientAddress")));
+        return;
+    }
+    if (stopped.size > 0)
+        problem(scene, "%.*s has stopped: %.*s", TEXT(node->name), TEXT(stopped));
+    else if (quarantined.size > 0)
+        problem(scene, "%.*s has a corrupt store and cannot be the leader: %.*s", TEXT(node->name),
+                TEXT(quarantined));
+    else if (waits.size > 0)
+        problem(scene, "%.*s waits for %.*s", TEXT(node->name), TEXT(waits));
+    else if (flag_of(node->status, "voteWithheld"))
+        problem(scene, "%.*s lost data and is non-voting until it has caught up", TEXT(node->name));
+    else if (node->votes && node->behind > LEVEL_ENTRIES)
+        problem(scene, "%.*s is %llu entries behind", TEXT(node->name),
+                (unsigned long long)node->behind);
+    if (text_of(node->status, "rowsDisputed").size > 0)
+        problem(scene, "%.*s has data that differs from another node: %.*s", TEXT(node->name),
+                TEXT(text_of(node->status, "rowsDisputed")));
+    if (flag_of(node->status, "drained"))
+        problem(scene,
+                "%.*s is drained and cannot be the leader; to undo this, run pawl node resume %.*s",
+                TEXT(node->name), TEXT(node->name));
+    else if (unfit.size > 0 && quarantined.size == 0)
+        problem(scene, "%.*s is unfit to be the leader: %.*s", TEXT(node->name), TEXT(unfit));
+    if (flag_of(node->status, "clockOff"))
+        problem(scene, "the clock of %.*s is off; synchronize it with NTP", TEXT(node->name));
+}
+
+/* A withheld vote comes back from a leader alone, and who has stopped votes no more. */
+static void votes_problem(struct scene *scene, bool of_before)
+{
+    size_t voters = 0, lost = 0;
+    for (size_t i = 0; i < scene->node_count; i++) {
+        const struct node *node = &scene->nodes[i];
+        const bool is_voter = of_before ? node->voted : node->votes;
+        voters += is_voter;
+        lost += is_voter && (flag_of(node->status, "voteWithheld") ||
+                             text_of(node->status, "stoppedBecause").size > 0);
+    }
+    if (voters - lost < voters / 2 + 1)
+        problem(scene,
+                "%zu of %zu voters are permanently lost, so no leader can be elected; stop all "
+                "nodes, then restore copies of their data directories, or recover from a remaining "
+                "node: pawl offline check, pawl offline recover",
+                lost, voters);
+}
+
+static void find_problems(struct scene *scene)
+{
+    const uint64_t wanted = number_of(scene->best, "votersWanted");
+    size_t voters = 0;
+    for (size_t i = 0; i < scene->node_count; i++) {
+        node_problems(scene, &scene->nodes[i]);
+        voters += scene->nodes[i].votes;
+    }
+    if (scene->node_count > 0 && !scene->has_leader)
+        problem(scene, "there is no leader; the cluster cannot process requests");
+    if (scene->node_count > 0 && !scene->has_leader)
+        votes_problem(scene, false);
+    if (scene->is_joint && !scene->has_leader)
+        votes_problem(scene, true);
+    if (wanted > 0 && !flag_of(scene->best, "formed"))
+        problem(scene,
+                "%zu of %llu voters; the cluster accepts no work until all have joined: pawl "
+                "cluster join TOKEN",
+                voters, (unsigned long long)wanted);
+    else if (voters < wanted)
+        problem(scene, "%zu voters, but %llu are configured; add nodes with pawl cluster join",
+                voters, (unsigned long long)wanted);
+    if (scene->is_joint)
+        problem(scene,
+                "a membership change is in progress; do not restart a node until it completes");
+    if (flag_of(scene->best, "outOfSpace"))
+        problem(scene, "disks are full; new workflows are rejected");
+}
+
+/* ---- writing ---- */
+
+static void put_name(struct buffer *out, const char *key, const struct node *node)
+{
+    pack_text(out, key);
+    if (node != NULL)
+        pack_string(out, node->name);
+    else
+        pack_null(out);
+}
+
+static void put_value(struct buffer *out, const char *key, struct bytes map)
+{
+    struct bytes value;
+    pack_text(out, key);
+    if (value_map_get(map, bytes_string(key), &value))
+        pack_value(out, value);
+    else
+        pack_null(out);
+}
+
+static void put_node(struct buffer *out, const struct node *node)
+{
+    pack_map(out, 12);
+    put_name(out, "name", node);
+    put_value(out, "node", node->member);
+    pack_pair_string(out, "role", node->role);
+    pack_text(out, "up");
+    pack_bool(out, node->status.size > 0);
+    pack_text(out, "behind");
+    if (node->status.size > 0)
+        pack_unsigned(out, node->behind);
+    else
+        pack_null(out);
+    put_value(out, "freeBytes", node->status);
+    put_value(out, "version", node->status);
+    put_value(out, "peerAddress", node->member);
+    put_value(out, "clientAddress", node->member);
+    put_value(out, "stepsCompleted", node->status);
+    put_value(out, "workflowsStarted", node->status);
+    put_value(out, "workflowsEnded", node->status);
+}
+
+void cluster_report(const struct bytes *statuses, size_t status_count, struct buffer *out)
+{
+    struct scene scene = {.node_count = 0};
+    const struct node *leader = NULL;
+    look(&scene, statuses, status_count);
+    find_problems(&scene);
+    for (size_t i = 0; i < scene.node_count; i++)
+        if (scene.has_leader &&
+            number_of(scene.nodes[i].member, "node") == number_of(scene.best, "node"))
+            leader = &scene.nodes[i];
+    const int survives = spare(&scene);
+    pack_map(out, 11);
+    put_value(out, "cluster", scene.best);
+    put_value(out, "formed", scene.best);
+    put_value(out, "votersWanted", scene.best);
+    put_name(out, "leader", leader);
+    pack_pair_unsigned(out, "survives", survives > 0 ? (uint64_t)survives : 0);
+    put_name(out, "restartNext", restart_next(&scene));
+    put_value(out, "stepsWaiting", scene.best);
+    put_value(out, "stepsOut", scene.best);
+    put_value(out, "incidentsWaiting", scene.best);
+    pack_text(out, "problems");
+    pack_array(out, scene.problem_count);
+    pack_value(out, buffer_bytes(&scene.problems));
+    pack_text(out, "nodes");
+    pack_array(out, (uint32_t)scene.node_count);
+    for (size_t i = 0; i < scene.node_count; i++)
+        put_node(out, &scene.nodes[i]);
+    buffer_done(&scene.problems);
+}

@@ -1,0 +1,106 @@
+#include "programs/common/authoring/authoring.h"
+
+#include <stdio.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "proto/base/limits.h"
+#include "proto/text/yaml.h"
+#include "workflow/tasks/kinds.h"
+#include "workflow/time/tzif.h"
+#include "workflow/trial/judge.h"
+
+/* The build embeds definition.schema.yaml. */
+extern const uint8_t definition_schema[];
+extern const size_t definition_schema_size;
+
+/* Applies the test that a node applies when it loads its zones. Without tzdata on this machine,
+ * the node decides. */
+static bool zone_exists(struct bytes name)
+{
+    char path[sizeof ZONES_DIRECTORY + NAME_BYTES_MAX + 1];
+    uint8_t content[ZONE_FILE_BYTES_MAX];
+    struct zone_name zone;
+    if (name.size > NAME_BYTES_MAX || !tzif_name_is_valid(name))
+        return false;
+    if (access(ZONES_DIRECTORY "/Etc", F_OK) != 0)
+        return true;
+    snprintf(path, sizeof path, ZONES_DIRECTORY "/%.*s", (int)name.size, (const char *)name.data);
+    FILE *file = fopen(path, "re");
+    if (file == NULL)
+        return false;
+    const size_t size = fread(content, 1, sizeof content, file);
+    (void)fclose(file);
+    return tzif_parse(bytes_of(content, size), &zone);
+}
+
+enum pawl_error authoring_lint(struct bytes source, struct bytes functions, struct arena *arena,
+                               struct findings *findings_out, struct definition **definition_out)
+{
+    return definition_lint((struct definition_text){source, functions, zone_exists}, task_kinds,
+                           arena, findings_out, definition_out);
+}
+
+enum pawl_error authoring_schema(struct buffer *value_out, struct pawl_diag *diag)
+{
+    struct arena arena = {.limit = 0};
+    const enum pawl_error error = yaml_read(bytes_of(definition_schema, definition_schema_size),
+                                            &value_limits_default, &arena, value_out, NULL, diag);
+    arena_done(&arena);
+    return error;
+}
+
+static uint64_t now_us(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+}
+
+enum pawl_error authoring_evaluate(const struct expression *expression, struct bytes input,
+                                   const struct bytes *variables, expression_each each, void *user,
+                                   struct pawl_diag *diag)
+{
+    uint64_t fuel = HEAVY_FUEL;
+    struct arena work = {.limit = HEAVY_ARENA_MAX};
+    const struct expression_context context = {.input = input,
+                                               .variables = variables,
+                                               .now_us = now_us(),
+                                               .fuel = &fuel,
+                                               .arena = &work,
+                                               .arena_bytes_max = HEAVY_ARENA_MAX};
+    const enum pawl_error error =
+        expression_evaluate_each(expression, &context, each, user, NULL, diag);
+    arena_done(&work);
+    return error;
+}
+
+enum pawl_error authoring_expect_scenarios(struct bytes text, struct pawl_diag *diag)
+{
+    struct arena arena = {.limit = 0};
+    struct buffer value = {0};
+    struct bytes header;
+    const bool is_definition =
+        yaml_read(text, NULL, &arena, &value, NULL, NULL) == PAWL_OK &&
+        value_map_get(buffer_bytes(&value), BYTES_LITERAL("document"), &header);
+    buffer_done(&value);
+    arena_done(&arena);
+    if (!is_definition)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "this file is a definition; pass a file of scenarios (usually "
+                     "NAME.test.yaml), or check the definition with pawl def lint");
+}
+
+enum pawl_error authoring_run_scenario(const struct scenarios *scenarios, size_t number,
+                                       struct findings *findings, struct played *played_out)
+{
+    struct pawl_diag diag = {.line = 0};
+    enum pawl_error error = scenario_play(scenarios, number, findings->arena, played_out, &diag);
+    if (error == PAWL_OK) {
+        error = scenario_judge(scenarios, number, played_out);
+    } else if (error != PAWL_E_NO_MEMORY) {
+        finding_put(findings, error, &diag);
+    }
+    return error == PAWL_E_NO_MEMORY || findings->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+}

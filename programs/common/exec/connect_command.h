@@ -1,0 +1,24 @@
+/* The command line of `pawl connect`. pawl parses it to print help and errors, then executes
+ * pawl-connect, which parses it again; both command tables use this row. */
+#ifndef PAWL_EXEC_CONNECT_COMMAND_H
+#define PAWL_EXEC_CONNECT_COMMAND_H
+
+#include "programs/common/shell/command.h"
+
+/* clang-format off */
+#define GRACE_OPTION OPT(GRACE, "Time for running steps to finish at shutdown (default: 25s)")
+
+#define CONNECT_COMMAND(function)                                                                  \
+    {"connect", NULL, "TYPE...", "Run connectors: http, openapi, shell, script, container",        \
+     "pawl connect http -n shop --secrets /etc/pawl/secrets", WORDS(0, 9), .run = (function),      \
+     OPTIONS(OPT(SECRETS, "Read secrets from the files in DIR (or set PAWL_SECRET_NAME)"),         \
+             OPT(ALLOW, "Also allow calls to these: private (loopback and private networks), "     \
+                        "a host, an address or a network"),                                        \
+             OPT(CONCURRENCY, "Maximum number of concurrent steps (default: 64)"),                 \
+             GRACE_OPTION, LOG_FORMAT_OPTION),                                                     \
+     .words_setting = "types",                                                                     \
+     .details = "Each option can also be set in the environment: PAWL_CONNECT_ALLOW for --allow,\n"\
+                "and so on. PAWL_CONNECT_TYPES=http,openapi replaces the arguments.\n"}
+/* clang-format on */
+
+#endif

@@ -1,0 +1,165 @@
+#include "programs/common/exec/serving.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "runtime/log.h"
+
+enum {
+    GRACE_MS = 25000, /* less than what most who stop a service wait for */
+    HANDOVER_MS = 2000,
+    TYPES_BYTES = 400,
+};
+
+struct server {
+    const struct serving *serving;
+    struct session session;
+    char types[TYPES_BYTES]; /* "http, shell" */
+    uint32_t grace_ms;
+    sigset_t awaited;
+    enum pawl_error refusal; /* the cluster gives it nothing; 0: it does */
+    char refused_because[sizeof(struct pawl_diag)];
+    char trouble[sizeof(struct pawl_diag)]; /* that people were told last */
+};
+
+static void signals_take(sigset_t *awaited)
+{
+    sigemptyset(awaited);
+    sigaddset(awaited, SIGINT);
+    sigaddset(awaited, SIGTERM);
+    sigaddset(awaited, SIGHUP);
+    sigprocmask(SIG_BLOCK, awaited, NULL);
+    signal(SIGPIPE, SIG_IGN); /* a program may end without reading its input */
+}
+
+/* A cluster that answers this session has taken its worker, too: until then nothing is served, and
+ * people are told why, once for each reason. */
+
+static void greeting_answered(struct pawl_answer *answer, void *user);
+
+static void greeting_ask(struct server *server)
+{
+    enum { ASK_MS = 3000 };
+    enum pawl_error error = pawl_whoami_async(server->session.pawl, ASK_MS, greeting_answered,
+                                              server, &server->session.diag);
+    if (error != PAWL_OK && error != PAWL_E_CLOSED)
+        (void)session_fail(&server->session, error, NULL);
+}
+
+static void greeting_answered(struct pawl_answer *answer, void *user)
+{
+    struct server *server = user;
+    const char *detail = pawl_answer_detail(answer);
+    const enum pawl_error error = pawl_answer_error(answer);
+    if (error == PAWL_E_CANCELLED || exit_code_of(error) == EXIT_DENIED)
+        return; /* the worker is told itself */
+    if (error == PAWL_OK) {
+        log_plain("info", "serving %s in namespace %s; Ctrl-C stops after the running steps finish",
+                  server->types, pawl_namespace(server->session.pawl));
+        return;
+    }
+    if (strcmp(detail, server->trouble) != 0)
+        log_plain("warn", "not serving %s yet: %s", server->types, detail);
+    snprintf(server->trouble, sizeof server->trouble, "%s", detail);
+    if (pawl_error_is_retryable(error))
+        greeting_ask(server);
+}
+
+/* Nothing will ever be served: the command ends as by a signal. */
+static void worker_refused(enum pawl_error error, const char *detail, void *user)
+{
+    struct server *server = user;
+    if (server->refusal != PAWL_OK)
+        return;
+    server->refusal = error;
+    snprintf(server->refused_because, sizeof server->refused_because, "%s", detail);
+    kill(getpid(), SIGTERM);
+}
+
+/* A second signal ends what still runs at once. */
+static void *impatience_await(void *self)
+{
+    struct server *server = self;
+    int number;
+    sigwait(&server->awaited, &number);
+    running_end_by(server->serving->running, ending_now_ms());
+    return NULL;
+}
+
+static enum pawl_error stop(struct server *server, struct pawl_worker *worker)
+{
+    pthread_t impatience;
+    running_end_by(server->serving->running, ending_now_ms() + server->grace_ms);
+    const bool is_awaited = pthread_create(&impatience, NULL, impatience_await, server) == 0;
+    const enum pawl_error error =
+        pawl_worker_stop(worker, server->grace_ms + ENDING_KILL_MS + HANDOVER_MS);
+    if (is_awaited) {
+        pthread_cancel(impatience); /* sigwait is where it ends */
+        pthread_join(impatience, NULL);
+    }
+    return error;
+}
+
+static enum exit_code serve(struct server *server, struct pawl_worker *worker)
+{
+    struct session *session = &server->session;
+    int number;
+    enum pawl_error error = pawl_worker_start(worker, &session->diag);
+    if (error != PAWL_OK)
+        return session_fail(session, error, NULL);
+    greeting_ask(server);
+    sigwait(&server->awaited, &number);
+    error = stop(server, worker);
+    if (server->refusal != PAWL_OK)
+        return error_print(session->arguments, server->refusal, server->refused_because, NULL);
+    if (error != PAWL_OK)
+        return error_print(
+            session->arguments, error,
+            "some steps did not finish within the grace period; they will be dispatched again",
+            NULL);
+    return EXIT_OK;
+}
+
+static enum pawl_error worker_make(struct server *server, struct pawl_worker **worker_out)
+{
+    const struct serving *serving = server->serving;
+    const struct pawl_worker_options options = {.size = sizeof options,
+                                                .concurrency = serving->concurrency,
+                                                .threads = serving->concurrency};
+    struct pawl_diag *diag = &server->session.diag;
+    enum pawl_error error = pawl_worker_new(server->session.pawl, &options, worker_out, diag);
+    if (error != PAWL_OK)
+        return error;
+    pawl_worker_on_withdrawn(*worker_out, running_withdraw, serving->running);
+    pawl_worker_on_refused(*worker_out, worker_refused, server);
+    for (const char *const *type = serving->types; *type != NULL && error == PAWL_OK; type++)
+        error = pawl_worker_handle(*worker_out, *type, serving->handler, serving->user, diag);
+    return error;
+}
+
+enum exit_code serving_run(const struct arguments *arguments, const struct serving *serving)
+{
+    struct server server = {.serving = serving,
+
+                            .grace_ms = GRACE_MS};
+    struct pawl_worker *worker = NULL;
+    if (arguments->values[OPTION_GRACE] != NULL)
+        server.grace_ms = option_number(arguments, OPTION_GRACE);
+
+    for (const char *const *type = serving->types; *type != NULL; type++) {
+        const size_t size = strlen(server.types);
+        snprintf(server.types + size, sizeof server.types - size, "%s%s", size > 0 ? ", " : "",
+                 *type);
+    }
+    signals_take(&server.awaited);
+    enum exit_code code = session_open(&server.session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error = worker_make(&server, &worker);
+    code = error == PAWL_OK ? serve(&server, worker) : session_fail(&server.session, error, NULL);
+    pawl_worker_free(worker);
+    session_close(&server.session);
+    return code;
+}

@@ -1,0 +1,20 @@
+/* A worker that serves until a signal: then it takes nothing new, and ends when the steps at hand
+ * are done. */
+#ifndef PAWL_CLI_SERVING_H
+#define PAWL_CLI_SERVING_H
+
+#include "programs/common/exec/running.h"
+#include "programs/common/shell/session.h"
+
+struct serving {
+    const char *const *types; /* NULL at the end */
+    pawl_handler handler;     /* of all of them */
+    void *user;
+    struct running_list *running; /* what the handler runs */
+    uint32_t concurrency;
+};
+
+/* A whole command, with the options of `pawl run`. */
+enum exit_code serving_run(const struct arguments *arguments, const struct serving *serving);
+
+#endif

@@ -1,0 +1,153 @@
+#include "programs/common/shell/command.h"
+
+#include <stdio.h>
+
+#include "proto/messages/client_messages.h"
+
+const struct option_row option_rows[OPTION_COUNT] = {
+    [OPTION_CONTEXT] = {"context", 'c', KIND_TEXT, 0, "NAME"},
+    [OPTION_CONNECTION] = {"connection", 0, KIND_TEXT, 0, "FILE|STRING"},
+    [OPTION_NODES] = {"nodes", 's', KIND_TEXT, 0, "HOST:PORT,..."},
+    [OPTION_NAMESPACE] = {"namespace", 'n', KIND_TEXT, 0, "NAME"},
+    [OPTION_OUTPUT] = {"output", 'o', KIND_CHOICE, 0, "table|json"},
+    [OPTION_TIMEOUT] = {"timeout", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_HELP] = {"help", 'h', KIND_FLAG, 0, NULL},
+    [OPTION_INPUT] = {"input", 'i', KIND_TEXT, 0, "JSON|@FILE|-"},
+    [OPTION_ID] = {"id", 0, KIND_TEXT, 0, "ID"},
+    [OPTION_WAIT] = {"wait", 0, KIND_FLAG, 0, NULL},
+    [OPTION_VERSION] = {"version", 0, KIND_TEXT, 0, "VERSION"},
+    [OPTION_ON_CONFLICT] = {"on-conflict", 0, KIND_CHOICE, 0, "fail|use-existing|terminate"},
+    [OPTION_ON_REUSE] = {"on-reuse", 0, KIND_CHOICE, 0, "allow|allow-if-failed|reject"},
+    [OPTION_REQUEST] = {"request", 0, KIND_TEXT, 0, "UUID"},
+    [OPTION_STATUS] = {"status", 0, KIND_CHOICE, 0,
+                       "running|waiting|paused|completed|failed|faulted|cancelled|terminated"},
+    [OPTION_DEFINITION] = {"definition", 0, KIND_TEXT, 0, "NAME"},
+    [OPTION_LIMIT] = {"limit", 0, KIND_NUMBER, 1000, "N"},
+    [OPTION_AFTER] = {"after", 0, KIND_TEXT, 0, "CURSOR"},
+    [OPTION_TYPE] = {"type", 0, KIND_LIST, 0, "TYPE,..."},
+    [OPTION_CONCURRENCY] = {"concurrency", 0, KIND_NUMBER, 256, "N"},
+    [OPTION_GRACE] = {"grace", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_VOTERS] = {"voters", 0, KIND_NUMBER, 9, "N"},
+    [OPTION_BY] = {"by", 0, KIND_CHOICE, 0, "id|run"},
+    [OPTION_DATA] = {"data", 0, KIND_TEXT, 0, "DIR"},
+    [OPTION_NAME] = {"name", 0, KIND_TEXT, 0, "NAME"},
+    [OPTION_PEER] = {"peer", 0, KIND_TEXT, 0, "HOST:PORT"},
+    [OPTION_CLIENT] = {"client", 0, KIND_TEXT, 0, "HOST:PORT"},
+    [OPTION_REASON] = {"reason", 0, KIND_TEXT, 0, "TEXT"},
+    [OPTION_DRY_RUN] = {"dry-run", 0, KIND_FLAG, 0, NULL},
+    [OPTION_TASK] = {"task", 0, KIND_TEXT, 0, "NAME"},
+    [OPTION_RESULT] = {"result", 0, KIND_TEXT, 0, "JSON|@FILE|-"},
+    [OPTION_ABANDON] = {"abandon", 0, KIND_TEXT, 0, "CLUSTER"},
+    [OPTION_BOOT] = {"boot", 0, KIND_FLAG, 0, NULL},
+    [OPTION_NEW_KEY] = {"new-key", 0, KIND_FLAG, 0, NULL},
+    [OPTION_CAN] = {"can", 0, KIND_TEXT, 0, "PERMISSION,..."},
+    [OPTION_KIND] = {"kind", 0, KIND_CHOICE, 0, "person|service|worker"},
+    [OPTION_TTL] = {"ttl", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_CREDENTIAL] = {"credential", 0, KIND_PAIR, 0, "NAME=PERMISSION,..."},
+    [OPTION_KUBERNETES_SECRET] = {"kubernetes-secret", 0, KIND_TEXT, 0, "NAME"},
+    [OPTION_OUT] = {"out", 0, KIND_TEXT, 0, "FILE"},
+    [OPTION_OVER] = {"over", 0, KIND_FLAG, 0, NULL},
+    [OPTION_VARIABLES] = {"variables", 0, KIND_TEXT, 0, "JSON|@FILE|-"},
+    [OPTION_TO] = {"to", 0, KIND_TEXT, 0, "TARGET"},
+    [OPTION_ATTRIBUTES] = {"attributes", 0, KIND_TEXT, 0, "JSON|@FILE|-"},
+    [OPTION_PRIORITY] = {"priority", 0, KIND_NUMBER, PRIORITY_LAST, "N"},
+    [OPTION_EVERY] = {"every", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_ONCE] = {"once", 0, KIND_FLAG, 0, NULL},
+    [OPTION_FOLLOW] = {"follow", 'f', KIND_FLAG, 0, NULL},
+    [OPTION_OLDER_THAN] = {"older-than", 0, KIND_TEXT, 0, "DURATION"},
+    [OPTION_MAP] = {"map", 0, KIND_PAIR, 0, "TASK=TASK"},
+    [OPTION_ARG] = {"arg", 0, KIND_NAMED, 0, "NAME VALUE"},
+    [OPTION_ARGJSON] = {"argjson", 0, KIND_NAMED, 0, "NAME JSON"},
+    [OPTION_SLURP] = {"slurp", 's', KIND_FLAG, 0, NULL},
+    [OPTION_RAW_OUTPUT] = {"raw-output", 'r', KIND_FLAG, 0, NULL},
+    [OPTION_COMPACT] = {"compact", 'c', KIND_FLAG, 0, NULL},
+    [OPTION_FROM] = {"from", 0, KIND_TEXT, 0, "STEP"},
+    [OPTION_STRICT] = {"strict", 0, KIND_FLAG, 0, NULL},
+    [OPTION_JUNIT] = {"junit", 0, KIND_TEXT, 0, "FILE"},
+    [OPTION_SECRETS] = {"secrets", 0, KIND_TEXT, 0, "DIR"},
+    [OPTION_ALLOW] = {"allow", 0, KIND_TEXT, 0, "DESTINATION,..."},
+    [OPTION_SOURCE] = {"source", 0, KIND_TEXT, 0, "URI"},
+    [OPTION_SOURCE_TEXT] = {"source", 0, KIND_FLAG, 0, NULL},
+    [OPTION_SUBJECT] = {"subject", 0, KIND_TEXT, 0, "TEXT"},
+    [OPTION_QUERY] = {"query", 0, KIND_TEXT, 0, "QUERY"},
+    [OPTION_RATE] = {"rate", 0, KIND_TEXT, 0, "N/s|N/m|N/h"},
+    [OPTION_DEMO] = {"demo", 0, KIND_FLAG, 0, NULL},
+    [OPTION_RESPECT_OVERLAP] = {"respect-overlap", 0, KIND_FLAG, 0, NULL},
+    [OPTION_YES] = {"yes", 0, KIND_FLAG, 0, NULL},
+    [OPTION_LISTEN] = {"listen", 0, KIND_TEXT, 0, "HOST:PORT"},
+    [OPTION_TLS_CERT] = {"tls-cert", 0, KIND_TEXT, 0, "FILE"},
+    [OPTION_TLS_KEY] = {"tls-key", 0, KIND_TEXT, 0, "FILE"},
+    [OPTION_TLS_CLIENT_CA] = {"tls-client-ca", 0, KIND_TEXT, 0, "FILE"},
+    [OPTION_ALLOW_PLAIN_HTTP] = {"allow-plain-http", 0, KIND_FLAG, 0, NULL},
+    [OPTION_PROXIES] = {"proxies", 0, KIND_NUMBER, 9, "N"},
+    [OPTION_HOSTS] = {"hosts", 0, KIND_LIST, 0, "NAME,..."},
+    [OPTION_CORS_ORIGINS] = {"cors-origins", 0, KIND_LIST, 0, "ORIGIN,..."},
+    [OPTION_AUTH_FAILURE_RATE] = {"auth-failure-rate", 0, KIND_TEXT, 0, "N/s|N/m|N/h"},
+    [OPTION_MAX_CONNECTIONS] = {"max-connections", 0, KIND_NUMBER, 1000000, "N"},
+    [OPTION_READ_TIMEOUT] = {"read-timeout", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_IDLE_TIMEOUT] = {"idle-timeout", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_SHUTDOWN_DELAY] = {"shutdown-delay", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_COOKIE_KEY] = {"cookie-key", 0, KIND_TEXT, 0, "FILE"},
+    [OPTION_SESSION_TTL] = {"session-ttl", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_CONSOLE] = {"console", 0, KIND_TEXT, 0, "DIR"},
+    [OPTION_ACCESS_LOG] = {"access-log", 0, KIND_CHOICE, 0, "all|errors|off"},
+    [OPTION_LOG_FORMAT] = {"log-format", 0, KIND_CHOICE, 0, "text|json"},
+    [OPTION_LIVE] = {"live", 0, KIND_FLAG, 0, NULL},
+    [OPTION_STATS] = {"stats", 0, KIND_TEXT, 0, "HOST:PORT"},
+    [OPTION_STATS_KEY] = {"stats-key", 0, KIND_TEXT, 0, "FILE"},
+    [OPTION_PAYLOADS] = {"payloads", 0, KIND_FLAG, 0, NULL},
+    [OPTION_KEY] = {"key", 0, KIND_TEXT, 0, "FILE"},
+    [OPTION_RETENTION] = {"retention", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_CHECK] = {"check", 0, KIND_FLAG, 0, NULL},
+};
+
+const struct command_option global_options[] = {
+    OPT(CONTEXT, "Context to connect with (default: the current one)"),
+    OPT(CONNECTION,
+        "Credential file, node socket or pawl:// connection string (or set PAWL_CONNECTION)"),
+    OPT(NODES, "Client addresses to use instead of those in the connection"),
+    OPT(NAMESPACE, "Namespace (default: the connection's; otherwise \"default\", or all namespaces "
+                   "for lists)"),
+    OPT(OUTPUT, "Output format (default: table)"),
+    OPT(TIMEOUT,
+        "Time limit, such as 500ms, 10s or 2m (default: 30s; unlimited when waiting for a result)"),
+    OPT(HELP, "Show help"),
+    {0},
+};
+
+bool options_contain(const struct command_option *options, enum option option)
+{
+    for (; options != NULL && options->help != NULL; options++)
+        if (options->option == option)
+            return true;
+    return false;
+}
+
+enum option option_of_letter(char letter, const struct command *command)
+{
+    enum option found = OPTION_COUNT;
+    for (enum option option = 0; option < OPTION_COUNT; option++) {
+        if (option_rows[option].letter != letter)
+            continue;
+        if (command != NULL && options_contain(command->options, option))
+            return option;
+        if (found == OPTION_COUNT)
+            found = option;
+    }
+    return found;
+}
+
+const char *command_name(const struct command *command, char out[COMMAND_TEXT_BYTES])
+{
+    snprintf(out, COMMAND_TEXT_BYTES, "%s%s%s", command->noun, command->verb != NULL ? " " : "",
+             command->verb != NULL ? command->verb : "");
+    return out;
+}
+
+const char *command_usage(const struct command *command, char out[COMMAND_TEXT_BYTES])
+{
+    char name[COMMAND_TEXT_BYTES];
+    snprintf(out, COMMAND_TEXT_BYTES, "pawl %.32s%s%.56s", command_name(command, name),
+             command->arguments[0] != '\0' ? " " : "", command->arguments);
+    return out;
+}

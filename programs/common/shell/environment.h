@@ -1,0 +1,13 @@
+/* The start of a long-running program: settings from the environment, and the log format. */
+#ifndef PAWL_SHELL_ENVIRONMENT_H
+#define PAWL_SHELL_ENVIRONMENT_H
+
+#include "programs/common/shell/command.h"
+
+/* Call this before any thread is started. Sets each of the command's options, --namespace and
+ * --timeout from PREFIX_NAME unless the command line has it, selects the log format, and takes on
+ * the duties of process 1. Returns PAWL_E_INVALID for a malformed value. */
+MUST_USE enum pawl_error service_begin(struct arguments *arguments, const char *prefix,
+                                       struct pawl_diag *diag);
+
+#endif

@@ -1,0 +1,408 @@
+#include "programs/common/shell/print.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "proto/base/utf8.h"
+#include "proto/messages/redact.h"
+#include "proto/text/json.h"
+#include "runtime/log.h"
+
+bool wants_json(const struct arguments *arguments)
+{
+    const char *output = arguments->values[OPTION_OUTPUT];
+    return output != NULL && strcmp(output, "json") == 0;
+}
+
+enum exit_code exit_code_of(enum pawl_error error)
+{
+    switch (error) {
+    case PAWL_OK:
+        return EXIT_OK;
+    case PAWL_E_NOT_FOUND:
+        return EXIT_NOT_FOUND;
+    case PAWL_E_EXISTS:
+    case PAWL_E_CONFLICT:
+    case PAWL_E_STALE:
+    case PAWL_E_WRONG_CLUSTER:
+    case PAWL_E_LOCKED:
+    case PAWL_E_NOT_MEMBER:
+        return EXIT_CONFLICT;
+    case PAWL_E_UNAUTHENTICATED:
+    case PAWL_E_FORBIDDEN:
+        return EXIT_DENIED;
+    case PAWL_E_WORKFLOW_FAILED:
+        return EXIT_WORKFLOW_FAILED;
+    case PAWL_E_WAITS_FOR_PERSON:
+        return EXIT_WAITS_FOR_PERSON;
+    case PAWL_E_QUOTA:
+    case PAWL_E_QUOTA_PAYLOAD:
+        return EXIT_QUOTA;
+    case PAWL_E_INVALID:
+    case PAWL_E_NO_MEMORY:
+    case PAWL_E_LIMIT:
+    case PAWL_E_UNSUPPORTED:
+    case PAWL_E_EXPRESSION:
+    case PAWL_E_CLOSED:
+    case PAWL_E_TIMEOUT:
+    case PAWL_E_CANCELLED:
+    case PAWL_E_NETWORK:
+    case PAWL_E_NOT_LEADER:
+    case PAWL_E_NO_LEADER:
+    case PAWL_E_BUSY:
+    case PAWL_E_UNKNOWN_OUTCOME:
+    case PAWL_E_DISK_FULL:
+    case PAWL_E_NOT_READY:
+    case PAWL_E_NOT_ATTACHED:
+    case PAWL_E_NOT_BOOTSTRAPPED:
+    case PAWL_E_VERSION:
+    case PAWL_E_IO:
+    case PAWL_E_CORRUPT:
+    case PAWL_E_NOT_LOADED:
+    case PAWL_E_INTERNAL:
+        break;
+    }
+    return pawl_error_is_retryable(error) ? EXIT_UNAVAILABLE : EXIT_FAILED;
+}
+
+static void pair_pack(struct buffer *out, const char *key, const char *text)
+{
+    struct buffer words = {0};
+    utf8_repair(bytes_string(text), &words);
+    pack_pair_string(out, key, buffer_bytes(&words));
+    buffer_done(&words);
+}
+
+static void problem_print(enum pawl_error error, const char *text, const char *hint,
+                          const char *outcome)
+{
+    struct buffer problem = {0}, json = {0};
+    char code[64];
+    snprintf(code, sizeof code, "PAWL_%s", pawl_error_name(error));
+    pack_map(&problem, hint != NULL ? 8 : 7);
+    pair_pack(&problem, "type", "about:blank");
+    pair_pack(&problem, "title", pawl_error_text(error));
+    pack_text(&problem, "status");
+    pack_integer(&problem, pawl_error_http(error));
+    pair_pack(&problem, "detail", text);
+    pair_pack(&problem, "code", code);
+    pack_text(&problem, "retryable");
+    pack_bool(&problem, pawl_error_is_retryable(error));
+    pair_pack(&problem, "outcome", outcome);
+    if (hint != NULL)
+        pair_pack(&problem, "hint", hint);
+    json_write(buffer_bytes(&problem), JSON_COMPACT, &json);
+    json_text_print(stderr, buffer_bytes(&json));
+    fputc('\n', stderr);
+    buffer_done(&problem);
+    buffer_done(&json);
+}
+
+void size_write(uint64_t bytes, char text_out[SIZE_TEXT_BYTES])
+{
+    static const char *const units[] = {"B", "KiB", "MiB", "GiB", "TiB"};
+    size_t unit = 0;
+    double size = (double)bytes;
+    for (; size >= 1024 && unit + 1 < sizeof units / sizeof units[0]; unit++)
+        size /= 1024;
+    snprintf(text_out, SIZE_TEXT_BYTES, "%.*f %s", size < 10 && unit > 0 ? 1 : 0, size,
+             units[unit]);
+}
+
+/* U+0080 to U+009F: some terminals take them for the beginning of a sequence, like ESC. */
+static bool is_c1(struct bytes text, size_t at)
+{
+    return text.data[at] == 0xc2 && at + 1 < text.size && text.data[at + 1] < 0xa0;
+}
+
+void text_print(FILE *file, struct bytes text)
+{
+    for (size_t i = 0; i < text.size; i++) {
+        const uint8_t byte = text.data[i];
+        const bool is_steering = byte < 0x20 || byte == 0x7f || is_c1(text, i);
+        i += is_c1(text, i);
+        fputc(is_steering ? '?' : byte, file);
+    }
+}
+
+void json_text_print(FILE *file, struct bytes json)
+{
+    for (size_t i = 0; i < json.size; i++)
+        if (is_c1(json, i))
+            fprintf(file, "\\u%04x", json.data[++i]);
+        else
+            fputc(json.data[i], file);
+}
+
+/* The text of an error is what happened, then what to do now. Who is told what is wrong with a
+ * request needs no advice to correct it. */
+static const char *advice_of(enum pawl_error error)
+{
+    if (error == PAWL_E_INVALID)
+        return NULL;
+    const char *advice = strstr(pawl_error_text(error), "; ");
+    return advice != NULL ? advice + 2 : NULL;
+}
+
+enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_error error,
+                                   const char *text, const char *hint, const char *outcome)
+{
+    const bool is_own =
+        text != NULL && text[0] != '\0' && strcmp(text, pawl_error_text(error)) != 0;
+    const char *advice = hint == NULL && is_own ? advice_of(error) : hint;
+    char redacted[1024];
+    snprintf(redacted, sizeof redacted, "%s", is_own ? text : pawl_error_text(error));
+    secrets_redact(redacted);
+    text = redacted;
+    if (wants_json(arguments)) {
+        problem_print(error, text, advice, outcome);
+        return exit_code_of(error);
+    }
+    if (log_is_json()) {
+        log_failure(error, text, advice);
+        return exit_code_of(error);
+    }
+    fprintf(stderr, "error[PAWL_%s]: ", pawl_error_name(error));
+    text_print(stderr, bytes_string(text));
+    fputc('\n', stderr);
+    if (advice != NULL)
+        fprintf(stderr, "hint: %s\n", advice);
+    return exit_code_of(error);
+}
+
+enum exit_code error_print(const struct arguments *arguments, enum pawl_error error,
+                           const char *text, const char *hint)
+{
+    return error_print_outcome(arguments, error, text, hint,
+                               pawl_error_outcome(error) == PAWL_OUTCOME_UNKNOWN ? "unknown"
+                                                                                 : "none");
+}
+
+void json_print(struct bytes value)
+{
+    struct buffer json = {0};
+    json_write(value.size > 0 ? value : value_null, JSON_COMPACT, &json);
+    json_text_print(stdout, buffer_bytes(&json));
+    fputc('\n', stdout);
+    buffer_done(&json);
+}
+
+/* A string as it is, anything else as JSON. */
+static void cell_write(struct bytes value, struct buffer *out)
+{
+    struct bytes text;
+    if (value_kind_of(value) == VALUE_NULL)
+        buffer_append(out, "-", 1);
+    else if (value_string(value, &text))
+        buffer_append(out, text.data, text.size);
+    else
+        json_write(value, JSON_COMPACT, out);
+}
+
+void map_print(struct bytes value)
+{
+    struct value_cursor cursor = value_cursor_of(value);
+    struct value_head head, key;
+    struct bytes at;
+    struct buffer cell = {0};
+    if (value_kind_of(value) != VALUE_MAP || value_next(&cursor, &head) != PAWL_OK) {
+        json_print(value);
+        return;
+    }
+    for (uint32_t i = 0; i < head.count; i++) {
+        if (value_next(&cursor, &key) != PAWL_OK || value_take(&cursor, &at) != PAWL_OK)
+            break;
+        buffer_reset(&cell);
+        cell_write(at, &cell);
+        text_print(stdout, key.bytes);
+        fputs(": ", stdout);
+        text_print(stdout, buffer_bytes(&cell));
+        fputc('\n', stdout);
+    }
+    buffer_done(&cell);
+}
+
+static bool is_among(struct bytes key, const char *const *keys)
+{
+    for (; *keys != NULL; keys++)
+        if (bytes_equal(bytes_string(*keys), key))
+            return true;
+    return false;
+}
+
+void map_without(struct bytes map, const char *const *keys, struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(map);
+    struct value_head head, key;
+    struct bytes value;
+    struct buffer pairs = {0};
+    uint32_t count = 0;
+    if (value_kind_of(map) != VALUE_MAP || value_next(&cursor, &head) != PAWL_OK)
+        return;
+    for (uint32_t i = 0; i < head.count; i++) {
+        if (value_next(&cursor, &key) != PAWL_OK || value_take(&cursor, &value) != PAWL_OK)
+            break;
+        if (is_among(key.bytes, keys))
+            continue;
+        pack_string(&pairs, key.bytes);
+        pack_value(&pairs, value);
+        count++;
+    }
+    pack_map(out, count);
+    pack_value(out, buffer_bytes(&pairs));
+    buffer_done(&pairs);
+}
+
+void field_print(FILE *file, struct bytes map, const char *key)
+{
+    struct buffer cell = {0};
+    struct bytes value;
+    cell_write(value_map_get(map, bytes_string(key), &value) ? value : value_null, &cell);
+    text_print(file, buffer_bytes(&cell));
+    buffer_done(&cell);
+}
+
+/* Tables */
+
+static bool is_shown(const struct column *columns, struct bytes key)
+{
+    for (; columns->title != NULL; columns++)
+        if (columns->key != NULL && bytes_equal(bytes_string(columns->key), key))
+            return true;
+    return false;
+}
+
+/* What no column shows. */
+static void rest_write(struct bytes row, const struct column *columns, struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(row);
+    struct value_head head, key;
+    struct bytes value;
+    bool is_first = true;
+    if (value_kind_of(row) != VALUE_MAP || value_next(&cursor, &head) != PAWL_OK)
+        return;
+    for (uint32_t i = 0; i < head.count; i++) {
+        if (value_next(&cursor, &key) != PAWL_OK || value_take(&cursor, &value) != PAWL_OK)
+            return;
+        if (is_shown(columns, key.bytes))
+            continue;
+        if (!is_first)
+            buffer_append(out, " ", 1);
+        is_first = false;
+        buffer_append(out, key.bytes.data, key.bytes.size);
+        buffer_append(out, "=", 1);
+        cell_write(value, out);
+    }
+}
+
+static void cell_of(struct bytes row, const struct column *columns, size_t at, struct buffer *out)
+{
+    struct bytes value;
+    buffer_reset(out);
+    if (columns[at].key == NULL)
+        rest_write(row, columns, out);
+    else if (value_map_get(row, bytes_string(columns[at].key), &value))
+        cell_write(value, out);
+    else
+        buffer_append(out, "-", 1);
+}
+
+static size_t width_of(struct bytes text)
+{
+    size_t width = 0;
+    for (size_t i = 0; i < text.size; i++)
+        width += (text.data[i] & 0xc0) != 0x80;
+    return width;
+}
+
+enum { COLUMNS_MAX = 12 };
+
+static void padded_print(FILE *file, struct bytes text, size_t width, bool is_last)
+{
+    text_print(file, text);
+    for (size_t i = width_of(text); i < width + 2 && !is_last; i++)
+        fputc(' ', file);
+    if (is_last)
+        fputc('\n', file);
+}
+
+static void widths_find(struct bytes array, const struct column *columns, size_t widths[])
+{
+    struct value_cursor cursor = value_cursor_of(array);
+    struct value_head head;
+    struct bytes row;
+    struct buffer cell = {0};
+    for (size_t at = 0; columns[at].title != NULL; at++) {
+        assert(at < COLUMNS_MAX);
+        widths[at] = strlen(columns[at].title);
+    }
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    for (uint32_t i = 0; i < head.count && value_take(&cursor, &row) == PAWL_OK; i++)
+        for (size_t at = 0; columns[at].title != NULL; at++) {
+            cell_of(row, columns, at, &cell);
+            size_t width = width_of(buffer_bytes(&cell));
+            widths[at] = width > widths[at] ? width : widths[at];
+        }
+    buffer_done(&cell);
+}
+
+static void cells_print(FILE *file, struct bytes array, const struct column *columns,
+                        const size_t widths[])
+{
+    struct value_cursor cursor = value_cursor_of(array);
+    struct value_head head;
+    struct bytes row;
+    struct buffer cell = {0};
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    for (uint32_t i = 0; i < head.count && value_take(&cursor, &row) == PAWL_OK; i++)
+        for (size_t at = 0; columns[at].title != NULL; at++) {
+            cell_of(row, columns, at, &cell);
+            padded_print(file, buffer_bytes(&cell), widths[at], columns[at + 1].title == NULL);
+        }
+    buffer_done(&cell);
+}
+
+void rows_print(struct bytes array, const struct column *columns)
+{
+    size_t widths[COLUMNS_MAX];
+    widths_find(array, columns, widths);
+    cells_print(stdout, array, columns, widths);
+}
+
+void table_write(FILE *file, struct bytes array, const struct column *columns)
+{
+    size_t widths[COLUMNS_MAX];
+    widths_find(array, columns, widths);
+    for (size_t at = 0; columns[at].title != NULL; at++)
+        padded_print(file, bytes_string(columns[at].title), widths[at],
+                     columns[at + 1].title == NULL);
+    cells_print(file, array, columns, widths);
+}
+
+void table_print(struct bytes array, const struct column *columns)
+{
+    if (value_kind_of(array) == VALUE_ARRAY)
+        table_write(stdout, array, columns);
+    else
+        json_print(array);
+}
+
+void problems_print(FILE *file, struct bytes report)
+{
+    struct bytes problems, problem, text;
+    struct value_head head;
+    if (!value_map_get(report, BYTES_LITERAL("problems"), &problems))
+        return;
+    struct value_cursor cursor = value_cursor_of(problems);
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    for (uint32_t i = 0; i < head.count && value_take(&cursor, &problem) == PAWL_OK; i++)
+        if (value_string(problem, &text)) {
+            fputs("problem: ", file);
+            text_print(file, text);
+            fputc('\n', file);
+        }
+}

@@ -1,0 +1,205 @@
+#include "programs/common/shell/stats_channel.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <poll.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "proto/base/limits.h"
+
+enum {
+    KEY_FILE_BYTES_MIN = 32,
+    KEY_FILE_BYTES_MAX = 4096,
+    TAG_BYTES = crypto_aead_xchacha20poly1305_ietf_ABYTES,
+    HEAD_BYTES = 4 + STATS_NONCE_BYTES + TAG_BYTES,
+    REPLY_BYTES_MAX = 32 << 20,
+    CONNECT_MS = 5000,
+};
+
+enum pawl_error stats_key_read(const char *path, uint8_t key_out[STATS_KEY_BYTES],
+                               struct pawl_diag *diag)
+{
+    static const uint8_t label[] = "pawl statistics channel";
+    uint8_t text[KEY_FILE_BYTES_MAX];
+    if (sodium_init() < 0)
+        return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
+    FILE *file = fopen(path, "re");
+    size_t size = file != NULL ? fread(text, 1, sizeof text, file) : 0;
+    const int failure = file == NULL || ferror(file) ? errno : 0;
+    if (file != NULL)
+        fclose(file);
+    if (failure != 0)
+        return diag_fail(diag, PAWL_E_INVALID, "cannot read the statistics key %s: %s", path,
+                         strerror(failure));
+    if (size < KEY_FILE_BYTES_MIN)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the statistics key %s is shorter than %d bytes; generate one with: "
+                         "head -c 32 /dev/urandom | base64",
+                         path, KEY_FILE_BYTES_MIN);
+    while (size > KEY_FILE_BYTES_MIN && isspace(text[size - 1]))
+        size--;
+    (void)crypto_generichash(key_out, STATS_KEY_BYTES, text, size, label, sizeof label);
+    sodium_memzero(text, sizeof text);
+    return PAWL_OK;
+}
+
+void stats_key_refresh(const char *path, uint8_t key[STATS_KEY_BYTES])
+{
+    struct stat file;
+    if (stat(path, &file) != 0 || !S_ISREG(file.st_mode))
+        return;
+    const enum pawl_error ignored = stats_key_read(path, key, NULL);
+    (void)ignored;
+}
+
+struct bytes stats_cluster_key(const char *connection)
+{
+    return bytes_string(strrchr(connection, '=') + 1);
+}
+
+enum pawl_error stats_address_resolve(const char *address, struct addrinfo **addresses_out,
+                                      struct pawl_diag *diag)
+{
+    const struct addrinfo hints = {.ai_flags = AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
+    const char *colon = strrchr(address, ':'), *port = colon != NULL ? colon + 1 : "";
+    char host[NAME_BYTES_MAX + 1];
+    if (colon == address || port[0] == '\0' || port[strspn(port, "0123456789")] != '\0' ||
+        strtoul(port, NULL, 10) > UINT16_MAX || strlen(address) > NAME_BYTES_MAX)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "\"%s\" is not an address; expected HOST:PORT, such as 127.0.0.1:4781",
+                         address);
+    const int bracket = address[0] == '[' && colon[-1] == ']';
+    snprintf(host, sizeof host, "%.*s", (int)(colon - address) - 2 * bracket, address + bracket);
+    const int result = getaddrinfo(host, port, &hints, addresses_out);
+    return result == 0 ? PAWL_OK
+                       : diag_fail(diag, PAWL_E_INVALID, "cannot resolve %s: %s", address,
+                                   gai_strerror(result));
+}
+
+static int64_t clock_ms(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static bool ready_wait(int fd, short events, int64_t deadline_ms)
+{
+    for (int64_t left_ms; (left_ms = deadline_ms - clock_ms()) > 0;)
+        if (poll(&(struct pollfd){fd, events, 0}, 1, (int)left_ms) > 0)
+            return true;
+    return false;
+}
+
+static enum pawl_error transfer(int fd, short direction, uint8_t *data, size_t size,
+                                int64_t deadline_ms)
+{
+    for (size_t done = 0; done < size;) {
+        if (!ready_wait(fd, direction, deadline_ms))
+            return PAWL_E_TIMEOUT;
+        const ssize_t count = direction == POLLIN
+                                  ? recv(fd, data + done, size - done, 0)
+                                  : send(fd, data + done, size - done, MSG_NOSIGNAL);
+        if (count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR))
+            return PAWL_E_NETWORK;
+        done += count > 0 ? (size_t)count : 0;
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error stats_send(struct stats_channel *channel, const struct buffer *content,
+                           uint32_t timeout_ms)
+{
+    uint8_t *message = content->is_failed ? NULL : malloc(HEAD_BYTES + content->size);
+    if (message == NULL)
+        return PAWL_E_NO_MEMORY;
+    uint8_t *nonce = message + 4, *tag = nonce + STATS_NONCE_BYTES;
+    be32_put(message, (uint32_t)content->size);
+    randombytes_buf(nonce, STATS_NONCE_BYTES);
+    (void)crypto_aead_xchacha20poly1305_ietf_encrypt_detached(
+        message + HEAD_BYTES, tag, NULL, content->data, content->size, channel->last_nonce,
+        STATS_NONCE_BYTES, NULL, nonce, channel->key);
+    memcpy(channel->last_nonce, nonce, STATS_NONCE_BYTES);
+    const enum pawl_error error = transfer(channel->fd, POLLOUT, message,
+                                           HEAD_BYTES + content->size, clock_ms() + timeout_ms);
+    free(message);
+    return error;
+}
+
+enum pawl_error stats_receive(struct stats_channel *channel, size_t size_max, uint32_t timeout_ms,
+                              struct buffer *content_out)
+{
+    const struct value_limits limits = {size_max, VALUE_DEPTH_MAX, UINT32_MAX};
+    const int64_t deadline_ms = clock_ms() + timeout_ms;
+    uint8_t head[HEAD_BYTES];
+    const uint8_t *nonce = head + 4, *tag = nonce + STATS_NONCE_BYTES;
+    TRY(transfer(channel->fd, POLLIN, head, sizeof head, deadline_ms));
+    const size_t size = be32_get(head);
+    if (size == 0 || size > size_max)
+        return PAWL_E_UNAUTHENTICATED;
+    uint8_t *content = buffer_extend(content_out, size);
+    if (content == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(transfer(channel->fd, POLLIN, content, size, deadline_ms));
+    if (crypto_aead_xchacha20poly1305_ietf_decrypt_detached(content, NULL, content, size, tag,
+                                                            channel->last_nonce, STATS_NONCE_BYTES,
+                                                            nonce, channel->key) != 0)
+        return PAWL_E_UNAUTHENTICATED;
+    memcpy(channel->last_nonce, nonce, STATS_NONCE_BYTES);
+    return value_check(bytes_of(content, size), &limits, NULL);
+}
+
+/* Returns 0 or an errno value. */
+static int connect_to(const struct addrinfo *address, int *fd_out)
+{
+    const int fd = socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    int failure = 0;
+    socklen_t size = sizeof failure;
+    if (fd < 0)
+        return errno;
+    if (connect(fd, address->ai_addr, address->ai_addrlen) != 0)
+        failure = errno;
+    if (failure == EINPROGRESS && (!ready_wait(fd, POLLOUT, clock_ms() + CONNECT_MS) ||
+                                   getsockopt(fd, SOL_SOCKET, SO_ERROR, &failure, &size) != 0))
+        failure = ETIMEDOUT;
+    if (failure == 0)
+        *fd_out = fd;
+    else
+        close(fd);
+    return failure;
+}
+
+enum pawl_error stats_ask(const char *address, const uint8_t key[STATS_KEY_BYTES],
+                          const struct buffer *query, uint32_t timeout_ms, struct buffer *reply_out,
+                          struct pawl_diag *diag)
+{
+    struct stats_channel channel = {.fd = -1, .key = key};
+    struct addrinfo *addresses = NULL;
+    struct pawl_diag why = {0};
+    int failure = 0;
+    if (stats_address_resolve(address, &addresses, &why) != PAWL_OK)
+        return diag_fail(diag, PAWL_E_NOT_READY, "cannot reach the statistics reader: %s",
+                         why.text);
+    for (const struct addrinfo *at = addresses; at != NULL && channel.fd < 0; at = at->ai_next)
+        failure = connect_to(at, &channel.fd);
+    freeaddrinfo(addresses);
+    if (channel.fd < 0)
+        return diag_fail(diag, PAWL_E_NOT_READY,
+                         "cannot reach the statistics reader at %s: %s; start it with pawl stats",
+                         address, strerror(failure));
+    enum pawl_error error = stats_send(&channel, query, timeout_ms);
+    if (error == PAWL_OK)
+        error = stats_receive(&channel, REPLY_BYTES_MAX, timeout_ms, reply_out);
+    close(channel.fd);
+    if (error == PAWL_OK)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_NOT_READY, "the statistics reader at %s %s", address,
+                     error == PAWL_E_TIMEOUT
+                         ? "did not answer in time"
+                         : "sent no valid reply; check that it has the same key as the gateway");
+}

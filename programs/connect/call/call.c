@@ -1,0 +1,65 @@
+#include "programs/connect/call/call.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "programs/connect/call/values.h"
+#include "proto/base/utf8.h"
+
+static enum pawl_error note(struct call *call, const char *type, const char *format,
+                            va_list arguments) __attribute__((format(printf, 3, 0)));
+
+static enum pawl_error note(struct call *call, const char *type, const char *format,
+                            va_list arguments)
+{
+    char *text; /* complete, because a truncated secret would not be masked */
+    struct buffer masked = {.limit = 0}, whole = {.limit = 0};
+    if (vasprintf(&text, format, arguments) < 0)
+        text = NULL;
+    masks_write(&call->masks, bytes_string(text), &masked);
+    free(text);
+    utf8_keep_first(buffer_bytes(&masked), sizeof call->detail - 1, &whole);
+    snprintf(call->detail, sizeof call->detail, "%.*s", (int)whole.size,
+             whole.data != NULL ? (const char *)whole.data : "");
+    buffer_done(&masked);
+    buffer_done(&whole);
+    call->problem =
+        (struct pawl_problem){.size = sizeof call->problem, .type = type, .detail = call->detail};
+    return PAWL_E_EXPRESSION;
+}
+
+enum pawl_error call_fail(struct call *call, const char *type, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    const enum pawl_error error = note(call, type, format, arguments);
+    va_end(arguments);
+    return error;
+}
+
+enum pawl_error call_refuse(struct call *call, const char *type, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    const enum pawl_error error = note(call, type, format, arguments);
+    va_end(arguments);
+    call->problem.is_final = true;
+    return error;
+}
+
+const char *call_quote(struct call *call, struct bytes text)
+{
+    enum { QUOTED_BYTES_MAX = 400 };
+    struct buffer masked = {0};
+    masks_write(&call->masks, text, &masked);
+    masked.size = utf8_cut(buffer_bytes(&masked), QUOTED_BYTES_MAX).size;
+    const char *quoted = (const char *)arena_take(&call->arena, &masked).data;
+    return quoted != NULL ? quoted : "";
+}
+
+bool call_is_cancelled(struct call *call)
+{
+    return ending_left_ms(&call->running.ending) == 0 ||
+           (call->task != NULL && pawl_task_is_withdrawn(call->task));
+}

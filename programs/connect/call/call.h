@@ -1,0 +1,59 @@
+/* A step that a connector carries out: what it is given, what it takes from there, and what is told
+ * of it when it fails. */
+#ifndef PAWL_CONNECT_CALL_H
+#define PAWL_CONNECT_CALL_H
+
+#include "programs/common/exec/running.h"
+#include "programs/connect/call/reach.h"
+#include "programs/connect/call/secrets.h"
+
+struct client;
+struct kept;
+struct kept_lock;
+
+/* What all steps share. */
+struct connector {
+    const char *secrets; /* a directory; NULL: none */
+    struct reach reach;
+    struct running_list running;
+    pthread_mutex_t mutex;   /* over what follows */
+    struct client *clients;  /* that are free */
+    struct kept *kept;       /* answers for other steps, the newest first */
+    struct kept_lock *locks; /* cache entries that a call is fetching */
+    pthread_cond_t unlocked;
+};
+
+#define CONNECTOR_EMPTY                                                                            \
+    {                                                                                              \
+        .running = RUNNING_LIST_EMPTY, .mutex = PTHREAD_MUTEX_INITIALIZER,                         \
+        .unlocked = PTHREAD_COND_INITIALIZER                                                       \
+    }
+
+struct call {
+    struct connector *connector;
+    struct pawl_task *task; /* NULL: no step asks, but a person */
+    struct running running;
+    struct arena arena; /* of all that is taken for it */
+    struct masks masks;
+    struct bytes arguments; /* with their secrets */
+    bool is_ended;          /* the task has been told already */
+    bool is_sealed;         /* TLS alone, but to whom the operator has named */
+    bool has_effect;        /* an at-most-once step has had its effect: no failure may be retried */
+    struct pawl_problem problem;
+    char detail[4096];
+};
+
+/* Note why it fails; no secret is in the text afterwards. type: the last word of a standard one.
+ * Returns PAWL_E_EXPRESSION, which here is a problem that has been noted. */
+enum pawl_error call_fail(struct call *call, const char *type, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* The same for what no other attempt changes. */
+enum pawl_error call_refuse(struct call *call, const char *type, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* Returns `text` for an error message: masked first and then shortened, so that no part of a
+ * secret remains. The result is in the call's arena. */
+const char *call_quote(struct call *call, struct bytes text);
+/* Returns true if nothing waits for the step any more, or if this worker has to stop. */
+bool call_is_cancelled(struct call *call);
+
+#endif

@@ -1,0 +1,376 @@
+#include "programs/connect/call/secrets.h"
+
+#include <ctype.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "programs/connect/call/values.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
+
+/* One step's arguments being filled. */
+struct filling {
+    const char *directory;
+    struct arena *arena;
+    struct masks *masks;
+    struct pawl_diag *diag;
+};
+
+/* ---- one secret ---- */
+
+static bool is_name(struct bytes name)
+{
+    for (size_t i = 0; i < name.size; i++)
+        if (!isalnum(name.data[i]) && (i == 0 || strchr("-_.", name.data[i]) == NULL))
+            return false;
+    return name.size > 0 && name.size <= NAME_BYTES_MAX;
+}
+
+static bool file_read(const struct filling *filling, struct bytes name, struct buffer *out)
+{
+    char path[4096];
+    if (filling->directory == NULL)
+        return false;
+    const int size = snprintf(path, sizeof path, "%s/%.*s", filling->directory, (int)name.size,
+                              (const char *)name.data);
+    const int fd = size < (int)sizeof path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+    ssize_t count = 0;
+    if (fd < 0)
+        return false;
+    do {
+        uint8_t *at = buffer_extend(out, 4096);
+        if (at == NULL)
+            break;
+        count = read(fd, at, 4096);
+        out->size -= 4096 - (size_t)(count > 0 ? count : 0);
+    } while (count > 0);
+    close(fd);
+    return count == 0 && !out->is_failed;
+}
+
+static bool variable_read(struct bytes name, char variable[], struct buffer *out)
+{
+    size_t size = strlen(SECRET_VARIABLE);
+    memcpy(variable, SECRET_VARIABLE, size);
+    for (size_t i = 0; i < name.size; i++)
+        variable[size++] = (char)(isalnum(name.data[i]) ? toupper(name.data[i]) : '_');
+    variable[size] = '\0';
+    const char *value = getenv(variable);
+    if (value != NULL)
+        buffer_append(out, value, strlen(value));
+    return value != NULL;
+}
+
+/* Its text, without the line end that editors leave. */
+static enum pawl_error text_read(const struct filling *filling, struct bytes name,
+                                 struct bytes *text_out)
+{
+    char variable[sizeof SECRET_VARIABLE + NAME_BYTES_MAX] = "";
+    struct buffer text = {.limit = VALUE_BYTES_MAX};
+    if (!is_name(name))
+        return diag_fail(
+            filling->diag, PAWL_E_FORBIDDEN,
+            "'%.*s' can be no secret of a connector: letters, digits, '-', '_' and '.'",
+            (int)utf8_cut(name, 80).size, (const char *)name.data);
+    if (!file_read(filling, name, &text) && !variable_read(name, variable, &text)) {
+        buffer_done(&text);
+        return diag_fail(filling->diag, PAWL_E_FORBIDDEN,
+                         "this connector has no secret '%.*s': neither a file of that name in "
+                         "--secrets nor %s",
+                         (int)name.size, (const char *)name.data, variable);
+    }
+    if (text.size > 0 && text.data[text.size - 1] == '\n')
+        text.size--;
+    if (text.size > 0 && text.data[text.size - 1] == '\r')
+        text.size--;
+    *text_out = arena_copy(filling->arena, buffer_bytes(&text));
+    const bool is_whole = !text.is_failed && (text.size == 0 || text_out->data != NULL);
+    buffer_done(&text);
+    if (!is_whole || !utf8_is_valid(*text_out))
+        return diag_fail(filling->diag, PAWL_E_INVALID,
+                         "the secret '%.*s' is no text of at most 1 "
+                         "MiB",
+                         (int)name.size, (const char *)name.data);
+    return PAWL_OK;
+}
+
+/* As a value: an object, or the text. */
+static enum pawl_error value_make(const struct filling *filling, struct bytes text,
+                                  struct bytes *value_out)
+{
+    struct buffer value = {.limit = 0};
+    const bool is_object =
+        text.size > 0 && text.data[0] == '{' && json_read(text, NULL, &value, NULL) == PAWL_OK;
+    if (!is_object)
+        pack_string(&value, text);
+    *value_out = arena_copy(filling->arena, buffer_bytes(&value));
+    buffer_done(&value);
+    return value_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error masks_add(struct masks *masks, struct arena *arena, struct bytes text)
+{
+    if (text.size == 0)
+        return PAWL_OK;
+    if (!ARENA_RESERVE(arena, &masks->texts, &masks->capacity, masks->count + 1))
+        return PAWL_E_NO_MEMORY;
+    masks->texts[masks->count++] = text;
+    return PAWL_OK;
+}
+
+/* Masks every string in a value, and every number that is long enough to be a credential. */
+static enum pawl_error value_mask(const struct filling *filling, struct bytes value)
+{
+    enum { NUMBER_BYTES_MIN = 4 };
+    struct value_cursor elements = elements_of(value), members = members_of(value);
+    struct buffer buffer = {0};
+    struct bytes name, part;
+    while (element_next(&elements, &part) || member_next(&members, &name, &part))
+        TRY(value_mask(filling, part));
+    if (value_string(value, &part))
+        return masks_add(filling->masks, filling->arena, part);
+    if (value_kind_of(value) != VALUE_INTEGER && value_kind_of(value) != VALUE_UNSIGNED)
+        return PAWL_OK;
+    value_text_append(value, &buffer);
+    part = arena_take(filling->arena, &buffer);
+    if (part.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    return part.size < NUMBER_BYTES_MIN ? PAWL_OK : masks_add(filling->masks, filling->arena, part);
+}
+
+/* way: [NAME, MEMBER...] */
+static enum pawl_error secret_read(const struct filling *filling, struct bytes way,
+                                   struct bytes *value_out)
+{
+    struct value_cursor cursor = value_cursor_of(way);
+    struct value_head head;
+    struct bytes name = {NULL, 0}, part, text;
+    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY || head.count == 0 ||
+        value_take(&cursor, &part) != PAWL_OK || !value_string(part, &name))
+        return diag_fail(filling->diag, PAWL_E_INVALID, "a secret without a name");
+    TRY(text_read(filling, name, &text));
+    TRY(value_make(filling, text, value_out));
+    while (cursor.at != cursor.end) {
+        if (value_take(&cursor, &part) != PAWL_OK || !value_string(part, &text) ||
+            !value_map_get(*value_out, text, value_out))
+            return diag_fail(filling->diag, PAWL_E_FORBIDDEN,
+                             "the secret '%.*s' is no JSON object with the member '%.*s'",
+                             (int)name.size, (const char *)name.data, (int)utf8_cut(text, 80).size,
+                             (const char *)text.data);
+    }
+    return value_mask(filling, *value_out);
+}
+
+/* ---- arguments ---- */
+
+/* Texts and {"secret": WAY} by turns; a secret that stands alone stays what it is. */
+static enum pawl_error place_fill(const struct filling *filling, struct bytes parts,
+                                  struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(parts);
+    struct buffer text = {.limit = VALUE_BYTES_MAX};
+    struct value_head head;
+    struct bytes part = value_null, way;
+    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY)
+        return diag_fail(filling->diag, PAWL_E_INVALID, "a place of a secret that has none");
+    const bool is_alone = head.count == 1;
+    enum pawl_error error = PAWL_OK;
+    while (error == PAWL_OK && cursor.at != cursor.end && value_take(&cursor, &part) == PAWL_OK) {
+        if (value_map_get(part, BYTES_LITERAL("secret"), &way))
+            error = secret_read(filling, way, &part);
+        if (error == PAWL_OK && !is_alone)
+            value_text_append(part, &text);
+    }
+    if (error == PAWL_OK && is_alone)
+        pack_value(out, part);
+    else if (error == PAWL_OK)
+        pack_string(out, buffer_bytes(&text));
+    buffer_done(&text);
+    return error;
+}
+
+/* Ways that lead to places below a value; each is what is left of it. */
+struct ways {
+    struct value_cursor *at;
+    size_t count;
+};
+
+/* Those that go on with a key, or with the place of an element. */
+static bool ways_follow(const struct filling *filling, const struct ways *ways,
+                        const struct bytes *key, uint32_t element, struct ways *out)
+{
+    *out = (struct ways){.at = arena_array(filling->arena, ways->count, sizeof *out->at)};
+    for (size_t i = 0; i < ways->count && out->at != NULL; i++) {
+        struct value_cursor cursor = ways->at[i];
+        struct bytes step, text;
+        int64_t number;
+        if (value_take(&cursor, &step) == PAWL_OK &&
+            (key != NULL ? value_string(step, &text) && bytes_equal(text, *key)
+                         : value_integer(step, &number) && number == element))
+            out->at[out->count++] = cursor;
+    }
+    return out->at != NULL;
+}
+
+static enum pawl_error fill(const struct filling *filling, struct bytes value,
+                            const struct ways *ways, struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(value);
+    struct value_head head;
+    struct bytes key, part;
+    struct ways next;
+    if (ways->count == 0) {
+        pack_value(out, value);
+        return PAWL_OK;
+    }
+    if (ways->at[0].at == ways->at[0].end)
+        return place_fill(filling, value, out);
+    if (value_next(&cursor, &head) != PAWL_OK ||
+        (head.kind != VALUE_MAP && head.kind != VALUE_ARRAY))
+        return diag_fail(filling->diag, PAWL_E_INVALID, "a way to a secret that leads nowhere");
+    const bool is_map = head.kind == VALUE_MAP;
+    if (is_map)
+        pack_map(out, head.count);
+    else
+        pack_array(out, head.count);
+    for (uint32_t i = 0; i < head.count; i++) {
+        if (is_map) {
+            TRY(value_take(&cursor, &part));
+            (void)value_string(part, &key);
+            pack_value(out, part);
+        }
+        TRY(value_take(&cursor, &part));
+        if (!ways_follow(filling, ways, is_map ? &key : NULL, i, &next))
+            return PAWL_E_NO_MEMORY;
+        TRY(fill(filling, part, &next, out));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error ways_read(const struct filling *filling, struct bytes places,
+                                 struct ways *ways_out)
+{
+    struct value_cursor cursor = value_cursor_of(places);
+    struct value_head head;
+    struct bytes way;
+    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY)
+        return PAWL_OK;
+    ways_out->at = arena_array(filling->arena, head.count, sizeof *ways_out->at);
+    if (ways_out->at == NULL)
+        return PAWL_E_NO_MEMORY;
+    while (cursor.at != cursor.end && value_take(&cursor, &way) == PAWL_OK) {
+        struct value_cursor inner = value_cursor_of(way);
+        if (value_next(&inner, &head) == PAWL_OK && head.kind == VALUE_ARRAY && head.count > 0)
+            ways_out->at[ways_out->count++] = inner;
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error secrets_fill(const char *directory, struct bytes arguments, struct arena *arena,
+                             struct bytes *filled_out, struct masks *masks, struct pawl_diag *diag)
+{
+    const struct filling filling = {directory, arena, masks, diag};
+    struct buffer filled = {.limit = 0};
+    struct ways ways = {.count = 0};
+    struct bytes places;
+    *filled_out = arguments;
+    if (!value_map_get(arguments, BYTES_LITERAL("secrets"), &places))
+        return PAWL_OK;
+    TRY(ways_read(&filling, places, &ways));
+    enum pawl_error error = fill(&filling, arguments, &ways, &filled);
+    if (error == PAWL_OK)
+        *filled_out = arena_copy(arena, buffer_bytes(&filled));
+    if (error == PAWL_OK && (filled.is_failed || filled_out->data == NULL))
+        error = PAWL_E_NO_MEMORY;
+    buffer_done(&filled);
+    return error;
+}
+
+/* ---- what is told ---- */
+
+enum spelling { VERBATIM, PERCENT_ENCODED, BACKSLASH_ESCAPED, SPELLINGS };
+
+static bool hex_read(struct bytes text, size_t at, size_t size, uint32_t *number_out)
+{
+    char digits[5] = "";
+    for (size_t i = 0; i < size; i++) {
+        if (at + i >= text.size || !isxdigit(text.data[at + i]))
+            return false;
+        digits[i] = (char)text.data[at + i];
+    }
+    *number_out = (uint32_t)strtoul(digits, NULL, 16);
+    return true;
+}
+
+/* Matches the escape sequence at the start of `text` against the start of `secret`. Returns the
+ * size of the sequence, or 0, and the number of bytes that it stands for in `matched_out`. */
+static size_t escape_match(struct bytes text, struct bytes secret, size_t *matched_out)
+{
+    static const char letters[] = "bfnrt", controls[] = "\b\f\n\r\t";
+    struct buffer value = {0};
+    struct bytes character;
+    uint32_t code;
+    if (text.data[1] != 'u' || !hex_read(text, 2, 4, &code)) {
+        const char *letter = memchr(letters, text.data[1], sizeof letters - 1);
+        const uint8_t meant = letter != NULL ? (uint8_t)controls[letter - letters] : text.data[1];
+        return meant == secret.data[0] ? 2 : 0;
+    }
+    char json[16];
+    const int size = code >= 0xd800 && code < 0xdc00 && text.size >= 12 ? 12 : 6;
+    snprintf(json, sizeof json, "\"%.*s\"", size, (const char *)text.data);
+    const bool is_match = json_read(bytes_string(json), NULL, &value, NULL) == PAWL_OK &&
+                          value_string(buffer_bytes(&value), &character) &&
+                          bytes_have_prefix(secret, character);
+    *matched_out = is_match ? character.size : 0;
+    buffer_done(&value);
+    return is_match ? (size_t)size : 0;
+}
+
+/* Returns the size of `secret` as it is spelled at the start of `text`, or 0. */
+static size_t secret_match(struct bytes text, struct bytes secret, enum spelling spelling)
+{
+    size_t at = 0;
+    while (secret.size > 0 && at < text.size) {
+        const uint8_t c = text.data[at];
+        size_t size = c == secret.data[0], matched = 1;
+        uint32_t code;
+        if (spelling == PERCENT_ENCODED && c == '%' && hex_read(text, at + 1, 2, &code))
+            size = code == secret.data[0] ? 3 : 0;
+        else if (spelling == PERCENT_ENCODED && c == '+' && secret.data[0] == ' ')
+            size = 1;
+        else if (spelling == BACKSLASH_ESCAPED && c == '\\' && at + 1 < text.size)
+            size = escape_match(bytes_of(text.data + at, text.size - at), secret, &matched);
+        if (size == 0)
+            return 0;
+        at += size;
+        secret = bytes_of(secret.data + matched, secret.size - matched);
+    }
+    return secret.size == 0 ? at : 0;
+}
+
+/* The longest that a text begins with. */
+static size_t mask_size(const struct masks *masks, struct bytes text)
+{
+    size_t longest = 0;
+    for (size_t i = 0; i < masks->count; i++)
+        for (enum spelling spelling = VERBATIM; spelling < SPELLINGS; spelling++) {
+            const size_t size = secret_match(text, masks->texts[i], spelling);
+            longest = size > longest ? size : longest;
+        }
+    return longest;
+}
+
+void masks_write(const struct masks *masks, struct bytes text, struct buffer *out)
+{
+    for (size_t at = 0, size; at<text.size; at += size> 0 ? size : 1) {
+        size = mask_size(masks, bytes_of(text.data + at, text.size - at));
+        if (size > 0)
+            buffer_append(out, "***", 3);
+        else
+            buffer_append(out, text.data + at, 1);
+    }
+}

@@ -1,0 +1,136 @@
+#include "programs/connect/connect.h"
+
+#include <stdio.h>
+
+#include "programs/common/exec/serving.h"
+#include "programs/connect/http/exchange.h"
+#include "programs/connect/http/http.h"
+#include "programs/connect/http/kept.h"
+#include "programs/connect/openapi/openapi.h"
+#include "programs/connect/process.h"
+
+struct connection {
+    const char *type;
+    enum pawl_error (*run)(struct call *call, struct buffer *output);
+};
+static const struct connection connections[] = {
+    {"http", http_run},      {"openapi", openapi_run},   {"shell", process_run},
+    {"script", process_run}, {"container", process_run},
+};
+enum { CONNECTIONS = sizeof connections / sizeof connections[0], CONCURRENCY = 64 };
+
+static const struct connection *connection_find(const char *type)
+{
+    for (size_t i = 0; i < CONNECTIONS; i++)
+        if (strcmp(connections[i].type, type) == 0)
+            return &connections[i];
+    return NULL;
+}
+
+/* ---- a step ---- */
+
+static enum pawl_error call_run(struct call *call, struct buffer *output)
+{
+    struct pawl_diag diag = {.line = 0};
+    size_t size;
+    const void *input = pawl_task_input_msgpack(call->task, &size);
+    const enum pawl_error error = secrets_fill(call->connector->secrets, bytes_of(input, size),
+                                               &call->arena, &call->arguments, &call->masks, &diag);
+    if (error == PAWL_E_FORBIDDEN)
+        return call_refuse(call, "authorization", "%s", diag.text);
+    if (error == PAWL_E_INVALID)
+        return call_refuse(call, "configuration", "%s", diag.text);
+    TRY(error);
+    return connection_find(pawl_task_type(call->task))->run(call, output);
+}
+
+static void outcome_tell(struct call *call, enum pawl_error error, const struct buffer *output)
+{
+    struct pawl_diag diag = {.line = 0};
+    if (call->is_ended)
+        return;
+    if (error == PAWL_OK && output->is_failed)
+        error = PAWL_E_LIMIT;
+    if (error == PAWL_OK)
+        error = pawl_task_complete_msgpack(call->task, output->data, output->size, &diag);
+    if (error == PAWL_OK || error == PAWL_E_CONFLICT || error == PAWL_E_CLOSED)
+        return;
+    if (error == PAWL_E_CANCELLED) {
+        (void)pawl_task_hand_over(call->task);
+        return;
+    }
+    if (error != PAWL_E_EXPRESSION) {
+        (void)call_fail(call, "runtime", "there is no result: %s",
+                        diag.text[0] != '\0' ? diag.text : pawl_error_text(error));
+        call->problem.is_final = error == PAWL_E_INVALID || error == PAWL_E_LIMIT;
+    }
+    call->problem.is_final = call->problem.is_final || call->has_effect;
+    (void)pawl_task_fail_as(call->task, &call->problem, NULL);
+}
+
+static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
+{
+    struct connector *connector = user;
+    struct call call = {.connector = connector, .task = task, .arena = {.limit = 64 << 20}};
+    struct buffer output = {.limit = 0};
+    if (!running_begin(&connector->running, &call.running, task)) {
+        (void)pawl_task_fail(task, NULL, 0, "no file descriptor is left", false);
+        return PAWL_TASK_DONE;
+    }
+    const enum pawl_error error = call_run(&call, &output);
+    running_end(&connector->running, &call.running);
+    outcome_tell(&call, error, &output);
+    buffer_done(&output);
+    arena_done(&call.arena);
+    return PAWL_TASK_DONE;
+}
+
+/* ---- the command ---- */
+
+static enum exit_code types_check(const struct arguments *arguments)
+{
+    char known[200] = "";
+    for (size_t i = 0; i < CONNECTIONS; i++) {
+        const size_t size = strlen(known);
+        snprintf(known + size, sizeof known - size, "%s%s", i > 0 ? ", " : "", connections[i].type);
+    }
+    for (size_t i = 0; i < arguments->word_count; i++) {
+        char text[sizeof known + 200];
+        if (connection_find(arguments->words[i]) != NULL)
+            continue;
+        snprintf(text, sizeof text, "there is no connector for '%.100s'; there are %s",
+                 arguments->words[i], known);
+        (void)error_print(arguments, PAWL_E_INVALID, text, NULL);
+        return EXIT_USAGE;
+    }
+    return EXIT_OK;
+}
+
+enum exit_code connect_run(const struct arguments *arguments)
+{
+    struct connector connector = CONNECTOR_EMPTY;
+    connector.secrets = arguments->values[OPTION_SECRETS];
+    const uint32_t concurrency = option_number(arguments, OPTION_CONCURRENCY);
+    const char *types[CONNECTIONS + 1] = {NULL};
+    const struct serving serving = {.types = types,
+                                    .handler = task_execute,
+                                    .user = &connector,
+                                    .running = &connector.running,
+                                    .concurrency = concurrency > 0 ? concurrency : CONCURRENCY};
+    struct pawl_diag diag = {.line = 0};
+    enum exit_code code = types_check(arguments);
+    if (code != EXIT_OK)
+        return code;
+    for (size_t i = 0; i < arguments->word_count && i < CONNECTIONS; i++)
+        types[i] = arguments->words[i];
+    enum pawl_error error = reach_read(arguments->values[OPTION_ALLOW], &connector.reach, &diag);
+    if (error == PAWL_OK && !exchange_begin())
+        error = PAWL_E_NO_MEMORY;
+    if (error != PAWL_OK)
+        return error_print(arguments, error, diag.text, NULL);
+    code = serving_run(arguments, &serving);
+    exchange_end(&connector);
+    kept_free(&connector);
+    reach_done(&connector.reach);
+    return code;
+}

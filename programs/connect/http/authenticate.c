@@ -1,0 +1,89 @@
+#include "programs/connect/http/authenticate.h"
+
+#include "programs/connect/call/values.h"
+#include "programs/connect/http/kept.h"
+#include "programs/connect/http/oauth.h"
+
+/* Drops the access token that a service has rejected. Returns true if a new one may succeed. */
+static bool authenticate_anew(struct call *call, const struct request *request)
+{
+    static const char way[] = "Bearer ";
+    const struct header *header = request_find_header(request, "authorization");
+    if (header != NULL && strncmp(header->value, way, strlen(way)) == 0)
+        kept_drop(call->connector, bytes_string(header->value + strlen(way)));
+    return request->is_token_cached;
+}
+
+static enum pawl_error bearer_set(struct call *call, struct request *request, struct bytes token)
+{
+    struct buffer text = {.limit = 0};
+    if (token.size == 0)
+        return call_refuse(call, "configuration", "the authentication has no token");
+    TRY(masks_add(&call->masks, &call->arena, token));
+    buffer_append(&text, "Bearer ", 7);
+    buffer_append(&text, token.data, token.size);
+    const enum pawl_error error =
+        request_header(call, request, KEY("Authorization"), buffer_bytes(&text), true);
+    buffer_done(&text);
+    return error;
+}
+
+static enum pawl_error password_set(struct call *call, struct request *request, struct bytes from,
+                                    bool is_digest)
+{
+    struct bytes user, password;
+    if (!value_string(value_map_part(from, KEY("username")), &user) ||
+        !value_string(value_map_part(from, KEY("password")), &password))
+        return call_refuse(call, "configuration",
+                           "the authentication has no username and password; a secret for it is "
+                           "{\"username\": ..., \"password\": ...}");
+    TRY(masks_add(&call->masks, &call->arena, password));
+    if (!is_digest && memchr(user.data, ':', user.size) != NULL) /* RFC 7617, 2 */
+        return call_refuse(call, "configuration",
+                           "the username of basic authentication cannot contain a colon");
+    return request_password(call, request, user, password, is_digest);
+}
+
+static enum pawl_error authenticate(struct call *call, struct bytes policy, struct request *request)
+{
+    struct bytes part, token;
+    if (policy.size == 0 || value_kind_of(policy) == VALUE_NULL)
+        return PAWL_OK;
+    if (value_map_get(policy, KEY("basic"), &part))
+        return password_set(call, request, part, false);
+    if (value_map_get(policy, KEY("digest"), &part))
+        return password_set(call, request, part, true);
+    if (value_map_get(policy, KEY("bearer"), &part)) /* a secret may be the token itself */
+        return bearer_set(call, request,
+                          value_string(part, &token) ? token
+                                                     : value_map_string(part, KEY("token")));
+    const bool is_open_id = value_map_get(policy, KEY("oidc"), &part);
+    if (!is_open_id && !value_map_get(policy, KEY("oauth2"), &part))
+        return call_refuse(call, "configuration", "an authentication of no kind that is known");
+    struct access_token access = {0};
+    TRY(oauth_token_get(call, part, is_open_id, &access));
+    request->is_token_cached = access.is_cached;
+    return bearer_set(call, request, access.text);
+}
+
+static enum pawl_error send_once(struct call *call, struct bytes policy, struct request *request,
+                                 bool keeps_redirects, struct answer *answer_out)
+{
+    *answer_out = (struct answer){.status = 0};
+    request->header_capacity =
+        request->header_count; /* so that the caller's array is not written */
+    TRY(authenticate(call, policy, request));
+    return exchange_run(call, request, keeps_redirects, answer_out);
+}
+
+enum pawl_error authenticate_and_send(struct call *call, struct bytes policy,
+                                      const struct request *request, bool keeps_redirects,
+                                      struct answer *answer_out)
+{
+    enum { UNAUTHORIZED = 401 };
+    struct request first = *request, second = *request;
+    TRY(send_once(call, policy, &first, keeps_redirects, answer_out));
+    if (answer_out->status != UNAUTHORIZED || !authenticate_anew(call, &first) || call->has_effect)
+        return PAWL_OK;
+    return send_once(call, policy, &second, keeps_redirects, answer_out);
+}

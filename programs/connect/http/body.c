@@ -1,0 +1,229 @@
+#include "programs/connect/http/body.h"
+
+#include "programs/connect/call/values.h"
+#include "programs/connect/http/charset.h"
+#include "programs/connect/http/content.h"
+#include "programs/connect/http/style.h"
+#include "programs/connect/http/url.h"
+#include "proto/base/array.h"
+#include "proto/text/json.h"
+
+static enum pawl_error form_reject(struct call *call)
+{
+    return call_refuse(call, "configuration",
+                       "the body of a form must be a map of texts and numbers");
+}
+
+static bool has_style(struct bytes options)
+{
+    return value_map_part(options, KEY("style")).size > 0 ||
+           value_map_part(options, KEY("explode")).size > 0 ||
+           value_map_part(options, KEY("allowReserved")).size > 0;
+}
+
+/* Returns a cursor over the values that a field without a style is sent as: the elements of an
+ * array, or the value itself. */
+static struct value_cursor occurrences_of(struct bytes value, struct bytes options)
+{
+    const bool is_json = content_is_json(value_map_string(options, KEY("contentType")));
+    return value_kind_of(value) == VALUE_ARRAY && !is_json ? elements_of(value)
+                                                           : value_cursor_of(value);
+}
+
+static enum pawl_error occurrence_encode(struct call *call, struct bytes name, struct bytes value,
+                                         struct bytes options, struct bytes *text_out)
+{
+    struct buffer text = {0};
+    const struct bytes type = value_map_string(options, KEY("contentType"));
+    if (is_structured(value) && !content_takes_json(type))
+        return call_refuse(call, "configuration",
+                           "cannot encode the field '%s' as %s; pass it as a string",
+                           call_quote(call, name), call_quote(call, type));
+    value_text_append(value, &text);
+    *text_out = arena_take(&call->arena, &text);
+    return text_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error style_reject(struct call *call, struct bytes name)
+{
+    return call_refuse(call, "configuration",
+                       "the style of the field '%s' is unsupported or cannot represent its value",
+                       call_quote(call, name));
+}
+
+/* ---- application/x-www-form-urlencoded ---- */
+
+static enum pawl_error form_append(struct call *call, struct bytes form, struct bytes fields,
+                                   struct buffer *out)
+{
+    struct value_cursor members = members_of(form);
+    struct bytes name, value, occurrence, text = {0};
+    while (member_next(&members, &name, &value)) {
+        const struct bytes options = value_map_part(fields, name);
+        if (value_kind_of(value) != VALUE_NULL && has_style(options)) {
+            if (!style_append(IN_QUERY, options, name, value, out))
+                return style_reject(call, name);
+            continue;
+        }
+        struct value_cursor occurrences = occurrences_of(value, options);
+        while (element_next(&occurrences, &occurrence)) {
+            if (value_kind_of(occurrence) == VALUE_NULL)
+                continue;
+            if (is_structured(occurrence) && fields.size == 0) /* only OpenAPI defines this */
+                return form_reject(call);
+            TRY(occurrence_encode(call, name, occurrence, options, &text));
+            url_pair_append(name, text, out);
+        }
+    }
+    return PAWL_OK;
+}
+
+/* Percent-encoding applies to the bytes of the charset, so each run of escapes is converted. */
+static bool form_convert(struct bytes form, struct bytes charset, struct buffer *out)
+{
+    struct buffer plain = {0}, converted = {0};
+    bool is_converted = true;
+    for (size_t at = 0, end; is_converted && at < form.size; at = end) {
+        for (end = at; end < form.size && form.data[end] == '%';)
+            end += 3;
+        if (end == at) {
+            buffer_append(out, form.data + end++, 1);
+            continue;
+        }
+        buffer_reset(&plain);
+        buffer_reset(&converted);
+        url_unescape(bytes_of(form.data + at, end - at), &plain);
+        is_converted = charset_encode(buffer_bytes(&plain), charset, &converted);
+        url_escape(buffer_bytes(&converted), out);
+        out->is_failed |= plain.is_failed || converted.is_failed;
+    }
+    buffer_done(&plain);
+    buffer_done(&converted);
+    return is_converted;
+}
+
+/* ---- multipart/form-data ---- */
+
+static enum pawl_error part_add(struct call *call, struct request *request, struct bytes name,
+                                struct bytes value, struct bytes options)
+{
+    struct bytes type = value_map_string(options, KEY("contentType"));
+    struct part part = {.name = arena_string(&call->arena, name),
+                        .is_file = value_map_is_true(options, KEY("isFile"))};
+    TRY(occurrence_encode(call, name, value, options, &part.data));
+    if (!is_one_line(name) || !is_one_line(type))
+        return call_refuse(call, "configuration",
+                           "the name or the media type of the field '%s' has a control character",
+                           call_quote(call, name));
+    /* A list or a range of media types does not say which one this content has. */
+    if (type.size == 0 || memchr(type.data, ',', type.size) != NULL || content_is_range(type))
+        type = is_structured(value) ? KEY("application/json")
+               : part.is_file       ? KEY("application/octet-stream")
+                                    : KEY("");
+    part.type = arena_string(&call->arena, type);
+    if (part.name == NULL || part.type == NULL ||
+        !ARENA_RESERVE(&call->arena, &request->parts, &request->part_capacity,
+                       request->part_count + 1))
+        return PAWL_E_NO_MEMORY;
+    request->parts[request->part_count++] = part;
+    return PAWL_OK;
+}
+
+/* Returns an array as one string value, joined by the delimiter of its style. */
+static enum pawl_error array_join(struct call *call, struct bytes name, struct bytes options,
+                                  struct bytes *value)
+{
+    struct buffer text = {0}, joined = {0};
+    const bool is_form = bytes_equal(value_map_string(options, KEY("style")), KEY("form"));
+    const bool is_joined =
+        style_append(IN_HEADER, is_form ? value_empty_map : options, name, *value, &text);
+    pack_string(&joined, buffer_bytes(&text));
+    joined.is_failed |= text.is_failed;
+    buffer_done(&text);
+    *value = arena_take(&call->arena, &joined);
+    if (!is_joined)
+        return style_reject(call, name);
+    return value->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error multipart_set(struct call *call, struct request *request, struct bytes form,
+                                     struct bytes fields)
+{
+    struct value_cursor members = members_of(form);
+    struct bytes name, value, occurrence;
+    while (member_next(&members, &name, &value)) {
+        const struct bytes options = value_map_part(fields, name);
+        bool explodes = true;
+        if (value_kind_of(value) == VALUE_MAP && has_style(options))
+            return style_reject(call, name);
+        if (value_kind_of(value) == VALUE_ARRAY &&
+            value_boolean(value_map_part(options, KEY("explode")), &explodes) && !explodes)
+            TRY(array_join(call, name, options, &value));
+        struct value_cursor occurrences = occurrences_of(value, options);
+        while (element_next(&occurrences, &occurrence))
+            if (value_kind_of(occurrence) != VALUE_NULL)
+                TRY(part_add(call, request, name, occurrence, options));
+    }
+    if (request->part_count == 0)
+        return call_refuse(call, "configuration", "a multipart body needs at least one field");
+    return PAWL_OK;
+}
+
+/* ---- any body ---- */
+
+/* Appends the body in UTF-8. A string is taken as already encoded in the media type. */
+static enum pawl_error text_append(struct call *call, struct bytes value, struct bytes type,
+                                   struct bytes fields, struct buffer *out)
+{
+    if (value_kind_of(value) != VALUE_STRING && content_is(type, CONTENT_FORM))
+        return value_kind_of(value) == VALUE_MAP ? form_append(call, value, fields, out)
+                                                 : form_reject(call);
+    if (is_structured(value) && !content_takes_json(type))
+        return call_refuse(call, "configuration",
+                           "cannot encode a map or an array as %s; pass the body as a string",
+                           call_quote(call, type));
+    value_text_append(value, out);
+    return PAWL_OK;
+}
+
+static enum pawl_error charset_apply(struct call *call, struct bytes type, bool is_form,
+                                     struct bytes *body)
+{
+    struct buffer converted = {0};
+    const struct bytes charset = charset_of_type(type);
+    if (charset.size == 0 || charset_is_utf8(charset))
+        return PAWL_OK;
+    const bool is_converted = is_form ? form_convert(*body, charset, &converted)
+                                      : charset_encode(*body, charset, &converted);
+    *body = arena_take(&call->arena, &converted);
+    if (!is_converted)
+        return call_refuse(call, "configuration",
+                           "cannot encode the body in the charset '%s'; use charset=utf-8",
+                           call_quote(call, charset));
+    return body->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error body_set(struct call *call, struct request *request, struct bytes value,
+                         struct bytes fields)
+{
+    struct buffer text = {0};
+    const bool is_string = value_kind_of(value) == VALUE_STRING;
+    if (strcmp(request->method, "HEAD") == 0)
+        return call_refuse(call, "configuration", "a HEAD request cannot have a body");
+    TRY(request_header(call, request, KEY("Content-Type"),
+                       is_string ? KEY("text/plain; charset=utf-8") : KEY("application/json"),
+                       false));
+    const char *const header = request_find_header(request, "content-type")->value;
+    const struct bytes type = bytes_of(header, strlen(header));
+    request->has_body = true;
+    if (content_is(type, CONTENT_MULTIPART) && value_kind_of(value) == VALUE_MAP)
+        return multipart_set(call, request, value, fields);
+    if (content_is(type, CONTENT_MULTIPART) && strstr(header, "boundary=") == NULL)
+        return form_reject(call); /* only a string with its own boundary is sent as it is */
+    const enum pawl_error error = text_append(call, value, type, fields, &text);
+    request->body = arena_take(&call->arena, &text);
+    TRY(error);
+    if (request->body.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    return charset_apply(call, type, !is_string && content_is(type, CONTENT_FORM), &request->body);
+}

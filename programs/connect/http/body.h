@@ -1,0 +1,15 @@
+/* Encodes a value as the body of a request, according to its media type. */
+#ifndef PAWL_CONNECT_BODY_H
+#define PAWL_CONNECT_BODY_H
+
+#include "programs/connect/http/request.h"
+
+/* Sets the body. The media type is the request's Content-Type; without one, a string is sent as
+ * text/plain and any other value as JSON. Fails the call if the type cannot represent the value.
+ *
+ * `fields` is empty for `call: http`. For an OpenAPI operation it maps the name of a form field to
+ * its options: those of style_append, `contentType`, and `isFile`. */
+MUST_USE enum pawl_error body_set(struct call *call, struct request *request, struct bytes value,
+                                  struct bytes fields);
+
+#endif

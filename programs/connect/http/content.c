@@ -1,0 +1,131 @@
+#include "programs/connect/http/content.h"
+
+#include <strings.h>
+
+#include "programs/connect/http/charset.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
+
+const struct value_limits response_limits = {.bytes_max = (size_t)3 * RESPONSE_BYTES_MAX,
+                                             .depth_max = VALUE_STACK_MAX,
+                                             .nodes_max = RESPONSE_BYTES_MAX};
+
+/* Without its parameters. */
+static struct bytes bare(struct bytes type)
+{
+    const uint8_t *end = type.size > 0 ? memchr(type.data, ';', type.size) : NULL;
+    if (end != NULL)
+        type.size = (size_t)(end - type.data);
+    while (type.size > 0 && type.data[type.size - 1] == ' ')
+        type.size--;
+    return type;
+}
+
+static bool begins(struct bytes type, const char *text)
+{
+    const size_t size = strlen(text);
+    return type.size >= size && strncasecmp((const char *)type.data, text, size) == 0;
+}
+
+static bool ends(struct bytes type, const char *text)
+{
+    const size_t size = strlen(text);
+    return type.size >= size &&
+           strncasecmp((const char *)type.data + type.size - size, text, size) == 0;
+}
+
+bool content_is(struct bytes type, const char *name)
+{
+    return bare(type).size == strlen(name) && begins(type, name);
+}
+
+bool content_is_range(struct bytes type)
+{
+    return type.size > 0 && memchr(type.data, '*', bare(type).size) != NULL;
+}
+
+bool content_takes_json(struct bytes type)
+{
+    static const char *const prefixes[] = {"multipart/", "image/", "audio/", "video/"};
+    static const char *const suffixes[] = {"xml",  "/html",    "/csv",    "/pdf",  "zip",
+                                           "cbor", "protobuf", "msgpack", "/toml", "-values"};
+    type = bare(type);
+    for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++)
+        if (begins(type, prefixes[i]))
+            return false;
+    for (size_t i = 0; i < sizeof suffixes / sizeof suffixes[0]; i++)
+        if (ends(type, suffixes[i]))
+            return false;
+    return true;
+}
+
+bool content_is_json(struct bytes type)
+{
+    type = bare(type);
+    return ends(type, "/json") || ends(type, "+json");
+}
+
+static bool is_text(struct bytes type)
+{
+    type = bare(type);
+    return type.size == 0 || begins(type, "text/") || ends(type, "/xml") || ends(type, "+xml") ||
+           ends(type, "/yaml") || ends(type, "+yaml") || ends(type, "/javascript") ||
+           begins(type, CONTENT_FORM);
+}
+
+bool content_decode(struct bytes body, struct bytes type, bool prefers_utf8, struct buffer *out)
+{
+    const struct bytes mark = BYTES_LITERAL("\xef\xbb\xbf");
+    const struct bytes charset = charset_of_body(body, type);
+    const bool is_utf8 = utf8_is_valid(body);
+    const bool may_be_utf16 = body.size > 0 && memchr(body.data, '\0', body.size) != NULL;
+    const bool is_taken_as_utf8 =
+        charset.size == 0 || charset_is_utf8(charset) || (prefers_utf8 && is_utf8 && !may_be_utf16);
+    if (!is_taken_as_utf8 && charset_decode(body, charset, out))
+        return true;
+    if (bytes_have_prefix(body, mark))
+        body = bytes_of(body.data + mark.size, body.size - mark.size);
+    if (is_utf8) /* also under a wrong label such as us-ascii */
+        buffer_append(out, body.data, body.size);
+    return is_utf8;
+}
+
+void content_raw(struct bytes body, struct buffer *value_out)
+{
+    struct buffer binary = {.limit = 0}, json = {.limit = 0};
+    pack_binary(&binary, body);
+    json_write(buffer_bytes(&binary), JSON_COMPACT, &json); /* "base64" */
+    if (binary.is_failed || json.is_failed)
+        value_out->is_failed = true;
+    else
+        pack_string(value_out, bytes_of(json.data + 1, json.size - 2));
+    buffer_done(&binary);
+    buffer_done(&json);
+}
+
+enum pawl_error content_read(struct bytes body, struct bytes type, struct buffer *value_out,
+                             struct pawl_diag *diag)
+{
+    struct buffer text = {0};
+    enum pawl_error error = PAWL_OK;
+    const bool is_json = content_is_json(type);
+    const struct bytes charset = charset_of_type(type);
+    const bool is_decoded =
+        (is_json || is_text(type)) && content_decode(body, type, is_json, &text);
+    if (body.size == 0)
+        pack_null(value_out);
+    else if (is_json)
+        error =
+            json_read(is_decoded ? buffer_bytes(&text) : body, &response_limits, value_out, diag);
+    else if (is_decoded)
+        pack_string(value_out, buffer_bytes(&text));
+    else if (is_text(type) && charset.size > 0)
+        error = diag_fail(diag, PAWL_E_INVALID, "cannot decode the response as %.*s",
+                          (int)utf8_cut(charset, 64).size, (const char *)charset.data);
+    else
+        content_raw(body, value_out);
+    const bool is_failed = text.is_failed || value_out->is_failed;
+    buffer_done(&text);
+    return error == PAWL_OK && is_failed ? PAWL_E_NO_MEMORY : error;
+}

@@ -1,0 +1,577 @@
+#include "programs/connect/http/exchange.h"
+
+#include <curl/curl.h>
+#include <netdb.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "programs/connect/http/content.h"
+#include "programs/connect/http/url.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
+#include "proto/base/utf8.h"
+
+enum {
+    CONNECT_MS = 10 * 1000,
+    UNLIMITED_MS = 5 * 60 * 1000, /* of a task without a time limit */
+    UNINTERRUPTIBLE_MS = 30 * 1000,
+    REDIRECTS_MAX = 10,
+    HEADERS_BYTES_MAX = 64 << 10,
+    LOOK_MS = 60 * 1000,
+};
+
+/* Handles that keep connections open; one thread at a time has each. */
+struct client {
+    struct client *next;
+    CURLM *many;
+    CURL *one;
+};
+
+/* One request on its way. */
+struct exchange {
+    struct call *call;
+    const struct request *request;
+    struct answer answer;
+    struct buffer body;
+    size_t header_bytes;
+    struct url url;
+    bool is_sent;
+    bool is_challenged; /* the last response was a 401, so the request had no effect */
+    bool is_unsealed;   /* without TLS, which has to be allowed */
+    char blocked[64];   /* an address that it may not go to */
+    bool has_reached;   /* ... but to another one of the same host */
+    bool is_too_large;
+    char trouble[CURL_ERROR_SIZE];
+};
+
+/* ---- clients ---- */
+
+bool exchange_begin(void)
+{
+    return curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK;
+}
+
+static void client_free(struct client *client)
+{
+    curl_easy_cleanup(client->one);
+    curl_multi_cleanup(client->many);
+    free(client);
+}
+
+static struct client *client_take(struct connector *connector)
+{
+    pthread_mutex_lock(&connector->mutex);
+    struct client *client = connector->clients;
+    if (client != NULL)
+        connector->clients = client->next;
+    pthread_mutex_unlock(&connector->mutex);
+    if (client != NULL || (client = calloc(1, sizeof *client)) == NULL)
+        return client;
+    client->many = curl_multi_init();
+    client->one = curl_easy_init();
+    if (client->many != NULL && client->one != NULL)
+        return client;
+    client_free(client);
+    return NULL;
+}
+
+static void client_give_back(struct connector *connector, struct client *client)
+{
+    pthread_mutex_lock(&connector->mutex);
+    client->next = connector->clients;
+    connector->clients = client;
+    pthread_mutex_unlock(&connector->mutex);
+}
+
+void exchange_end(struct connector *connector)
+{
+    while (connector->clients != NULL) {
+        struct client *client = connector->clients;
+        connector->clients = client->next;
+        client_free(client);
+    }
+    curl_global_cleanup();
+}
+
+/* ---- what libcurl asks ---- */
+
+static curl_socket_t socket_open(void *user, curlsocktype purpose, struct curl_sockaddr *address)
+{
+    struct exchange *exchange = user;
+    char host[sizeof exchange->blocked] = "an address of another kind";
+    (void)purpose;
+    const struct reach *reach = &exchange->call->connector->reach;
+    const struct bytes host_name = bytes_string(exchange->url.host);
+    if (exchange->is_unsealed ? reach_names(reach, host_name, &address->addr)
+                              : reach_has(reach, host_name, &address->addr)) {
+        exchange->has_reached = true;
+        return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
+    }
+    (void)getnameinfo(&address->addr, address->addrlen, host, sizeof host, NULL, 0, NI_NUMERICHOST);
+    memcpy(exchange->blocked, host, sizeof host);
+    return CURL_SOCKET_BAD;
+}
+
+/* Called before each transmission. libcurl repeats a request on its own when a connection closes
+ * before the response, and in digest authentication. */
+static int send_permit(void *user, char *address, char *local_address, int port, int local_port)
+{
+    struct exchange *exchange = user;
+    (void)address, (void)local_address, (void)port, (void)local_port;
+    if (exchange->request->is_at_most_once && exchange->is_sent && !exchange->is_challenged)
+        return CURL_PREREQFUNC_ABORT;
+    exchange->is_sent = true;
+    exchange->is_challenged = false;
+    return CURL_PREREQFUNC_OK;
+}
+
+static size_t body_take(char *data, size_t size, size_t count, void *user)
+{
+    struct exchange *exchange = user;
+    (void)size; /* 1 */
+    buffer_append(&exchange->body, data, count);
+    exchange->is_too_large = exchange->body.is_failed;
+    return exchange->is_too_large ? 0 : count;
+}
+
+/* content-type and CONTENT-TYPE are Content-Type. */
+static void name_even(char *name)
+{
+    bool is_first = true;
+    for (; *name != '\0'; name++) {
+        if (*name >= 'A' && *name <= 'Z' && !is_first)
+            *name = (char)(*name + 'a' - 'A');
+        if (*name >= 'a' && *name <= 'z' && is_first)
+            *name = (char)(*name + 'A' - 'a');
+        is_first = *name == '-';
+    }
+}
+
+static struct bytes trimmed(struct bytes text)
+{
+    while (text.size > 0 && memchr(" \t\r\n", text.data[text.size - 1], 4) != NULL)
+        text.size--;
+    while (text.size > 0 && (text.data[0] == ' ' || text.data[0] == '\t'))
+        text = bytes_of(text.data + 1, text.size - 1);
+    return text;
+}
+
+static bool header_note(struct exchange *exchange, struct bytes name, struct bytes value)
+{
+    struct answer *answer = &exchange->answer;
+    struct arena *arena = &exchange->call->arena;
+    struct buffer text = {.limit = 0};
+    char *even = arena_string(arena, name);
+    if (even == NULL)
+        return false;
+    name_even(even);
+    struct header *header = answer->headers;
+    while (header < answer->headers + answer->header_count && strcmp(header->name, even) != 0)
+        header++;
+    if (answer->headers == NULL || header == answer->headers + answer->header_count) {
+        if (!ARENA_RESERVE(arena, &answer->headers, &answer->header_capacity,
+                           answer->header_count + 1))
+            return false;
+        header = &answer->headers[answer->header_count++];
+        *header = (struct header){.name = even};
+    } else { /* RFC 9110: as if they had been one */
+        buffer_append(&text, header->value, strlen(header->value));
+        buffer_append(&text, ", ", 2);
+    }
+    utf8_repair(value, &text);
+    header->value = arena_string(arena, buffer_bytes(&text));
+    buffer_done(&text);
+    return header->value != NULL;
+}
+
+static size_t header_take(char *data, size_t size, size_t count, void *user)
+{
+    struct exchange *exchange = user;
+    const struct bytes line = bytes_of(data, count);
+    const uint8_t *colon = memchr(data, ':', count);
+    (void)size; /* 1 */
+    exchange->header_bytes += count;
+    exchange->is_too_large = exchange->header_bytes > HEADERS_BYTES_MAX;
+    if (exchange->is_too_large)
+        return 0;
+    if (bytes_have_prefix(line, BYTES_LITERAL("HTTP/"))) { /* 100 Continue, 401 of a digest */
+        const char *space = memchr(data, ' ', count);
+        exchange->answer.header_count = 0;
+        exchange->is_challenged = space != NULL && space == memmem(data, count, " 401", 4);
+        return count;
+    }
+    if (colon != NULL && colon > line.data &&
+        !header_note(exchange, bytes_of(line.data, (size_t)(colon - line.data)),
+                     trimmed(bytes_of(colon + 1, count - (size_t)(colon + 1 - line.data)))))
+        return 0;
+    return count;
+}
+
+/* ---- a request ---- */
+
+static struct curl_slist *headers_make(const struct request *request)
+{
+    struct curl_slist *list = curl_slist_append(NULL, "Expect:");
+    if (list != NULL && !request->has_body &&
+        request_find_header(request, "content-type") == NULL &&
+        curl_slist_append(list, "Content-Type:") == NULL) { /* libcurl would declare a form */
+        curl_slist_free_all(list);
+        return NULL;
+    }
+    for (size_t i = 0; i < request->header_count && list != NULL; i++) {
+        const struct header *header = &request->headers[i];
+        if (request->part_count > 0 && strcasecmp(header->name, "content-type") == 0)
+            continue; /* libcurl writes it, with its boundary */
+        const size_t size = strlen(header->name) + strlen(header->value) + 3;
+        char *line = malloc(size);
+        if (line != NULL) /* libcurl's way to write a header without a value */
+            snprintf(line, size, header->value[0] != '\0' ? "%s: %s" : "%s;%s", header->name,
+                     header->value);
+        struct curl_slist *longer = line != NULL ? curl_slist_append(list, line) : NULL;
+        free(line);
+        if (longer == NULL)
+            curl_slist_free_all(list);
+        list = longer;
+    }
+    return list;
+}
+
+/* Returns NULL if there is no memory. */
+static curl_mime *multipart_make(CURL *curl, const struct request *request)
+{
+    curl_mime *mime = curl_mime_init(curl);
+    for (size_t i = 0; i < request->part_count && mime != NULL; i++) {
+        const struct part *given = &request->parts[i];
+        curl_mimepart *part = curl_mime_addpart(mime);
+        if (curl_mime_name(part, given->name) != CURLE_OK ||
+            curl_mime_data(part, (const char *)given->data.data, given->data.size) != CURLE_OK ||
+            (given->type[0] != '\0' && curl_mime_type(part, given->type) != CURLE_OK) ||
+            (given->is_file && curl_mime_filename(part, given->name) != CURLE_OK)) {
+            curl_mime_free(mime);
+            mime = NULL;
+        }
+    }
+    return mime;
+}
+
+static void method_set(CURL *curl, const struct request *request, curl_mime *multipart)
+{
+    const bool has_body = request->has_body || strcmp(request->method, "POST") == 0 ||
+                          strcmp(request->method, "PUT") == 0 ||
+                          strcmp(request->method, "PATCH") == 0;
+    if (multipart != NULL) {
+        curl_easy_setopt(curl, CURLOPT_MIMEPOST, multipart);
+    } else if (has_body) {
+        curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)request->body.size);
+        curl_easy_setopt(curl, CURLOPT_POSTFIELDS,
+                         request->body.size > 0 ? (const char *)request->body.data : "");
+    }
+    if (strcmp(request->method, "HEAD") == 0)
+        curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);
+    else
+        curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->method);
+}
+
+static void options_set(CURL *curl, struct exchange *exchange, struct curl_slist *headers)
+{
+    const struct request *request = exchange->request;
+    const char *authorities = getenv("SSL_CERT_FILE");
+    curl_easy_setopt(curl, CURLOPT_URL, exchange->url.text);
+    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+    curl_easy_setopt(curl, CURLOPT_PROXY, ""); /* it would judge addresses, and we could not */
+    curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
+    if (request->is_uninterruptible)
+        curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNINTERRUPTIBLE_MS);
+    else if (exchange->call->task == NULL || pawl_task_deadline_ms(exchange->call->task) == 0)
+        curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNLIMITED_MS);
+    curl_easy_setopt(curl, CURLOPT_USERAGENT, "pawl");
+    curl_easy_setopt(curl, CURLOPT_ACCEPT_ENCODING, "");
+    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
+    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, exchange->trouble);
+    curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, socket_open);
+    curl_easy_setopt(curl, CURLOPT_OPENSOCKETDATA, exchange);
+    curl_easy_setopt(curl, CURLOPT_PREREQFUNCTION, send_permit);
+    curl_easy_setopt(curl, CURLOPT_PREREQDATA, exchange);
+    /* An idle connection that the server has just closed would leave the outcome unknown. */
+    curl_easy_setopt(curl, CURLOPT_FRESH_CONNECT, (long)request->is_at_most_once);
+    curl_easy_setopt(curl, CURLOPT_FORBID_REUSE,
+                     (long)(request->is_at_most_once && !request->is_digest));
+    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, body_take);
+    curl_easy_setopt(curl, CURLOPT_WRITEDATA, exchange);
+    curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, header_take);
+    curl_easy_setopt(curl, CURLOPT_HEADERDATA, exchange);
+    if (authorities != NULL)
+        curl_easy_setopt(curl, CURLOPT_CAINFO, authorities);
+    if (request->user != NULL) {
+        curl_easy_setopt(curl, CURLOPT_HTTPAUTH,
+                         request->is_digest ? (long)CURLAUTH_DIGEST : (long)CURLAUTH_BASIC);
+        curl_easy_setopt(curl, CURLOPT_USERNAME, request->user);
+        curl_easy_setopt(curl, CURLOPT_PASSWORD, request->password);
+    }
+}
+
+/* Until it ends, or nobody waits for it any more: the step is over, or this worker stops and has
+ * waited long enough. */
+static enum pawl_error attend(struct exchange *exchange, struct client *client, CURLcode *code_out)
+{
+    struct call *call = exchange->call;
+    struct curl_waitfd ending = {.fd = call->running.ending.fd, .events = CURL_WAIT_POLLIN};
+    int running = 1, left;
+    while (running > 0) {
+        const bool must_finish = exchange->request->is_uninterruptible && exchange->is_sent;
+        if (call_is_cancelled(call) && !must_finish)
+            return PAWL_E_CANCELLED;
+        const uint64_t left_ms = must_finish ? LOOK_MS : ending_left_ms(&call->running.ending);
+        if (curl_multi_perform(client->many, &running) != CURLM_OK ||
+            (running > 0 &&
+             curl_multi_poll(client->many, &ending, 1, left_ms < LOOK_MS ? (int)left_ms : LOOK_MS,
+                             NULL) != CURLM_OK))
+            return PAWL_E_NO_MEMORY;
+    }
+    const struct CURLMsg *message = curl_multi_info_read(client->many, &left);
+    *code_out = message != NULL ? message->data.result : CURLE_OUT_OF_MEMORY;
+    return PAWL_OK;
+}
+
+static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode code)
+{
+    struct call *call = exchange->call;
+    const char *const method = exchange->request->method;
+    const char *const place = request_place(call, exchange->request);
+    const char *const why =
+        exchange->trouble[0] != '\0' ? exchange->trouble : curl_easy_strerror(code);
+    if (exchange->blocked[0] != '\0' && !exchange->has_reached && exchange->is_unsealed)
+        return call_refuse(call, "authorization",
+                           "%s is not asked without TLS; --allow and the name of its host have "
+                           "it asked all the same",
+                           place);
+    if (exchange->blocked[0] != '\0' && !exchange->has_reached)
+        return call_refuse(call, "authorization",
+                           "%s is at %s, where this connector may not reach; its operator can "
+                           "allow it (--allow)",
+                           place, exchange->blocked);
+    if (exchange->is_too_large)
+        return call_refuse(call, "runtime",
+                           "%s %s answers with more than %d KiB of headers, or %d MiB of content",
+                           method, place, HEADERS_BYTES_MAX >> 10, RESPONSE_BYTES_MAX >> 20);
+    if (code == CURLE_URL_MALFORMAT || code == CURLE_UNSUPPORTED_PROTOCOL)
+        return call_refuse(call, "configuration", "%s is no URI that can be asked", place);
+    if (exchange->request->is_at_most_once && exchange->is_sent && !exchange->is_challenged)
+        return call_refuse(call, "outcome-unknown",
+                           "%s %s was sent, but no complete response arrived (%s); the step may "
+                           "run at most once, so check with the service whether it took effect",
+                           method, place,
+                           code == CURLE_ABORTED_BY_CALLBACK ? "it would have to be sent again"
+                                                             : why);
+    return call_fail(call, "communication", "%s %s: %s", method, place, why);
+}
+
+/* Seconds, or a date. */
+static uint32_t retry_after(const struct answer *answer)
+{
+    enum { SECONDS_MAX = 24 * 60 * 60 };
+    for (size_t i = 0; i < answer->header_count; i++) {
+        if (strcmp(answer->headers[i].name, "Retry-After") != 0)
+            continue;
+        char *end;
+        long long seconds = strtoll(answer->headers[i].value, &end, 10);
+        if (end == answer->headers[i].value || *end != '\0')
+            seconds =
+                (long long)curl_getdate(answer->headers[i].value, NULL) - (long long)time(NULL);
+        if (seconds > 0)
+            return (uint32_t)(seconds < SECONDS_MAX ? seconds : SECONDS_MAX) * 1000;
+    }
+    return 0;
+}
+
+static enum pawl_error answer_take(struct exchange *exchange, CURL *curl, char **location_out)
+{
+    struct answer *answer = &exchange->answer;
+    struct arena *arena = &exchange->call->arena;
+    const char *location = NULL;
+    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &answer->status);
+    curl_easy_getinfo(curl, CURLINFO_REDIRECT_URL, &location);
+    answer->body = arena_copy(arena, buffer_bytes(&exchange->body));
+    answer->uri = exchange->url.text;
+    answer->retry_after_ms = retry_after(answer);
+    for (size_t i = 0; i < answer->header_count; i++)
+        if (strcmp(answer->headers[i].name, "Content-Type") == 0)
+            answer->type = bytes_string(answer->headers[i].value);
+    *location_out = location != NULL ? arena_string(arena, bytes_string(location)) : NULL;
+    return (exchange->body.size > 0 && answer->body.data == NULL) ||
+                   (location != NULL && *location_out == NULL)
+               ? PAWL_E_NO_MEMORY
+               : PAWL_OK;
+}
+
+/* *location_out: where the answer leads; NULL: nowhere. */
+static enum pawl_error ask(struct exchange *exchange, struct client *client, char **location_out)
+{
+    CURLcode code = CURLE_OK;
+    const struct request *request = exchange->request;
+    struct curl_slist *headers = headers_make(request);
+    curl_mime *multipart = request->part_count > 0 ? multipart_make(client->one, request) : NULL;
+    options_set(client->one, exchange, headers);
+    method_set(client->one, request, multipart);
+    enum pawl_error error = PAWL_E_NO_MEMORY;
+    if (headers != NULL && (multipart != NULL || request->part_count == 0) &&
+        curl_multi_add_handle(client->many, client->one) == CURLM_OK) {
+        error = attend(exchange, client, &code);
+        if (error == PAWL_OK && code != CURLE_OK)
+            error = trouble_tell(exchange, code);
+        if (error == PAWL_OK)
+            error = answer_take(exchange, client->one, location_out);
+        curl_multi_remove_handle(client->many, client->one);
+    }
+    curl_easy_reset(client->one);
+    curl_mime_free(multipart);
+    curl_slist_free_all(headers);
+    return error;
+}
+
+/* ---- from one place to the next ---- */
+
+/* Keeps the headers that `is_dropped` does not select, in a new array. */
+static enum pawl_error headers_filter(struct call *call, struct request *request,
+                                      bool (*is_dropped)(const struct header *header))
+{
+    size_t kept = 0;
+    struct header *headers = arena_array(&call->arena, request->header_count + 1, sizeof *headers);
+    if (headers == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < request->header_count; i++)
+        if (!is_dropped(&request->headers[i]))
+            headers[kept++] = request->headers[i];
+    request->headers = headers;
+    request->header_count = request->header_capacity = kept;
+    return PAWL_OK;
+}
+
+static bool is_secret(const struct header *header)
+{
+    return header->is_secret;
+}
+
+static bool describes_body(const struct header *header)
+{
+    return strncasecmp(header->name, "content-", strlen("content-")) == 0;
+}
+
+/* What another host gets of a request. */
+static enum pawl_error strip(struct call *call, struct request *request)
+{
+    if (request->has_body)
+        return call_refuse(call, "communication",
+                           "%s %s is sent on to another host, which is not given its body",
+                           request->method, request_place(call, request));
+    request->user = request->password = NULL;
+    return headers_filter(call, request, is_secret);
+}
+
+/* RFC 9110, 15.4. Only 303 changes the method. After 301 or 302 it is unknown whether a POST was
+ * processed: a GET could report success for a lost request, and a POST could repeat it. */
+static enum pawl_error method_change(struct call *call, struct request *request, long status,
+                                     const char *location)
+{
+    enum { SEE_OTHER = 303 };
+    if (status < SEE_OTHER && strcmp(request->method, "POST") == 0) {
+        (void)call_refuse(call, "communication",
+                          "POST %s answers %ld, a redirect to %s that is not followed for a POST; "
+                          "use that endpoint, or set 'redirect: true' to accept the response",
+                          request_place(call, request), status,
+                          request_place(call, &(struct request){.uri = location}));
+        call->problem.status = (uint32_t)status;
+        return PAWL_E_EXPRESSION;
+    }
+    if (status != SEE_OTHER || strcmp(request->method, "HEAD") == 0)
+        return PAWL_OK;
+    request->method = "GET";
+    request->has_body = false;
+    request->body = bytes_of(NULL, 0);
+    request->part_count = 0;
+    return headers_filter(call, request, describes_body);
+}
+
+static enum pawl_error follow(struct call *call, struct request *request, long status,
+                              const char *location)
+{
+    struct url from, to;
+    const bool stays = url_parse(&call->arena, NULL, request->uri, &from) &&
+                       url_parse(&call->arena, NULL, location, &to) && url_same_origin(&from, &to);
+    TRY(method_change(call, request, status, location));
+    if (!stays)
+        TRY(strip(call, request));
+    request->uri = location;
+    return PAWL_OK;
+}
+
+static enum pawl_error ask_one(struct call *call, struct client *client,
+                               const struct request *request, struct answer *answer_out,
+                               char **location_out)
+{
+    struct exchange exchange = {
+        .call = call, .request = request, .body = {.limit = RESPONSE_BYTES_MAX}};
+    if (!url_parse(&call->arena, NULL, request->uri, &exchange.url))
+        return trouble_tell(&exchange, CURLE_URL_MALFORMAT);
+    exchange.is_unsealed = call->is_sealed && strcasecmp(exchange.url.scheme, "https") != 0;
+    const enum pawl_error error = ask(&exchange, client, location_out);
+    buffer_done(&exchange.body);
+    *answer_out = exchange.answer;
+    /* 307, 308 and the error statuses report that the request was not carried out. */
+    if (request->is_at_most_once && exchange.is_sent && !exchange.is_challenged &&
+        answer_out->status < 307)
+        call->has_effect = true;
+    return error;
+}
+
+static bool is_redirect(long status)
+{
+    return (status >= 301 && status <= 303) || status == 307 || status == 308;
+}
+
+enum pawl_error exchange_run(struct call *call, const struct request *given, bool keeps_redirects,
+                             struct answer *answer_out)
+{
+    struct request request = *given;
+    struct client *client = client_take(call->connector);
+    char *location = NULL;
+    if (client == NULL)
+        return PAWL_E_NO_MEMORY;
+    enum pawl_error error = ask_one(call, client, &request, answer_out, &location);
+    for (int count = 0; error == PAWL_OK && !keeps_redirects && location != NULL &&
+                        is_redirect(answer_out->status);
+         count++) {
+        if (count == REDIRECTS_MAX)
+            error = call_refuse(call, "communication", "%s %s is sent on more than %d times",
+                                given->method, request_place(call, given), REDIRECTS_MAX);
+        else
+            error = follow(call, &request, answer_out->status, location);
+        if (error == PAWL_OK)
+            error = ask_one(call, client, &request, answer_out, &location);
+    }
+    client_give_back(call->connector, client);
+    return error;
+}
+
+enum pawl_error exchange_refused(struct call *call, const struct request *request,
+                                 const struct answer *answer)
+{
+    enum { EXCERPT_BYTES = 1000 };
+    struct buffer text = {0}, masked = {0}, excerpt = {0};
+    if (content_decode(answer->body, answer->type, true, &text)) {
+        masks_write(&call->masks, buffer_bytes(&text), &masked);
+        utf8_keep_first(buffer_bytes(&masked), EXCERPT_BYTES, &excerpt);
+    }
+    const enum pawl_error error =
+        call_fail(call, "communication", "%s %s answers %ld%s%.*s", request->method,
+                  request_place(call, request), answer->status, excerpt.size > 0 ? ": " : "",
+                  (int)excerpt.size, excerpt.size > 0 ? (const char *)excerpt.data : "");
+    buffer_done(&text);
+    buffer_done(&masked);
+    buffer_done(&excerpt);
+    call->problem.status = (uint32_t)answer->status;
+    call->problem.retry_after_ms = answer->retry_after_ms;
+    return error;
+}

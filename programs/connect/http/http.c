@@ -1,0 +1,107 @@
+#include "programs/connect/http/http.h"
+
+#include "client/worker/assignment.h"
+#include "programs/connect/http/authenticate.h"
+#include "programs/connect/http/body.h"
+#include "programs/connect/http/content.h"
+#include "programs/connect/http/exchange.h"
+#include "programs/connect/http/result.h"
+
+/* ---- what comes of an answer ---- */
+
+static void text_pack(const struct call *call, struct bytes text, struct buffer *out)
+{
+    struct buffer masked = {.limit = 0};
+    masks_write(&call->masks, text, &masked);
+    pack_string(out, buffer_bytes(&masked));
+    buffer_done(&masked);
+}
+
+static void headers_pack(const struct call *call, const struct header *headers, size_t count,
+                         struct buffer *out)
+{
+    pack_map(out, (uint32_t)count);
+    for (size_t i = 0; i < count; i++) {
+        pack_text(out, headers[i].name);
+        text_pack(call, bytes_string(headers[i].value), out);
+    }
+}
+
+/* The definition's own headers: what else a request had says who asks. */
+static void request_pack(const struct call *call, const struct request *request, struct buffer *out)
+{
+    pack_map(out, 3);
+    pack_text(out, "method");
+    pack_text(out, request->method);
+    pack_text(out, "uri");
+    text_pack(call, bytes_string(request->uri), out);
+    pack_text(out, "headers");
+    headers_pack(call, request->headers, request->own_count, out);
+}
+
+static enum pawl_error content_pack(struct call *call, const struct answer *answer,
+                                    struct buffer *out)
+{
+    struct pawl_diag diag = {.line = 0};
+    const enum pawl_error error = content_read(answer->body, answer->type, out, &diag);
+    if (error == PAWL_E_INVALID && !content_is_json(answer->type))
+        return call_refuse(call, "communication", "%s; set 'output: raw' to get its bytes",
+                           diag.text);
+    if (error == PAWL_E_INVALID)
+        return call_fail(call, "communication",
+                         "the answer is no JSON, as its Content-Type says: %s at line %d, column "
+                         "%d",
+                         diag.text, diag.line, diag.column);
+    if (error == PAWL_E_LIMIT)
+        return call_refuse(call, "runtime", "the answer cannot be taken: %s", diag.text);
+    return error;
+}
+
+static enum pawl_error answer_pack(struct call *call, const struct request *request,
+                                   const struct answer *answer, struct buffer *out)
+{
+    const struct bytes form = value_map_string(call->arguments, BYTES_LITERAL("output"));
+    if (bytes_equal(form, BYTES_LITERAL("raw"))) {
+        content_raw(answer->body, out);
+        return PAWL_OK;
+    }
+    if (!bytes_equal(form, BYTES_LITERAL("response")))
+        return content_pack(call, answer, out);
+    pack_map(out, 4);
+    pack_text(out, "request");
+    request_pack(call, request, out);
+    pack_text(out, "statusCode");
+    pack_integer(out, answer->status);
+    pack_text(out, "headers");
+    headers_pack(call, answer->headers, answer->header_count, out);
+    pack_text(out, "content");
+    return content_pack(call, answer, out);
+}
+
+/* ---- the step ---- */
+
+enum pawl_error http_send(struct call *call, struct request *request, struct bytes authentication,
+                          struct buffer *output)
+{
+    const bool keeps_redirects = value_map_is_true(call->arguments, BYTES_LITERAL("redirect"));
+    struct answer answer;
+    request->is_at_most_once = assignment_is_at_most_once(call->task);
+    TRY(request_path_check(call, request));
+    TRY(request_sign(call, request));
+    TRY(authenticate_and_send(call, authentication, request, keeps_redirects, &answer));
+    if (answer.status < 200 || answer.status > (keeps_redirects ? 399 : 299))
+        return exchange_refused(call, request, &answer);
+    TRY(answer_pack(call, request, &answer, output));
+    return result_fit(call, output);
+}
+
+enum pawl_error http_run(struct call *call, struct buffer *output)
+{
+    const struct bytes body = value_map_part(call->arguments, BYTES_LITERAL("body"));
+    struct request request;
+    struct bytes authentication;
+    TRY(request_read(call, call->arguments, &request, &authentication));
+    if (value_kind_of(body) != VALUE_NULL)
+        TRY(body_set(call, &request, body, bytes_of(NULL, 0)));
+    return http_send(call, &request, authentication, output);
+}

@@ -1,0 +1,21 @@
+/* Access tokens of OAuth 2 (RFC 6749) and OpenID Connect.
+ *
+ * 1. A token is cached until shortly before it expires or until a service rejects it.
+ * 2. Concurrent calls with the same policy make one token request.
+ * 3. A refresh token in a response replaces the configured one for the life of this process.
+ */
+#ifndef PAWL_CONNECT_OAUTH_H
+#define PAWL_CONNECT_OAUTH_H
+
+#include "programs/connect/call/call.h"
+
+struct access_token {
+    struct bytes text; /* in the call's arena */
+    bool is_cached;    /* another call requested it */
+};
+
+/* Returns a token for `policy`, the value under `oauth2` or `oidc`. */
+MUST_USE enum pawl_error oauth_token_get(struct call *call, struct bytes policy, bool is_open_id,
+                                         struct access_token *token_out);
+
+#endif

@@ -1,0 +1,263 @@
+#include "programs/connect/http/request.h"
+
+#include <ctype.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <strings.h>
+
+#include "programs/connect/call/values.h"
+#include "programs/connect/http/style.h"
+#include "programs/connect/http/url.h"
+#include "proto/base/array.h"
+
+/* ---- headers ---- */
+
+/* RFC 9110, a token. */
+static bool is_token(struct bytes text)
+{
+    for (size_t i = 0; i < text.size; i++)
+        if (!isalnum(text.data[i]) &&
+            (text.data[i] == '\0' || strchr("!#$%&'*+-.^_`|~", text.data[i]) == NULL))
+            return false;
+    return text.size > 0;
+}
+
+bool is_one_line(struct bytes text)
+{
+    for (size_t i = 0; i < text.size; i++)
+        if ((text.data[i] < ' ' && text.data[i] != '\t') || text.data[i] == 0x7f)
+            return false;
+    return true;
+}
+
+const struct header *request_find_header(const struct request *request, const char *name)
+{
+    for (size_t i = 0; i < request->header_count; i++)
+        if (strcasecmp(request->headers[i].name, name) == 0)
+            return &request->headers[i];
+    return NULL;
+}
+
+enum pawl_error request_header(struct call *call, struct request *request, struct bytes name,
+                               struct bytes value, bool is_secret)
+{
+    static const char *const ours[] = {"connection", "content-length", "transfer-encoding", "te",
+                                       "upgrade"};
+    if (!is_token(name) || !is_one_line(value))
+        return call_refuse(call, "configuration",
+                           "the header '%s' has a name or a value that HTTP cannot carry",
+                           call_quote(call, name));
+    struct header header = {.name = arena_string(&call->arena, name),
+                            .value = arena_string(&call->arena, value),
+                            .is_secret = is_secret};
+    if (header.name == NULL || header.value == NULL ||
+        !ARENA_RESERVE(&call->arena, &request->headers, &request->header_capacity,
+                       request->header_count + 1))
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < sizeof ours / sizeof ours[0]; i++)
+        if (strcasecmp(header.name, ours[i]) == 0)
+            return call_refuse(call, "configuration", "the header '%s' is the connector's own",
+                               header.name);
+    if (request_find_header(request, header.name) == NULL)
+        request->headers[request->header_count++] = header;
+    return PAWL_OK;
+}
+
+/* What tells nothing of whoever asks may go to any host. */
+static bool is_harmless(struct bytes name)
+{
+    static const char *const harmless[] = {"accept", "accept-language", "content-type",
+                                           "user-agent"};
+    for (size_t i = 0; i < sizeof harmless / sizeof harmless[0]; i++)
+        if (name.size == strlen(harmless[i]) &&
+            strncasecmp((const char *)name.data, harmless[i], name.size) == 0)
+            return true;
+    return false;
+}
+
+enum pawl_error request_own_header(struct call *call, struct request *request, struct bytes name,
+                                   struct bytes value)
+{
+    return request_header(call, request, name, value, !is_harmless(name));
+}
+
+/* ---- credentials ---- */
+
+/* A service may repeat the Authorization header in an error response. */
+static enum pawl_error basic_mask(struct call *call, const struct request *request)
+{
+    struct buffer pair = {0};
+    buffer_append(&pair, request->user, strlen(request->user));
+    buffer_append(&pair, ":", 1);
+    buffer_append(&pair, request->password, strlen(request->password));
+    const struct bytes plain = arena_take(&call->arena, &pair);
+    const size_t size = sodium_base64_encoded_len(plain.size, sodium_base64_VARIANT_ORIGINAL);
+    char *encoded = arena_alloc(&call->arena, size);
+    if (plain.data == NULL || encoded == NULL)
+        return PAWL_E_NO_MEMORY;
+    sodium_bin2base64(encoded, size, plain.data, plain.size, sodium_base64_VARIANT_ORIGINAL);
+    return masks_add(&call->masks, &call->arena, bytes_of(encoded, strcspn(encoded, "=")));
+}
+
+enum pawl_error request_password(struct call *call, struct request *request, struct bytes user,
+                                 struct bytes password, bool is_digest)
+{
+    request->user = arena_string(&call->arena, user);
+    request->password = arena_string(&call->arena, password);
+    request->is_digest = is_digest;
+    if (request->user == NULL || request->password == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (!is_one_line(user) || !is_one_line(password)) /* RFC 7617, 2 */
+        return call_refuse(call, "configuration",
+                           "the username or the password has a control character");
+    return is_digest ? PAWL_OK : basic_mask(call, request);
+}
+
+/* ---- the URI ---- */
+
+enum pawl_error request_uri(struct call *call, struct request *request, struct bytes endpoint,
+                            struct bytes query)
+{
+    struct url url;
+    if (!is_one_line(endpoint))
+        return call_refuse(call, "configuration", "the endpoint is no URI");
+    request->uri = url_with_query(&call->arena, endpoint, query);
+    if (request->uri == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (strncasecmp(request->uri, "https://", 8) != 0 &&
+        strncasecmp(request->uri, "http://", 7) != 0)
+        return call_refuse(call, "configuration",
+                           "the endpoint must begin with https:// or http://");
+    const char *authority = strstr(request->uri, "://") + 3;
+    const size_t authority_size = strcspn(authority, "/?");
+    if (memchr(authority, '@', authority_size) != NULL)
+        return call_refuse(call, "configuration",
+                           "a user and a password do not belong into a URI, but under "
+                           "endpoint.authentication");
+    /* With an empty host, libcurl would take the first path segment as the host. */
+    if (authority_size == 0 || !url_parse(&call->arena, NULL, request->uri, &url))
+        return call_refuse(call, "configuration", "%s is no URI that can be asked",
+                           request_place(call, request));
+    return PAWL_OK;
+}
+
+enum pawl_error request_path_check(struct call *call, const struct request *request)
+{
+    if (!url_has_dot_segment(request->uri))
+        return PAWL_OK;
+    return call_refuse(call, "configuration",
+                       "the path of %s has a '.' or '..' segment, which would select another "
+                       "resource; no request was sent",
+                       request_place(call, request));
+}
+
+/* ---- parts of the arguments ---- */
+
+static enum pawl_error map_get(struct call *call, struct bytes arguments, const char *key,
+                               struct value_cursor *members_out)
+{
+    const struct bytes map = value_map_part(arguments, bytes_string(key));
+    *members_out = members_of(map);
+    if (value_kind_of(map) == VALUE_MAP || value_kind_of(map) == VALUE_NULL)
+        return PAWL_OK;
+    return call_refuse(call, "configuration", "'%s' must be a map", key);
+}
+
+static enum pawl_error headers_read(struct call *call, struct bytes arguments,
+                                    struct request *request)
+{
+    struct value_cursor members;
+    struct bytes name, value;
+    TRY(map_get(call, arguments, "headers", &members));
+    while (member_next(&members, &name, &value)) {
+        struct buffer text = {0};
+        if (value_kind_of(value) == VALUE_NULL)
+            continue;
+        if (is_structured(value))
+            return call_refuse(call, "configuration", "'%s' in 'headers' must be a text",
+                               call_quote(call, name));
+        value_text_append(value, &text);
+        value = arena_take(&call->arena, &text);
+        TRY(value.data != NULL ? request_own_header(call, request, name, value) : PAWL_E_NO_MEMORY);
+    }
+    return PAWL_OK;
+}
+
+/* An array repeats its name for each element. */
+static enum pawl_error query_append(struct call *call, struct bytes arguments, struct buffer *out)
+{
+    struct value_cursor members;
+    struct bytes name, value;
+    TRY(map_get(call, arguments, "query", &members));
+    while (member_next(&members, &name, &value)) {
+        const enum value_kind kind = value_kind_of(value);
+        if (kind != VALUE_NULL &&
+            (kind == VALUE_MAP || !style_append(IN_QUERY, value_empty_map, name, value, out)))
+            return call_refuse(call, "configuration", "'%s' in 'query' must be a text",
+                               call_quote(call, name));
+    }
+    return out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+static enum pawl_error endpoint_read(struct call *call, struct bytes arguments,
+                                     struct request *request, struct bytes *authentication_out)
+{
+    struct bytes endpoint = value_map_part(arguments, KEY("endpoint")), uri;
+    struct buffer query = {0};
+    *authentication_out = value_map_part(endpoint, KEY("authentication"));
+    if (value_kind_of(endpoint) == VALUE_MAP)
+        endpoint = value_map_part(endpoint, KEY("uri"));
+    if (!value_string(endpoint, &uri))
+        return call_refuse(call, "configuration", "the endpoint is no URI");
+    enum pawl_error error = query_append(call, arguments, &query);
+    if (error == PAWL_OK)
+        error = request_uri(call, request, uri, buffer_bytes(&query));
+    buffer_done(&query);
+    return error;
+}
+
+enum pawl_error request_method(struct call *call, struct request *request, struct bytes method)
+{
+    char *text = arena_string(&call->arena, method);
+    if (text == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (!is_token(method))
+        return call_refuse(call, "configuration", "'%s' is no method of HTTP",
+                           call_quote(call, method));
+    for (char *at = text; *at != '\0'; at++)
+        *at = (char)toupper((unsigned char)*at);
+    request->method = text;
+    return PAWL_OK;
+}
+
+enum pawl_error request_read(struct call *call, struct bytes arguments, struct request *request_out,
+                             struct bytes *authentication_out)
+{
+    *request_out = (struct request){.method = NULL};
+    TRY(request_method(call, request_out, value_map_string(arguments, KEY("method"))));
+    TRY(endpoint_read(call, arguments, request_out, authentication_out));
+    return headers_read(call, arguments, request_out);
+}
+
+enum pawl_error request_sign(struct call *call, struct request *request)
+{
+    char text[800];
+    size_t size = 0;
+    request->own_count = request->header_count;
+    for (const char *at = pawl_task_idempotency_key(call->task); *at != '\0'; at++) {
+        const bool is_plain = *at > ' ' && *at < 0x7f && *at != '%';
+        size += (size_t)snprintf(text + size, sizeof text - size, is_plain ? "%c" : "%%%02X",
+                                 (unsigned char)*at);
+    }
+    TRY(request_header(call, request, BYTES_LITERAL("Idempotency-Key"), bytes_string(text), true));
+    return request_header(call, request, BYTES_LITERAL("traceparent"),
+                          bytes_string(pawl_task_traceparent(call->task)), true);
+}
+
+const char *request_place(struct call *call, const struct request *request)
+{
+    struct buffer masked = {0}; /* first, because a secret may contain a question mark */
+    masks_write(&call->masks, bytes_string(request->uri), &masked);
+    const char *uri = (const char *)arena_take(&call->arena, &masked).data;
+    return uri != NULL ? call_quote(call, url_without_query(uri)) : "";
+}

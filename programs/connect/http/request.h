@@ -1,0 +1,69 @@
+/* An HTTP request, as the arguments of `call: http` describe it. */
+#ifndef PAWL_CONNECT_REQUEST_H
+#define PAWL_CONNECT_REQUEST_H
+
+#include "programs/connect/call/call.h"
+
+struct header {
+    const char *name, *value;
+    bool is_secret; /* it is not for another host */
+};
+
+/* A part of a multipart/form-data body. */
+struct part {
+    const char *name;
+    const char *type; /* empty: plain text */
+    struct bytes data;
+    bool is_file;
+};
+
+struct request {
+    const char *method;
+    const char *uri; /* with its query */
+    struct header *headers;
+    size_t header_count, header_capacity;
+    size_t own_count; /* the first of them are the definition's */
+    bool has_body;
+    struct bytes body;
+    struct part *parts; /* instead of `body` */
+    size_t part_count, part_capacity;
+    const char *user, *password; /* NULL: none */
+    bool is_digest;
+    bool is_token_cached;    /* its access token is older than this call */
+    bool is_at_most_once;    /* it is never sent a second time */
+    bool is_uninterruptible; /* it runs to its end even if the step is cancelled */
+};
+
+/* Returns false if `text` has a control character other than a tab. */
+bool is_one_line(struct bytes text);
+
+/* Add one, unless the name is there. PAWL_E_EXPRESSION: it might be taken for more than one. */
+MUST_USE enum pawl_error request_header(struct call *call, struct request *request,
+                                        struct bytes name, struct bytes value, bool is_secret);
+const struct header *request_find_header(const struct request *request, const char *name);
+/* Sets the credentials of basic or digest authentication. */
+MUST_USE enum pawl_error request_password(struct call *call, struct request *request,
+                                          struct bytes user, struct bytes password, bool is_digest);
+/* Adds a header that the definition specifies. */
+MUST_USE enum pawl_error request_own_header(struct call *call, struct request *request,
+                                            struct bytes name, struct bytes value);
+/* Sets the method, in upper case. */
+MUST_USE enum pawl_error request_method(struct call *call, struct request *request,
+                                        struct bytes method);
+/* Sets the URI to `endpoint` with `query` added. Fails the call if it is not an HTTP URL. */
+MUST_USE enum pawl_error request_uri(struct call *call, struct request *request,
+                                     struct bytes endpoint, struct bytes query);
+/* Fails the call if the path has a "." or ".." segment. The engine has resolved those that the
+ * definition spells out, so such a segment comes from data and would select another resource. */
+MUST_USE enum pawl_error request_path_check(struct call *call, const struct request *request);
+/* From method, endpoint, headers and query; *authentication_out: empty, or the policy of the
+ * endpoint. All of it lies in the call's arena. */
+MUST_USE enum pawl_error request_read(struct call *call, struct bytes arguments,
+                                      struct request *request_out,
+                                      struct bytes *authentication_out);
+/* Add what says which step asks: its idempotency key, and the run as the trace. */
+MUST_USE enum pawl_error request_sign(struct call *call, struct request *request);
+/* "https://example.com/pets/7", without what may be private in it. */
+const char *request_place(struct call *call, const struct request *request);
+
+#endif

@@ -1,0 +1,63 @@
+#include "programs/gateway/authoring/job.h"
+
+#include <stdio.h>
+
+void job_done(struct job *job)
+{
+    for (size_t i = 0; i < job->definition_count; i++)
+        definition_free(job->definitions[i].definition);
+    buffer_done(&job->response);
+    arena_done(&job->arena);
+}
+
+enum pawl_error job_require_no_errors(struct job *job, const char *member,
+                                      const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->count; i++) {
+        const struct finding *finding = &findings->finding[i];
+        char position[32] = "";
+        if (finding->error == PAWL_OK)
+            continue;
+        if (finding->diag.line > 0)
+            snprintf(position, sizeof position, ":%d:%d", finding->diag.line, finding->diag.column);
+        return diag_fail(&job->diag, finding->error, "%s%s: %s", member, position,
+                         finding->diag.text);
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error job_compile(struct job *job, const char *member, struct bytes source)
+{
+    struct findings findings;
+    struct definition *definition = NULL;
+    if (job->definition_count == JOB_DEFINITIONS_MAX)
+        return diag_fail(&job->diag, PAWL_E_LIMIT, "a test can have at most %d child definitions",
+                         JOB_DEFINITIONS_MAX - 1);
+    TRY(authoring_lint(source, bytes_of(NULL, 0), &job->arena, &findings, &definition));
+    TRY(job_require_no_errors(job, member, &findings));
+    if (definition == NULL)
+        return PAWL_E_NO_MEMORY;
+    job->definitions[job->definition_count++] = (struct staged){source, definition};
+    return PAWL_OK;
+}
+
+void job_pack_finding(struct job *job, const struct finding *finding)
+{
+    struct buffer *out = &job->response;
+    const bool has_position = finding->diag.line > 0;
+    pack_map(out, has_position ? 4 : 2);
+    pack_pair_string(out, "severity",
+                     bytes_string(finding->error == PAWL_OK ? "warning" : "error"));
+    pack_pair_string(out, "message", bytes_string(finding->diag.text));
+    if (has_position) {
+        pack_pair_unsigned(out, "line", (uint64_t)finding->diag.line);
+        pack_pair_unsigned(out, "column", (uint64_t)finding->diag.column);
+    }
+}
+
+void job_pack_findings(struct job *job, const struct finding *findings, size_t count)
+{
+    pack_array(&job->response, (uint32_t)count);
+    for (size_t i = 0; i < count; i++)
+        job_pack_finding(job, &findings[i]);
+}

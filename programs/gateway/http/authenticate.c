@@ -1,0 +1,102 @@
+#include "programs/gateway/http/authenticate.h"
+
+#include <microhttpd.h>
+#include <sodium.h>
+
+#include "programs/gateway/base/fields.h"
+#include "programs/gateway/http/browser.h"
+
+static void throttle(struct exchange *exchange, uint64_t wait_ms, const char *detail)
+{
+    request_fail_with(&exchange->request,
+                      &(struct problem){.error = PAWL_E_BUSY,
+                                        .status = MHD_HTTP_TOO_MANY_REQUESTS,
+                                        .detail = detail,
+                                        .retry_after_s = (uint32_t)((wait_ms + 999) / 1000)});
+}
+
+static void failure_reply(struct exchange *exchange, const char *detail)
+{
+    struct gateway *gateway = exchange->request.gateway;
+    const uint64_t wait_ms = callers_count_failure(&gateway->callers, exchange->client);
+    gateway->metrics.authentication_failures++;
+    if (wait_ms > 0)
+        throttle(exchange, wait_ms,
+                 "the token is invalid, and too many authentications from this address failed");
+    else
+        request_fail_with(&exchange->request,
+                          &(struct problem){.error = PAWL_E_UNAUTHENTICATED, .detail = detail});
+}
+
+static void decided(struct caller_use *use, enum pawl_error error, const char *detail)
+{
+    struct exchange *exchange = use->user;
+    const request_handler next = exchange->on_authenticated;
+    if (next == NULL)
+        return;
+    const uint64_t wait_ms = error == PAWL_OK ? caller_count_request(use) : 0;
+    if (error == PAWL_E_UNAUTHENTICATED)
+        failure_reply(exchange, detail);
+    else if (error == PAWL_E_BUSY)
+        throttle(exchange, 0, detail);
+    else if (error != PAWL_OK)
+        request_fail_with(&exchange->request, &(struct problem){.error = error, .detail = detail});
+    else if (wait_ms > 0)
+        throttle(exchange, wait_ms, "the credential exceeds the gateway's rate limit; retry later");
+    else
+        next(&exchange->request);
+}
+
+static void acquire(struct exchange *exchange, uint8_t secret[KEY_BYTES], request_handler next)
+{
+    exchange->on_authenticated = next;
+    exchange->use = (struct caller_use){.decided = decided, .user = exchange};
+    callers_acquire(&exchange->request.gateway->callers, secret, exchange->client, &exchange->use);
+    sodium_memzero(secret, KEY_BYTES);
+}
+
+void authenticate_token(struct exchange *exchange, struct bytes token, request_handler next)
+{
+    uint8_t secret[KEY_BYTES];
+    if (key_parse(token, secret))
+        acquire(exchange, secret, next);
+    else
+        failure_reply(exchange, "the token is malformed; expected the 43 characters that "
+                                "pawl auth token prints");
+}
+
+/* Returns false without a cookie, and for one that is forged or expired. */
+static bool session_read(struct request *request, struct ticket *ticket_out)
+{
+    const struct gateway *gateway = request->gateway;
+    const struct bytes text = field_cookie(request_header(request, "Cookie"), gateway->cookie_name);
+    return ticket_read(text, TICKET_SESSION, gateway->cookie_key, ticket_out) &&
+           ticket_now_ms() < ticket_out->issued_ms + gateway->config->session_ms;
+}
+
+void authenticate(struct exchange *exchange, request_handler next)
+{
+    struct request *request = &exchange->request;
+    const struct bytes token = field_bearer(request_header(request, "Authorization"));
+    struct ticket ticket;
+    if (token.size > 0)
+        authenticate_token(exchange, token, next);
+    else if (!session_read(request, &ticket))
+        request_fail(request, PAWL_E_UNAUTHENTICATED,
+                     "the request has no token and no valid session; send the header "
+                     "'Authorization: Bearer TOKEN' with the token that pawl auth token prints");
+    else if (browser_admit(exchange))
+        acquire(exchange, ticket.secret, next);
+}
+
+bool authenticate_is_trusted(struct exchange *exchange)
+{
+    struct request *request = &exchange->request;
+    const struct bytes token = field_bearer(request_header(request, "Authorization"));
+    struct ticket ticket;
+    const bool is_trusted =
+        (token.size > 0 ? key_parse(token, ticket.secret) : session_read(request, &ticket)) &&
+        callers_trust(&request->gateway->callers, ticket.secret);
+    sodium_memzero(&ticket, sizeof ticket);
+    return is_trusted;
+}

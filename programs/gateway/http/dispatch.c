@@ -1,0 +1,326 @@
+#include "programs/gateway/http/dispatch.h"
+
+#include <microhttpd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "programs/gateway/base/fields.h"
+#include "programs/gateway/http/authenticate.h"
+#include "programs/gateway/http/browser.h"
+#include "programs/gateway/http/call.h"
+
+enum {
+    CLIENT_CLOSED_REQUEST = 499,
+    SMALL_BODY_BYTES = 16 << 10, /* the most that a request without a token may have */
+    UNTRUSTED_BODIES_BYTES = 64 << 20,
+    ALL_BODIES_BYTES = 512 << 20,
+    SPARE_EXCHANGES_MAX = 256,
+    SPARE_ARENA_BYTES = 4096, /* its first chunk */
+};
+
+static void reject(struct exchange *exchange, enum pawl_error error, unsigned status,
+                   const char *detail)
+{
+    request_fail_with(&exchange->request,
+                      &(struct problem){.error = error, .status = status, .detail = detail});
+}
+
+/* An exchange and its arena are too large for malloc's quick paths, so some are used again. */
+static struct exchange *spare_take(struct gateway *gateway)
+{
+    struct exchange *exchange = gateway->spare_exchanges.first;
+    if (exchange == NULL)
+        return calloc(1, sizeof *exchange);
+    LIST_REMOVE(&gateway->spare_exchanges, exchange, link);
+    gateway->spare_exchange_count--;
+    return exchange;
+}
+
+static void spare_give(struct gateway *gateway, struct exchange *exchange)
+{
+    struct arena *arena = &exchange->request.arena;
+    if (gateway->spare_exchange_count == SPARE_EXCHANGES_MAX || arena->used > SPARE_ARENA_BYTES) {
+        arena_done(arena);
+        free(exchange);
+        return;
+    }
+    arena_reset(arena);
+    LIST_PREPEND(&gateway->spare_exchanges, exchange, link);
+    gateway->spare_exchange_count++;
+}
+
+void exchanges_free_spare(struct gateway *gateway)
+{
+    for (struct exchange *at = gateway->spare_exchanges.first, *next; at != NULL; at = next) {
+        next = at->link.next;
+        arena_done(&at->request.arena);
+        free(at);
+    }
+    gateway->spare_exchanges.first = gateway->spare_exchanges.last = NULL;
+    gateway->spare_exchange_count = 0;
+}
+
+struct exchange *exchange_new(struct connection *connection, const char *target)
+{
+    struct gateway *gateway = connection->gateway;
+    const size_t size = strlen(target), path_size = strcspn(target, "?");
+    struct exchange *exchange = spare_take(gateway);
+    if (exchange == NULL)
+        return NULL;
+    char *copy = arena_string(&exchange->request.arena, bytes_of(target, size));
+    if (copy == NULL) {
+        spare_give(gateway, exchange);
+        return NULL;
+    }
+    const struct arena arena = exchange->request.arena;
+    copy[path_size] = '\0';
+    *exchange = (struct exchange){.request = {.gateway = gateway,
+                                              .loop = &gateway->loop,
+                                              .body = value_empty_map,
+                                              .arena = arena},
+                                  .connection = connection,
+                                  .began_us = loop_clock_us(),
+                                  .path = bytes_of(copy, path_size),
+                                  .query = path_size < size ? bytes_string(copy + path_size + 1)
+                                                            : bytes_of(NULL, 0),
+                                  .client = connection->address};
+    /* The absolute form, which proxies may send (RFC 9112, section 3.2.2). */
+    if (strncasecmp(copy, "http://", 7) == 0 || strncasecmp(copy, "https://", 8) == 0) {
+        const char *path = strchr(strstr(copy, "//") + 2, '/');
+        exchange->path = bytes_string(path != NULL ? path : "/");
+    }
+    LIST_APPEND(&gateway->exchanges, exchange, link);
+    gateway->metrics.request_count++;
+    return exchange;
+}
+
+struct head {
+    size_t bytes;
+    bool is_malformed;
+    unsigned framing_count, host_count, authorization_count, key_count;
+    const char *length, *encoding, *forwarded;
+};
+
+static void header_note(void *user, const char *name, const char *value)
+{
+    struct head *head = user;
+    head->bytes += strlen(name) + strlen(value) + 4;
+    head->is_malformed |= !field_is_token(name) || strchr(value, '\r') != NULL;
+    if (strcasecmp(name, "Content-Length") == 0) {
+        head->length = value;
+        head->framing_count++;
+    } else if (strcasecmp(name, "Transfer-Encoding") == 0) {
+        head->encoding = value;
+        head->framing_count++;
+    } else if (strcasecmp(name, "X-Forwarded-For") == 0) {
+        head->forwarded = value;
+    }
+    head->host_count += strcasecmp(name, "Host") == 0;
+    head->authorization_count += strcasecmp(name, "Authorization") == 0;
+    head->key_count += strcasecmp(name, "Idempotency-Key") == 0;
+}
+
+/* Each proxy appends the address of its own client. Earlier entries may be forged. */
+static void client_find(struct exchange *exchange, const char *forwarded)
+{
+    struct bytes rest = bytes_string(forwarded), entry = {NULL, 0};
+    for (uint32_t i = 0; i < exchange->request.gateway->config->proxy_count && rest.size > 0; i++) {
+        const uint8_t *comma = memrchr(rest.data, ',', rest.size);
+        const size_t begin = comma != NULL ? (size_t)(comma - rest.data) + 1 : 0;
+        entry = text_trim(bytes_of(rest.data + begin, rest.size - begin));
+        rest.size = begin > 0 ? begin - 1 : 0;
+    }
+    char *address = entry.size > 0 ? arena_string(&exchange->request.arena, entry) : NULL;
+    if (address == NULL)
+        return;
+    tokens_mask(address);
+    exchange->client = address;
+}
+
+static void body_too_large(struct exchange *exchange)
+{
+    request_fail(&exchange->request, PAWL_E_LIMIT, "the body is larger than %d MiB",
+                 BODY_BYTES_MAX >> 20);
+}
+
+void exchange_take_head(struct exchange *exchange, const char *method)
+{
+    const size_t target_bytes = exchange->path.size + exchange->query.size;
+    struct head head = {.bytes = target_bytes};
+    exchange->phase = PHASE_BODY;
+    snprintf(exchange->method, sizeof exchange->method, "%s", method);
+    request_each_header(&exchange->request, header_note, &head);
+    client_find(exchange, head.forwarded);
+    cors_headers_add(exchange);
+    if (head.bytes > HEAD_BYTES_MAX)
+        reject(exchange, PAWL_E_LIMIT,
+               target_bytes > HEAD_BYTES_MAX ? MHD_HTTP_URI_TOO_LONG
+                                             : MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE,
+               "the URL and the headers together are larger than 8 KiB");
+    else if (head.is_malformed)
+        reject(exchange, PAWL_E_INVALID, 0, "a header is malformed");
+    else if (head.framing_count > 1 ||
+             (head.encoding != NULL && strcasecmp(head.encoding, "chunked") != 0))
+        reject(exchange, PAWL_E_INVALID, 0,
+               "send either one Content-Length or 'Transfer-Encoding: chunked'");
+    else if (head.host_count > 1 || head.authorization_count > 1 || head.key_count > 1)
+        reject(exchange, PAWL_E_INVALID, 0, "Host, Authorization or Idempotency-Key is repeated");
+    else if (head.length != NULL && strtoull(head.length, NULL, 10) > BODY_BYTES_MAX)
+        body_too_large(exchange);
+    else if (exchange->connection->is_surplus)
+        reject(exchange, PAWL_E_BUSY, MHD_HTTP_TOO_MANY_REQUESTS,
+               "the gateway has reached its connection limit; retry later");
+}
+
+void exchange_take_body(struct exchange *exchange, struct bytes part)
+{
+    struct gateway *gateway = exchange->request.gateway;
+    const size_t size = exchange->received.size + part.size;
+    if (exchange->phase != PHASE_BODY)
+        return;
+    if (size > BODY_BYTES_MAX) {
+        body_too_large(exchange);
+    } else if (size > SMALL_BODY_BYTES && gateway->body_bytes > UNTRUSTED_BODIES_BYTES &&
+               (gateway->body_bytes > ALL_BODIES_BYTES || !authenticate_is_trusted(exchange))) {
+        reject(exchange, PAWL_E_BUSY, MHD_HTTP_TOO_MANY_REQUESTS,
+               "the gateway is receiving too many large requests; retry later");
+    } else {
+        buffer_append(&exchange->received, part.data, part.size);
+        exchange->received_bytes += part.size;
+        gateway->body_bytes += part.size;
+    }
+}
+
+static const char *header_find(void *user, const char *name)
+{
+    return request_header(user, name);
+}
+
+static void handler_run(struct request *request)
+{
+    struct exchange *exchange = exchange_of(request);
+    const struct message message = {.query = exchange->query,
+                                    .header = header_find,
+                                    .user = request,
+                                    .body = request->raw_body};
+    const enum pawl_error error =
+        input_read(&exchange->route, &message, &request->arena, &exchange->input, &request->diag);
+    if (error != PAWL_OK) {
+        reject(exchange, error, exchange->input.status, request->diag.text);
+        return;
+    }
+    const char *namespace_name = request_text(request, "namespace");
+    request->namespace_name = text_is(bytes_string(namespace_name), "-") ? NULL : namespace_name;
+    request->media_type = exchange->input.media_type;
+    if (exchange->input.body.size > 0)
+        request->body = buffer_bytes(&exchange->input.body);
+    request->gateway->endpoints[request->operation->index].handler(request);
+}
+
+static bool is_probe(const struct exchange *exchange)
+{
+    return text_is(exchange->path, "/livez") || text_is(exchange->path, "/readyz");
+}
+
+/* These reveal nothing, and are requested through load balancers, which send any Host. */
+static bool is_open_to_any_host(const struct exchange *exchange)
+{
+    return is_probe(exchange) || text_is(exchange->path, "/v1/openapi.json");
+}
+
+static void unrouted_answer(struct exchange *exchange)
+{
+    struct request *request = &exchange->request;
+    const char *allowed = exchange->route.allowed;
+    const bool is_read = list_has("GET,HEAD", bytes_string(exchange->method));
+    if (allowed[0] != '\0') {
+        if (cors_preflight_answer(exchange))
+            return;
+        request_add_header(request, "Allow", allowed);
+        (void)diag_fail(&request->diag, PAWL_E_INVALID, "this path allows only %s", allowed);
+        reject(exchange, PAWL_E_INVALID, MHD_HTTP_METHOD_NOT_ALLOWED, request->diag.text);
+    } else if (bytes_have_prefix(exchange->path, BYTES_LITERAL("//v1/"))) {
+        reject(exchange, PAWL_E_NOT_FOUND, 0,
+               "the path starts with two slashes; remove the final '/' from the gateway's URL");
+    } else if (!is_read || strcmp(exchange->route.segments[0], "v1") == 0) {
+        reject(exchange, PAWL_E_NOT_FOUND, 0,
+               "the API has no such path; /v1/openapi.json lists the operations");
+    } else if (browser_admit(exchange)) {
+        request->gateway->fallback(request);
+    }
+}
+
+void exchange_dispatch(struct exchange *exchange)
+{
+    struct request *request = &exchange->request;
+    exchange->phase = PHASE_HANDLING;
+    buffer_append(&exchange->received, "", 1);
+    const enum pawl_error error =
+        exchange->received.is_failed
+            ? PAWL_E_NO_MEMORY
+            : route_find(&request->gateway->api, exchange->method, exchange->path, &request->arena,
+                         &exchange->route, &request->diag);
+    if (error != PAWL_OK) {
+        reject(exchange, error, 0, request->diag.text);
+        return;
+    }
+    request->raw_body = bytes_of(exchange->received.data, exchange->received.size - 1);
+    request->operation = exchange->route.operation;
+    if (request->operation == NULL)
+        unrouted_answer(exchange);
+    else if (!request->operation->is_public)
+        authenticate(exchange, handler_run);
+    else if (request->raw_body.size > SMALL_BODY_BYTES)
+        reject(exchange, PAWL_E_LIMIT, 0, "the body is larger than 16 KiB");
+    else if (is_open_to_any_host(exchange) || browser_admit(exchange))
+        handler_run(request);
+}
+
+/* The query is left out: it holds login tickets, and may hold a misplaced token. */
+static void access_log(struct exchange *exchange, unsigned status, uint64_t duration_us)
+{
+    const struct request *request = &exchange->request;
+    struct log *log = &request->gateway->log;
+    const enum access_log wanted = request->gateway->config->access_log;
+    const bool is_routine = is_probe(exchange) || text_is(exchange->path, "/metrics");
+    char path[512];
+    if (wanted == ACCESS_LOG_OFF || (status < 400 && (wanted == ACCESS_LOG_ERRORS || is_routine)))
+        return;
+    const size_t size = exchange->path.size < sizeof path ? exchange->path.size : sizeof path - 1;
+    memcpy(path, exchange->path.data, size);
+    path[size] = '\0';
+    tokens_mask(path);
+    log_begin(log, status >= 500 ? "warn" : "info", "request");
+    log_text(log, "method", exchange->method);
+    log_text(log, "path", path);
+    log_number(log, "status", status);
+    log_text(log, "code", exchange->code);
+    log_text(log, "operation", request->operation != NULL ? request->operation->id : NULL);
+    log_text(log, "credential", caller_name(&exchange->use));
+    log_text(log, "client", exchange->client);
+    log_number(log, "duration_us", duration_us);
+    log_end(log);
+}
+
+void exchange_free(struct exchange *exchange)
+{
+    struct request *request = &exchange->request;
+    struct gateway *gateway = request->gateway;
+    const unsigned status = exchange->status != 0 ? exchange->status : CLIENT_CLOSED_REQUEST;
+    const uint64_t duration_us = loop_clock_us() - exchange->began_us;
+    exchange->phase = PHASE_DONE;
+    call_cancel(exchange);
+    if (exchange->on_end != NULL)
+        exchange->on_end(request);
+    metrics_count(&gateway->metrics, request->operation, status, duration_us);
+    access_log(exchange, status, duration_us);
+    caller_release(&exchange->use);
+    LIST_REMOVE(&gateway->exchanges, exchange, link);
+    gateway->metrics.request_count--;
+    gateway->body_bytes -= exchange->received_bytes;
+    input_done(&exchange->input);
+    buffer_done(&exchange->received);
+    buffer_done(&exchange->out);
+    spare_give(gateway, exchange);
+}

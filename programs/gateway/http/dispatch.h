@@ -1,0 +1,18 @@
+/* The stages of a request, from its request line to its line in the access log. */
+#ifndef PAWL_GATEWAY_DISPATCH_H
+#define PAWL_GATEWAY_DISPATCH_H
+
+#include "programs/gateway/http/exchange.h"
+
+/* Returns NULL without memory. */
+struct exchange *exchange_new(struct connection *connection, const char *target);
+/* Checks the headers, and rejects a request that must not be read any further. */
+void exchange_take_head(struct exchange *exchange, const char *method);
+void exchange_take_body(struct exchange *exchange, struct bytes part);
+/* Routes, authenticates and validates the complete request, and calls its handler. */
+void exchange_dispatch(struct exchange *exchange);
+void exchange_free(struct exchange *exchange);
+/* Frees the exchanges that were kept for later requests. */
+void exchanges_free_spare(struct gateway *gateway);
+
+#endif

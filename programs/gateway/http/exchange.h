@@ -1,0 +1,80 @@
+/* A request and its response, with the parts that route handlers do not see. */
+#ifndef PAWL_GATEWAY_EXCHANGE_H
+#define PAWL_GATEWAY_EXCHANGE_H
+
+#include <netinet/in.h>
+
+#include "programs/gateway/http/state.h"
+#include "programs/gateway/openapi/input.h"
+
+struct MHD_Connection;
+
+struct connection {
+    struct gateway *gateway;
+    struct MHD_Connection *handle;
+    struct exchange *exchange; /* NULL between requests */
+    struct watch hang_up;      /* libmicrohttpd does not watch a suspended connection */
+    struct timer deadline;     /* runs whenever the client has to act */
+    struct tls *tls;
+    char address[INET6_ADDRSTRLEN];
+    bool is_suspended;
+    bool is_dead;    /* the client has gone, or the gateway has given up on it */
+    bool is_surplus; /* beyond the connection limit */
+};
+
+enum phase {
+    PHASE_HEAD,
+    PHASE_BODY,
+    PHASE_HANDLING,
+    PHASE_STREAMING,
+    PHASE_DONE, /* answered or abandoned */
+};
+
+struct reply_header {
+    struct reply_header *next;
+    const char *name, *value;
+};
+
+struct exchange {
+    struct request request; /* first, for exchange_of */
+    struct connection *connection;
+    LIST_LINK(struct exchange) link;
+    enum phase phase;
+    uint64_t began_us;
+    bool has_no_memory;
+    request_handler on_end;
+
+    /* As received */
+    char method[16];
+    struct bytes path, query; /* each is followed by a NUL */
+    const char *client;       /* its address */
+    struct buffer received;
+    size_t received_bytes; /* counted in gateway->body_bytes */
+    struct route route;
+    struct input input;
+
+    /* The caller and the pending call */
+    struct caller_use use;
+    request_handler on_authenticated;
+    struct pawl *scope, *previous_scope;
+    struct pawl *node_handle;
+    request_continuation continuation;
+    struct call_options next_call;
+    request_handler on_drain;
+
+    /* The response */
+    unsigned status;
+    const char *code; /* of a problem */
+    struct reply_header *headers;
+    struct buffer out;
+    size_t out_sent;          /* of a stream */
+    request_handler on_empty; /* of a stream, until it has been called */
+    bool is_stream_complete;
+};
+
+static inline struct exchange *exchange_of(struct request *request)
+{
+    return (struct exchange *)request;
+}
+
+#endif

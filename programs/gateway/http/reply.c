@@ -1,0 +1,260 @@
+#include "programs/gateway/http/reply.h"
+
+#include <microhttpd.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "programs/gateway/base/fields.h"
+#include "programs/gateway/base/members.h"
+#include "programs/gateway/http/connection.h"
+#include "programs/gateway/openapi/project.h"
+#include "programs/gateway/openapi/validate.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
+
+void reply_headers_add(struct request *request, const char *content_type)
+{
+    bool has_caching = false;
+    for (const struct reply_header *at = exchange_of(request)->headers; at != NULL; at = at->next)
+        has_caching |= strcmp(at->name, "Cache-Control") == 0;
+    if (!has_caching)
+        request_add_header(request, "Cache-Control", "no-store");
+    if (content_type == NULL)
+        return;
+    request_add_header(request, "X-Content-Type-Options", "nosniff");
+    request_add_header(request, "Content-Type", content_type);
+}
+
+const char *problem_code(enum pawl_error error)
+{
+    return error == PAWL_E_WAITS_FOR_PERSON ? "INCIDENT_OPEN" : pawl_error_name(error);
+}
+
+static unsigned status_of(const struct problem *problem)
+{
+    return problem->status != 0 ? problem->status : (unsigned)pawl_error_http(problem->error);
+}
+
+void problem_write(const struct problem *problem, struct buffer *json_out)
+{
+    const bool is_unknown = pawl_error_outcome(problem->error) == PAWL_OUTCOME_UNKNOWN;
+    const bool has_detail = problem->detail != NULL && problem->detail[0] != '\0';
+    struct members more = members_of(problem->members);
+    struct buffer value = {0}, detail = {0};
+    utf8_repair(bytes_string(has_detail ? problem->detail : pawl_error_text(problem->error)),
+                &detail);
+    pack_map(&value, 7 + more.count);
+    pack_pair_string(&value, "type", BYTES_LITERAL("about:blank"));
+    pack_pair_string(&value, "title", bytes_string(MHD_get_reason_phrase_for(status_of(problem))));
+    pack_pair_unsigned(&value, "status", status_of(problem));
+    pack_pair_string(&value, "detail", buffer_bytes(&detail));
+    pack_pair_string(&value, "code", bytes_string(problem_code(problem->error)));
+    pack_pair_string(&value, "outcome", bytes_string(is_unknown ? "unknown" : "none"));
+    pack_text(&value, "retryable");
+    pack_bool(&value, pawl_error_is_retryable(problem->error));
+    while (members_next(&more)) {
+        pack_string(&value, more.key);
+        pack_value(&value, more.value);
+    }
+    if (value.is_failed)
+        json_out->is_failed = true;
+    else
+        json_write(buffer_bytes(&value), JSON_COMPACT, json_out);
+    buffer_done(&value);
+    buffer_done(&detail);
+}
+
+/* Returns false if the request has been answered. A stream can only be cut off. */
+static bool may_reply(struct exchange *exchange)
+{
+    stream_end(exchange, false);
+    return exchange->phase != PHASE_DONE;
+}
+
+void request_fail_with(struct request *request, const struct problem *problem)
+{
+    struct exchange *exchange = exchange_of(request);
+    if (!may_reply(exchange))
+        return;
+    buffer_reset(&exchange->out);
+    problem_write(problem, &exchange->out);
+    if (exchange->out.is_failed) {
+        connection_drop(exchange->connection);
+        return;
+    }
+    if (pawl_error_is_retryable(problem->error)) {
+        char seconds[16];
+        snprintf(seconds, sizeof seconds, "%u",
+                 problem->retry_after_s > 0 ? problem->retry_after_s : 1);
+        request_add_header(request, "Retry-After", seconds);
+    }
+    if (status_of(problem) == MHD_HTTP_UNAUTHORIZED)
+        request_add_header(request, "WWW-Authenticate", "Bearer realm=\"pawl\"");
+    exchange->code = problem_code(problem->error);
+    reply_headers_add(request, "application/problem+json");
+    response_send(exchange, status_of(problem));
+}
+
+void request_fail(struct request *request, enum pawl_error error, const char *format, ...)
+{
+    char detail[1024];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(detail, sizeof detail, format, arguments);
+    va_end(arguments);
+    request_fail_with(request, &(struct problem){.error = error, .detail = detail});
+}
+
+static void out_send(struct exchange *exchange, unsigned status, const char *content_type)
+{
+    if (exchange->out.is_failed || exchange->has_no_memory) {
+        request_fail_with(
+            &exchange->request,
+            &(struct problem){.error = PAWL_E_UNKNOWN_OUTCOME,
+                              .detail = "the gateway has no memory for the response"});
+        return;
+    }
+    reply_headers_add(&exchange->request, content_type);
+    response_send(exchange, status);
+}
+
+void request_reply_bytes(struct request *request, unsigned status, const char *content_type,
+                         struct bytes body)
+{
+    struct exchange *exchange = exchange_of(request);
+    if (!may_reply(exchange))
+        return;
+    buffer_append(&exchange->out, body.data, body.size);
+    out_send(exchange, status, content_type);
+}
+
+void request_reply_verbatim(struct request *request, unsigned status, struct bytes value)
+{
+    struct exchange *exchange = exchange_of(request);
+    if (!may_reply(exchange))
+        return;
+    json_write(value, JSON_COMPACT, &exchange->out);
+    out_send(exchange, status, "application/json");
+}
+
+void reply_project(struct request *request, const struct shape *shape, struct bytes value,
+                   struct buffer *json_out)
+{
+    struct endpoint *endpoint = &request->gateway->endpoints[request->operation->index];
+    const struct bytes unknown = project_json(shape, value, json_out);
+    if (unknown.size == 0 || endpoint->has_warned)
+        return;
+    endpoint->has_warned = true;
+    log_message(&request->gateway->log, "warn",
+                "%s omits the unknown field %.*s; the cluster may be newer than the gateway",
+                request->operation->id, SHOWN(unknown));
+}
+
+void request_reply(struct request *request, unsigned status, struct bytes value)
+{
+    struct exchange *exchange = exchange_of(request);
+    const struct response *response = operation_response(request->operation, status);
+    const struct content *content = response_json(response);
+    if (!may_reply(exchange))
+        return;
+    if (response == NULL) {
+        request_fail(request, PAWL_E_INTERNAL, "%s declares no response with status %u",
+                     request->operation->id, status);
+        return;
+    }
+    if (content != NULL && !exchange->has_no_memory) {
+        reply_project(request, content->shape, value, &exchange->out);
+        buffer_append(&exchange->out, "\n", 1);
+    }
+    out_send(exchange, status, content != NULL ? content->media_type : NULL);
+}
+
+void request_reply_take(struct request *request, unsigned status, struct buffer *value)
+{
+    exchange_of(request)->has_no_memory |= value->is_failed;
+    request_reply(request, status, buffer_bytes(value));
+    buffer_done(value);
+}
+
+bool request_validate(struct request *request, struct bytes value)
+{
+    const struct content *content = request->operation->bodies;
+    while (content->shape == NULL)
+        content++;
+    const enum pawl_error error =
+        shape_validate(content->shape, value, "the body", &request->arena, &request->diag);
+    if (error != PAWL_OK)
+        request_fail(request, error, "%s", request->diag.text);
+    return error == PAWL_OK;
+}
+
+/* Returns the seconds until an RFC 3339 timestamp in UTC, rounded up; 0 if it is none or past. */
+static uint32_t seconds_until(const char *timestamp)
+{
+    struct tm civil = {0};
+    if (timestamp == NULL || strptime(timestamp, "%Y-%m-%dT%H:%M:%S", &civil) == NULL)
+        return 0;
+    const time_t left = timegm(&civil) + 1 - time(NULL);
+    return left > 0 ? (uint32_t)left : 0;
+}
+
+static void quota_describe(struct request *request, struct bytes answer, struct problem *problem,
+                           struct buffer *members)
+{
+    struct buffer json = {0};
+    (void)project_json(request->gateway->api.quota, answer, &json);
+    pack_map(members, 1);
+    pack_text(members, "quota");
+    if (!json.is_failed && json_read(buffer_bytes(&json), NULL, members, NULL) == PAWL_OK)
+        problem->members = buffer_bytes(members);
+    problem->retry_after_s = seconds_until(request_member_text(request, answer, "until"));
+    buffer_done(&json);
+}
+
+static const char *repeat_advice(struct request *request)
+{
+    const struct operation *operation = request->operation;
+    for (uint32_t i = 0; i < operation->parameter_count; i++)
+        if (strcmp(operation->parameters[i].name, "Idempotency-Key") == 0)
+            return request_text(request, "Idempotency-Key") != NULL
+                       ? "repeat the request with the same Idempotency-Key"
+                       : "the request had no Idempotency-Key, so a retry can apply it twice";
+    return "repeat the request";
+}
+
+/* The cluster's remedies name the request ID. An HTTP caller can repeat that ID only by having sent
+ * an Idempotency-Key. */
+static const char *remedy_translate(struct request *request, enum pawl_error error,
+                                    const char *detail)
+{
+    static const char reused[] = "the request id was used";
+    if (error == PAWL_E_CONFLICT && strncmp(detail, reused, strlen(reused)) == 0)
+        return "the Idempotency-Key was used for a different request; nothing was changed; use "
+               "another key";
+    if (pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN || !pawl_error_is_retryable(error))
+        return detail;
+    (void)diag_fail(&request->diag, error, "%.*s; %s", (int)strcspn(detail, ";"), detail,
+                    repeat_advice(request));
+    return request->diag.text;
+}
+
+bool request_relay_error(struct request *request, struct pawl_answer *answer)
+{
+    struct problem problem = {.error = pawl_answer_error(answer)};
+    struct buffer members = {0};
+    if (problem.error == PAWL_OK)
+        return false;
+    problem.detail = remedy_translate(request, problem.error, pawl_answer_detail(answer));
+    if ((problem.error == PAWL_E_QUOTA || problem.error == PAWL_E_QUOTA_PAYLOAD) &&
+        member_of(answer_value(answer), "quota").size > 0)
+        quota_describe(request, answer_value(answer), &problem, &members);
+    request_fail_with(request, &problem);
+    buffer_done(&members);
+    return true;
+}
+
+void request_relay(struct request *request, struct pawl_answer *answer)
+{
+    if (!request_relay_error(request, answer))
+        request_reply(request, operation_success(request->operation), answer_value(answer));
+}

@@ -1,0 +1,61 @@
+/* The state that all requests of a gateway share. */
+#ifndef PAWL_GATEWAY_STATE_H
+#define PAWL_GATEWAY_STATE_H
+
+#include "programs/common/admin/ticket.h"
+#include "programs/gateway/base/config.h"
+#include "programs/gateway/http/callers.h"
+#include "programs/gateway/http/metrics.h"
+#include "programs/gateway/http/request.h"
+#include "runtime/log.h"
+
+struct connection;
+struct exchange;
+struct MHD_Daemon;
+struct tls;
+
+/* The check behind /readyz. */
+struct readiness {
+    struct pawl *probe; /* NULL unless a check is running */
+    uint64_t valid_until_ms;
+    struct pawl_diag problem; /* its text is "" if the last check passed */
+    LIST_OF(struct readiness_wait) waiting;
+};
+
+struct endpoint {
+    request_handler handler;
+    bool has_warned; /* of a field that its response schema does not know */
+};
+
+struct gateway {
+    const struct config *config;
+    struct loop loop;
+    struct pawl_loop *pawl_loop;
+    struct log log;
+    struct api api;
+    struct buffer published;    /* the document as JSON, once it has been requested */
+    struct endpoint *endpoints; /* by the index of the operation */
+    request_handler fallback;   /* for paths outside /v1 that have no operation */
+    struct callers callers;
+    struct metrics metrics;
+    struct readiness readiness;
+
+    uint8_t cookie_key[TICKET_KEY_BYTES];
+    char cookie_name[32];
+    uint64_t link_issued_after_ms; /* earlier login links are invalid */
+
+    struct MHD_Daemon *daemon;
+    struct watch daemon_watch;
+    bool needs_run; /* the daemon has work that its descriptor does not show */
+    struct tls *tls;
+    char url[160];
+    bool is_loopback;
+    uint32_t connection_count;
+    size_t body_bytes; /* of all request bodies in memory */
+    LIST_OF(struct exchange) exchanges, spare_exchanges;
+    uint32_t spare_exchange_count;
+    bool is_stopping; /* /readyz fails */
+    bool is_draining; /* long polls are answered, and connections are not kept alive */
+};
+
+#endif

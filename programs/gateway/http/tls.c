@@ -1,0 +1,93 @@
+#include "programs/gateway/http/tls.h"
+
+#include <gnutls/gnutls.h>
+#include <gnutls/x509.h>
+#include <sodium.h>
+#include <stdlib.h>
+
+#include "programs/gateway/base/files.h"
+
+struct tls {
+    size_t reference_count;
+    gnutls_certificate_credentials_t credentials;
+    bool verifies_clients;
+    gnutls_typed_vdata_st purpose;
+};
+
+struct pem_files {
+    struct buffer certificate, key, client_ca;
+};
+
+static gnutls_datum_t datum_of(const struct buffer *buffer)
+{
+    return (gnutls_datum_t){buffer->data, (unsigned)buffer->size};
+}
+
+static enum pawl_error credentials_load(struct tls *tls, const struct config *config,
+                                        struct pem_files *files, struct pawl_diag *diag)
+{
+    TRY(file_read(config->tls_certificate, "certificate", &files->certificate, diag));
+    TRY(file_read(config->tls_key, "private key", &files->key, diag));
+    const gnutls_datum_t certificate = datum_of(&files->certificate), key = datum_of(&files->key);
+    int result = gnutls_certificate_set_x509_key_mem(tls->credentials, &certificate, &key,
+                                                     GNUTLS_X509_FMT_PEM);
+    if (result < 0)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "cannot use the certificate %s with the key %s (both must be PEM, and the "
+                         "key unencrypted): %s",
+                         config->tls_certificate, config->tls_key, gnutls_strerror(result));
+    if (!tls->verifies_clients)
+        return PAWL_OK;
+    TRY(file_read(config->tls_client_ca, "client CA", &files->client_ca, diag));
+    const gnutls_datum_t client_ca = datum_of(&files->client_ca);
+    result =
+        gnutls_certificate_set_x509_trust_mem(tls->credentials, &client_ca, GNUTLS_X509_FMT_PEM);
+    return result > 0 ? PAWL_OK
+                      : diag_fail(diag, PAWL_E_INVALID, "the client CA %s has no PEM certificate",
+                                  config->tls_client_ca);
+}
+
+enum pawl_error tls_load(const struct config *config, struct tls **tls_out, struct pawl_diag *diag)
+{
+    static unsigned char client_purpose[] = GNUTLS_KP_TLS_WWW_CLIENT;
+    struct pem_files files = {0};
+    struct tls *tls = calloc(1, sizeof *tls);
+    if (tls == NULL || gnutls_certificate_allocate_credentials(&tls->credentials) < 0) {
+        free(tls);
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the certificate");
+    }
+    tls->reference_count = 1;
+    tls->verifies_clients = config->tls_client_ca != NULL;
+    tls->purpose = (gnutls_typed_vdata_st){GNUTLS_DT_KEY_PURPOSE_OID, client_purpose, 0};
+    const enum pawl_error error = credentials_load(tls, config, &files, diag);
+    if (files.key.data != NULL)
+        sodium_memzero(files.key.data, files.key.size);
+    buffer_done(&files.certificate);
+    buffer_done(&files.key);
+    buffer_done(&files.client_ca);
+    if (error == PAWL_OK)
+        *tls_out = tls;
+    else
+        tls_release(tls);
+    return error;
+}
+
+struct tls *tls_attach(struct tls *tls, void *session)
+{
+    /* After a failure the session keeps credentials without a certificate, and cannot be used. */
+    (void)gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, tls->credentials);
+    if (tls->verifies_clients) {
+        gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUIRE);
+        gnutls_session_set_verify_cert2(session, &tls->purpose, 1, 0);
+    }
+    tls->reference_count++;
+    return tls;
+}
+
+void tls_release(struct tls *tls)
+{
+    if (tls == NULL || --tls->reference_count > 0)
+        return;
+    gnutls_certificate_free_credentials(tls->credentials);
+    free(tls);
+}

@@ -1,0 +1,29 @@
+/* Decodes the parameters and the body of a request, and validates them against its operation. */
+#ifndef PAWL_GATEWAY_INPUT_H
+#define PAWL_GATEWAY_INPUT_H
+
+#include "programs/gateway/openapi/router.h"
+
+/* A request as it was received. */
+struct message {
+    struct bytes query;
+    const char *(*header)(void *user, const char *name); /* returns NULL if it is absent */
+    void *user;
+    struct bytes body;
+};
+
+/* A zeroed input is empty. Its strings live in the arena or in the message. */
+struct input {
+    const char **parameters; /* in the operation's order; NULL if absent */
+    const char *media_type;
+    struct buffer body; /* the JSON body as a value; empty if there is none */
+    unsigned status;    /* after a failure: its HTTP status, or 0 for that of the error */
+};
+
+/* Call input_done also after a failure. */
+MUST_USE enum pawl_error input_read(const struct route *route, const struct message *message,
+                                    struct arena *arena, struct input *input,
+                                    struct pawl_diag *diag);
+void input_done(struct input *input);
+
+#endif

@@ -1,0 +1,198 @@
+/* Credentials, join tokens and the audit log. */
+#include <sodium.h>
+
+#include "programs/common/admin/credentials.h"
+#include "programs/gateway/routes/route.h"
+
+void route_whoami(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_whoami);
+}
+
+static void on_own_permissions(struct request *request, struct pawl_answer *answer)
+{
+    struct buffer out = {0};
+    if (request_relay_error(request, answer))
+        return;
+    const enum pawl_error error =
+        credential_require(answer_value(answer), request_text(request, "permission"),
+                           request_text(request, "namespace"), &request->diag);
+    if (error != PAWL_OK && error != PAWL_E_FORBIDDEN) {
+        route_fail(request, error);
+        return;
+    }
+    pack_map(&out, 1);
+    pack_text(&out, "allowed");
+    pack_bool(&out, error == PAWL_OK);
+    request_reply_take(request, 200, &out);
+}
+
+void route_check_permission(struct request *request)
+{
+    REQUEST_CALL(request, on_own_permissions, pawl_whoami);
+}
+
+/* ---- creating ---- */
+
+static const char *const kind_names[] = {[PAWL_CREDENTIAL_PERSON] = "user",
+                                         [PAWL_CREDENTIAL_SERVICE] = "service",
+                                         [PAWL_CREDENTIAL_WORKER] = "worker",
+                                         [PAWL_CREDENTIAL_TOKEN] = "token"};
+
+struct creation {
+    struct pawl_credential options;
+    const char *namespace_name;
+    struct new_credential credential;
+    struct buffer permissions, join_token;
+};
+
+static void pack_secrets(const struct creation *creation, struct buffer *out)
+{
+    char text[CONNECTION_LINE_BYTES];
+    if (creation->options.kind == PAWL_CREDENTIAL_TOKEN) {
+        pack_pair_string(out, "token", buffer_bytes(&creation->join_token));
+        return;
+    }
+    key_format(creation->credential.line.secret, text);
+    pack_pair_string(out, "token", bytes_string(text));
+    connection_line_write(&creation->credential.line, text);
+    pack_pair_string(out, "connection", bytes_string(text));
+    sodium_memzero(text, sizeof text);
+}
+
+static void on_created(struct request *request, struct pawl_answer *answer)
+{
+    const struct creation *creation = request->state;
+    struct buffer out = {0};
+    if (request_relay_error(request, answer))
+        return;
+    pack_map(&out, creation->options.kind == PAWL_CREDENTIAL_TOKEN ? 3 : 4);
+    pack_pair_string(&out, "name", bytes_string(creation->credential.name));
+    pack_text(&out, "expiresAt");
+    pack_value(&out, member_of(answer_value(answer), "expiresAt"));
+    pack_secrets(creation, &out);
+    request_reply_take(request, 201, &out);
+}
+
+static enum pawl_error generate(struct request *request, struct bytes status)
+{
+    struct creation *creation = request->state;
+    struct new_credential *credential = &creation->credential;
+    TRY(credential_generate(body_text(request, "name"), kind_names[creation->options.kind],
+                            creation->namespace_name, credential, &request->diag));
+    TRY(credential_locate_cluster(status, &credential->line, &request->diag));
+    creation->options.name = credential->name;
+    creation->options.key = credential->open;
+    return creation->options.kind == PAWL_CREDENTIAL_TOKEN
+               ? credential_join_token(credential, &creation->join_token)
+               : PAWL_OK;
+}
+
+static void on_cluster_located(struct request *request, struct pawl_answer *answer)
+{
+    const struct creation *creation = request->state;
+    if (request_relay_error(request, answer))
+        return;
+    const enum pawl_error error = generate(request, answer_value(answer));
+    if (error != PAWL_OK) {
+        route_fail(request, error);
+        return;
+    }
+    request_next_call(request, &(struct call_options){.namespace_name = creation->namespace_name});
+    REQUEST_CALL(request, on_created, pawl_credential_create, &creation->options);
+}
+
+static void end_creation(struct request *request)
+{
+    struct creation *creation = request->state;
+    sodium_memzero(&creation->credential, sizeof creation->credential);
+    if (creation->join_token.data != NULL)
+        sodium_memzero(creation->join_token.data, creation->join_token.size);
+    buffer_done(&creation->join_token);
+    buffer_done(&creation->permissions);
+}
+
+static struct creation *start_creation(struct request *request)
+{
+    struct creation *creation = route_state(request, sizeof *creation);
+    if (creation == NULL)
+        return NULL;
+    request_on_end(request, end_creation);
+    const char *namespace_name = body_text(request, "namespace");
+    creation->namespace_name = namespace_name != NULL ? namespace_name : "default";
+    creation->options.size = sizeof creation->options;
+    creation->options.life_ms = (uint64_t)request_member_integer(request->body, "ttlMs", 0);
+    return creation;
+}
+
+static enum pawl_credential_kind kind_of(struct bytes name, const char *permissions)
+{
+    for (enum pawl_credential_kind kind = PAWL_CREDENTIAL_PERSON; kind <= PAWL_CREDENTIAL_WORKER;
+         kind++)
+        if (bytes_equal(name, bytes_string(kind_names[kind])))
+            return kind;
+    return credential_default_kind(permissions);
+}
+
+void route_create_credential(struct request *request)
+{
+    struct creation *creation = start_creation(request);
+    if (creation == NULL)
+        return;
+    for (struct members at = members_of(member_of(request->body, "permissions"));
+         members_next(&at);) {
+        struct bytes text = {NULL, 0};
+        (void)value_string(at.value, &text);
+        buffer_append(&creation->permissions, text.data, text.size);
+        buffer_append(&creation->permissions, at.taken < at.count ? "," : "", 1);
+    }
+    if (creation->permissions.is_failed) {
+        route_fail(request, PAWL_E_NO_MEMORY);
+        return;
+    }
+    creation->options.can = (const char *)creation->permissions.data;
+    creation->options.kind =
+        kind_of(value_map_string(request->body, BYTES_LITERAL("kind")), creation->options.can);
+    REQUEST_CALL(request, on_cluster_located, pawl_status);
+}
+
+void route_create_join_token(struct request *request)
+{
+    struct creation *creation = start_creation(request);
+    if (creation == NULL)
+        return;
+    struct pawl_credential *options = &creation->options;
+    options->kind = PAWL_CREDENTIAL_TOKEN;
+    options->can = "join";
+    options->nodes = body_texts(request, "nodes", &options->node_count);
+    if (options->life_ms == 0 && options->node_count == 0)
+        options->life_ms = JOIN_TOKEN_LIFE_MS;
+    REQUEST_CALL(request, on_cluster_located, pawl_status);
+}
+
+/* ---- listing and revoking ---- */
+
+void route_list_credentials(struct request *request)
+{
+    const struct pawl_list list = route_page(request);
+    REQUEST_CALL(request, request_relay, pawl_credential_list, &list);
+}
+
+void route_list_join_tokens(struct request *request)
+{
+    struct pawl_list list = route_page(request);
+    list.status = "token";
+    REQUEST_CALL(request, request_relay, pawl_credential_list, &list);
+}
+
+void route_revoke_credential(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_credential_delete, request_text(request, "name"),
+                 NULL);
+}
+
+void route_list_audit_records(struct request *request)
+{
+    const struct pawl_list list = route_page(request);
+    REQUEST_CALL(request, request_relay, pawl_audit, &list);
+}

@@ -1,0 +1,268 @@
+/* Operations on one workflow, on the incidents of a cause, and on a batch. */
+#include <stdlib.h>
+
+#include "programs/gateway/routes/route.h"
+
+/* Returns 0 for a name that is not in the table. */
+static enum pawl_act operation_named(const char *name)
+{
+    static const struct {
+        const char *name;
+        enum pawl_act operation;
+    } operations[] = {
+        {"cancel", PAWL_ACT_CANCEL},   {"terminate", PAWL_ACT_TERMINATE},
+        {"pause", PAWL_ACT_PAUSE},     {"resume", PAWL_ACT_RESUME},
+        {"retry", PAWL_ACT_RETRY},     {"skip", PAWL_ACT_SKIP},
+        {"give-up", PAWL_ACT_GIVE_UP}, {"set", PAWL_ACT_SET},
+        {"move", PAWL_ACT_MOVE},       {"migrate", PAWL_ACT_MIGRATE},
+        {"fork", PAWL_ACT_FORK},       {"delete", PAWL_ACT_DELETE},
+    };
+    for (size_t i = 0; i < sizeof operations / sizeof operations[0]; i++)
+        if (strcmp(operations[i].name, name) == 0)
+            return operations[i].operation;
+    return 0;
+}
+
+/* The schema of each operation admits only the members that apply to it. */
+static struct pawl_control control_of(struct request *request, const char *operation)
+{
+    return (struct pawl_control){
+        .size = sizeof(struct pawl_control),
+        .act = operation_named(operation),
+        .workflow_id = request_text(request, "workflowId"),
+        .run = request_text(request, "run"),
+        .task = body_text(request, "task"),
+        .output_json = body_json(request, "output"),
+        .reason = body_text(request, "reason"),
+        .by = body_text(request, "actor"),
+        .is_dry_run = value_map_is_true(request->body, BYTES_LITERAL("dryRun")),
+        .incident = (uint32_t)request_member_integer(request->body, "incident", 0),
+        .variables_json = body_json(request, "variables"),
+        .input_json = body_json(request, "input"),
+        .version = body_text(request, "version"),
+        .map_json = body_json(request, "taskMap"),
+        .new_id = body_text(request, "workflowId")};
+}
+
+void route_control(struct request *request)
+{
+    const struct pawl_control control = control_of(request, route_action(request));
+    REQUEST_CALL(request, request_relay, pawl_control, &control);
+}
+
+void route_delete_workflow(struct request *request)
+{
+    struct pawl_control control = control_of(request, "delete");
+    control.reason = request_text(request, "reason");
+    control.seen = request_text(request, "unchangedSince");
+    control.is_dry_run = request_flag(request, "dryRun");
+    REQUEST_CALL(request, request_relay, pawl_control, &control);
+}
+
+/* ---- incidents ---- */
+
+static void list_incidents(struct request *request, uint32_t limit, request_continuation listed)
+{
+    const struct pawl_incidents wanted = {.size = sizeof wanted,
+                                          .cause = request_text(request, "cause"),
+                                          .limit = limit,
+                                          .after = request_text(request, "after")};
+    REQUEST_CALL(request, listed, pawl_incidents, &wanted);
+}
+
+void route_list_incidents(struct request *request)
+{
+    list_incidents(request, (uint32_t)request_integer(request, "limit", 0), request_relay);
+}
+
+enum { RESOLVE_PAGE = 1000 };
+
+/* The page is listed before the first incident is resolved, so a run that stops again is not
+ * resolved twice. */
+struct resolution {
+    struct pawl_control control;
+    struct bytes page;
+    struct members incident; /* the current one */
+    uint32_t resolved_count, rejected_count;
+    struct buffer rejections;
+};
+
+static void reply_resolution(struct request *request)
+{
+    const struct resolution *resolution = request->state;
+    struct buffer out = {.is_failed = resolution->rejections.is_failed};
+    pack_map(&out, 3);
+    pack_pair_unsigned(&out, "resolved", resolution->resolved_count);
+    pack_text(&out, "rejections");
+    pack_array(&out, resolution->rejected_count);
+    buffer_append(&out, resolution->rejections.data, resolution->rejections.size);
+    pack_text(&out, "next");
+    pack_value(&out, member_of(resolution->page, "next"));
+    request_reply_take(request, 200, &out);
+}
+
+static void add_rejection(struct resolution *resolution, const struct pawl_answer *answer)
+{
+    struct buffer *out = &resolution->rejections;
+    pack_map(out, 5);
+    pack_pair_string(out, "workflowId",
+                     value_map_string(resolution->incident.value, BYTES_LITERAL("workflowId")));
+    pack_pair_string(out, "run", bytes_string(resolution->control.run));
+    pack_pair_unsigned(out, "incident", resolution->control.incident);
+    pack_pair_string(out, "code", bytes_string(problem_code(pawl_answer_error(answer))));
+    pack_pair_string(out, "detail", bytes_string(pawl_answer_detail(answer)));
+    resolution->rejected_count++;
+}
+
+/* Returns whether the error would also stop the remaining incidents. */
+static bool stops_resolution(enum pawl_error error)
+{
+    return pawl_error_is_retryable(error) || pawl_error_outcome(error) == PAWL_OUTCOME_UNKNOWN ||
+           error == PAWL_E_FORBIDDEN || error == PAWL_E_UNAUTHENTICATED;
+}
+
+static void resolve_next(struct request *request);
+
+static void on_resolved(struct request *request, struct pawl_answer *answer)
+{
+    struct resolution *resolution = request->state;
+    const enum pawl_error error = pawl_answer_error(answer);
+    if (error == PAWL_OK) {
+        resolution->resolved_count++;
+        resolve_next(request);
+    } else if (!stops_resolution(error)) {
+        add_rejection(resolution, answer);
+        resolve_next(request);
+    } else if (resolution->resolved_count == 0) {
+        request_relay(request, answer);
+    } else {
+        request_fail(request, PAWL_E_UNKNOWN_OUTCOME,
+                     "%u of %u incidents were resolved before an error: %s; repeat the request "
+                     "with the same Idempotency-Key",
+                     resolution->resolved_count, resolution->incident.count,
+                     pawl_answer_detail(answer));
+    }
+}
+
+static void resolve_next(struct request *request)
+{
+    struct resolution *resolution = request->state;
+    struct pawl_control *control = &resolution->control;
+    if (!members_next(&resolution->incident)) {
+        reply_resolution(request);
+        return;
+    }
+    control->run = request_member_text(request, resolution->incident.value, "run");
+    control->incident = (uint32_t)request_member_integer(resolution->incident.value, "incident", 0);
+    /* The request ID leaves out the incident's number, which changes if the run stops again. */
+    request_next_call(request, &(struct call_options){.id_salt = control->run});
+    REQUEST_CALL(request, on_resolved, pawl_control, control);
+}
+
+static void end_resolution(struct request *request)
+{
+    struct resolution *resolution = request->state;
+    buffer_done(&resolution->rejections);
+}
+
+static void on_incidents_listed(struct request *request, struct pawl_answer *answer)
+{
+    if (request_relay_error(request, answer))
+        return;
+    struct resolution *resolution = route_state(request, sizeof *resolution);
+    if (resolution == NULL)
+        return;
+    request_on_end(request, end_resolution);
+    const char *operation = body_text(request, "resolution");
+    resolution->control = control_of(request, operation != NULL ? operation : "");
+    resolution->page = request_keep(request, answer_value(answer));
+    resolution->incident = members_of(member_of(resolution->page, "incidents"));
+    resolve_next(request);
+}
+
+static void on_resolver_identified(struct request *request, struct pawl_answer *answer)
+{
+    if (route_permits(request, answer, "control"))
+        list_incidents(request, RESOLVE_PAGE, on_incidents_listed);
+}
+
+void route_resolve_incidents(struct request *request)
+{
+    REQUEST_CALL(request, on_resolver_identified, pawl_whoami);
+}
+
+/* ---- batches ---- */
+
+/* The schema admits only the form "100/s", with the units s, m and h. */
+static void read_rate(const char *text, struct pawl_batch *batch)
+{
+    char *slash;
+    batch->rate = (uint32_t)strtoul(text, &slash, 10);
+    batch->rate_s = slash[1] == 'h' ? 3600 : slash[1] == 'm' ? 60 : 1;
+}
+
+static enum pawl_error check_batch(const struct pawl_batch *batch, struct pawl_diag *diag)
+{
+    const bool is_signal = batch->asks == 0, is_migration = batch->asks == PAWL_ACT_MIGRATE;
+    if (is_signal && batch->event == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "the operation signal requires 'event'");
+    if (!is_signal && batch->event != NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "'event' applies only to the operation signal");
+    if (is_migration && batch->version == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "the operation migrate requires 'version'");
+    if (!is_migration &&
+        (batch->version != NULL || batch->input_json != NULL || batch->map_json != NULL))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "'version', 'taskMap' and 'input' apply only to the operation migrate");
+    return PAWL_OK;
+}
+
+void route_start_batch(struct request *request)
+{
+    const char *operation = body_text(request, "operation"), *rate = body_text(request, "rate");
+    const struct pawl_publish event = {.size = sizeof event,
+                                       .event_json = body_json(request, "event")};
+    struct pawl_batch batch = {.size = sizeof batch,
+                               .act = PAWL_BATCH_BEGIN,
+                               .query = body_text(request, "query"),
+                               .asks = operation_named(operation != NULL ? operation : ""),
+                               .event = event.event_json != NULL ? &event : NULL,
+                               .version = body_text(request, "version"),
+                               .input_json = body_json(request, "input"),
+                               .map_json = body_json(request, "taskMap"),
+                               .reason = body_text(request, "reason"),
+                               .by = body_text(request, "actor")};
+    if (rate != NULL)
+        read_rate(rate, &batch);
+    const enum pawl_error error = check_batch(&batch, &request->diag);
+    if (error != PAWL_OK) {
+        route_fail(request, error);
+        return;
+    }
+    REQUEST_CALL(request, request_relay, pawl_batch, &batch);
+}
+
+void route_change_batch(struct request *request)
+{
+    const struct pawl_batch batch = {.size = sizeof batch,
+                                     .act = route_action_is(request, "pause")    ? PAWL_BATCH_PAUSE
+                                            : route_action_is(request, "resume") ? PAWL_BATCH_RESUME
+                                                                                 : PAWL_BATCH_STOP,
+                                     .batch = request_text(request, "batchId")};
+    REQUEST_CALL(request, request_relay, pawl_batch, &batch);
+}
+
+void route_list_batches(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_batches, NULL);
+}
+
+static void on_batch(struct request *request, struct pawl_answer *answer)
+{
+    route_relay_item(request, answer, "batches", "there is no such batch");
+}
+
+void route_get_batch(struct request *request)
+{
+    REQUEST_CALL(request, on_batch, pawl_batches, request_text(request, "batchId"));
+}

@@ -1,0 +1,176 @@
+/* Signals and published events: the HTTP binding of CloudEvents 1.0. */
+#include <ctype.h>
+#include <sodium.h>
+#include <strings.h>
+
+#include "programs/gateway/base/fields.h"
+#include "programs/gateway/routes/route.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
+
+struct binary_event {
+    struct request *request;
+    struct buffer pairs;
+    uint32_t pair_count;
+    enum pawl_error error;
+};
+
+static bool has_suffix(const char *text, const char *suffix)
+{
+    const size_t size = strlen(text), suffix_size = strlen(suffix);
+    return size >= suffix_size && strcmp(text + size - suffix_size, suffix) == 0;
+}
+
+static enum pawl_error read_json_body(struct request *request, struct buffer *value_out)
+{
+    struct pawl_diag diag = {0};
+    const enum pawl_error error = json_read(request->raw_body, NULL, value_out, &diag);
+    if (error == PAWL_OK)
+        return PAWL_OK;
+    return diag_fail(&request->diag, error, "cannot read the body as JSON: line %d, column %d: %s",
+                     diag.line, diag.column, diag.text);
+}
+
+static enum pawl_error add_attribute(struct binary_event *event, const char *header,
+                                     const char *encoded)
+{
+    struct request *request = event->request;
+    char *name = arena_string(&request->arena, bytes_string(header + strlen("ce-")));
+    const char *value;
+    if (name == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (char *at = name; *at != '\0'; at++)
+        *at = (char)tolower((unsigned char)*at);
+    if (name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789")] != '\0' ||
+        strcmp(name, "data") == 0 || strcmp(name, "datacontenttype") == 0)
+        return diag_fail(&request->diag, PAWL_E_INVALID,
+                         "the header %s is not a CloudEvents attribute; names have only letters "
+                         "and digits, the body is the data, and Content-Type is its type",
+                         header);
+    if (percent_decode(bytes_string(encoded), false, &request->arena, &value) != PAWL_OK)
+        return diag_fail(&request->diag, PAWL_E_INVALID,
+                         "the header %s is not percent-encoded UTF-8; write %% as %%25", header);
+    pack_pair_string(&event->pairs, name, bytes_string(value));
+    event->pair_count++;
+    return PAWL_OK;
+}
+
+static void on_header(void *user, const char *name, const char *value)
+{
+    struct binary_event *event = user;
+    if (event->error == PAWL_OK && strncasecmp(name, "ce-", strlen("ce-")) == 0)
+        event->error = add_attribute(event, name, value);
+}
+
+static enum pawl_error add_base64(struct binary_event *event, struct bytes data)
+{
+    const size_t size = sodium_base64_encoded_len(data.size, sodium_base64_VARIANT_ORIGINAL);
+    char *text = arena_alloc(&event->request->arena, size);
+    if (text == NULL)
+        return PAWL_E_NO_MEMORY;
+    sodium_bin2base64(text, size, data.data, data.size, sodium_base64_VARIANT_ORIGINAL);
+    pack_pair_string(&event->pairs, "data_base64", bytes_string(text));
+    return PAWL_OK;
+}
+
+/* Stores the body as the JSON event format does: as a value, as a string, or in base64. */
+static enum pawl_error add_data(struct binary_event *event)
+{
+    struct request *request = event->request;
+    const struct bytes type = bytes_string(request_header(request, "Content-Type"));
+    const char *media_type = request->media_type;
+    if (request->raw_body.size == 0)
+        return PAWL_OK;
+    if (!utf8_is_valid(type))
+        return diag_fail(&request->diag, PAWL_E_INVALID, "the Content-Type header is not UTF-8");
+    if (type.size > 0)
+        pack_pair_string(&event->pairs, "datacontenttype", type);
+    event->pair_count += type.size > 0 ? 2 : 1;
+    if (has_suffix(media_type, "/json") || has_suffix(media_type, "+json")) {
+        pack_text(&event->pairs, "data");
+        return read_json_body(request, &event->pairs);
+    }
+    const bool is_text = bytes_have_prefix(bytes_string(media_type), BYTES_LITERAL("text/")) ||
+                         has_suffix(media_type, "/xml") || has_suffix(media_type, "+xml");
+    if (!is_text || !utf8_is_valid(request->raw_body))
+        return add_base64(event, request->raw_body);
+    pack_pair_string(&event->pairs, "data", request->raw_body);
+    return PAWL_OK;
+}
+
+static enum pawl_error read_binary(struct request *request, struct buffer *event_out)
+{
+    struct binary_event event = {.request = request};
+    request_each_header(request, on_header, &event);
+    if (event.error == PAWL_OK)
+        event.error = add_data(&event);
+    pack_map(event_out, event.pair_count);
+    buffer_append(event_out, event.pairs.data, event.pairs.size);
+    event_out->is_failed |= event.pairs.is_failed;
+    buffer_done(&event.pairs);
+    return event.error;
+}
+
+static enum pawl_error read_structured(struct request *request, struct buffer *event_out)
+{
+    if (request->raw_body.size == 0)
+        return diag_fail(&request->diag, PAWL_E_INVALID,
+                         "the request has no event; send a body such as {\"type\": "
+                         "\"order.paid\", \"data\": {}}, or a ce-type header");
+    return read_json_body(request, event_out);
+}
+
+enum content_mode { MODE_UNSUPPORTED, MODE_STRUCTURED, MODE_BINARY };
+
+static enum content_mode content_mode_of(struct request *request)
+{
+    const struct bytes type = bytes_string(request->media_type);
+    if (bytes_have_prefix(type, BYTES_LITERAL("application/cloudevents")))
+        return text_is(type, "application/cloudevents+json") ? MODE_STRUCTURED : MODE_UNSUPPORTED;
+    /* curl sends this type by default, so it almost always means that the header was forgotten. */
+    if (text_is(type, "application/x-www-form-urlencoded") && request->raw_body.size > 0)
+        return MODE_UNSUPPORTED;
+    if (request_header(request, "ce-type") != NULL ||
+        request_header(request, "ce-specversion") != NULL)
+        return MODE_BINARY;
+    return text_is(type, "application/json") || request->raw_body.size == 0 ? MODE_STRUCTURED
+                                                                            : MODE_UNSUPPORTED;
+}
+
+static void reject_media_type(struct request *request)
+{
+    (void)diag_fail(&request->diag, PAWL_E_INVALID,
+                    "cannot read an event with the Content-Type '%.*s'; send one event as "
+                    "application/json or application/cloudevents+json (with curl, add -H "
+                    "'Content-Type: application/json')",
+                    SHOWN(bytes_string(request->media_type)));
+    request_fail_with(
+        request,
+        &(struct problem){.error = PAWL_E_INVALID, .status = 415, .detail = request->diag.text});
+}
+
+void route_send_event(struct request *request)
+{
+    const enum content_mode mode = content_mode_of(request);
+    struct buffer event = {0};
+    if (mode == MODE_UNSUPPORTED) {
+        reject_media_type(request);
+        return;
+    }
+    const enum pawl_error error =
+        mode == MODE_BINARY ? read_binary(request, &event) : read_structured(request, &event);
+    if (error != PAWL_OK) {
+        buffer_done(&event);
+        route_fail(request, error);
+        return;
+    }
+    const char *event_json = route_take_json(request, &event);
+    if (event_json == NULL)
+        return;
+    const struct pawl_publish publish = {.size = sizeof publish,
+                                         .event_json = event_json,
+                                         .workflow_id = request_text(request, "workflowId"),
+                                         .run = request_text(request, "run"),
+                                         .keep_ms = (uint64_t)request_integer(request, "ttlMs", 0)};
+    REQUEST_CALL(request, request_relay, pawl_publish, &publish);
+}

@@ -1,0 +1,117 @@
+/* What decides when work starts: schedules, workers, queues and limits. */
+#include "programs/gateway/routes/route.h"
+#include "workflow/time/timestamp.h"
+
+/* ---- schedules ---- */
+
+void route_list_schedules(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_schedules);
+}
+
+static void change_schedule(struct request *request, struct pawl_schedule schedule)
+{
+    schedule.size = sizeof schedule;
+    schedule.definition = request_text(request, "name");
+    REQUEST_CALL(request, request_relay, pawl_schedule, &schedule);
+}
+
+void route_change_schedule(struct request *request)
+{
+    const enum pawl_schedule_act act =
+        route_action_is(request, "pause") ? PAWL_SCHEDULE_PAUSE : PAWL_SCHEDULE_RESUME;
+    change_schedule(request, (struct pawl_schedule){.act = act});
+}
+
+void route_trigger_schedule(struct request *request)
+{
+    const enum pawl_schedule_act act =
+        value_map_is_true(request->body, BYTES_LITERAL("respectOverlap"))
+            ? PAWL_SCHEDULE_TRIGGER_RESPECT_OVERLAP
+            : PAWL_SCHEDULE_TRIGGER;
+    change_schedule(request, (struct pawl_schedule){.act = act});
+}
+
+static enum pawl_error read_timestamp(struct request *request, const char *key, uint64_t *us_out)
+{
+    int64_t us = 0;
+    const char *problem = timestamp_parse(value_map_string(request->body, bytes_string(key)), &us);
+    if (problem != NULL || us < 0)
+        return diag_fail(&request->diag, PAWL_E_INVALID, "'%s' is %s", key,
+                         problem != NULL ? problem : "before 1970");
+    *us_out = (uint64_t)us;
+    return PAWL_OK;
+}
+
+void route_backfill_schedule(struct request *request)
+{
+    struct pawl_schedule schedule = {.act = PAWL_SCHEDULE_BACKFILL};
+    enum pawl_error error = read_timestamp(request, "from", &schedule.from_us);
+    if (error == PAWL_OK)
+        error = read_timestamp(request, "until", &schedule.until_us);
+    if (error != PAWL_OK)
+        route_fail(request, error);
+    else
+        change_schedule(request, schedule);
+}
+
+/* ---- workers and queues ---- */
+
+void route_list_workers(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_workers, request_text(request, "worker"));
+}
+
+void route_drain_worker(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_worker_drain, request_text(request, "worker"),
+                 route_action_is(request, "resume"));
+}
+
+void route_list_queues(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_steps);
+}
+
+/* ---- limits ---- */
+
+void route_list_limits(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_limits, NULL, NULL);
+}
+
+static void on_limit(struct request *request, struct pawl_answer *answer)
+{
+    route_relay_item(request, answer, "limits", "the step type has no limits");
+}
+
+void route_get_limit(struct request *request)
+{
+    REQUEST_CALL(request, on_limit, pawl_limits, request_text(request, "type"),
+                 request_text(request, "after"));
+}
+
+static void change_limit(struct request *request, struct pawl_limit limit)
+{
+    limit.size = sizeof limit;
+    limit.type = request_text(request, "type");
+    REQUEST_CALL(request, request_relay, pawl_limit, &limit);
+}
+
+void route_set_limit(struct request *request)
+{
+    change_limit(request, (struct pawl_limit){.act = PAWL_LIMIT_SET,
+                                              .limits_json = request_json(request, request->body)});
+}
+
+void route_delete_limit(struct request *request)
+{
+    change_limit(request, (struct pawl_limit){.act = PAWL_LIMIT_REMOVE});
+}
+
+void route_pause_limit(struct request *request)
+{
+    const enum pawl_limit_act act =
+        route_action_is(request, "pause") ? PAWL_LIMIT_PAUSE : PAWL_LIMIT_RESUME;
+    change_limit(request, (struct pawl_limit){.act = act, .key = body_text(request, "key")});
+}

@@ -1,0 +1,117 @@
+/* The endpoints that describe the gateway itself. */
+#include <sodium.h>
+
+#include "programs/gateway/http/state.h"
+#include "programs/gateway/openapi/document.h"
+
+#include "programs/gateway/service/handlers.def"
+
+enum { PROBE_MS = 2000, READY_KEPT_MS = 2000 };
+
+static const char plain_text[] = "text/plain; charset=utf-8";
+
+static void buffer_reply(struct request *request, const char *content_type, struct buffer *body)
+{
+    if (body->is_failed)
+        request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
+    else
+        request_reply_bytes(request, 200, content_type, buffer_bytes(body));
+    buffer_done(body);
+}
+
+void service_openapi(struct request *request)
+{
+    struct buffer *json = &request->gateway->published;
+    if (json->size == 0)
+        document_published(request->gateway->api.document, JSON_COMPACT, json);
+    if (json->is_failed)
+        buffer_reply(request, NULL, json);
+    else
+        request_reply_bytes(request, 200, "application/json", buffer_bytes(json));
+}
+
+void service_metrics(struct request *request)
+{
+    const struct gateway *gateway = request->gateway;
+    struct buffer text = {0};
+    metrics_write(&gateway->metrics, gateway->connection_count, gateway->callers.open_count, &text);
+    buffer_reply(request, "text/plain; version=0.0.4; charset=utf-8", &text);
+}
+
+void service_liveness(struct request *request)
+{
+    request_reply_bytes(request, 200, plain_text, BYTES_LITERAL("ok\n"));
+}
+
+struct readiness_wait {
+    LIST_LINK(struct readiness_wait) link;
+    struct request *request;
+};
+
+static void readiness_reply(struct request *request)
+{
+    const struct gateway *gateway = request->gateway;
+    if (gateway->is_stopping)
+        request_fail(request, PAWL_E_NOT_READY, "the gateway is shutting down");
+    else if (gateway->readiness.problem.text[0] != '\0')
+        request_fail(request, PAWL_E_NOT_READY, "%s", gateway->readiness.problem.text);
+    else
+        service_liveness(request);
+}
+
+/* The gateway has no credential, so it presents a random key. Only a leader that has proved the
+ * cluster key and confirmed its quorum rejects that key. */
+static void probe_answered(struct pawl_answer *answer, void *user)
+{
+    struct gateway *gateway = user;
+    struct readiness *readiness = &gateway->readiness;
+    const bool is_ready = pawl_answer_error(answer) == PAWL_E_UNAUTHENTICATED;
+    (void)diag_fail(&readiness->problem, PAWL_E_NOT_READY, "%s",
+                    is_ready ? "" : pawl_answer_detail(answer));
+    readiness->valid_until_ms = is_ready ? loop_now_ms(&gateway->loop) + READY_KEPT_MS : 0;
+    pawl_close(readiness->probe);
+    readiness->probe = NULL;
+    for (struct readiness_wait *at = readiness->waiting.first; at != NULL; at = at->link.next)
+        readiness_reply(at->request);
+}
+
+static enum pawl_error probe_start(struct gateway *gateway, struct pawl_diag *diag)
+{
+    struct readiness *readiness = &gateway->readiness;
+    struct pawl *probe = NULL;
+    uint8_t secret[KEY_BYTES];
+    if (readiness->probe != NULL)
+        return PAWL_OK;
+    randombytes_buf(secret, sizeof secret);
+    TRY(callers_open(&gateway->callers, secret, NULL, &probe, diag));
+    const enum pawl_error error = pawl_whoami_async(probe, PROBE_MS, probe_answered, gateway, diag);
+    if (error == PAWL_OK)
+        readiness->probe = probe;
+    else
+        pawl_close(probe);
+    return error;
+}
+
+static void readiness_ended(struct request *request)
+{
+    struct readiness_wait *wait = request->state;
+    LIST_REMOVE(&request->gateway->readiness.waiting, wait, link);
+}
+
+void service_readiness(struct request *request)
+{
+    struct gateway *gateway = request->gateway;
+    if (gateway->is_stopping || loop_now_ms(request->loop) < gateway->readiness.valid_until_ms) {
+        readiness_reply(request);
+        return;
+    }
+    struct readiness_wait *wait = ARENA_NEW(&request->arena, struct readiness_wait);
+    if (wait == NULL || probe_start(gateway, &request->diag) != PAWL_OK) {
+        request_fail(request, PAWL_E_NOT_READY, "%s", request->diag.text);
+        return;
+    }
+    wait->request = request;
+    request->state = wait;
+    LIST_APPEND(&gateway->readiness.waiting, wait, link);
+    request_on_end(request, readiness_ended);
+}

@@ -1,0 +1,260 @@
+/* The routes through which a worker polls, reports and leaves. The leader holds the session, and
+ * its answers already have their public shape. */
+#include "programs/gateway/base/config.h"
+#include "programs/gateway/base/fields.h"
+#include "programs/gateway/base/members.h"
+#include "programs/gateway/http/request.h"
+#include "programs/gateway/workers/report_repair.h"
+#include "proto/base/utf8.h"
+#include "proto/messages/fence_text.h"
+#include "proto/messages/peer_messages.h"
+#include "proto/text/json.h"
+
+#include "programs/gateway/workers/handlers.def"
+
+enum { QUOTED_BYTES_MAX = 80 };
+
+static void relay_unchanged(struct request *request, struct pawl_answer *answer)
+{
+    if (pawl_answer_error(answer) == PAWL_E_UNSUPPORTED) { /* an older leader */
+        request_fail(request, PAWL_E_VERSION,
+                     "HTTP workers need cluster version %d; upgrade pawld on all nodes",
+                     LEVEL_REMOTE_WORKERS);
+        return;
+    }
+    if (request_relay_error(request, answer))
+        return;
+    if (operation_success(request->operation) == 204)
+        request_reply(request, 204, value_null);
+    else
+        request_reply_verbatim(request, 200, answer_value(answer));
+}
+
+static void fail_as_diag(struct request *request, enum pawl_error error)
+{
+    const char *text = request->diag.text;
+    request_fail_with(request,
+                      &(struct problem){.error = error, .detail = text[0] != '\0' ? text : NULL});
+}
+
+/* ---- reading validated values ---- */
+
+static struct bytes string_of(struct bytes value)
+{
+    struct bytes text = {NULL, 0};
+    (void)value_string(value, &text);
+    return text;
+}
+
+static enum pawl_error fence_read(struct request *request, struct bytes value,
+                                  struct pawl_fence *fence_out)
+{
+    const struct bytes text = string_of(value), quoted = utf8_cut(text, QUOTED_BYTES_MAX);
+    struct msg_fence fence;
+    if (!fence_parse(text, &fence))
+        return diag_fail(&request->diag, PAWL_E_INVALID,
+                         "\"%.*s\" is not a fence; send the fence of the step unchanged",
+                         (int)quoted.size, (const char *)quoted.data);
+    *fence_out = (struct pawl_fence){.partition = fence.partition,
+                                     .term = fence.term,
+                                     .index = fence.index,
+                                     .ordinal = fence.ordinal};
+    return PAWL_OK;
+}
+
+static enum pawl_error fences_read(struct request *request, const char *key,
+                                   const struct pawl_fence **fences_out, size_t *count_out)
+{
+    struct members at = members_of(value_map_part(request->body, bytes_string(key)));
+    struct pawl_fence *fences = arena_array(&request->arena, at.count + 1, sizeof *fences);
+    if (fences == NULL)
+        return PAWL_E_NO_MEMORY;
+    while (members_next(&at))
+        TRY(fence_read(request, at.value, &fences[at.taken - 1]));
+    *fences_out = fences;
+    *count_out = at.count;
+    return PAWL_OK;
+}
+
+/* ---- poll ---- */
+
+static enum pawl_error types_read(struct request *request, struct pawl_remote_poll *poll)
+{
+    struct members at = members_of(value_map_part(request->body, BYTES_LITERAL("types")));
+    const char **types = arena_array(&request->arena, at.count + 1, sizeof *types);
+    if (types == NULL)
+        return PAWL_E_NO_MEMORY;
+    while (members_next(&at)) {
+        const struct bytes type = string_of(at.value);
+        if (text_trim(type).size < type.size) /* the worker would wait forever */
+            return diag_fail(&request->diag, PAWL_E_INVALID,
+                             "'types[%u]' in the body starts or ends with white space; remove it",
+                             at.taken - 1);
+        if ((types[at.taken - 1] = arena_string(&request->arena, type)) == NULL)
+            return PAWL_E_NO_MEMORY;
+    }
+    poll->types = types;
+    poll->type_count = at.count;
+    return PAWL_OK;
+}
+
+static void poll_drain(struct request *request)
+{
+    request_fail(request, PAWL_E_NOT_READY, "this gateway is stopping; poll again");
+}
+
+void route_poll_steps(struct request *request)
+{
+    const struct bytes body = request->body;
+    struct pawl_remote_poll poll = {
+        .size = sizeof poll,
+        .worker_id = request_text(request, "workerId"),
+        .sequence = (uint64_t)request_member_integer(body, "sequence", 0),
+        .slots = (uint32_t)request_member_integer(body, "slots", 0),
+        .wait_ms = (uint32_t)request_member_integer(body, "waitMs", INT32_MAX),
+        .program = request_member_text(request, body, "program"),
+        .version = request_member_text(request, body, "version"),
+        .host = request_member_text(request, body, "host"),
+        .pid = (uint32_t)request_member_integer(body, "pid", 0)};
+    enum pawl_error error = types_read(request, &poll);
+    if (error == PAWL_OK)
+        error = fences_read(request, "held", &poll.held, &poll.held_count);
+    if (error != PAWL_OK) {
+        fail_as_diag(request, error);
+        return;
+    }
+    request_next_call(request, &(struct call_options){.on_drain = poll_drain});
+    REQUEST_CALL(request, relay_unchanged, pawl_remote_poll, &poll);
+}
+
+/* ---- reports ---- */
+
+static enum pawl_step_outcome outcome_of(struct bytes name)
+{
+    if (bytes_equal(name, BYTES_LITERAL("completed")))
+        return PAWL_STEP_COMPLETED;
+    if (bytes_equal(name, BYTES_LITERAL("failed")))
+        return PAWL_STEP_FAILED;
+    return bytes_equal(name, BYTES_LITERAL("returned")) ? PAWL_STEP_RETURNED
+                                                        : PAWL_STEP_HANDED_OVER;
+}
+
+static enum pawl_error problem_keep(struct request *request, const struct pawl_problem *problem,
+                                    struct pawl_remote_report *report)
+{
+    report->problem =
+        (const void *)arena_copy(&request->arena, bytes_of(problem, sizeof *problem)).data;
+    return report->problem != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error error_read(struct request *request, struct bytes error,
+                                  struct pawl_remote_report *report)
+{
+    const int64_t after_ms = request_member_integer(error, "retryAfterMs", 0);
+    bool is_retryable = true;
+    (void)value_boolean(value_map_part(error, BYTES_LITERAL("retryable")), &is_retryable);
+    const struct pawl_problem problem = {
+        .size = sizeof problem,
+        .type = request_member_text(request, error, "type"),
+        .title = request_member_text(request, error, "title"),
+        .detail = request_member_text(request, error, "detail"),
+        .status = (uint32_t)request_member_integer(error, "status", 0),
+        .retry_after_ms = after_ms < UINT32_MAX ? (uint32_t)after_ms : UINT32_MAX,
+        .is_final = !is_retryable};
+    return problem_keep(request, &problem, report);
+}
+
+/* One pass over the members, because an output can be large. */
+static enum pawl_error report_read(struct request *request, struct bytes value,
+                                   const char *output_error, struct pawl_remote_report *report)
+{
+    int64_t step = 0;
+    report->size = sizeof *report;
+    for (struct members at = members_of(value); members_next(&at);) {
+        if (bytes_equal(at.key, BYTES_LITERAL("fence"))) {
+            TRY(fence_read(request, at.value, &report->fence));
+        } else if (bytes_equal(at.key, BYTES_LITERAL("run"))) {
+            report->run = arena_string(&request->arena, string_of(at.value));
+        } else if (bytes_equal(at.key, BYTES_LITERAL("step"))) {
+            report->step = value_integer(at.value, &step) ? (uint32_t)step : 0;
+        } else if (bytes_equal(at.key, BYTES_LITERAL("outcome"))) {
+            report->outcome = outcome_of(string_of(at.value));
+        } else if (bytes_equal(at.key, BYTES_LITERAL("output"))) {
+            report->output_msgpack = at.value.data;
+            report->output_bytes = at.value.size;
+        } else {
+            TRY(error_read(request, at.value, report));
+        }
+    }
+    if (report->run == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (output_error == NULL || report->outcome != PAWL_STEP_COMPLETED)
+        return PAWL_OK;
+    const struct pawl_problem problem = {
+        .size = sizeof problem, .detail = output_error, .is_final = true};
+    report->outcome = PAWL_STEP_FAILED;
+    return problem_keep(request, &problem, report);
+}
+
+static enum pawl_error reports_parse(struct request *request, struct report_repairs *repairs,
+                                     struct buffer *value)
+{
+    static const struct value_limits limits = {
+        .bytes_max = 3 * BODY_BYTES_MAX, .depth_max = BODY_DEPTH_MAX, .nodes_max = BODY_NODES_MAX};
+    const struct bytes body = request->raw_body;
+    const bool may_have_nul = strstr((const char *)body.data, "\\u0000") != NULL;
+    struct pawl_diag why = {0};
+    if (!may_have_nul && json_read(body, &limits, value, NULL) == PAWL_OK)
+        return PAWL_OK;
+    report_repair(body, &request->arena, repairs);
+    if (repairs->body.is_failed)
+        return PAWL_E_NO_MEMORY;
+    const enum pawl_error error = json_read(buffer_bytes(&repairs->body), &limits, value, &why);
+    if (error != PAWL_OK)
+        return diag_fail(&request->diag, error, "cannot read the JSON body: %s", why.text);
+    return PAWL_OK;
+}
+
+static enum pawl_error reports_send(struct request *request, struct report_repairs *repairs,
+                                    struct buffer *value)
+{
+    TRY(reports_parse(request, repairs, value));
+    if (!request_validate(request, buffer_bytes(value)))
+        return PAWL_OK; /* it has been answered */
+    struct members at = members_of(value_map_part(buffer_bytes(value), BYTES_LITERAL("reports")));
+    struct pawl_remote_report *reports =
+        arena_array(&request->arena, at.count + 1, sizeof *reports);
+    if (reports == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; members_next(&at); i++)
+        TRY(report_read(request, at.value, repairs->output_errors[i], &reports[i]));
+    REQUEST_CALL(request, relay_unchanged, pawl_remote_report, request_text(request, "workerId"),
+                 reports, at.count);
+    return PAWL_OK;
+}
+
+void route_report_steps(struct request *request)
+{
+    struct report_repairs repairs = {.body = {0}};
+    struct buffer value = {0};
+    const enum pawl_error error = reports_send(request, &repairs, &value);
+    if (error != PAWL_OK)
+        fail_as_diag(request, error);
+    buffer_done(&repairs.body);
+    buffer_done(&value);
+}
+
+/* ---- leave ---- */
+
+void route_leave_worker(struct request *request)
+{
+    const struct pawl_fence *started = NULL;
+    size_t count = 0;
+    const enum pawl_error error = fences_read(request, "started", &started, &count);
+    if (error != PAWL_OK) {
+        fail_as_diag(request, error);
+        return;
+    }
+    REQUEST_CALL(request, relay_unchanged, pawl_remote_leave, request_text(request, "workerId"),
+                 (uint64_t)request_member_integer(request->body, "sequence", 0), started, count);
+}

@@ -1,0 +1,384 @@
+#include "programs/kafka/config/mapping.h"
+
+#include <stdio.h>
+
+#include "programs/common/shell/arguments.h"
+#include "programs/kafka/config/template.h"
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
+#include "workflow/definition/read/template.h"
+#include "workflow/rows/state.h"
+
+/* An event has the record's own attributes where the rule gives none. */
+#define EVENT_DEFAULTS                                                                             \
+    "{id: $record.id, source: (\"/kafka/\" + $record.topic), type: $record.topic} + $event"        \
+    " + (if $event.data_base64 then {} else {data: .} end)"
+
+static enum pawl_error topic_read(const struct document *document, struct bytes map,
+                                  const char *key, const char **topic_out)
+{
+    const struct bytes node = member_of(map, key);
+    if (node.size == 0)
+        return PAWL_OK;
+    TRY(document_text(document, node, key, topic_out));
+    if (topic_is_valid(*topic_out))
+        return PAWL_OK;
+    return document_fail(document, node,
+                         "invalid %s '%.100s'; use up to 249 letters, digits, '.', '_' and '-'",
+                         key, *topic_out);
+}
+
+/* ---- in ---- */
+
+static bool has_expression(struct bytes node)
+{
+    struct bytes text;
+    size_t begin, end;
+    return value_string(node, &text) && text_expression_find(text, 0, &begin, &end);
+}
+
+/* `workflowId: .id` would give every record the same ID. */
+static enum pawl_error name_check(const struct document *document, struct bytes node,
+                                  const char *key)
+{
+    const char *text;
+    if (has_expression(node))
+        return PAWL_OK;
+    TRY(document_text(document, node, key, &text));
+    if (text[0] == '.' || text[0] == '$')
+        return document_fail(document, node, "write the expression in '%s' as ${ %.100s }", key,
+                             text);
+    return PAWL_OK;
+}
+
+/* Appends `+ {KEY: VALUE}` for each of `keys` that the map has. A name can be a number. */
+static enum pawl_error members_append(const struct document *document, struct bytes map,
+                                      const char *const *keys, bool are_names, struct buffer *code)
+{
+    for (; *keys != NULL; keys++) {
+        const struct bytes node = member_of(map, *keys);
+        struct bytes text = {0};
+        if (node.size == 0)
+            continue;
+        (void)value_string(node, &text);
+        if (are_names || bytes_have_prefix(text, BYTES_LITERAL(".")))
+            TRY(name_check(document, node, *keys));
+        code_append(code, " + {");
+        code_append(code, *keys);
+        code_append(code, ": (");
+        TRY(template_append(document, node, code));
+        code_append(code, are_names ? " | if type == \"number\" then tostring else . end)}" : ")}");
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error start_read(const struct document *document, struct bytes node,
+                                  struct in_rule *rule, struct buffer *code)
+{
+    unsigned on_conflict, on_reuse;
+    TRY(document_keys(document, node, "'start'",
+                      NAMES("definition", "version", "workflowId", "input", "attributes",
+                            "onConflict", "onReuse")));
+    TRY(document_require(document, node, "'start'", "definition"));
+    TRY(document_choice(document, node, "onConflict", NAMES("fail", "use-existing", "terminate"),
+                        &on_conflict));
+    TRY(document_choice(document, node, "onReuse", NAMES("allow", "allow-if-failed", "reject"),
+                        &on_reuse));
+    rule->on_conflict = (enum pawl_on_conflict)on_conflict;
+    rule->on_reuse = (enum pawl_on_reuse)on_reuse;
+    rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
+                                !has_expression(member_of(node, "version"));
+    code_append(code, member_of(node, "input").size > 0 ? "{}" : "{input: .}");
+    TRY(members_append(document, node, NAMES("definition", "version", "workflowId"), true, code));
+    return members_append(document, node, NAMES("input", "attributes"), false, code);
+}
+
+static enum pawl_error ttl_read(const struct document *document, struct bytes node,
+                                uint64_t *ms_out)
+{
+    struct pawl_diag diag = {0};
+    const char *text;
+    if (node.size == 0)
+        return PAWL_OK;
+    TRY(document_text(document, node, "ttl", &text));
+    if (cli_duration(text, ms_out, &diag) != PAWL_OK)
+        return document_fail(document, node, "invalid ttl: %s", diag.text);
+    if (*ms_out == 0 || *ms_out > EVENT_KEPT_MS_MAX)
+        return document_fail(document, node, "'ttl' must be from 1ms to 7d");
+    return PAWL_OK;
+}
+
+static enum pawl_error event_read(const struct document *document, struct bytes node,
+                                  struct in_rule *rule, struct buffer *code)
+{
+    const bool is_signal = rule->action == ACTION_SIGNAL;
+    TRY(document_keys(
+        document, node, is_signal ? "'signal'" : "'event'",
+        NAMES("type", "source", "id", "subject", "data", is_signal ? "workflowId" : "ttl")));
+    if (is_signal)
+        TRY(document_require(document, node, "'signal'", "workflowId"));
+    TRY(ttl_read(document, member_of(node, "ttl"), &rule->ttl_ms));
+    code_append(code, "{event: ((" EVENT_DEFAULTS);
+    if (member_of(node, "data").size > 0)
+        code_append(code, " | del(.data_base64, .datacontenttype)");
+    code_append(code, ")");
+    TRY(members_append(document, node, NAMES("type", "source", "id", "subject"), true, code));
+    TRY(members_append(document, node, NAMES("data"), false, code));
+    code_append(code, ")}");
+    return members_append(document, node, NAMES("workflowId"), true, code);
+}
+
+static enum pawl_error action_read(const struct document *document, struct bytes entry,
+                                   struct in_rule *rule)
+{
+    static const char *const keys[] = {
+        [ACTION_START] = "start", [ACTION_SIGNAL] = "signal", [ACTION_EVENT] = "event"};
+    struct buffer code = {0};
+    unsigned count = 0;
+    for (unsigned i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (member_of(entry, keys[i]).size == 0)
+            continue;
+        rule->action = (enum rule_action)i;
+        count++;
+    }
+    if (count != 1)
+        return document_fail(document, entry,
+                             "a rule needs exactly one of 'start', 'signal' and 'event'");
+    const struct bytes node = member_of(entry, keys[rule->action]);
+    enum pawl_error error = rule->action == ACTION_START ? start_read(document, node, rule, &code)
+                                                         : event_read(document, node, rule, &code);
+    if (error == PAWL_OK && code.is_failed)
+        error = PAWL_E_NO_MEMORY;
+    if (error == PAWL_OK)
+        error = template_compile(document, node, buffer_bytes(&code), &rule->arguments);
+    buffer_done(&code);
+    return error;
+}
+
+static enum pawl_error condition_read(const struct document *document, struct bytes node,
+                                      struct in_rule *rule)
+{
+    struct bytes text;
+    if (node.size == 0)
+        return PAWL_OK;
+    if (!value_string(node, &text))
+        return document_fail(document, node, "'if' must be an expression, such as ${ .paid }");
+    return template_compile(document, node, text_expression(text), &rule->condition);
+}
+
+static enum pawl_error topic_add(const struct document *document, struct bytes entry,
+                                 struct in_topic *topic)
+{
+    unsigned order;
+    topic->generation = "1";
+    TRY(document_member(document, entry, "generation", &topic->generation));
+    TRY(document_choice(document, entry, "order", NAMES("partition", "key"), &order));
+    topic->is_ordered_by_key = order == 1;
+    return PAWL_OK;
+}
+
+static enum pawl_error later_rule_check(const struct document *document, struct bytes entry,
+                                        const struct in_topic *topic)
+{
+    if (topic->rules[topic->rule_count - 1].condition == NULL)
+        return document_fail(document, entry,
+                             "this rule never applies: an earlier rule for %s has no 'if'",
+                             topic->name);
+    for (const char *const *key = NAMES("generation", "order"); *key != NULL; key++)
+        if (member_of(entry, *key).size > 0)
+            return document_fail(document, node_key(entry, *key),
+                                 "'%s' applies to all of %s; move it to the topic's first rule",
+                                 *key, topic->name);
+    return PAWL_OK;
+}
+
+static enum pawl_error in_read(const struct document *document, struct bytes entry,
+                               struct mapping *mapping)
+{
+    const char *name = "";
+    struct in_rule rule = {0};
+    TRY(document_keys(document, entry, "a rule of 'in'",
+                      NAMES("topic", "generation", "order", "if", "start", "signal", "event")));
+    TRY(document_require(document, entry, "a rule", "topic"));
+    TRY(topic_read(document, entry, "topic", &name));
+    if (strcmp(name, mapping->dead_letter_topic) == 0)
+        return document_fail(document, member_of(entry, "topic"),
+                             "%s is the dead-letter topic; a rejected record would loop", name);
+    struct in_topic *topic = mapping_topic(mapping, name);
+    if (topic == NULL) {
+        topic = &mapping->topics[mapping->topic_count++];
+        topic->name = name;
+    }
+    TRY(topic->rule_count == 0 ? topic_add(document, entry, topic)
+                               : later_rule_check(document, entry, topic));
+    TRY(condition_read(document, member_of(entry, "if"), &rule));
+    TRY(action_read(document, entry, &rule));
+    if (!ARENA_RESERVE(document->arena, &topic->rules, &topic->rule_capacity,
+                       topic->rule_count + 1))
+        return PAWL_E_NO_MEMORY;
+    topic->rules[topic->rule_count++] = rule;
+    return PAWL_OK;
+}
+
+/* ---- out ---- */
+
+static enum pawl_error history_type_check(const struct document *document, struct bytes node,
+                                          const char *type)
+{
+    struct suggestion suggestion;
+    suggestion_begin(&suggestion);
+    for (unsigned kind = 1; kind < EV_COUNT; kind++) {
+        if (strcmp(type, event_name((uint8_t)kind)) == 0)
+            return PAWL_OK;
+        suggestion_offer(&suggestion, bytes_string(type), bytes_string(event_name((uint8_t)kind)));
+    }
+    return document_fail(document, node, "there is no history event type '%.100s'%s", type,
+                         suggestion.text);
+}
+
+static enum pawl_error selection_read(const struct document *document, struct bytes entry,
+                                      const char *key, struct bytes *selection_out)
+{
+    struct bytes node = *selection_out = member_of(entry, key);
+    struct node_elements types = node_elements_of(node);
+    const char *type;
+    if (node.size == 0 ||
+        bytes_equal(value_map_string(entry, bytes_string(key)), BYTES_LITERAL("all")))
+        return PAWL_OK;
+    if (types.left == 0)
+        return document_fail(document, node, "'%s' must be a list of types, or the word all", key);
+    while (node_element_next(&types, &node)) {
+        TRY(document_text(document, node, key, &type));
+        if (value_kind_of(node) != VALUE_STRING || strchr(type, '*') != NULL ||
+            strcmp(type, "all") == 0)
+            return document_fail(document, node, "list exact types, or write '%s: all'", key);
+        if (strcmp(key, "history") == 0)
+            TRY(history_type_check(document, node, type));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error out_read(const struct document *document, struct bytes entry,
+                                struct mapping *mapping)
+{
+    struct out_rule *rule = &mapping->outs[mapping->out_count++];
+    TRY(document_keys(document, entry, "a rule of 'out'",
+                      NAMES("topic", "emitted", "history", "definition")));
+    TRY(document_require(document, entry, "a rule", "topic"));
+    TRY(topic_read(document, entry, "topic", &rule->topic));
+    TRY(document_member(document, entry, "definition", &rule->definition));
+    TRY(selection_read(document, entry, "emitted", &rule->emitted));
+    TRY(selection_read(document, entry, "history", &rule->history));
+    if (rule->emitted.size + rule->history.size == 0)
+        return document_fail(document, entry, "a rule needs 'emitted' or 'history'");
+    if (strcmp(rule->topic, mapping->cursor_topic) == 0)
+        return document_fail(document, member_of(entry, "topic"),
+                             "%s is the cursor topic, which can hold nothing else", rule->topic);
+    return PAWL_OK;
+}
+
+bool selection_has(struct bytes selection, struct bytes type)
+{
+    struct bytes node, text;
+    for (struct node_elements all = node_elements_of(selection); node_element_next(&all, &node);)
+        if (value_string(node, &text) && bytes_equal(text, type))
+            return true;
+    return value_kind_of(selection) == VALUE_STRING;
+}
+
+/* An older leader would reject the name of a type that it does not know, so `all` names none. */
+static enum pawl_error feed_types_find(struct mapping *mapping)
+{
+    char types[EV_COUNT * 32] = "";
+    for (unsigned kind = 1; kind < EV_COUNT; kind++) {
+        const char *name = event_name((uint8_t)kind);
+        const size_t size = strlen(types);
+        bool is_needed = false;
+        for (size_t i = 0; i < mapping->out_count; i++) {
+            const struct out_rule *rule = &mapping->outs[i];
+            if (value_kind_of(rule->history) == VALUE_STRING)
+                return PAWL_OK;
+            is_needed |= selection_has(rule->history, bytes_string(name)) ||
+                         (kind == EV_EVENT_EMITTED && rule->emitted.size > 0);
+        }
+        if (is_needed)
+            snprintf(types + size, sizeof types - size, "%s%s", size > 0 ? "," : "", name);
+    }
+    mapping->feed_types = arena_string(&mapping->arena, bytes_string(types));
+    return mapping->feed_types != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+/* ---- the file ---- */
+
+static enum pawl_error rules_read(const struct document *document, const char *key,
+                                  enum pawl_error (*read)(const struct document *, struct bytes,
+                                                          struct mapping *),
+                                  struct mapping *mapping)
+{
+    struct bytes node = member_of(document->root, key);
+    if (node.size > 0 && value_kind_of(node) != VALUE_ARRAY)
+        return document_fail(document, node, "'%s' must be a list of rules: - topic: ...", key);
+    for (struct node_elements all = node_elements_of(node); node_element_next(&all, &node);)
+        TRY(read(document, node, mapping));
+    return PAWL_OK;
+}
+
+static enum pawl_error names_read(const struct document *document, struct mapping *mapping)
+{
+    const size_t size = NAME_BYTES_MAX + sizeof ".dead-letters";
+    char *dead_letters = arena_alloc(document->arena, size);
+    char *cursor = arena_alloc(document->arena, size);
+    if (dead_letters == NULL || cursor == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(document_require(document, document->root, "the mapping", "name"));
+    TRY(topic_read(document, document->root, "name", &mapping->name));
+    if (strlen(mapping->name) > NAME_BYTES_MAX)
+        return document_fail(document, member_of(document->root, "name"),
+                             "'name' can have at most %d characters", NAME_BYTES_MAX);
+    snprintf(dead_letters, size, "%s.dead-letters", mapping->name);
+    snprintf(cursor, size, "%s.cursor", mapping->name);
+    mapping->dead_letter_topic = dead_letters;
+    mapping->cursor_topic = cursor;
+    TRY(topic_read(document, document->root, "deadLetterTopic", &mapping->dead_letter_topic));
+    TRY(topic_read(document, document->root, "cursorTopic", &mapping->cursor_topic));
+    if (strcmp(mapping->dead_letter_topic, mapping->cursor_topic) == 0)
+        return document_fail(document, document->root,
+                             "'deadLetterTopic' and 'cursorTopic' must be different topics");
+    return document_member(document, document->root, "namespace", &mapping->namespace_name);
+}
+
+enum pawl_error mapping_read(const char *path, struct mapping *mapping_out, struct pawl_diag *diag)
+{
+    struct mapping *mapping = mapping_out;
+    struct document document;
+    *mapping = (struct mapping){.arena = {.limit = HEAVY_ARENA_MAX}};
+    TRY(document_read(path, &mapping->arena, &document, diag));
+    const struct bytes root = document.root, asyncapi = member_of(root, "asyncapi");
+    TRY(document_keys(&document, root, "the mapping",
+                      NAMES("name", "namespace", "kafka", "in", "out", "asyncapi",
+                            "deadLetterTopic", "cursorTopic")));
+    TRY(names_read(&document, mapping));
+    TRY(document_require(&document, root, "the mapping", "kafka"));
+    TRY(settings_read(&document, member_of(root, "kafka"), &mapping->settings));
+    mapping->topics = arena_array(&mapping->arena, node_elements_of(member_of(root, "in")).left + 1,
+                                  sizeof *mapping->topics);
+    mapping->outs = arena_array(&mapping->arena, node_elements_of(member_of(root, "out")).left + 1,
+                                sizeof *mapping->outs);
+    if (mapping->topics == NULL || mapping->outs == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(rules_read(&document, "in", in_read, mapping));
+    TRY(rules_read(&document, "out", out_read, mapping));
+    if (asyncapi.size > 0)
+        TRY(asyncapi_read(&document, asyncapi, &mapping->asyncapi));
+    if (mapping->topic_count + mapping->out_count + mapping->asyncapi.count == 0)
+        return document_fail(&document, root, "the mapping needs 'in', 'out' or 'asyncapi'");
+    return feed_types_find(mapping);
+}
+
+struct in_topic *mapping_topic(const struct mapping *mapping, const char *name)
+{
+    for (size_t i = 0; i < mapping->topic_count; i++)
+        if (strcmp(mapping->topics[i].name, name) == 0)
+            return &mapping->topics[i];
+    return NULL;
+}

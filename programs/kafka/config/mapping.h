@@ -1,0 +1,59 @@
+/* The mapping file of pawl kafka, as docs/guides/kafka.md describes it. Immutable once read. */
+#ifndef PAWL_KAFKA_MAPPING_H
+#define PAWL_KAFKA_MAPPING_H
+
+#include "client/pawl.h"
+#include "programs/kafka/config/asyncapi.h"
+#include "programs/kafka/config/settings.h"
+#include "workflow/expression/expression.h"
+
+enum rule_action { ACTION_START, ACTION_SIGNAL, ACTION_EVENT };
+
+struct in_rule {
+    const struct expression *condition; /* NULL: every record */
+    enum rule_action action;
+    /* Gives a map: the members of a start; or `event`, and for a signal `workflowId`. */
+    const struct expression *arguments;
+    bool is_definition_fixed; /* no record can change the definition or its version */
+    enum pawl_on_conflict on_conflict;
+    enum pawl_on_reuse on_reuse;
+    uint64_t ttl_ms; /* 0: the default */
+};
+
+struct in_topic {
+    const char *name, *generation;
+    bool is_ordered_by_key;
+    struct in_rule *rules; /* the first one whose condition holds applies */
+    size_t rule_count, rule_capacity;
+};
+
+struct out_rule {
+    const char *topic;
+    const char *definition; /* NULL: all */
+    struct bytes emitted;   /* an array of event types, the string "all", or empty */
+    struct bytes history;   /* the same for types of history events */
+};
+
+struct mapping {
+    struct arena arena;
+    const char *name;
+    const char *namespace_name; /* NULL: the connection's */
+    const char *dead_letter_topic, *cursor_topic;
+    struct settings settings;
+    struct in_topic *topics;
+    size_t topic_count;
+    struct out_rule *outs;
+    size_t out_count;
+    const char *feed_types; /* that `outs` need, as in struct pawl_events */
+    struct asyncapi asyncapi;
+};
+
+/* Returns PAWL_E_INVALID, with FILE:LINE:COLUMN in diag. Free the arena whatever the result. */
+MUST_USE enum pawl_error mapping_read(const char *path, struct mapping *mapping_out,
+                                      struct pawl_diag *diag);
+/* Returns NULL if no rule reads the topic. */
+struct in_topic *mapping_topic(const struct mapping *mapping, const char *name);
+/* Returns true if `emitted` or `history` of an out_rule includes the type. */
+bool selection_has(struct bytes selection, struct bytes type);
+
+#endif

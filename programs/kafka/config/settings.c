@@ -1,0 +1,190 @@
+#include "programs/kafka/config/settings.h"
+
+#include <librdkafka/rdkafka.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "programs/common/shell/text_file.h"
+
+enum { SECRET_BYTES_MAX = 1 << 20 };
+
+/* The delivery guarantees depend on these. */
+static const char *const reserved[] = {"group.id",
+                                       "enable.auto.commit",
+                                       "auto.commit.enable",
+                                       "enable.idempotence",
+                                       "enable.auto.offset.store",
+                                       "enable.partition.eof",
+                                       "transactional.id",
+                                       "delivery.report.only.error",
+                                       "acks",
+                                       "request.required.acks"};
+
+static bool is_secret(const char *name)
+{
+    static const char *const parts[] = {"password", "secret", "key.pem", "jaas", "bearer.config"};
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+        if (strcasestr(name, parts[i]) != NULL)
+            return true;
+    return false;
+}
+
+static enum pawl_error file_read(const struct document *document, struct bytes node,
+                                 const char *name, const char **value_out)
+{
+    struct buffer text = {0};
+    struct pawl_diag diag = {0};
+    const char *path = document_path(document, name);
+    if (path == NULL)
+        return PAWL_E_NO_MEMORY;
+    const enum pawl_error error = text_read(path, SECRET_BYTES_MAX, &text, &diag);
+    size_t size = error == PAWL_OK ? text.size - 1 : 0;
+    while (size > 0 && (text.data[size - 1] == '\n' || text.data[size - 1] == '\r'))
+        size--;
+    *value_out = arena_string(document->arena, bytes_of(text.data, size));
+    buffer_done(&text);
+    if (error != PAWL_OK)
+        return document_fail(document, node, "%s", diag.text);
+    if (size == 0)
+        return document_fail(document, node, "the file %s is empty", path);
+    return *value_out != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error reference_read(const struct document *document, struct bytes node,
+                                      struct setting *setting)
+{
+    const char *file = NULL, *variable = NULL;
+    TRY(document_keys(document, node, setting->name, NAMES("file", "env")));
+    TRY(document_member(document, node, "file", &file));
+    TRY(document_member(document, node, "env", &variable));
+    if ((file == NULL) == (variable == NULL))
+        return document_fail(document, node, "%s needs either 'file' or 'env'", setting->name);
+    if (file != NULL)
+        return file_read(document, node, file, &setting->value);
+    setting->value = getenv(variable);
+    if (setting->value == NULL || setting->value[0] == '\0')
+        return document_fail(document, node, "the environment variable %s is not set", variable);
+    return PAWL_OK;
+}
+
+static enum pawl_error value_read(const struct document *document, struct bytes node,
+                                  struct setting *setting)
+{
+    struct bytes text;
+    bool truth;
+    if (value_kind_of(node) == VALUE_MAP &&
+        (!setting->is_secret || member_of(node, "file").size + member_of(node, "env").size > 0))
+        return reference_read(document, node, setting);
+    if (value_string(node, &text)) {
+        if (bytes_have_prefix(text, BYTES_LITERAL("${")))
+            return document_fail(document, node, "to read %s from a variable, write { env: NAME }",
+                                 setting->name);
+        setting->value = arena_string(document->arena, text);
+        return setting->value != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    }
+    if (setting->is_secret) /* YAML reads 007 as 7 */
+        return document_fail(document, node,
+                             "%s must be a quoted string, { file: PATH } or { env: NAME }",
+                             setting->name);
+    if (value_kind_of(node) == VALUE_ARRAY)
+        return document_fail(document, node, "%s must be one string; separate items with commas",
+                             setting->name);
+    if (!value_boolean(node, &truth))
+        return document_text(document, node, setting->name, &setting->value);
+    setting->value = truth ? "true" : "false";
+    return PAWL_OK;
+}
+
+/* librdkafka lists its properties only as a table, with the name at the start of each line. */
+static enum pawl_error unknown_fail(const struct document *document, const struct node_pair *pair)
+{
+    struct suggestion suggestion;
+    char *table = NULL, *rest;
+    size_t size;
+    FILE *file = open_memstream(&table, &size);
+    if (file == NULL)
+        return PAWL_E_NO_MEMORY;
+    rd_kafka_conf_properties_show(file);
+    (void)fclose(file);
+    suggestion_begin(&suggestion);
+    for (char *line = strtok_r(table, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+        suggestion_offer(&suggestion, pair->key, bytes_of(line, strcspn(line, " ")));
+    free(table);
+    /* What follows "=" or a space may be a secret that was pasted from a properties file. */
+    const char *name = arena_string(document->arena, pair->key);
+    if (name == NULL)
+        return PAWL_E_NO_MEMORY;
+    return document_fail(document, pair->key_node, "librdkafka %s has no property '%.*s'%s",
+                         rd_kafka_version_str(), (int)strcspn(name, "=: "), name, suggestion.text);
+}
+
+static enum pawl_error setting_read(const struct document *document, const struct node_pair *pair,
+                                    rd_kafka_conf_t *trial, struct setting *setting)
+{
+    char problem[256];
+    TRY(document_text(document, pair->key_node, "kafka", &setting->name));
+    setting->is_secret = is_secret(setting->name);
+    for (size_t i = 0; i < sizeof reserved / sizeof *reserved; i++)
+        if (strcmp(setting->name, reserved[i]) == 0)
+            return document_fail(
+                document, pair->key_node, "pawl kafka sets %s itself; %s", setting->name,
+                i == 0 ? "the consumer group is the mapping's 'name'" : "remove this line");
+    if (strpbrk(setting->name, "=: ") != NULL)
+        return unknown_fail(document, pair);
+    TRY(value_read(document, pair->value, setting));
+    const rd_kafka_conf_res_t result =
+        rd_kafka_conf_set(trial, setting->name, setting->value, problem, sizeof problem);
+    if (result == RD_KAFKA_CONF_UNKNOWN)
+        return unknown_fail(document, pair);
+    if (result == RD_KAFKA_CONF_OK)
+        return PAWL_OK;
+    const bool is_hidden = setting->is_secret || value_kind_of(pair->value) == VALUE_MAP;
+    if (is_hidden && strstr(problem, setting->value) != NULL)
+        return document_fail(document, pair->value, "invalid value for %s", setting->name);
+    return document_fail(document, pair->value, "%s", problem);
+}
+
+enum pawl_error settings_read(const struct document *document, struct bytes node,
+                              struct settings *settings_out)
+{
+    struct node_pairs pairs = node_pairs_of(node);
+    struct node_pair pair;
+    enum pawl_error error = PAWL_OK;
+    if (value_kind_of(node) != VALUE_MAP)
+        return document_fail(document, node,
+                             "'kafka' must be a map, such as { bootstrap.servers: HOST:9092 }");
+    struct settings settings = {arena_array(document->arena, pairs.left + 1, sizeof *settings.at),
+                                0};
+    if (settings.at == NULL)
+        return PAWL_E_NO_MEMORY;
+    rd_kafka_conf_t *trial = rd_kafka_conf_new();
+    while (error == PAWL_OK && node_pair_next(&pairs, &pair))
+        error = setting_read(document, &pair, trial, &settings.at[settings.count++]);
+    rd_kafka_conf_destroy(trial);
+    TRY(error);
+    *settings_out = settings;
+    return member_of(node, "metadata.broker.list").size > 0
+               ? PAWL_OK
+               : document_require(document, node, "'kafka'", "bootstrap.servers");
+}
+
+static size_t secret_size_at(const struct settings *settings, const char *text)
+{
+    size_t longest = 0;
+    for (size_t i = 0; i < settings->count; i++) {
+        const size_t size = settings->at[i].is_secret ? strlen(settings->at[i].value) : 0;
+        if (size > longest && strncmp(text, settings->at[i].value, size) == 0)
+            longest = size;
+    }
+    return longest;
+}
+
+void settings_mask(const struct settings *settings, const char *text, struct buffer *out)
+{
+    while (*text != '\0') {
+        const size_t size = secret_size_at(settings, text);
+        buffer_append(out, size > 0 ? "***" : text, size > 0 ? 3 : 1);
+        text += size > 0 ? size : 1;
+    }
+    buffer_append(out, "", 1);
+}

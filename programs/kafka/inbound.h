@@ -1,0 +1,29 @@
+/* Consumes the input topics: the consumer group, its commits, and the loop that drives the
+ * partitions and their pawl handle. */
+#ifndef PAWL_KAFKA_INBOUND_H
+#define PAWL_KAFKA_INBOUND_H
+
+#include "programs/kafka/partition.h"
+
+struct inbound {
+    struct delivery delivery;
+    struct client consumer;
+    struct pawl_loop *loop;
+    int wake_fd; /* librdkafka signals this eventfd */
+    bool is_committing;
+    struct topic_counts *counts; /* one for each topic of the mapping */
+
+    pthread_mutex_t mutex; /* held to change the list, and by other threads to read it */
+    LIST_OF(struct partition) partitions;
+};
+
+MUST_USE enum pawl_error inbound_open(struct inbound *inbound, struct bridge *bridge,
+                                      struct pawl_diag *diag);
+/* A thread's function. Once the bridge is stopping, commits and leaves the group. */
+void *inbound_run(void *inbound);
+
+/* Asks Kafka for the partitions' end offsets, which a paused partition does not fetch. Blocks. */
+void inbound_probe(struct inbound *inbound, rd_kafka_t *kafka, int timeout_ms);
+void inbound_metrics_write(struct inbound *inbound, struct buffer *out);
+
+#endif

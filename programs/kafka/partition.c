@@ -1,0 +1,280 @@
+#include "programs/kafka/partition.h"
+
+#include <stdlib.h>
+
+#include "programs/common/exec/ending.h"
+#include "programs/common/shell/print.h"
+#include "programs/kafka/records/request.h"
+#include "proto/base/failpoint.h"
+
+enum { PAUSE_LOG_MS = 30000 };
+
+struct record {
+    struct entry entry;          /* first, so that an entry is its record */
+    struct partition *partition; /* NULL: it was revoked while the record was in flight */
+    rd_kafka_message_t *consumed;
+    struct request request;
+    enum pawl_error error; /* why it is a dead letter */
+    char *reason;
+    bool is_shortened; /* the complete dead letter is too large */
+};
+
+static void record_free(struct record *record)
+{
+    if (record->consumed != NULL)
+        rd_kafka_message_destroy(record->consumed);
+    buffer_done(&record->request.storage);
+    free(record->reason);
+    free(record);
+}
+
+struct partition *partition_new(struct delivery *delivery, const struct in_topic *topic,
+                                struct topic_counts *counts, int32_t number,
+                                rd_kafka_queue_t *queue)
+{
+    struct partition *partition = malloc(sizeof *partition);
+    if (partition == NULL) {
+        rd_kafka_queue_destroy(queue);
+        return NULL;
+    }
+    *partition = (struct partition){.delivery = delivery,
+                                    .topic = topic,
+                                    .counts = counts,
+                                    .number = number,
+                                    .queue = queue,
+                                    .committed_offset = WINDOW_OFFSET_NONE,
+                                    .position = WINDOW_OFFSET_NONE};
+    window_init(&partition->window);
+    return partition;
+}
+
+void partition_free(struct partition *partition)
+{
+    for (struct entry *entry; (entry = window_abandon(&partition->window)) != NULL;) {
+        struct record *record = (struct record *)entry;
+        record->partition = NULL;
+        if (!entry_is_in_flight(entry))
+            record_free(record);
+    }
+    rd_kafka_queue_io_event_enable(partition->queue, -1, NULL, 0);
+    rd_kafka_queue_destroy(partition->queue);
+    free(partition);
+}
+
+/* ---- outcomes ---- */
+
+static void record_reject(struct record *record, enum pawl_error error, const char *reason)
+{
+    record->error = error;
+    record->reason = strdup(reason[0] != '\0' ? reason : pawl_error_text(error));
+}
+
+static void record_retry(struct record *record, const char *cause, const char *detail)
+{
+    struct partition *partition = record->partition;
+    const uint64_t now_ms = ending_now_ms();
+    partition->counts->retries++;
+    window_answer(&partition->window, &record->entry, OUTCOME_RETRY, now_ms);
+    if (now_ms < partition->quiet_until_ms)
+        return;
+    partition->quiet_until_ms = now_ms + PAUSE_LOG_MS;
+    bridge_log(partition->delivery->bridge, "warn",
+               "partition %d of %s is paused at offset %lld: %s%s", partition->number,
+               partition->topic->name, (long long)record->entry.offset, cause, detail);
+}
+
+static void request_settle(struct record *record, enum pawl_error error, const char *detail)
+{
+    struct partition *partition = record->partition;
+    const enum entry_outcome outcome = request_outcome(&record->request, error, detail);
+    if (exit_code_of(error) == EXIT_DENIED || error == PAWL_E_WRONG_CLUSTER)
+        bridge_fail(partition->delivery->bridge, error, detail);
+    if (outcome == OUTCOME_RETRY) {
+        record_retry(record, "", detail[0] != '\0' ? detail : pawl_error_text(error));
+        return;
+    }
+    if (outcome == OUTCOME_REJECTED)
+        record_reject(record, error, detail);
+    else
+        partition->counts->applied++;
+    window_answer(&partition->window, &record->entry, outcome, ending_now_ms());
+}
+
+static void request_answered(struct pawl_answer *answer, void *user)
+{
+    struct record *record = user;
+    FAILPOINT("kafka-answered");
+    if (record->partition == NULL)
+        record_free(record);
+    else
+        request_settle(record, pawl_answer_error(answer), pawl_answer_detail(answer));
+}
+
+static void dead_letter_settle(struct record *record, rd_kafka_resp_err_t error)
+{
+    struct partition *partition = record->partition;
+    if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
+        record->is_shortened |= error_is_too_large(error);
+        record_retry(record, "cannot write to the dead-letter topic: ", rd_kafka_err2str(error));
+        return;
+    }
+    partition->counts->dead_letters++;
+    bridge_log(partition->delivery->bridge, "warn",
+               "offset %lld in partition %d of %s went to the dead-letter topic: %s",
+               (long long)record->entry.offset, partition->number, partition->topic->name,
+               pawl_error_name(record->error));
+    window_answer(&partition->window, &record->entry, OUTCOME_ACKNOWLEDGED, ending_now_ms());
+}
+
+void dead_letter_delivered(void *user, void *token, const rd_kafka_message_t *report)
+{
+    struct record *record = token;
+    (void)user;
+    if (record->partition == NULL)
+        record_free(record);
+    else
+        dead_letter_settle(record, report->err);
+}
+
+/* ---- sending ---- */
+
+static void request_send(struct delivery *delivery, struct record *record)
+{
+    const struct request *request = &record->request;
+    struct pawl_diag diag = {0};
+    const enum pawl_error error =
+        request->rule->action == ACTION_START
+            ? pawl_start_async(delivery->pawl, &request->start, request_answered, record, &diag)
+            : pawl_publish_async(delivery->pawl, &request->publish, request_answered, record,
+                                 &diag);
+    if (error != PAWL_OK)
+        request_settle(record, error, diag.text);
+}
+
+static void dead_letter_send(struct delivery *delivery, struct record *record)
+{
+    arena_reset(&delivery->scratch);
+    struct message message = message_of(record->consumed, &delivery->scratch);
+    dead_letter_make(&message, delivery->bridge->mapping.dead_letter_topic, record->request.id,
+                     record->error, record->reason != NULL ? record->reason : "",
+                     record->is_shortened, &delivery->scratch);
+    FAILPOINT("kafka-dead-letter");
+    const rd_kafka_resp_err_t error =
+        producer_send(&delivery->producer, &message, RD_KAFKA_PARTITION_UA, record);
+    if (error_is_too_large(error) && !record->is_shortened) {
+        record->is_shortened = true;
+        dead_letter_send(delivery, record);
+    } else if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
+        dead_letter_settle(record, error);
+    }
+}
+
+/* ---- consuming ---- */
+
+static enum pawl_error record_translate(struct record *record)
+{
+    struct partition *partition = record->partition;
+    struct delivery *delivery = partition->delivery;
+    struct pawl_diag diag = {0};
+    arena_reset(&delivery->scratch);
+    const struct message message = message_of(record->consumed, &delivery->scratch);
+    if (message.is_failed)
+        return PAWL_E_NO_MEMORY;
+    const enum pawl_error error =
+        request_make(&delivery->bridge->mapping, partition->topic, &message, &delivery->scratch,
+                     &record->request, &diag);
+    record->entry.bytes = message.value.size + record->request.storage.size;
+    memcpy(record->entry.keys, record->request.keys, sizeof record->entry.keys);
+    if (error != PAWL_OK) {
+        record_reject(record, error, diag.text);
+        record->entry.state = ENTRY_REJECTED;
+    } else if (record->request.rule != NULL) {
+        record->entry.state = ENTRY_READY;
+    } else {
+        partition->counts->skipped++;
+    }
+    return PAWL_OK;
+}
+
+/* The end of the partition enters the window as a record that is done, so that the committed offset
+ * passes transaction markers. Takes `consumed`. */
+static enum pawl_error record_add(struct partition *partition, rd_kafka_message_t *consumed)
+{
+    const bool is_end = consumed->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
+    struct record *record = calloc(1, sizeof *record);
+    if (record == NULL) {
+        rd_kafka_message_destroy(consumed);
+        return PAWL_E_NO_MEMORY;
+    }
+    record->partition = partition;
+    record->consumed = consumed;
+    record->entry = (struct entry){.offset = consumed->offset - is_end, .state = ENTRY_DONE};
+    if (consumed->offset < partition->taken_offset) {
+        partition->counts->resets++;
+        bridge_log(partition->delivery->bridge, "warn",
+                   "partition %d of %s went back from offset %lld to %lld: the topic was recreated "
+                   "or truncated",
+                   partition->number, partition->topic->name, (long long)partition->taken_offset,
+                   (long long)consumed->offset);
+    }
+    partition->taken_offset = record->entry.offset + 1;
+    const enum pawl_error error = is_end ? PAWL_OK : record_translate(record);
+    if (error == PAWL_OK)
+        window_add(&partition->window, &record->entry);
+    else
+        record_free(record);
+    return error;
+}
+
+static bool records_take(struct partition *partition)
+{
+    struct bridge *bridge = partition->delivery->bridge;
+    bool has_taken = false;
+    for (rd_kafka_message_t *consumed;
+         !bridge->is_stopping && window_has_room(&partition->window) &&
+         (consumed = rd_kafka_consume_queue(partition->queue, 0)) != NULL;
+         has_taken = true) {
+        if (consumed->err == RD_KAFKA_RESP_ERR_NO_ERROR ||
+            consumed->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+            if (record_add(partition, consumed) != PAWL_OK)
+                bridge_fail(bridge, PAWL_E_NO_MEMORY, "no memory for a record");
+            continue;
+        }
+        /* librdkafka skips a batch that it cannot decode, and a later commit would lose it. */
+        const bool is_skipping = consumed->err == RD_KAFKA_RESP_ERR__BAD_COMPRESSION ||
+                                 consumed->err == RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED ||
+                                 consumed->err == RD_KAFKA_RESP_ERR__BAD_MSG;
+        struct pawl_diag diag;
+        (void)diag_fail(&diag, PAWL_OK, "cannot read partition %d of %s: %s", partition->number,
+                        partition->topic->name, rd_kafka_message_errstr(consumed));
+        if (is_skipping)
+            bridge_fail(bridge, PAWL_E_CORRUPT, diag.text);
+        else
+            bridge_log(bridge, "warn", "%s", diag.text);
+        rd_kafka_message_destroy(consumed);
+    }
+    return has_taken;
+}
+
+void partition_retire(struct partition *partition)
+{
+    struct window *window = &partition->window;
+    for (struct entry *entry; (entry = window_retire(window)) != NULL;)
+        record_free((struct record *)entry);
+    partition->position = window->count > 0 ? window->entries.first->offset : window->done_offset;
+    partition->is_paused = window->backoff_ms != 0;
+}
+
+bool partition_advance(struct partition *partition, uint64_t now_ms)
+{
+    partition_retire(partition);
+    const bool has_taken = records_take(partition);
+    for (struct entry *entry; (entry = window_next(&partition->window, now_ms)) != NULL;) {
+        if (entry->state == ENTRY_SENT)
+            request_send(partition->delivery, (struct record *)entry);
+        else
+            dead_letter_send(partition->delivery, (struct record *)entry);
+    }
+    partition_retire(partition);
+    return has_taken && window_has_room(&partition->window);
+}

@@ -1,0 +1,264 @@
+#include "programs/kafka/records/request.h"
+
+#include <sodium.h>
+#include <stdio.h>
+
+#include "programs/kafka/config/template.h"
+#include "programs/kafka/records/cloudevent.h"
+#include "proto/base/limits.h"
+#include "proto/text/json.h"
+
+/* ---- identity ---- */
+
+static void hash_part(crypto_generichash_state *state, struct bytes part)
+{
+    uint8_t size[8];
+    be64_put(size, part.size);
+    crypto_generichash_update(state, size, sizeof size);
+    crypto_generichash_update(state, part.data, part.size);
+}
+
+/* A version 8 UUID. Changing the formula would repeat the records that an upgrade redelivers.
+ *
+ * librdkafka 2.0 does not report topic IDs. The timestamp and the content tell apart the records
+ * that a recreated or truncated topic has at the same offset, even if the generation is unchanged.
+ */
+static void id_derive(const struct mapping *mapping, const struct in_topic *topic,
+                      const struct message *message, char id_out[RECORD_ID_BYTES])
+{
+    crypto_generichash_state state;
+    struct id128 id;
+    uint8_t position[20];
+    be32_put(position, (uint32_t)message->partition);
+    be64_put(position + 4, (uint64_t)message->offset);
+    be64_put(position + 12, (uint64_t)message->timestamp_ms);
+    const struct bytes parts[] = {bytes_string(mapping->name),
+                                  bytes_string(topic->name),
+                                  bytes_string(topic->generation),
+                                  bytes_of(position, sizeof position),
+                                  message->key,
+                                  message->value};
+    crypto_generichash_init(&state, NULL, 0, sizeof id.byte);
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+        hash_part(&state, parts[i]);
+    crypto_generichash_final(&state, id.byte, sizeof id.byte);
+    id.byte[6] = (uint8_t)(0x80 | (id.byte[6] & 0x0f));
+    id.byte[8] = (uint8_t)(0x80 | (id.byte[8] & 0x3f));
+    id128_format(id, id_out);
+}
+
+/* A collision only orders two records that need no order. */
+static uint64_t ordering_key(struct bytes key)
+{
+    static const uint8_t seed[crypto_shorthash_KEYBYTES];
+    uint8_t hash[crypto_shorthash_BYTES];
+    if (key.size == 0)
+        return 0;
+    crypto_shorthash(hash, key.data, key.size, seed);
+    return le64_get(hash) | 1;
+}
+
+/* ---- rules ---- */
+
+static void record_pack(const struct message *message, const char *id, struct buffer *out)
+{
+    pack_map(out, 7);
+    pack_pair_string(out, "id", bytes_string(id));
+    pack_pair_string(out, "topic", bytes_string(message->topic));
+    pack_pair_unsigned(out, "partition", (uint64_t)message->partition);
+    pack_pair_unsigned(out, "offset", (uint64_t)message->offset);
+    pack_text(out, "timestamp");
+    pack_integer(out, message->timestamp_ms);
+    pack_text(out, "key");
+    octets_pack(message->key, out);
+    pack_text(out, "headers");
+    const uint32_t count = headers_pack(message, "", NULL);
+    pack_map(out, count);
+    (void)headers_pack(message, "", out);
+}
+
+static enum pawl_error rule_find(const struct in_topic *topic,
+                                 const struct expression_context *context,
+                                 const struct in_rule **rule_out, struct pawl_diag *diag)
+{
+    for (size_t i = 0; i < topic->rule_count; i++) {
+        const struct in_rule *rule = &topic->rules[i];
+        struct bytes value = value_empty_map;
+        bool is_true = true;
+        if (rule->condition != NULL)
+            TRY(expression_evaluate(rule->condition, context, &value, NULL, diag));
+        (void)value_boolean(value, &is_true);
+        if (is_true && value_kind_of(value) != VALUE_NULL) {
+            *rule_out = rule;
+            break;
+        }
+    }
+    return PAWL_OK;
+}
+
+/* ---- arguments ---- */
+
+enum part { PART_DEFINITION, PART_VERSION, PART_WORKFLOW, PART_ATTRIBUTES, PART_EVENT, PART_TRACE };
+enum { PART_COUNT = PART_TRACE + 1 };
+
+/* Appends a member as a C string: a name as it is, otherwise as JSON. */
+static enum pawl_error part_append(struct bytes value, const char *key, bool is_name,
+                                   struct buffer *out, struct pawl_diag *diag)
+{
+    struct bytes text = {0};
+    if (is_name && value_kind_of(value) == VALUE_NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "%s is null", key);
+    if (is_name && (!value_string(value, &text) || !utf8_is_name(text)))
+        return diag_fail(diag, PAWL_E_INVALID, "%s must be a number or a string of 1 to %d bytes",
+                         key, NAME_BYTES_MAX);
+    if (is_name)
+        buffer_append(out, text.data, text.size);
+    else
+        json_write(value, JSON_COMPACT, out);
+    buffer_append(out, "", 1);
+    return PAWL_OK;
+}
+
+static void calls_fill(struct request *request, const char *const parts[PART_COUNT],
+                       size_t input_bytes)
+{
+    request->start = (struct pawl_start){.size = sizeof request->start,
+                                         .definition = parts[PART_DEFINITION],
+                                         .version = parts[PART_VERSION],
+                                         .workflow_id = parts[PART_WORKFLOW],
+                                         .request_id = request->id,
+                                         .input_msgpack = request->storage.data,
+                                         .input_msgpack_bytes = input_bytes,
+                                         .on_conflict = request->rule->on_conflict,
+                                         .on_reuse = request->rule->on_reuse,
+                                         .attributes_json = parts[PART_ATTRIBUTES],
+                                         .traceparent = parts[PART_TRACE]};
+    request->publish = (struct pawl_publish){.size = sizeof request->publish,
+                                             .event_json = parts[PART_EVENT],
+                                             .workflow_id = parts[PART_WORKFLOW],
+                                             .keep_ms = request->rule->ttl_ms,
+                                             .request_id = request->id};
+}
+
+static enum pawl_error arguments_take(struct request *request, struct bytes arguments,
+                                      struct bytes traceparent, struct pawl_diag *diag)
+{
+    static const char *const keys[PART_TRACE] = {"definition", "version", "workflowId",
+                                                 "attributes", "event"};
+    const struct bytes input = member_of(arguments, "input");
+    struct buffer *storage = &request->storage;
+    const char *parts[PART_COUNT];
+    size_t bounds[PART_COUNT + 1] = {input.size};
+    buffer_append(storage, input.data, input.size);
+    for (size_t i = 0; i < PART_TRACE; i++) {
+        const struct bytes value = member_of(arguments, keys[i]);
+        if (value.size > 0)
+            TRY(part_append(value, keys[i], i <= PART_WORKFLOW, storage, diag));
+        bounds[i + 1] = storage->size;
+    }
+    buffer_append(storage, traceparent.data, traceparent.size);
+    buffer_append(storage, "", traceparent.size > 0);
+    bounds[PART_COUNT] = storage->size;
+    if (storage->is_failed)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < PART_COUNT; i++)
+        parts[i] = bounds[i + 1] > bounds[i] ? (const char *)storage->data + bounds[i] : NULL;
+    calls_fill(request, parts, input.size);
+    return PAWL_OK;
+}
+
+static enum pawl_error rules_apply(const struct in_topic *topic, const struct message *message,
+                                   struct expression_context context, struct request *request,
+                                   struct pawl_diag *diag)
+{
+    struct bytes arguments, traceparent = message_header(message, "traceparent");
+    uint64_t fuel = HEAVY_FUEL;
+    context.fuel = &fuel;
+    context.arena_bytes_max = HEAVY_ARENA_MAX;
+    context.now_us = message->timestamp_ms > 0 ? (uint64_t)message->timestamp_ms * 1000 : 0;
+    TRY(rule_find(topic, &context, &request->rule, diag));
+    if (request->rule == NULL)
+        return PAWL_OK;
+    TRY(expression_evaluate(request->rule->arguments, &context, &arguments, NULL, diag));
+    if (traceparent.size == 0)
+        (void)value_string(member_of(context.variables[VARIABLE_EVENT], "traceparent"),
+                           &traceparent);
+    TRY(arguments_take(request, arguments, traceparent, diag));
+    request->keys[0] = topic->is_ordered_by_key ? ordering_key(message->key) : 1;
+    request->keys[1] = ordering_key(bytes_string(request->start.workflow_id));
+    return PAWL_OK;
+}
+
+enum pawl_error request_make(const struct mapping *mapping, const struct in_topic *topic,
+                             const struct message *message, struct arena *scratch,
+                             struct request *request, struct pawl_diag *diag)
+{
+    struct buffer record = {0}, event = {0}, data = {0};
+    id_derive(mapping, topic, message, request->id);
+    enum pawl_error error = cloudevent_decode(message, &event, &data, diag);
+    if (error == PAWL_OK)
+        record_pack(message, request->id, &record);
+    if (record.is_failed || event.is_failed || data.is_failed)
+        error = diag_fail(diag, PAWL_E_LIMIT, "the record is too large");
+    const struct bytes variables[VARIABLE_COUNT] = {
+        [VARIABLE_RECORD] = buffer_bytes(&record), [VARIABLE_EVENT] = buffer_bytes(&event)};
+    const struct expression_context context = {
+        .input = buffer_bytes(&data), .variables = variables, .arena = scratch};
+    if (error == PAWL_OK)
+        error = rules_apply(topic, message, context, request, diag);
+    if (error == PAWL_E_NO_MEMORY) /* it would recur at every delivery */
+        error = diag_fail(diag, PAWL_E_LIMIT, "the record or its rule needs too much memory");
+    buffer_done(&record);
+    buffer_done(&event);
+    buffer_done(&data);
+    return error;
+}
+
+/* ---- answers ---- */
+
+static bool starts_with(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+enum entry_outcome request_outcome(const struct request *request, enum pawl_error error,
+                                   const char *detail)
+{
+    /* The record has taken effect under an earlier version of its rule. */
+    if (error == PAWL_OK ||
+        (error == PAWL_E_CONFLICT && starts_with(detail, "the request id was used")))
+        return OUTCOME_ACKNOWLEDGED;
+    /* A definition that is not deployed yet is no fault of the record. */
+    if (error == PAWL_E_NOT_FOUND && request->rule->is_definition_fixed)
+        return OUTCOME_RETRY;
+    /* Below cluster version 9, this is the backpressure of a namespace that is full of events. */
+    if (error == PAWL_E_LIMIT && starts_with(detail, "the namespace keeps "))
+        return OUTCOME_RETRY;
+    const bool is_about_record =
+        error == PAWL_E_INVALID || error == PAWL_E_LIMIT || error == PAWL_E_UNSUPPORTED ||
+        error == PAWL_E_EXPRESSION || error == PAWL_E_NOT_FOUND || error == PAWL_E_EXISTS ||
+        error == PAWL_E_CONFLICT || error == PAWL_E_QUOTA_PAYLOAD || error == PAWL_E_INTERNAL;
+    return is_about_record ? OUTCOME_REJECTED : OUTCOME_RETRY;
+}
+
+void dead_letter_make(struct message *message, const char *topic, const char *id,
+                      enum pawl_error error, const char *reason, bool is_shortened,
+                      struct arena *arena)
+{
+    char partition[16], offset[24];
+    snprintf(partition, sizeof partition, "%d", message->partition);
+    snprintf(offset, sizeof offset, "%lld", (long long)message->offset);
+    const char *const headers[][2] = {{"id", id},
+                                      {"topic", message->topic},
+                                      {"partition", partition},
+                                      {"offset", offset},
+                                      {"error", pawl_error_name(error)},
+                                      {"reason", reason},
+                                      {"omitted", is_shortened ? "true" : NULL}};
+    if (is_shortened)
+        *message = (struct message){.key = bytes_string(id), .value = BYTES_LITERAL("")};
+    message->topic = topic;
+    for (size_t i = 0; i < sizeof headers / sizeof *headers && headers[i][1] != NULL; i++)
+        message_header_add(message, arena, "pawl_", bytes_string(headers[i][0]),
+                           bytes_string(headers[i][1]));
+}

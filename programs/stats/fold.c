@@ -1,0 +1,449 @@
+#include "programs/stats/fold.h"
+
+#include <assert.h>
+#include <stdio.h>
+
+#include "programs/stats/tally.h"
+#include "workflow/time/timestamp.h"
+
+#define MINUTES_KEPT_MS (2 * DAY_MS)
+
+/* Of each table, for each page. A page adds far fewer rows on average. */
+enum { EXPIRED_ROWS_MAX = 20000 };
+
+/* These numbers are stored. */
+enum run_state {
+    RUN_UNKNOWN = 0, /* it has closed for good, or has not started */
+    RUN_OPEN = 1,
+    RUN_FORKED = 2,  /* open; its duration would cover only a part of the work */
+    RUN_FAULTED = 3, /* an operator can reopen it */
+    RUN_FORK_FAULTED = 4,
+    RUN_RECALLED = 5, /* a completed child that its parent is compensating */
+};
+
+struct event {
+    struct bytes name, time, run, task, type, detail, version, attributes, value, step;
+    struct subject subject;
+};
+
+struct fold {
+    const struct fold_options *options;
+    const struct rows *rows;
+    struct progress progress;
+    struct event event;
+    struct id128 run;
+    struct key run_key;
+    enum run_state state;
+    struct buffer stored, written; /* the run's row: state, size of version, version, attributes */
+    struct tally tally;
+};
+
+static enum pawl_error event_time(const struct event *event, uint64_t *ms_out)
+{
+    int64_t us;
+    if (timestamp_parse(event->time, &us) != NULL || us < 0)
+        return PAWL_E_INVALID;
+    *ms_out = (uint64_t)us / 1000;
+    return PAWL_OK;
+}
+
+static enum pawl_error elapsed_since(const struct fold *fold, uint64_t since_ms, uint64_t *ms_out)
+{
+    TRY(event_time(&fold->event, ms_out));
+    *ms_out = *ms_out > since_ms ? *ms_out - since_ms : 0;
+    return PAWL_OK;
+}
+
+/* Removes up to `limit` rows that have `prefix` and sort before `end`, unless that is empty. */
+static enum pawl_error range_remove(const struct rows *rows, struct bytes prefix, struct bytes end,
+                                    size_t limit)
+{
+    for (size_t i = 0; i < limit; i++) {
+        struct bytes found, value;
+        struct key key = {0};
+        TRY(rows->seek(rows->self, prefix, &found, &value));
+        if (!bytes_have_prefix(found, prefix) || (end.size > 0 && bytes_compare(found, end) >= 0))
+            break;
+        if (found.size > sizeof key.data)
+            return PAWL_E_CORRUPT;
+        key_append(&key, found);
+        TRY(rows->remove(rows->self, key_bytes(&key)));
+    }
+    return PAWL_OK;
+}
+
+/* Runs */
+
+static enum pawl_error run_load(struct fold *fold)
+{
+    struct bytes row;
+    TRY(rows_get(fold->rows, &fold->run_key, &row));
+    fold->state = RUN_UNKNOWN;
+    fold->tally.version = fold->tally.attributes = bytes_of(NULL, 0);
+    if (row.size == 0)
+        return PAWL_OK;
+    if (row.size < 5 || row.data[0] > RUN_RECALLED || le32_get(row.data + 1) > row.size - 5)
+        return PAWL_E_CORRUPT;
+    buffer_reset(&fold->stored);
+    buffer_append(&fold->stored, row.data, row.size);
+    if (fold->stored.is_failed)
+        return PAWL_E_NO_MEMORY;
+    const struct bytes version = bytes_of(fold->stored.data + 5, le32_get(row.data + 1));
+    fold->state = row.data[0];
+    fold->tally.version = version;
+    fold->tally.attributes = bytes_of(version.data + version.size, row.size - 5 - version.size);
+    return PAWL_OK;
+}
+
+static enum pawl_error run_save(struct fold *fold, enum run_state state)
+{
+    const struct tally *tally = &fold->tally;
+    uint8_t head[5] = {(uint8_t)state};
+    le32_put(head + 1, (uint32_t)tally->version.size);
+    fold->state = state;
+    buffer_reset(&fold->written);
+    buffer_append(&fold->written, head, sizeof head);
+    buffer_append(&fold->written, tally->version.data, tally->version.size);
+    buffer_append(&fold->written, tally->attributes.data, tally->attributes.size);
+    if (fold->written.is_failed)
+        return PAWL_E_NO_MEMORY;
+    return fold->rows->put(fold->rows->self, key_bytes(&fold->run_key),
+                           buffer_bytes(&fold->written));
+}
+
+static bool is_faulted(const struct fold *fold)
+{
+    return fold->state == RUN_FAULTED || fold->state == RUN_FORK_FAULTED;
+}
+
+static bool is_open(const struct fold *fold)
+{
+    return fold->state == RUN_OPEN || fold->state == RUN_FORKED;
+}
+
+static enum pawl_error run_begin(struct fold *fold, struct bytes version, struct bytes attributes,
+                                 enum run_state state)
+{
+    if (version.size == 0)
+        return PAWL_E_UNSUPPORTED;
+    fold->tally.version = version;
+    fold->tally.attributes = attributes;
+    TRY(tally_run(&fold->tally, SLOT_STARTED, 1));
+    return run_save(fold, state);
+}
+
+/* A run counts for its latest version, as in a search. Its tasks stay where they ran. */
+static enum pawl_error run_migrate(struct fold *fold, struct bytes version)
+{
+    if (version.size == 0 || bytes_equal(version, fold->tally.version))
+        return PAWL_OK;
+    for (int sign = -1; sign <= 1; sign += 2) {
+        TRY(tally_run(&fold->tally, SLOT_STARTED, sign));
+        if (is_faulted(fold))
+            TRY(tally_run(&fold->tally, SLOT_FAULTED, sign));
+        fold->tally.version = version;
+    }
+    return run_save(fold, fold->state);
+}
+
+static enum pawl_error run_reopen(struct fold *fold)
+{
+    TRY(tally_run(&fold->tally, SLOT_FAULTED, -1));
+    return run_save(fold, fold->state == RUN_FAULTED ? RUN_OPEN : RUN_FORKED);
+}
+
+static enum pawl_error on_started(struct fold *fold, enum slot slot)
+{
+    (void)slot;
+    return run_begin(fold, fold->event.version, fold->event.attributes, RUN_OPEN);
+}
+
+static enum pawl_error on_operation(struct fold *fold, enum slot slot)
+{
+    const struct event *event = &fold->event;
+    struct bytes run;
+    (void)slot;
+    if (bytes_equal(event->type, BYTES_LITERAL("migrate")) && (is_open(fold) || is_faulted(fold)))
+        return run_migrate(fold, value_map_string(event->value, BYTES_LITERAL("to")));
+    if (!bytes_equal(event->type, BYTES_LITERAL("fork")) || fold->state != RUN_UNKNOWN)
+        return PAWL_OK;
+    const enum pawl_error error = fold->options->describe_run(fold->options->user, fold->run, &run);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    return run_begin(fold, value_map_string(run, BYTES_LITERAL("version")),
+                     value_map_part(run, BYTES_LITERAL("attributes")), RUN_FORKED);
+}
+
+/* Completed runs have no row, and only those resume without one. */
+static enum pawl_error on_resumed(struct fold *fold, enum slot slot)
+{
+    (void)slot;
+    return fold->state == RUN_UNKNOWN ? run_save(fold, RUN_RECALLED) : PAWL_OK;
+}
+
+static enum pawl_error on_closed(struct fold *fold, enum slot outcome)
+{
+    uint64_t duration_ms;
+    if (fold->state == RUN_UNKNOWN)
+        return PAWL_OK;
+    if (fold->event.version.size == 0)
+        return PAWL_E_UNSUPPORTED;
+    if (fold->state == RUN_RECALLED) {
+        fold->tally.version = fold->event.version;
+        fold->tally.attributes = fold->event.attributes;
+        TRY(tally_run(&fold->tally, SLOT_COMPLETED, -1));
+    }
+    TRY(run_migrate(fold, fold->event.version));
+    TRY(tally_run(&fold->tally, outcome, 1));
+    if (outcome == SLOT_COMPLETED && fold->state == RUN_OPEN) {
+        TRY(elapsed_since(fold, fold->tally.started_ms, &duration_ms));
+        TRY(tally_duration(&fold->tally, duration_ms));
+    }
+    TRY(range_remove(fold->rows, key_bytes(&fold->run_key), bytes_of(NULL, 0), SIZE_MAX));
+    if (outcome != SLOT_FAULTED)
+        return PAWL_OK;
+    return run_save(fold, fold->state == RUN_OPEN ? RUN_FAULTED : RUN_FORK_FAULTED);
+}
+
+/* Tasks and steps */
+
+static enum pawl_error on_task(struct fold *fold, enum slot slot)
+{
+    if (!is_open(fold) || fold->event.task.size == 0)
+        return PAWL_OK;
+    return tally_task(&fold->tally, fold->event.task, bytes_of(NULL, 0), slot);
+}
+
+/* The detail is the case that a switch chose. */
+static enum pawl_error on_task_completed(struct fold *fold, enum slot slot)
+{
+    TRY(on_task(fold, slot));
+    if (!is_open(fold) || fold->event.detail.size == 0)
+        return PAWL_OK;
+    return tally_task(&fold->tally, fold->event.task, fold->event.detail, slot);
+}
+
+static void step_key(const struct fold *fold, struct key *key)
+{
+    int64_t step = 0;
+    uint8_t number[4];
+    (void)value_integer(fold->event.step, &step);
+    be32_put(number, (uint32_t)step);
+    key_of_run(key, fold->run);
+    key_append(key, bytes_of(number, sizeof number));
+}
+
+static enum pawl_error step_save(struct fold *fold, const struct key *key)
+{
+    uint64_t now_ms;
+    uint8_t since[8];
+    TRY(event_time(&fold->event, &now_ms));
+    le64_put(since, now_ms);
+    return fold->rows->put(fold->rows->self, key_bytes(key), bytes_of(since, sizeof since));
+}
+
+/* A compensation has the task of the step that it undoes, and must not add to that task's times. */
+static enum pawl_error on_step_scheduled(struct fold *fold, enum slot slot)
+{
+    struct key key;
+    if (!is_open(fold) || bytes_equal(fold->event.detail, BYTES_LITERAL("undo")))
+        return PAWL_OK;
+    TRY(on_task(fold, slot));
+    step_key(fold, &key);
+    return step_save(fold, &key);
+}
+
+/* Ends the step's current phase, which is a sample if `slot` is a histogram. */
+static enum pawl_error step_advance(struct fold *fold, enum slot slot, bool is_finished)
+{
+    struct key key;
+    struct bytes since;
+    uint64_t ms;
+    step_key(fold, &key);
+    TRY(rows_get(fold->rows, &key, &since));
+    if (since.size != 8)
+        return since.size == 0 ? PAWL_OK : PAWL_E_CORRUPT;
+    if (slot >= SLOT_DURATION) {
+        TRY(elapsed_since(fold, le64_get(since.data), &ms));
+        TRY(tally_task_time(&fold->tally, fold->event.task, slot, ms));
+    }
+    return is_finished ? fold->rows->remove(fold->rows->self, key_bytes(&key))
+                       : step_save(fold, &key);
+}
+
+static enum pawl_error on_step_moved(struct fold *fold, enum slot slot)
+{
+    return step_advance(fold, slot, false);
+}
+
+static enum pawl_error on_step_finished(struct fold *fold, enum slot slot)
+{
+    return step_advance(fold, slot, true);
+}
+
+/* Events */
+
+static const struct rule {
+    struct bytes name;
+    enum pawl_error (*apply)(struct fold *fold, enum slot slot);
+    enum slot slot;
+} rules[] = {
+    {BYTES_INITIAL("step-scheduled"), on_step_scheduled, SLOT_COUNT},
+    {BYTES_INITIAL("step-handed-out"), on_step_moved, SLOT_QUEUE_TIME},
+    {BYTES_INITIAL("step-completed"), on_step_finished, SLOT_WORK_TIME},
+    {BYTES_INITIAL("step-failed"), on_step_finished, SLOT_WORK_TIME},
+    {BYTES_INITIAL("step-abandoned"), on_step_finished, 0},
+    {BYTES_INITIAL("step-returned"), on_step_moved, 0},
+    {BYTES_INITIAL("step-handed-over"), on_step_moved, 0},
+    {BYTES_INITIAL("lease-lost"), on_step_moved, 0},
+    {BYTES_INITIAL("workflow-started"), on_started, 0},
+    {BYTES_INITIAL("workflow-completed"), on_closed, SLOT_COMPLETED},
+    {BYTES_INITIAL("workflow-faulted"), on_closed, SLOT_FAULTED},
+    {BYTES_INITIAL("workflow-cancelled"), on_closed, SLOT_CANCELLED},
+    {BYTES_INITIAL("workflow-terminated"), on_closed, SLOT_TERMINATED},
+    {BYTES_INITIAL("workflow-resumed"), on_resumed, 0},
+    {BYTES_INITIAL("asked-for"), on_operation, 0},
+    {BYTES_INITIAL("task-completed"), on_task_completed, SLOT_COUNT},
+    {BYTES_INITIAL("task-faulted"), on_task, SLOT_FAILURES},
+    {BYTES_INITIAL("wait-started"), on_task, SLOT_COUNT},
+    {BYTES_INITIAL("listen-started"), on_task, SLOT_COUNT},
+    {BYTES_INITIAL("event-emitted"), on_task, SLOT_COUNT},
+    {BYTES_INITIAL("undo-completed"), on_task, SLOT_COMPENSATIONS},
+};
+enum { RULE_COUNT = sizeof rules / sizeof rules[0] };
+
+void fold_types(char text_out[FOLD_TYPES_BYTES])
+{
+    int size = 0;
+    for (size_t i = 0; i < RULE_COUNT; i++) {
+        size += snprintf(text_out + size, FOLD_TYPES_BYTES - size, "%s%s", i > 0 ? "," : "",
+                         (const char *)rules[i].name.data);
+        assert(size < FOLD_TYPES_BYTES);
+    }
+}
+
+static enum pawl_error event_read(struct value_cursor *cursor, struct event *event)
+{
+    const struct {
+        struct bytes key, *field;
+        bool is_text;
+    } fields[] = {{BYTES_INITIAL("event"), &event->name, true},
+                  {BYTES_INITIAL("time"), &event->time, true},
+                  {BYTES_INITIAL("namespace"), &event->subject.namespace_name, true},
+                  {BYTES_INITIAL("run"), &event->run, true},
+                  {BYTES_INITIAL("definition"), &event->subject.definition, true},
+                  {BYTES_INITIAL("task"), &event->task, true},
+                  {BYTES_INITIAL("type"), &event->type, true},
+                  {BYTES_INITIAL("detail"), &event->detail, true},
+                  {BYTES_INITIAL("version"), &event->version, true},
+                  {BYTES_INITIAL("step"), &event->step, false},
+                  {BYTES_INITIAL("attributes"), &event->attributes, false},
+                  {BYTES_INITIAL("value"), &event->value, false}};
+    struct value_head map, key;
+    *event = (struct event){.name = {NULL, 0}};
+    TRY(value_next(cursor, &map));
+    for (uint32_t i = 0; map.kind == VALUE_MAP && i < map.count; i++) {
+        struct bytes value;
+        TRY(value_next(cursor, &key));
+        TRY(value_take(cursor, &value));
+        for (size_t k = 0; k < sizeof fields / sizeof fields[0]; k++)
+            if (bytes_equal(key.bytes, fields[k].key) &&
+                !(fields[k].is_text && value_string(value, fields[k].field)))
+                *fields[k].field = value;
+    }
+    return PAWL_OK;
+}
+
+static bool is_name(struct bytes text)
+{
+    return text.size > 0 && text.size <= NAME_BYTES_MAX;
+}
+
+static enum pawl_error event_apply(struct fold *fold)
+{
+    const struct event *event = &fold->event;
+    const struct rule *rule = rules;
+    while (rule < rules + RULE_COUNT && !bytes_equal(rule->name, event->name))
+        rule++;
+    if (rule == rules + RULE_COUNT)
+        return PAWL_OK;
+    if (!id128_parse(event->run, &fold->run) || !is_name(event->subject.namespace_name) ||
+        !is_name(event->subject.definition))
+        return PAWL_E_INVALID;
+    fold->tally.subject = event->subject;
+    fold->tally.started_ms = run_started_ms(fold->run);
+    fold->tally.has_minutes = fold->tally.started_ms >= fold->progress.minutes_from_ms;
+    if (fold->tally.started_ms < fold->progress.hours_from_ms)
+        return PAWL_OK;
+    key_of_run(&fold->run_key, fold->run);
+    TRY(run_load(fold));
+    /* Some operations leave a faulted run closed. Any other event shows that it runs again. */
+    if (is_faulted(fold) && rule->apply != on_operation)
+        TRY(run_reopen(fold));
+    return rule->apply(fold, rule->slot);
+}
+
+/* Pages */
+
+static void horizon_raise(uint64_t *horizon_ms, uint64_t newest_ms, uint64_t kept_ms,
+                          uint64_t unit_ms)
+{
+    if (newest_ms > kept_ms && (newest_ms - kept_ms) / unit_ms * unit_ms > *horizon_ms)
+        *horizon_ms = (newest_ms - kept_ms) / unit_ms * unit_ms;
+}
+
+static enum pawl_error table_expire(const struct fold *fold, enum table table, uint64_t before_ms)
+{
+    struct key end;
+    key_at_time(&end, table, before_ms);
+    return range_remove(fold->rows, bytes_of(end.data, 1), key_bytes(&end), EXPIRED_ROWS_MAX);
+}
+
+/* By the cluster's clock, so that a wrong clock on this machine deletes nothing. */
+static enum pawl_error retention_apply(struct fold *fold)
+{
+    struct progress *progress = &fold->progress;
+    horizon_raise(&progress->hours_from_ms, progress->newest_ms, fold->options->retention_ms,
+                  DAY_MS);
+    horizon_raise(&progress->minutes_from_ms, progress->newest_ms, MINUTES_KEPT_MS, HOUR_MS);
+    if (progress->minutes_from_ms < progress->hours_from_ms)
+        progress->minutes_from_ms = progress->hours_from_ms;
+    TRY(table_expire(fold, TABLE_MINUTES, progress->minutes_from_ms));
+    TRY(table_expire(fold, TABLE_HOURS, progress->hours_from_ms));
+    TRY(table_expire(fold, TABLE_VALUES, progress->hours_from_ms));
+    return table_expire(fold, TABLE_RUNS, progress->hours_from_ms);
+}
+
+static enum pawl_error page_apply(struct fold *fold, struct bytes page, uint64_t now_ms)
+{
+    struct progress *progress = &fold->progress;
+    const struct bytes next = value_map_string(page, BYTES_LITERAL("next"));
+    struct value_cursor cursor = value_cursor_of(value_map_part(page, BYTES_LITERAL("events")));
+    struct value_head events;
+    TRY(progress_read(fold->rows, progress));
+    TRY(value_next(&cursor, &events));
+    if (events.kind != VALUE_ARRAY || next.size == 0 || next.size >= sizeof progress->cursor)
+        return PAWL_E_INVALID;
+    for (uint32_t i = 0; i < events.count; i++) {
+        TRY(event_read(&cursor, &fold->event));
+        TRY(event_apply(fold));
+    }
+    if (events.count > 0)
+        TRY(event_time(&fold->event, &progress->newest_ms));
+    if (value_kind_of(value_map_part(page, BYTES_LITERAL("missingUpTo"))) != VALUE_NULL)
+        progress->gap_ms = now_ms > progress->newest_ms ? now_ms : progress->newest_ms;
+    memcpy(progress->cursor, next.data, next.size);
+    progress->cursor[next.size] = '\0';
+    TRY(retention_apply(fold));
+    return progress_write(fold->rows, progress);
+}
+
+enum pawl_error fold_page(const struct fold_options *options, struct bytes page, uint64_t now_ms)
+{
+    struct fold fold = {.options = options, .rows = options->rows, .tally.rows = options->rows};
+    const enum pawl_error error = page_apply(&fold, page, now_ms);
+    buffer_done(&fold.stored);
+    buffer_done(&fold.written);
+    tally_done(&fold.tally);
+    return error;
+}

@@ -1,0 +1,142 @@
+/* Reads the event feed. The sums, the state of the runs and the cursor change in one transaction,
+ * so each event counts exactly once wherever the process dies. */
+#include "programs/common/admin/ticket.h"
+#include "programs/common/shell/session.h"
+#include "programs/stats/fold.h"
+#include "programs/stats/reader.h"
+#include "proto/base/failpoint.h"
+#include "runtime/log.h"
+
+/* Polling, unlike a waiting read, bounds the commit rate, and each answer proves the lag. */
+enum { POLL_MS = 250, RETRY_MS = 1000, PAGES_PER_COMMIT = 32 };
+
+struct batch {
+    struct reader *reader;
+    struct transaction transaction;
+    struct pawl_answer *run; /* the last description of a fork */
+    char types[FOLD_TYPES_BYTES];
+    uint64_t caught_up_ms; /* 0: the feed has more */
+    struct feed_progress progress;
+    struct pawl_diag *diag;
+};
+
+static struct bytes value_of(const struct pawl_answer *answer)
+{
+    size_t size;
+    const void *data = pawl_answer_msgpack(answer, &size);
+    return bytes_of(data, size);
+}
+
+static enum pawl_error run_describe(void *user, struct id128 run, struct bytes *run_out)
+{
+    struct batch *batch = user;
+    char id[37];
+    id128_format(run, id);
+    const struct pawl_target target = {.size = sizeof target, .run = id};
+    pawl_answer_free(batch->run);
+    batch->run = NULL;
+    TRY(pawl_show(batch->reader->pawl, &target, &batch->run, batch->diag));
+    *run_out = value_of(batch->run);
+    return PAWL_OK;
+}
+
+static void freshness_set(struct reader *reader, const uint64_t *caught_up_ms, const char *problem)
+{
+    struct freshness *freshness = &reader->freshness;
+    pthread_mutex_lock(&reader->mutex);
+    if (caught_up_ms != NULL)
+        freshness->caught_up_ms = *caught_up_ms;
+    (void)diag_fail(&freshness->problem, PAWL_OK, "%s", problem);
+    pthread_mutex_unlock(&reader->mutex);
+}
+
+/* Sums cannot be taken back to a log index, so a restore starts them again. */
+static enum pawl_error rebuild_begin(struct batch *batch, uint64_t now_ms)
+{
+    log_plain("warn", "the cluster was restored from a backup; rebuilding the statistics");
+    freshness_set(batch->reader, &(uint64_t){0}, "");
+    TRY(transaction_clear(&batch->transaction));
+    return progress_write(&batch->transaction.rows, &(struct progress){.rebuilt_ms = now_ms});
+}
+
+static enum pawl_error page_count(struct batch *batch, struct bytes page, uint64_t asked_ms)
+{
+    const struct fold_options options = {&batch->transaction.rows, batch->reader->retention_ms,
+                                         run_describe, batch};
+    feed_progress_add(&batch->progress, page, asked_ms);
+    if (value_kind_of(value_map_part(page, BYTES_LITERAL("setBackTo"))) != VALUE_NULL)
+        return rebuild_begin(batch, asked_ms);
+    const enum pawl_error error = fold_page(&options, page, ticket_now_ms());
+    if (error == PAWL_E_UNSUPPORTED)
+        return diag_fail(batch->diag, error,
+                         "the leader runs an earlier release, whose event feed has no versions; "
+                         "upgrade the cluster");
+    if (!value_map_is_true(page, BYTES_LITERAL("areMore")))
+        batch->caught_up_ms = asked_ms;
+    return error;
+}
+
+static enum pawl_error page_read(struct batch *batch)
+{
+    struct progress progress;
+    struct pawl_answer *answer = NULL;
+    TRY(progress_read(&batch->transaction.rows, &progress));
+    const struct pawl_events events = {.size = sizeof events,
+                                       .after = progress.cursor[0] ? progress.cursor : NULL,
+                                       .types = batch->types};
+    const uint64_t asked_ms = ticket_now_ms();
+    enum pawl_error error = pawl_events(batch->reader->pawl, &events, &answer, batch->diag);
+    if (error == PAWL_OK)
+        error = page_count(batch, value_of(answer), asked_ms);
+    pawl_answer_free(answer);
+    if (error == PAWL_E_WRONG_CLUSTER && progress.cursor[0] != '\0')
+        return diag_fail(batch->diag, error,
+                         "%s holds the statistics of another cluster; choose another directory",
+                         batch->reader->store.directory);
+    return error;
+}
+
+static enum pawl_error batch_run(struct batch *batch)
+{
+    enum pawl_error error = transaction_begin(&batch->transaction, &batch->reader->store, true);
+    batch->caught_up_ms = 0;
+    batch->progress = (struct feed_progress){0};
+    batch->diag->text[0] = '\0';
+    for (int i = 0; error == PAWL_OK && batch->caught_up_ms == 0 && i < PAGES_PER_COMMIT; i++)
+        error = page_read(batch);
+    pawl_answer_free(batch->run);
+    batch->run = NULL;
+    FAILPOINT("stats-before-commit");
+    TRY(transaction_end(&batch->transaction, error, batch->diag));
+    FAILPOINT("stats-after-commit");
+    feed_health_advance(&batch->reader->health, &batch->progress);
+    return PAWL_OK;
+}
+
+static bool is_permanent(enum pawl_error error)
+{
+    return error == PAWL_E_UNAUTHENTICATED || error == PAWL_E_FORBIDDEN ||
+           error == PAWL_E_WRONG_CLUSTER || error == PAWL_E_CORRUPT;
+}
+
+enum pawl_error follow_feed(struct reader *reader, struct pawl_diag *diag)
+{
+    struct batch batch = {.reader = reader, .diag = diag};
+    fold_types(batch.types);
+    for (;;) {
+        const enum pawl_error error = batch_run(&batch);
+        if (is_permanent(error))
+            return error;
+        if (error != PAWL_OK) {
+            const char *problem = diag->text[0] ? diag->text : pawl_error_text(error);
+            freshness_set(reader, NULL, problem);
+            feed_health_fail(&reader->health, problem);
+            pause_ms(RETRY_MS);
+        } else if (batch.caught_up_ms == 0) {
+            freshness_set(reader, NULL, "");
+        } else {
+            freshness_set(reader, &batch.caught_up_ms, "");
+            pause_ms(POLL_MS);
+        }
+    }
+}

@@ -1,0 +1,372 @@
+#include "programs/stats/report.h"
+
+#include <stdlib.h>
+
+#include "programs/stats/gather.h"
+#include "programs/stats/sums.h"
+#include "workflow/time/time.h"
+#include "workflow/time/timestamp.h"
+
+enum { INTERVALS_MAX = 1500, COUNT_PAIRS = 6 };
+
+struct report {
+    struct progress progress;
+    struct selection selection;
+    struct gathered gathered;
+    struct bytes names; /* of the definition's attributes */
+    struct buffer *out;
+};
+
+/* The query */
+
+static enum pawl_error time_read(struct bytes query, const char *name, uint64_t *ms,
+                                 struct pawl_diag *diag)
+{
+    const struct bytes text = value_map_string(query, bytes_string(name));
+    int64_t us = 0;
+    const char *problem = text.size > 0 ? timestamp_parse(text, &us) : NULL;
+    if (problem != NULL)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "'%s' must be a timestamp such as 2026-12-31T23:59:00Z; in a URL, write "
+                         "+ as %%2B",
+                         name);
+    if (text.size > 0)
+        *ms = us > 0 ? (uint64_t)us / 1000 : 0;
+    return PAWL_OK;
+}
+
+static enum pawl_error interval_choose(struct report *report, struct bytes name,
+                                       struct pawl_diag *diag)
+{
+    struct selection *selection = &report->selection;
+    const uint64_t span_ms = selection->until_ms - selection->from_ms;
+    const bool has_minutes = selection->from_ms >= report->progress.minutes_from_ms;
+    if (name.size == 0)
+        selection->interval_ms = span_ms <= 3 * HOUR_MS && has_minutes ? MINUTE_MS
+                                 : span_ms <= 8 * DAY_MS               ? HOUR_MS
+                                                                       : DAY_MS;
+    else
+        selection->interval_ms = bytes_equal(name, BYTES_LITERAL("minute")) ? MINUTE_MS
+                                 : bytes_equal(name, BYTES_LITERAL("hour")) ? HOUR_MS
+                                                                            : DAY_MS;
+    if (selection->interval_ms == MINUTE_MS && !has_minutes)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "sums by minute are kept for two days; use a later 'from' or the "
+                         "interval 'hour'");
+    return PAWL_OK;
+}
+
+static enum pawl_error range_read(struct report *report, struct bytes query, uint64_t now_ms,
+                                  struct pawl_diag *diag)
+{
+    struct selection *selection = &report->selection;
+    const uint64_t kept_from_ms = report->progress.hours_from_ms;
+    selection->until_ms = now_ms;
+    TRY(time_read(query, "until", &selection->until_ms, diag));
+    selection->from_ms = selection->until_ms > DAY_MS ? selection->until_ms - DAY_MS : 0;
+    TRY(time_read(query, "from", &selection->from_ms, diag));
+    if (selection->from_ms >= selection->until_ms)
+        return diag_fail(diag, PAWL_E_INVALID, "'from' must be before 'until' (default: now)");
+    selection->from_ms = selection->from_ms > kept_from_ms ? selection->from_ms : kept_from_ms;
+    selection->until_ms = selection->until_ms > kept_from_ms ? selection->until_ms : kept_from_ms;
+    TRY(interval_choose(report, value_map_string(query, BYTES_LITERAL("interval")), diag));
+    const uint64_t interval_ms = selection->interval_ms;
+    selection->from_ms = selection->from_ms / interval_ms * interval_ms;
+    selection->until_ms = (selection->until_ms + interval_ms - 1) / interval_ms * interval_ms;
+    if ((selection->until_ms - selection->from_ms) / interval_ms > INTERVALS_MAX)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the range has more than %d intervals; shorten it, or choose a longer "
+                         "interval",
+                         INTERVALS_MAX);
+    return PAWL_OK;
+}
+
+/* Returns -1 if the definition has no such attribute. */
+static int attribute_find(struct bytes names, struct bytes wanted)
+{
+    for (int i = 0; names.size > 0 && i < ATTRIBUTE_NAMES_MAX; i++)
+        if (bytes_equal(names_take(&names), wanted))
+            return i;
+    return -1;
+}
+
+/* Runs */
+
+static uint64_t count_of(const struct group *group, enum slot slot)
+{
+    const double count = sums_get(buffer_bytes(&group->sums), slot);
+    return count > 0 ? (uint64_t)count : 0;
+}
+
+static void counts_pack(struct buffer *out, const struct group *group)
+{
+    static const char *const outcomes[] = {"completed", "faulted", "cancelled", "terminated"};
+    const uint64_t started = count_of(group, SLOT_STARTED);
+    uint64_t closed = 0;
+    pack_pair_unsigned(out, "started", started);
+    for (unsigned i = 0; i < 4; i++) {
+        pack_pair_unsigned(out, outcomes[i], count_of(group, SLOT_COMPLETED + i));
+        closed += count_of(group, SLOT_COMPLETED + i);
+    }
+    pack_pair_unsigned(out, "open", started > closed ? started - closed : 0);
+}
+
+/* Packs a list of the attributes whose sum is not zero. */
+static void attribute_sums_pack(const struct report *report, const struct group *group)
+{
+    const struct bytes sums = buffer_bytes(&group->sums);
+    struct buffer *out = report->out, items = {0};
+    struct bytes names = report->names;
+    uint32_t count = 0;
+    for (unsigned i = 0; names.size > 0 && i < ATTRIBUTE_NAMES_MAX; i++) {
+        const struct bytes name = names_take(&names);
+        const double started = sums_get(sums, SLOT_STARTED_SUMS + i);
+        const double completed = sums_get(sums, SLOT_COMPLETED_SUMS + i);
+        if (started == 0 && completed == 0)
+            continue;
+        count++;
+        pack_map(&items, 3);
+        pack_pair_string(&items, "attribute", name);
+        pack_text(&items, "started");
+        pack_float(&items, started);
+        pack_text(&items, "completed");
+        pack_float(&items, completed);
+    }
+    pack_text(out, "sums");
+    pack_array(out, count);
+    buffer_append(out, items.data, items.size);
+    out->is_failed |= items.is_failed;
+    buffer_done(&items);
+}
+
+static void runs_pack(struct buffer *out, const struct group *group)
+{
+    pack_map(out, COUNT_PAIRS + 1);
+    counts_pack(out, group);
+    pack_text(out, "duration");
+    histogram_pack_summary(buffer_bytes(&group->sums), SLOT_DURATION, out);
+}
+
+static void time_ms_pack(struct buffer *out, const char *key, uint64_t ms)
+{
+    pack_text(out, key);
+    time_pack(ms * 1000, out);
+}
+
+static void series_pack(const struct report *report)
+{
+    const struct selection *selection = &report->selection;
+    pack_text(report->out, "series");
+    pack_array(report->out, (uint32_t)report->gathered.series_count);
+    for (size_t i = 0; i < report->gathered.series_count; i++) {
+        pack_map(report->out, 2);
+        time_ms_pack(report->out, "from", selection->from_ms + i * selection->interval_ms);
+        pack_text(report->out, "runs");
+        runs_pack(report->out, &report->gathered.series[i]);
+    }
+}
+
+static void parts_pack(const struct report *report, const char *list, const char *name)
+{
+    const struct groups *parts = &report->gathered.parts;
+    pack_text(report->out, list);
+    pack_array(report->out, (uint32_t)parts->count);
+    for (size_t i = 0; i < parts->count; i++) {
+        pack_map(report->out, 2);
+        pack_pair_string(report->out, name, buffer_bytes(&parts->at[i].label));
+        pack_text(report->out, "runs");
+        runs_pack(report->out, &parts->at[i]);
+    }
+}
+
+/* Tasks */
+
+/* Returns a value of a label, or null. */
+static struct bytes label_part(const struct group *group, unsigned index)
+{
+    struct value_cursor cursor = value_cursor_of(buffer_bytes(&group->label));
+    struct bytes part = value_null;
+    for (unsigned i = 0; i <= index; i++)
+        if (value_take(&cursor, &part) != PAWL_OK)
+            return value_null;
+    return part;
+}
+
+/* The cases of a switch sort directly after their task. */
+static size_t branch_count(const struct groups *tasks, size_t task)
+{
+    size_t end = task + 1;
+    while (end < tasks->count && bytes_have_prefix(buffer_bytes(&tasks->at[end].label),
+                                                   buffer_bytes(&tasks->at[task].label)))
+        end++;
+    return end - task - 1;
+}
+
+static void task_pack(struct buffer *out, const struct group *task, size_t branches)
+{
+    pack_map(out, 8);
+    pack_text(out, "version");
+    pack_value(out, label_part(task, 0));
+    pack_text(out, "task");
+    pack_value(out, label_part(task, 1));
+    pack_pair_unsigned(out, "count", count_of(task, SLOT_COUNT));
+    pack_pair_unsigned(out, "failures", count_of(task, SLOT_FAILURES));
+    pack_pair_unsigned(out, "compensations", count_of(task, SLOT_COMPENSATIONS));
+    pack_text(out, "queueTime");
+    histogram_pack_summary(buffer_bytes(&task->sums), SLOT_QUEUE_TIME, out);
+    pack_text(out, "workTime");
+    histogram_pack_summary(buffer_bytes(&task->sums), SLOT_WORK_TIME, out);
+    pack_text(out, "branches");
+    pack_array(out, (uint32_t)branches);
+    for (const struct group *branch = task + 1; branch <= task + branches; branch++) {
+        pack_map(out, 2);
+        pack_text(out, "name");
+        pack_value(out, label_part(branch, 2));
+        pack_pair_unsigned(out, "count", count_of(branch, SLOT_COUNT));
+    }
+}
+
+static void tasks_pack(const struct report *report)
+{
+    const struct groups *tasks = &report->gathered.tasks;
+    uint32_t count = 0;
+    for (size_t i = 0; i < tasks->count; i += 1 + branch_count(tasks, i))
+        count++;
+    pack_text(report->out, "tasks");
+    pack_array(report->out, count);
+    for (size_t i = 0; i < tasks->count; i += 1 + branch_count(tasks, i))
+        task_pack(report->out, &tasks->at[i], branch_count(tasks, i));
+}
+
+/* Attributes */
+
+static bool is_other(const struct group *group)
+{
+    return value_kind_of(buffer_bytes(&group->label)) == VALUE_NULL;
+}
+
+/* The most frequent value first, and the group of the other values last. */
+static int value_compare(const void *left, const void *right)
+{
+    const struct group *a = left, *b = right;
+    const uint64_t a_count = count_of(a, SLOT_STARTED), b_count = count_of(b, SLOT_STARTED);
+    if (is_other(a) != is_other(b))
+        return is_other(a) ? 1 : -1;
+    if (a_count != b_count)
+        return a_count > b_count ? -1 : 1;
+    return bytes_compare(buffer_bytes(&a->label), buffer_bytes(&b->label));
+}
+
+static enum pawl_error values_pack(struct report *report)
+{
+    const struct groups *values = &report->gathered.values;
+    const size_t count =
+        values->count <= ATTRIBUTE_VALUES_MAX ? values->count : ATTRIBUTE_VALUES_MAX + 1;
+    if (count > 0)
+        qsort(values->at, values->count, sizeof *values->at, value_compare);
+    for (size_t i = count; i < values->count; i++)
+        TRY(group_add(&values->at[ATTRIBUTE_VALUES_MAX], buffer_bytes(&values->at[i].sums)));
+    pack_text(report->out, "groups");
+    pack_array(report->out, (uint32_t)count);
+    for (size_t i = 0; i < count; i++) {
+        const bool has_value = i < ATTRIBUTE_VALUES_MAX && !is_other(&values->at[i]);
+        pack_map(report->out, has_value + COUNT_PAIRS + 1);
+        if (has_value) {
+            pack_text(report->out, "value");
+            pack_value(report->out, label_part(&values->at[i], 0));
+        }
+        counts_pack(report->out, &values->at[i]);
+        attribute_sums_pack(report, &values->at[i]);
+    }
+    return PAWL_OK;
+}
+
+static void names_pack(const struct report *report)
+{
+    uint32_t count = 0;
+    for (struct bytes rest = report->names; rest.size > 0; count++)
+        (void)names_take(&rest);
+    pack_text(report->out, "attributes");
+    pack_array(report->out, count);
+    for (struct bytes rest = report->names; rest.size > 0;)
+        pack_string(report->out, names_take(&rest));
+}
+
+/* The report */
+
+static void freshness_pack(const struct report *report, const struct freshness *freshness)
+{
+    const struct progress *progress = &report->progress;
+    const uint64_t as_of_ms = freshness->caught_up_ms > progress->newest_ms
+                                  ? freshness->caught_up_ms
+                                  : progress->newest_ms;
+    const bool has_gap = report->selection.from_ms <= progress->gap_ms;
+    struct buffer *out = report->out;
+    pack_text(out, "freshness");
+    pack_map(out, 5);
+    time_pair_pack(out, "asOf", as_of_ms * 1000);
+    pack_text(out, "lagMs");
+    if (as_of_ms == 0)
+        pack_null(out);
+    else
+        pack_unsigned(out, freshness->now_ms > as_of_ms ? freshness->now_ms - as_of_ms : 0);
+    time_pair_pack(out, "incompleteBefore", has_gap ? progress->gap_ms * 1000 : 0);
+    time_pair_pack(out, "rebuiltAt", progress->rebuilt_ms * 1000);
+    pack_text(out, "problem");
+    if (freshness->problem.text[0] == '\0')
+        pack_null(out);
+    else
+        pack_text(out, freshness->problem.text);
+}
+
+static enum pawl_error gathered_pack(struct report *report, const struct freshness *freshness)
+{
+    const struct selection *selection = &report->selection;
+    const bool has_definition = selection->subject.definition.size > 0;
+    struct buffer *out = report->out;
+    pack_map(out, has_definition ? 13 : 7);
+    time_ms_pack(out, "from", selection->from_ms);
+    time_ms_pack(out, "until", selection->until_ms);
+    pack_pair_unsigned(out, "intervalMs", selection->interval_ms);
+    freshness_pack(report, freshness);
+    pack_text(out, "runs");
+    runs_pack(out, &report->gathered.total);
+    series_pack(report);
+    if (!has_definition) {
+        parts_pack(report, "definitions", "definition");
+        return PAWL_OK;
+    }
+    parts_pack(report, "versions", "version");
+    pack_text(out, "durationHistogram");
+    histogram_pack_ranges(buffer_bytes(&report->gathered.total.sums), SLOT_DURATION, out);
+    tasks_pack(report);
+    names_pack(report);
+    attribute_sums_pack(report, &report->gathered.total);
+    pack_pair_unsigned(out, "maxGroups", ATTRIBUTE_VALUES_MAX);
+    return values_pack(report);
+}
+
+enum pawl_error report_pack(const struct rows *rows, struct bytes query,
+                            const struct freshness *freshness, struct buffer *out,
+                            struct pawl_diag *diag)
+{
+    const struct subject subject = {value_map_string(query, BYTES_LITERAL("namespace")),
+                                    value_map_string(query, BYTES_LITERAL("definition"))};
+    struct report report = {.selection.subject = subject,
+                            .selection.version = value_map_string(query, BYTES_LITERAL("version")),
+                            .out = out};
+    struct key key;
+    if (subject.namespace_name.size > NAME_BYTES_MAX || subject.definition.size > NAME_BYTES_MAX)
+        return diag_fail(diag, PAWL_E_INVALID, "a name has more than %d bytes", NAME_BYTES_MAX);
+    TRY(progress_read(rows, &report.progress));
+    TRY(range_read(&report, query, freshness->now_ms, diag));
+    key_of_names(&key, &subject);
+    TRY(rows_get(rows, &key, &report.names));
+    const int attribute =
+        attribute_find(report.names, value_map_string(query, BYTES_LITERAL("attribute")));
+    enum pawl_error error = gather(rows, &report.selection, attribute, &report.gathered);
+    if (error == PAWL_OK)
+        error = gathered_pack(&report, freshness);
+    gathered_done(&report.gathered);
+    return error == PAWL_OK && out->is_failed ? PAWL_E_NO_MEMORY : error;
+}

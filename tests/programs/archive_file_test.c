@@ -1,0 +1,53 @@
+/* Files of an archive outlive a power cut, and so does the folder that they are in. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "programs/cli/workflow/archive_file.h"
+
+static struct stat awaited;
+static int synced; /* how often the awaited one was */
+
+int __real_fsync(int fd);
+int __wrap_fsync(int fd);
+int __wrap_fsync(int fd)
+{
+    struct stat file;
+    assert_int_equal(fstat(fd, &file), 0);
+    synced += file.st_dev == awaited.st_dev && file.st_ino == awaited.st_ino;
+    return __real_fsync(fd);
+}
+
+/* Also when it was there: whoever made it may have been killed before that. */
+static void test_folder_is_there_for_good_before_anything_is_in_it(void **state)
+{
+    char parent[] = "/tmp/pawl-archive.XXXXXX", folder[64];
+    struct archive_file file;
+    struct pawl_diag diag;
+    (void)state;
+    assert_non_null(mkdtemp(parent));
+    assert_int_equal(stat(parent, &awaited), 0);
+    snprintf(folder, sizeof folder, "%s/new", parent);
+    for (int opened = 1; opened <= 2; opened++) {
+        assert_int_equal(archive_open(folder, &file, &diag), PAWL_OK);
+        assert_int_equal(synced, opened);
+        archive_close(&file);
+    }
+    assert_int_equal(rmdir(folder), 0);
+    assert_int_equal(rmdir(parent), 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_folder_is_there_for_good_before_anything_is_in_it),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,179 @@
+/* What many nodes say of themselves, as a person reads it. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "programs/common/admin/report.h"
+#include "proto/text/json.h"
+
+enum { NODES_MAX = 5, TEXT_BYTES = 4096 };
+
+/* Members are n1, n2, ... with these roles, one letter each: voter, learner, arriving, leaving, old
+ * (says nothing of it), match (a voter that the leader says to have 4990 entries). */
+static void members_write(const char *roles, char *text, size_t size)
+{
+    size_t at = (size_t)snprintf(text, size, "\"members\":[");
+    for (size_t i = 0; roles[i] != '\0'; i++)
+        at += (size_t)snprintf(text + at, size - at,
+                               "%s{\"node\":%zu,\"name\":\"n%zu\",\"role\":\"%s\",%s"
+                               "\"peerAddress\":\"h%zu:1\",\"clientAddress\":\"h%zu:2\"}",
+                               i > 0 ? "," : "", i + 1, i + 1,
+                               roles[i] == 'o'   ? ""
+                               : roles[i] == 'v' ? "voter"
+                               : roles[i] == 'a' ? "arriving"
+                               : roles[i] == 'g' ? "leaving"
+                               : roles[i] == 'm' ? "voter"
+                                                 : "learner",
+                               roles[i] == 'm' ? "\"matchIndex\":4990," : "", i + 1, i + 1);
+    snprintf(text + at, size - at, "]");
+}
+
+static const struct report_row {
+    const char *what;
+    const char *roles;
+    const char *says[NODES_MAX]; /* of each node what differs from the usual; NULL: no answer */
+    const char *common;          /* of all */
+    const char *wanted[5];       /* parts of the report */
+} rows[] = {
+    {"all is well",
+     "vvv",
+     {"\"role\":\"leader\"", "\"uptimeMs\":9", "\"uptimeMs\":99"},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"leader\":\"n1\"", "\"survives\":1", "\"restartNext\":\"n3\"", "\"problems\":[]"}},
+    {"one is down",
+     "vvv",
+     {"\"role\":\"leader\"", NULL, ""},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"survives\":0", "\"restartNext\":null", "n2 does not answer at h2:2", "\"up\":false"}},
+    {"one of five is down",
+     "vvvvv",
+     {"\"role\":\"leader\"", NULL, "", "", ""},
+     "\"formed\":true,\"votersWanted\":5",
+     {"\"survives\":1", "\"restartNext\":\"n3\""}},
+    {"one has to catch up",
+     "vvv",
+     {"\"role\":\"leader\",\"commitIndex\":5000,\"syncedIndex\":5000", "", "\"voteWithheld\":true"},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"survives\":0", "n2 is 4990 entries behind", "n3 lost data", "\"behind\":4990"}},
+    {"under load the leader knows best who is level",
+     "vmm",
+     {"\"role\":\"leader\",\"commitIndex\":5000,\"syncedIndex\":5000", "", ""},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"survives\":1", "\"restartNext\":\"n2\"", "\"behind\":10", "\"problems\":[]"}},
+    {"one has a damaged store",
+     "vvv",
+     {"\"role\":\"leader\"", "", "\"quarantinedBecause\":\"a row is gone\""},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"survives\":0", "n3 has a corrupt store and cannot be the leader: a row is gone"}},
+    {"two nodes have different rows",
+     "vv",
+     {"\"role\":\"leader\",\"rowsDisputed\":\"its table 3 is not that of node 2\"", ""},
+     "\"formed\":true,\"votersWanted\":2",
+     {"n1 has data that differs from another node: its table 3 is not that of node 2"}},
+    {"nobody leads",
+     "vvv",
+     {"\"waitingFor\":\"a quorum\"", NULL, NULL},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"leader\":null", "\"survives\":0", "n1 waits for a quorum", "there is no leader"}},
+    {"a majority's votes are withheld",
+     "vvv",
+     {"\"voteWithheld\":true", "\"waitingFor\":\"an election\"", "\"voteWithheld\":true"},
+     "\"formed\":true,\"votersWanted\":3",
+     {"there is no leader", "2 of 3 voters are permanently lost", "pawl offline recover"}},
+    {"it is not formed",
+     "vl",
+     {"\"role\":\"leader\"", ""},
+     "\"formed\":false,\"votersWanted\":3",
+     {"1 of 3 voters; the cluster accepts no work", "cluster join TOKEN", "\"role\":\"learner\""}},
+    {"voters change: both majorities count",
+     "vgga",
+     {"\"role\":\"leader\"", NULL, "", ""},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"survives\":0", "\"restartNext\":null", "membership change is in progress"}},
+    {"one is drained, another one's disk does not work",
+     "vvv",
+     {"\"role\":\"leader\"", "\"drained\":true,\"unfitToLead\":\"it is drained\"",
+      "\"unfitToLead\":\"its disk is full\",\"uptimeMs\":9"},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"restartNext\":\"n2\"", "pawl node resume n2",
+      "n3 is unfit to be the leader: its disk is full"}},
+    {"all but the leader are of the new release",
+     "vvv",
+     {"\"role\":\"leader\",\"version\":\"1\"", "\"version\":\"2\"", "\"version\":\"2\""},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"restartNext\":\"n1\""}},
+    {"releases are numbers between dots",
+     "vvv",
+     {"\"role\":\"leader\",\"version\":\"0.10.0\"", "\"version\":\"0.10.0\"",
+      "\"version\":\"0.9.1\""},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"restartNext\":\"n3\""}},
+    {"who was just restarted has not heard the leader yet",
+     "vvv",
+     {"\"role\":\"leader\"", "", "\"waitingFor\":\"a quorum\""},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"survives\":0", "\"restartNext\":null", "n3 waits for a quorum"}},
+    {"the leader is of a release that knows voters alone",
+     "ooo",
+     {"\"role\":\"leader\"", "", ""},
+     "\"version\":\"1\"",
+     {"\"survives\":1", "\"role\":\"follower\""}},
+    {"a leader of an older term is wrong",
+     "vvv",
+     {"\"role\":\"leader\",\"term\":3", "\"role\":\"leader\",\"term\":4", ""},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"leader\":\"n2\""}},
+};
+
+static void status_write(const struct report_row *row, size_t at, struct buffer *out)
+{
+    char members[TEXT_BYTES], text[2 * TEXT_BYTES];
+    const char *own = row->says[at];
+    members_write(row->roles, members, sizeof members);
+    snprintf(text, sizeof text, "{%s%s%s%s\"node\":%zu,\"cluster\":\"c\",%s,%s}", own,
+             own[0] != '\0' ? "," : "",
+             strstr(own, "\"role\"") == NULL ? "\"role\":\"follower\"," : "",
+             strstr(own, "commitIndex") == NULL ? "\"commitIndex\":10,\"syncedIndex\":10," : "",
+             at + 1, row->common, members);
+    if (json_read(bytes_string(text), NULL, out, NULL) != PAWL_OK)
+        fail_msg("%s: %s", row->what, text);
+}
+
+static void check(const struct report_row *row)
+{
+    struct buffer statuses[NODES_MAX] = {{0}}, report = {0}, json = {0};
+    struct bytes views[NODES_MAX];
+    size_t count = 0;
+    for (size_t i = 0; row->roles[i] != '\0'; i++)
+        if (row->says[i] != NULL) {
+            status_write(row, i, &statuses[count]);
+            views[count] = buffer_bytes(&statuses[count]);
+            count++;
+        }
+    cluster_report(views, count, &report);
+    json_write(buffer_bytes(&report), JSON_COMPACT, &json);
+    buffer_append(&json, "", 1);
+    for (size_t i = 0; i < 5 && row->wanted[i] != NULL; i++)
+        if (strstr((const char *)json.data, row->wanted[i]) == NULL)
+            fail_msg("%s: no %s in %s", row->what, row->wanted[i], (const char *)json.data);
+    for (size_t i = 0; i < NODES_MAX; i++)
+        buffer_done(&statuses[i]);
+    buffer_done(&report);
+    buffer_done(&json);
+}
+
+static void test_report_says_what_a_person_asks(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
+        check(&rows[i]);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_report_says_what_a_person_asks)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
