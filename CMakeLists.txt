@@ -1,5 +1,11 @@
 cmake_minimum_required(VERSION 3.25)
-project(pawl VERSION 0.2.0 LANGUAGES C)
+
+# The public header defines the version.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS client/pawl.h)
+file(STRINGS client/pawl.h version REGEX "^#define PAWL_VERSION_(MAJOR|MINOR|PATCH) ")
+string(REGEX MATCHALL "[0-9]+" version "${version}")
+list(JOIN version . version)
+project(pawl VERSION ${version} LANGUAGES C)
 
 include(cmake/pawl.cmake)
 

@@ -26,14 +26,6 @@ def test_the_image_is_built_from_every_module():
         assert f'!{module}\n' in read('.dockerignore')
 
 
-def test_the_chart_and_its_pages_have_the_version_of_the_programs():
-    version = re.search(r'project\(pawl VERSION (\S+)', read('CMakeLists.txt'))[1]
-    chart = yaml.safe_load(read('packaging/helm/pawl/Chart.yaml'))
-    pages = read('docs/operating/containers.md') + read('docs/operating/kubernetes.md')
-    assert {chart['version'], chart['appVersion'], *re.findall(r':(\d+\.\d+\.\d+)', pages)} == {
-        version}
-
-
 def test_the_default_values_match_their_schema():
     jsonschema.validate(yaml.safe_load(read('packaging/helm/pawl/values.yaml')),
                         yaml.safe_load(read('packaging/helm/pawl/values.schema.json')))

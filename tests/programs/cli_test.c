@@ -503,8 +503,10 @@ static void test_cli_version_and_help(void **state)
 {
     (void)state;
     struct program program;
-    expect_run(NULL, "version", NULL, 0, "pawl 0.2.0\n", "");
-    expect_run(NULL, "--version", NULL, 0, "pawl 0.2.0\n", "");
+    char version[32];
+    snprintf(version, sizeof version, "pawl %s\n", pawl_version());
+    expect_run(NULL, "version", NULL, 0, version, "");
+    expect_run(NULL, "--version", NULL, 0, version, "");
     assert_int_equal(run(NULL, "help", NULL, &program), 0);
     for (const struct command *at = commands; at->noun != NULL; at++)
         assert_non_null(strstr((const char *)program.output.data, at->help));

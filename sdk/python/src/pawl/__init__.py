@@ -6,7 +6,7 @@ from pawl._errors import FeedGap, PawlError, StepCancelled, StepError, WorkflowF
 from pawl._step import Step
 from pawl._worker import Worker
 
-__version__ = "0.2.0"
+__version__ = "0.3.0"
 __all__ = [
     "AsyncClient",
     "AsyncEventFeed",
