@@ -1,4 +1,4 @@
-"""Check the manual: its links, in the source and as installed, and the messages that it quotes.
+"""Check the manual: its links (also as installed), index, quoted messages and guarantees.
 
 Usage: pages.py BUILD_DIR SOURCE_DIR
 """
@@ -34,9 +34,21 @@ def broken_links(pages):
 
 
 def unlisted_pages(source):
-    readme = (source / "README.md").read_text()
-    return [f"{page} is not listed in the README" for page in (source / "docs").rglob("*.md")
-            if f"]({page.relative_to(source)})" not in readme]
+    index = source / "docs/README.md"
+    text = index.read_text()
+    names = [str(page.relative_to(index.parent)) for page in index.parent.rglob("*.md")
+             if page != index]
+    names += [f"../examples/{path.name}" for path in source.glob("examples/[a-z]*/")
+              if path.is_dir()]
+    return [f"{name} is not listed in {index}" for name in names
+            if not re.search(rf"\]\({re.escape(name)}[)/]", text)]
+
+
+def unlisted_guarantees(page, code):
+    """Each guarantee that the code cites by its number has a row on the page."""
+    cited = set(re.findall(r"\bP[1-9]\d?\b(?![.,]\d)", code))
+    listed = set(re.findall(r"^\| (P\d+) \|", page, re.M))
+    return [f"guarantee {name} is cited, but not listed" for name in sorted(cited - listed)]
 
 
 def unknown_messages(page, code):
@@ -67,7 +79,8 @@ def check_can_fail():
         page = pathlib.Path(directory, "a.md")
         page.write_text("# A b\n[1](a.md#a-b) [2](#missing) [3](missing.md)\n")
         found = broken_links([page]) + unknown_messages("| `a b`, `c` | |\n", '"a "\n  "b"')
-    return [] if len(found) == 3 else [f"the wrong fixtures gave {found}"]
+        found += unlisted_guarantees("| P1 | a |\n", "P1 and P2 for P3D or P4.5D")
+    return [] if len(found) == 4 else [f"the wrong fixtures gave {found}"]
 
 
 def main():
@@ -78,6 +91,11 @@ def main():
                    for path in (source / top).rglob(pattern))
     errors = broken_links(pages) + unlisted_pages(source) + check_installed(build)
     errors += unknown_messages((source / "docs/operating/troubleshooting.md").read_text(), code)
+    tests = "".join(path.read_text() for pattern in ("*.[ch]", "*.py", "*.md", "*seeds.txt")
+                    for path in (source / "tests").rglob(pattern)
+                    if "node_modules" not in path.parts)
+    errors += unlisted_guarantees((source / "docs/reference/guarantees.md").read_text(),
+                                  code + tests)
     errors += check_can_fail()
     print(*errors, f"{len(pages)} pages, {len(errors)} errors", sep="\n")
     return 1 if errors else 0
