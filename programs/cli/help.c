@@ -144,7 +144,7 @@ void help_reference_write(FILE *file)
           "`pawl COMMAND --help` prints the same text as this page. Options can appear anywhere "
           "on the\ncommand line. Put `--` before an argument that starts with a hyphen.\n\n"
           "The page is generated from the command table (`programs/cli/table.c`). To regenerate "
-          "it, run\n`PAWL_REWRITE=1 ctest --test-dir build/dev -R client_help_test`.\n\n"
+          "it, run\n`scripts/generate`.\n\n"
           "| Command | Purpose |\n|---|---|\n",
           file);
     for (const struct noun *at = nouns; at->name != NULL; at++)

@@ -10,7 +10,7 @@ PACKAGE = Path(__file__).resolve().parent / "src/pawl"
 OPENAPI = PACKAGE.parents[3] / "docs/reference/openapi.json"
 SCALARS = {"string": "str", "integer": "int", "number": "float", "boolean": "bool"}
 SYNCHRONOUS = {
-    r'\A""".*"""': '"""The synchronous client. Generated from `_async_client.py`; do not edit."""',
+    r'\A""".*"""': '"""The synchronous client. scripts/generate writes it; do not edit."""',
     r"import asyncio\n": "",
     r"asyncio\.sleep": "time.sleep",
     r"\b(async|await) ": "",
@@ -74,7 +74,7 @@ def generate() -> dict[Path, str]:
     for name in sorted(set(re.findall(r"\bapi\.(\w+)", client))):
         types.declare(name)
     header = (
-        '"""The answers of the HTTP API. Generated from its OpenAPI document; do not edit."""\n\n'
+        '"""The answers of the HTTP API. scripts/generate writes this file; do not edit."""\n\n'
         "from typing import Any, Literal, NotRequired, TypedDict\n"
     )
     for pattern, replacement in SYNCHRONOUS.items():

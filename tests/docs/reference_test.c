@@ -1,5 +1,5 @@
 /* The reference pages for error codes and size limits match the tables in the source.
- * PAWL_REWRITE=1 regenerates them.
+ * scripts/generate regenerates them.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -91,7 +92,8 @@ static void page_compare(struct page *page, const char *path)
     }
     committed[fread(committed, 1, sizeof committed - 1, file)] = '\0';
     assert_int_equal(fclose(file), 0);
-    assert_string_equal(committed, page->text);
+    if (strcmp(committed, page->text) != 0)
+        fail_msg("%s is out of date; run scripts/generate", path);
     free(page->text);
 }
 
@@ -107,7 +109,7 @@ static void test_reference_errors_page_is_current(void **state)
               "changes.\n\n"
               "See [troubleshooting](../operating/troubleshooting.md) for remedies, and\n"
               "[error handling](language/error-handling.md) for errors inside a workflow. This "
-              "page is generated\nfrom `proto/base/errors.def`.\n\n"
+              "page is generated\nfrom `proto/base/errors.def` by `scripts/generate`.\n\n"
               "| Name | Number | Exit code | Outcome | Retryable | Message |\n"
               "|---|---|---|---|---|---|\n");
 #define OUTCOME_TEXT_NONE    "no effect"
@@ -150,7 +152,7 @@ static void test_reference_limits_page_is_current(void **state)
               "\n\n"
               "These limits are fixed. For configurable ones, see [rate limits]"
               "(../guides/rate-limits.md) and\n[quotas](../operating/quotas.md). This page is "
-              "generated from `proto/base/limits.h`.\n");
+              "generated from `proto/base/limits.h` by\n`scripts/generate`.\n");
     for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
         if (limits[i].unit == HEADING)
             fprintf(page.stream, "\n## %s\n\n| Subject | Maximum |\n|---|---|\n", limits[i].text);

@@ -1,6 +1,6 @@
 """The OpenAPI document is complete and consistent, and its generated pages are current.
 
-PAWL_REWRITE=1 rewrites docs/reference/openapi.json and docs/reference/http-api.md.
+scripts/generate rewrites docs/reference/openapi.json and docs/reference/http-api.md.
 """
 import os
 import pathlib
@@ -173,9 +173,9 @@ def render_schema(name, schema):
 def render(document):
     yield '# HTTP API\n'
     yield paragraph('The [HTTP guide](../guides/http.md) has examples. This page and '
-                    '[openapi.json](openapi.json) are generated from `programs/gateway/api/`. '
-                    'Every operation can fail with a [Problem](#problem). Required items are '
-                    'marked *.')
+                    '[openapi.json](openapi.json) are generated from `programs/gateway/api/` by '
+                    '`scripts/generate`. Every operation can fail with a [Problem](#problem). '
+                    'Required items are marked *.')
     yield document.root['info']['description'].partition('\n\n')[2]
     by_route = {(each.method, each.path): each for each in document.operations.values()}
     tags = document.root['tags']
@@ -205,4 +205,4 @@ def test_the_generated_pages_are_current(test):
         if os.environ.get('PAWL_REWRITE'):
             path.write_text(text)
         is_current = path.read_text() == text
-        assert is_current, f'{path} is outdated; run this test with PAWL_REWRITE=1'
+        assert is_current, f'{path} is outdated; run scripts/generate'

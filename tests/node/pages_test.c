@@ -64,7 +64,8 @@ static void is_page(const char *path, struct buffer *made)
     assert_non_null(file);
     assert_true(fread(text, 1, (1 << 20) - 1, file) > 0);
     fclose(file);
-    assert_string_equal(text, (const char *)made->data);
+    if (strcmp(text, (const char *)made->data) != 0)
+        fail_msg("%s is out of date; run scripts/generate", path);
     free(text);
     buffer_done(made);
 }
@@ -85,7 +86,8 @@ static void test_pages_configuration_page_is_current(void **state)
           "```\npawld --config /etc/pawl/pawld.yaml --check-config\n```\n\n"
           "The command prints the effective settings and the source of each, or the line "
           "and column of an\n"
-          "error. It changes nothing. This page is generated from `node/settings.def`.\n\n"
+          "error. It changes nothing. This page is generated from `node/settings.def` by\n"
+          "`scripts/generate`.\n\n"
           "| Key | Value | Default | Description |\n|---|---|---|---|\n");
     for (size_t i = 0; i < SETTING_COUNT; i++) {
         const struct setting *setting = &setting_table[i];

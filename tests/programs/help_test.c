@@ -1,4 +1,4 @@
-/* The help texts and the command reference. PAWL_REWRITE=1 regenerates docs/reference/cli.md. */
+/* The help texts and the command reference. scripts/generate writes docs/reference/cli.md. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -127,7 +127,7 @@ static void test_help_reference_page_is_current(void **state)
     assert_true(fread(stored, 1, strlen(text) + 1, file) > 0);
     assert_int_equal(fclose(file), 0);
     if (strcmp(stored, text) != 0)
-        fail_msg("%s is out of date; run this test with PAWL_REWRITE=1", reference_path);
+        fail_msg("%s is out of date; run scripts/generate", reference_path);
     free(stored);
     free(text);
 }

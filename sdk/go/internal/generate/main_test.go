@@ -12,6 +12,6 @@ func TestTypesAreCurrent(t *testing.T) {
 		t.Fatal(err)
 	}
 	if have, _ := os.ReadFile("../../api/types.go"); !bytes.Equal(have, want) {
-		t.Fatal("api/types.go is outdated; run go generate ./... in sdk/go")
+		t.Fatal("api/types.go is outdated; run scripts/generate")
 	}
 }

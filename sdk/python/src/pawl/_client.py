@@ -1,4 +1,4 @@
-"""The synchronous client. Generated from `_async_client.py`; do not edit."""
+"""The synchronous client. scripts/generate writes it; do not edit."""
 
 import collections
 import os

@@ -1,4 +1,4 @@
-"""The answers of the HTTP API. Generated from its OpenAPI document; do not edit."""
+"""The answers of the HTTP API. scripts/generate writes this file; do not edit."""
 
 from typing import Any, Literal, NotRequired, TypedDict
 
