@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "proto/base/utf8.h"
+#include "runtime/clock.h"
 
 enum { MESSAGE_BYTES = 1024 };
 
@@ -96,9 +97,8 @@ void log_digits(struct log *log, const char *key, const char *digits)
 
 void log_begin(struct log *log, const char *level, const char *message)
 {
-    struct timespec now;
+    const struct timespec now = clock_timespec(clock_wall_ms());
     struct tm civil;
-    clock_gettime(CLOCK_REALTIME, &now);
     if (now.tv_sec != log->second && gmtime_r(&now.tv_sec, &civil) != NULL) {
         log->second = now.tv_sec;
         (void)strftime(log->date, sizeof log->date, "%Y-%m-%dT%H:%M:%S.", &civil);

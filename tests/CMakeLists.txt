@@ -5,7 +5,7 @@ pawl_support(disk SOURCES sim/world/disk.c sim/world/random.c ROOMS proto)
 
 foreach(room raft proto workflow workflow/regex workflow/expression node/log node/store node/backup
   node/replica node/host node/http node/cluster node wire client programs gateway sim fuzz bench
-  architecture style docs)
+  runtime architecture style docs)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
     add_subdirectory(${room})
   endif()

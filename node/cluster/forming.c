@@ -1,11 +1,11 @@
 #include "node/cluster/forming.h"
 
-#include <errno.h>
 #include <stdio.h>
 
 #include "node/host/say.h"
 #include "proto/base/failpoint.h"
 #include "proto/messages/join_token.h"
+#include "runtime/file.h"
 
 #define TEXT(bytes) (int)(bytes).size, (const char *)(bytes).data
 
@@ -14,25 +14,6 @@ static const char empty_message[] = "an initial member has no cluster yet";
 static const char member_message[] = "waiting to join the existing cluster";
 
 /* The file */
-
-static enum pawl_error read_file(const char *path, struct buffer *text_out, struct pawl_diag *diag)
-{
-    uint8_t chunk[4096];
-    size_t size;
-    FILE *file = fopen(path, "re");
-    if (file == NULL)
-        return diag_fail(diag, PAWL_E_IO, "%s", strerror(errno));
-    while (text_out->size <= FORMATION_BYTES_MAX && !text_out->is_failed &&
-           (size = fread(chunk, 1, sizeof chunk, file)) > 0)
-        buffer_append(text_out, chunk, size);
-    const int error = ferror(file) ? errno : 0;
-    fclose(file);
-    if (error != 0)
-        return diag_fail(diag, PAWL_E_IO, "%s", strerror(error));
-    if (text_out->size > FORMATION_BYTES_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "it is larger than 1 MiB");
-    return text_out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
-}
 
 static struct noise_keys keys_of(const uint8_t secret[KEY_BYTES])
 {
@@ -56,7 +37,7 @@ enum pawl_error forming_load(const char *path, const struct identity *identity, 
     struct forming *forming = ARENA_NEW(arena, struct forming);
     if (forming == NULL)
         return PAWL_E_NO_MEMORY;
-    enum pawl_error error = read_file(path, &text, &why);
+    enum pawl_error error = file_read(path, FORMATION_BYTES_MAX, &text, &why);
     if (error == PAWL_OK)
         error = formation_read(buffer_bytes(&text), arena, &forming->formation, &why);
     buffer_done(&text);

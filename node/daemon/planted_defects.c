@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "node/replica/base/guard.h"
+#include "runtime/file.h"
 
 static const char *path;
 
@@ -20,11 +21,13 @@ static size_t overflow_stack(const volatile char *above, size_t depth)
 static void reach(const char *site, struct bytes subject)
 {
     char planted_site[32], action[16], text[64];
-    FILE *file = fopen(path, "re");
-    if (file == NULL)
-        return;
-    const int count = fscanf(file, "%31s %15s %63s", planted_site, action, text);
-    (void)fclose(file);
+    struct buffer file = {0};
+    const bool is_read = file_read(path, 4096, &file, NULL) == PAWL_OK;
+    buffer_append(&file, "", 1);
+    const int count = is_read && !file.is_failed ? sscanf((const char *)file.data, "%31s %15s %63s",
+                                                          planted_site, action, text)
+                                                 : 0;
+    buffer_done(&file);
     if (count != 3 || strcmp(site, planted_site) != 0 || subject.size == 0 ||
         memmem(subject.data, subject.size, text, strlen(text)) == NULL)
         return;

@@ -14,6 +14,7 @@
 #include "programs/common/exec/gateway_command.h"
 #include "programs/common/shell/sibling.h"
 #include "proto/text/json.h"
+#include "runtime/clock.h"
 
 enum { PATH_BYTES = DEV_PATH_BYTES + 32, KEY_HEX_BYTES = 2 * KEY_BYTES + 1 };
 
@@ -183,7 +184,7 @@ static enum pawl_error stats_start(struct dev_gateway *gateway, struct pawl *adm
 
 static void login_url_write(struct dev_gateway *gateway, const char *cookie_key)
 {
-    struct ticket ticket = {.issued_ms = ticket_now_ms()};
+    struct ticket ticket = {.issued_ms = clock_wall_ms()};
     uint8_t key[TICKET_KEY_BYTES];
     char text[TICKET_TEXT_BYTES];
     memcpy(ticket.secret, gateway->place->line.secret, KEY_BYTES);

@@ -11,12 +11,13 @@
 
 #include "programs/common/shell/print.h"
 #include "programs/gateway/base/fields.h"
-#include "programs/gateway/base/files.h"
 #include "programs/gateway/bindings.h"
 #include "programs/gateway/http/server.h"
 #include "programs/gateway/http/tls.h"
 #include "programs/gateway/openapi/document.h"
 #include "programs/gateway/service/console.h"
+#include "runtime/clock.h"
+#include "runtime/file.h"
 
 enum { COOKIE_KEY_BYTES_MIN = 32, SECRET_FILE_COUNT = 4, ROTATION_CHECK_MS = 1000 };
 
@@ -52,7 +53,7 @@ static enum pawl_error cookie_key_read(const char *path, uint8_t key_out[TICKET_
                                        struct pawl_diag *diag)
 {
     struct buffer content = {0};
-    enum pawl_error error = file_read(path, "cookie key", &content, diag);
+    enum pawl_error error = file_read_regular(path, "cookie key", &content, diag);
     const struct bytes text = text_trim(buffer_bytes(&content));
     if (error == PAWL_OK && text.size < COOKIE_KEY_BYTES_MIN)
         error = diag_fail(diag, PAWL_E_INVALID,
@@ -213,7 +214,7 @@ static enum pawl_error process_open(struct process *process, struct pawl_diag *d
     /* Browsers share cookies between the ports of a host, so each cluster has its own name. */
     snprintf(gateway->cookie_name, sizeof gateway->cookie_name, "pawl_session_%.8s",
              strrchr(gateway->config->cluster, '=') + 1);
-    gateway->link_issued_after_ms = ticket_now_ms() - 1;
+    gateway->link_issued_after_ms = clock_wall_ms() - 1;
     TRY(api_init(&gateway->api, api_fragments, diag));
     TRY(handlers_bind(gateway, diag));
     TRY(metrics_init(&gateway->metrics, &gateway->api));

@@ -5,8 +5,8 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "programs/common/exec/ending.h"
-#include "programs/common/export/exposition.h"
+#include "runtime/clock.h"
+#include "runtime/prometheus.h"
 
 enum { TICK_MS = 100, COMMIT_MS = 200, DRAIN_MS = 3000 };
 
@@ -186,7 +186,7 @@ void *inbound_run(void *self)
     uint64_t commit_ms = 0;
     while (!inbound->delivery.bridge->is_stopping) {
         group_serve(inbound);
-        const uint64_t now_ms = ending_now_ms();
+        const uint64_t now_ms = clock_monotonic_ms();
         const int wait_ms = partitions_advance(inbound, now_ms);
         if (now_ms >= commit_ms && !inbound->is_committing) {
             offsets_commit(inbound, true);
@@ -194,8 +194,8 @@ void *inbound_run(void *self)
         }
         events_wait(inbound, wait_ms);
     }
-    const uint64_t deadline_ms = ending_now_ms() + DRAIN_MS;
-    while (has_records_in_flight(inbound) && ending_now_ms() < deadline_ms)
+    const uint64_t deadline_ms = clock_monotonic_ms() + DRAIN_MS;
+    while (has_records_in_flight(inbound) && clock_monotonic_ms() < deadline_ms)
         events_wait(inbound, TICK_MS);
     offsets_commit(inbound, false);
     rd_kafka_consumer_close(inbound->consumer.kafka);
@@ -279,14 +279,14 @@ static void partitions_write(struct inbound *inbound, bool is_lag, struct buffer
 {
     const char *name = is_lag ? "pawl_kafka_consumer_lag" : "pawl_kafka_partition_paused";
     char number[16];
-    exposition_family(out, name, "gauge",
+    prometheus_family(out, name, "gauge",
                       is_lag ? "Offsets between the first unfinished record and the partition's end"
                              : "1 while the partition waits to send a record again");
     pthread_mutex_lock(&inbound->mutex);
     for (const struct partition *at = inbound->partitions.first; at != NULL; at = at->link.next) {
         snprintf(number, sizeof number, "%d", at->number);
         if (at->position >= 0)
-            exposition_sample(out, name, LABELS("topic", at->topic->name, "partition", number),
+            prometheus_sample(out, name, LABELS("topic", at->topic->name, "partition", number),
                               is_lag ? lag_of(inbound, at) : at->is_paused);
     }
     pthread_mutex_unlock(&inbound->mutex);
@@ -304,12 +304,12 @@ void inbound_metrics_write(struct inbound *inbound, struct buffer *out)
     partitions_write(inbound, true, out);
     partitions_write(inbound, false, out);
     for (size_t f = 0; f < sizeof families / sizeof *families; f++) {
-        exposition_family(out, families[f][0], "counter", families[f][1]);
+        prometheus_family(out, families[f][0], "counter", families[f][1]);
         for (size_t i = 0; i < mapping->topic_count; i++) {
             const struct topic_counts *counts = &inbound->counts[i];
             const uint64_t values[] = {counts->applied, counts->skipped, counts->dead_letters,
                                        counts->retries, counts->resets};
-            exposition_sample(out, families[f][0], LABELS("topic", mapping->topics[i].name),
+            prometheus_sample(out, families[f][0], LABELS("topic", mapping->topics[i].name),
                               (double)values[f]);
         }
     }

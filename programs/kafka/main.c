@@ -5,12 +5,13 @@
 #include <unistd.h>
 
 #include "programs/common/exec/kafka_command.h"
-#include "programs/common/export/monitor.h"
+#include "programs/common/monitor/monitor.h"
 #include "programs/common/shell/environment.h"
 #include "programs/common/shell/session.h"
 #include "programs/kafka/inbound.h"
 #include "programs/kafka/outbound.h"
 #include "programs/kafka/steps.h"
+#include "runtime/clock.h"
 #include "runtime/variables.h"
 
 enum { REQUEST_TIMEOUT_MS = 10000, PROBE_MS = 1000, PROBE_TIMEOUT_MS = 5000, STOP_S = 10 };
@@ -150,9 +151,7 @@ static enum pawl_error parts_start(struct program *program, struct pawl_diag *di
 /* Stopping early loses nothing: what is not committed by the deadline is delivered again. */
 static void parts_stop(struct program *program)
 {
-    struct timespec deadline;
-    clock_gettime(CLOCK_REALTIME, &deadline);
-    deadline.tv_sec += STOP_S;
+    const struct timespec deadline = clock_timespec(clock_wall_ms() + STOP_S * UINT64_C(1000));
     program->bridge.is_stopping = true;
     program->outbound.feed.is_stopping = true;
     if (program->has_steps)

@@ -2,12 +2,12 @@
 
 #include <stdio.h>
 
-#include "programs/common/exec/ending.h"
-#include "programs/common/export/exposition.h"
 #include "programs/common/shell/session.h"
 #include "programs/kafka/records/cloudevent.h"
 #include "programs/kafka/records/page.h"
 #include "proto/base/failpoint.h"
+#include "runtime/clock.h"
+#include "runtime/prometheus.h"
 
 enum { TICK_MS = 100, STORE_MS = 1000, RETRY_MS = 1000, STALL_MS = 5000, FLUSH_MS = 3000 };
 
@@ -18,7 +18,7 @@ static void cursor_store(struct outbound *outbound, const char *cursor)
     const struct message message = {.topic = outbound->bridge->mapping.cursor_topic,
                                     .key = bytes_string(outbound->bridge->mapping.name),
                                     .value = bytes_string(cursor)};
-    outbound->store_ms = ending_now_ms() + STORE_MS;
+    outbound->store_ms = clock_monotonic_ms() + STORE_MS;
     if (strcmp(cursor, outbound->stored) != 0 &&
         producer_send(&outbound->producer, &message, 0, NULL) == RD_KAFKA_RESP_ERR_NO_ERROR)
         snprintf(outbound->stored, sizeof outbound->stored, "%s", cursor);
@@ -166,11 +166,11 @@ static void export_send(struct outbound *outbound, struct export *export,
 
 static void deliveries_await(struct outbound *outbound)
 {
-    uint64_t stall_ms = ending_now_ms() + STALL_MS;
+    uint64_t stall_ms = clock_monotonic_ms() + STALL_MS;
     while (outbound->flight_count > 0) {
         rd_kafka_poll(outbound->producer.kafka, TICK_MS);
         group_serve(outbound, 0);
-        if (ending_now_ms() < stall_ms)
+        if (clock_monotonic_ms() < stall_ms)
             continue;
         feed_health_fail(&outbound->feed.health, "Kafka has not acknowledged the exported records");
         stall_ms += STALL_MS;
@@ -223,7 +223,7 @@ static enum pawl_error page_take(void *user, struct bytes page, const char *next
         outbound->omitted_count += exports.at[i].is_data_omitted;
     if (exports.count > 0)
         FAILPOINT("kafka-exported");
-    const bool is_due = exports.count > 0 || ending_now_ms() >= outbound->store_ms;
+    const bool is_due = exports.count > 0 || clock_monotonic_ms() >= outbound->store_ms;
     if (is_due && outbound->role == ROLE_EXPORTING)
         cursor_store(outbound, next);
     return PAWL_OK;
@@ -302,12 +302,12 @@ void outbound_metrics_write(struct outbound *outbound, struct buffer *out)
 {
     struct feed_health *health = &outbound->feed.health;
     const bool is_exporting = outbound->role == ROLE_EXPORTING;
-    exposition_single(out, "pawl_kafka_exporting", "gauge",
+    prometheus_single(out, "pawl_kafka_exporting", "gauge",
                       "1 on the replica that exports the event feed", NULL, is_exporting);
-    exposition_single(out, "pawl_kafka_exported_total", "counter",
+    prometheus_single(out, "pawl_kafka_exported_total", "counter",
                       "Exported records that Kafka acknowledged", NULL,
                       (double)outbound->exported_count);
-    exposition_single(out, "pawl_kafka_data_omitted_total", "counter",
+    prometheus_single(out, "pawl_kafka_data_omitted_total", "counter",
                       "Events that were exported without their data", NULL,
                       (double)outbound->omitted_count);
     if (is_exporting)

@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "programs/common/exec/ending.h"
 #include "programs/common/shell/print.h"
 #include "programs/kafka/records/request.h"
 #include "proto/base/failpoint.h"
+#include "runtime/clock.h"
 
 enum { PAUSE_LOG_MS = 30000 };
 
@@ -72,7 +72,7 @@ static void record_reject(struct record *record, enum pawl_error error, const ch
 static void record_retry(struct record *record, const char *cause, const char *detail)
 {
     struct partition *partition = record->partition;
-    const uint64_t now_ms = ending_now_ms();
+    const uint64_t now_ms = clock_monotonic_ms();
     partition->counts->retries++;
     window_answer(&partition->window, &record->entry, OUTCOME_RETRY, now_ms);
     if (now_ms < partition->quiet_until_ms)
@@ -97,7 +97,7 @@ static void request_settle(struct record *record, enum pawl_error error, const c
         record_reject(record, error, detail);
     else
         partition->counts->applied++;
-    window_answer(&partition->window, &record->entry, outcome, ending_now_ms());
+    window_answer(&partition->window, &record->entry, outcome, clock_monotonic_ms());
 }
 
 static void request_answered(struct pawl_answer *answer, void *user)
@@ -123,7 +123,7 @@ static void dead_letter_settle(struct record *record, rd_kafka_resp_err_t error)
                "offset %lld in partition %d of %s went to the dead-letter topic: %s",
                (long long)record->entry.offset, partition->number, partition->topic->name,
                pawl_error_name(record->error));
-    window_answer(&partition->window, &record->entry, OUTCOME_ACKNOWLEDGED, ending_now_ms());
+    window_answer(&partition->window, &record->entry, OUTCOME_ACKNOWLEDGED, clock_monotonic_ms());
 }
 
 void dead_letter_delivered(void *user, void *token, const rd_kafka_message_t *report)

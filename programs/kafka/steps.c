@@ -1,7 +1,7 @@
 #include "programs/kafka/steps.h"
 
 #include "client/worker/assignment.h"
-#include "programs/common/export/exposition.h"
+#include "runtime/prometheus.h"
 
 #define KEY_HEADER "kafka_key"
 
@@ -151,7 +151,7 @@ void *steps_run(void *self)
 void steps_metrics_write(struct steps *steps, struct buffer *out)
 {
     const char *name = "pawl_kafka_steps_total";
-    exposition_family(out, name, "counter", "Attempts of asyncapi steps, by outcome");
-    exposition_sample(out, name, LABELS("outcome", "completed"), (double)steps->published_count);
-    exposition_sample(out, name, LABELS("outcome", "failed"), (double)steps->failed_count);
+    prometheus_family(out, name, "counter", "Attempts of asyncapi steps, by outcome");
+    prometheus_sample(out, name, LABELS("outcome", "completed"), (double)steps->published_count);
+    prometheus_sample(out, name, LABELS("outcome", "failed"), (double)steps->failed_count);
 }

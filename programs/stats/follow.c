@@ -1,10 +1,10 @@
 /* Reads the event feed. The sums, the state of the runs and the cursor change in one transaction,
  * so each event counts exactly once wherever the process dies. */
-#include "programs/common/admin/ticket.h"
 #include "programs/common/shell/session.h"
 #include "programs/stats/fold.h"
 #include "programs/stats/reader.h"
 #include "proto/base/failpoint.h"
+#include "runtime/clock.h"
 #include "runtime/log.h"
 
 /* Polling, unlike a waiting read, bounds the commit rate, and each answer proves the lag. */
@@ -66,7 +66,7 @@ static enum pawl_error page_count(struct batch *batch, struct bytes page, uint64
     feed_progress_add(&batch->progress, page, asked_ms);
     if (value_kind_of(value_map_part(page, BYTES_LITERAL("setBackTo"))) != VALUE_NULL)
         return rebuild_begin(batch, asked_ms);
-    const enum pawl_error error = fold_page(&options, page, ticket_now_ms());
+    const enum pawl_error error = fold_page(&options, page, clock_wall_ms());
     if (error == PAWL_E_UNSUPPORTED)
         return diag_fail(batch->diag, error,
                          "the leader runs an earlier release, whose event feed has no versions; "
@@ -84,7 +84,7 @@ static enum pawl_error page_read(struct batch *batch)
     const struct pawl_events events = {.size = sizeof events,
                                        .after = progress.cursor[0] ? progress.cursor : NULL,
                                        .types = batch->types};
-    const uint64_t asked_ms = ticket_now_ms();
+    const uint64_t asked_ms = clock_wall_ms();
     enum pawl_error error = pawl_events(batch->reader->pawl, &events, &answer, batch->diag);
     if (error == PAWL_OK)
         error = page_count(batch, value_of(answer), asked_ms);

@@ -6,7 +6,7 @@
 
 #include "client/pawl.h"
 #include "programs/common/export/feed_health.h"
-#include "programs/common/export/monitor.h"
+#include "programs/common/monitor/monitor.h"
 #include "programs/common/shell/stats_channel.h"
 #include "programs/stats/report.h"
 #include "programs/stats/store.h"

@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "programs/common/admin/ticket.h"
 #include "programs/common/shell/session.h"
 #include "programs/stats/reader.h"
+#include "runtime/clock.h"
 
 enum { THREADS_MAX = 64, QUERY_MS = 5000, REPLY_MS = 30000, ACCEPT_RETRY_MS = 100 };
 
@@ -28,7 +28,7 @@ static enum pawl_error query_answer(struct reader *reader, struct bytes query,
     pthread_mutex_lock(&reader->mutex);
     struct freshness freshness = reader->freshness; /* first, so that the rows are no older */
     pthread_mutex_unlock(&reader->mutex);
-    freshness.now_ms = ticket_now_ms();
+    freshness.now_ms = clock_wall_ms();
     enum pawl_error error = transaction_begin(&transaction, &reader->store, false);
     if (error == PAWL_OK)
         error = report_pack(&transaction.rows, query, &freshness, report, diag);
@@ -139,7 +139,7 @@ enum pawl_error serve_start(struct reader *reader, const char *address, struct p
     feed_health_init(&reader->health, "stats");
     reader->monitor = (struct monitor){
         .user = &reader->health, .metrics_write = metrics_write, .is_ready = is_ready};
-    TRY(listener_bind(address, &reader->listener, diag));
+    TRY(tcp_listen(address, &reader->listener, diag));
     TRY(monitor_open(&reader->monitor, NULL, diag));
     if (pthread_create(&thread, NULL, connections_accept, reader) != 0)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");

@@ -1,9 +1,9 @@
 #include "programs/traces/exporter.h"
 
-#include "programs/common/export/exposition.h"
 #include "proto/base/failpoint.h"
 #include "proto/value/value.h"
 #include "runtime/log.h"
+#include "runtime/prometheus.h"
 
 static void gaps_note(struct exporter *exporter, struct bytes page)
 {
@@ -83,10 +83,10 @@ void exporter_metrics_write(void *user, struct buffer *out)
 {
     struct exporter *exporter = user;
     feed_health_write((struct feed_health *[]){&exporter->feed.health}, 1, out);
-    exposition_single(out, "pawl_traces_spans_exported_total", "counter",
+    prometheus_single(out, "pawl_traces_spans_exported_total", "counter",
                       "Spans that the collector accepted", NULL,
                       (double)exporter->collector.exported_count);
-    exposition_single(out, "pawl_traces_spans_rejected_total", "counter",
+    prometheus_single(out, "pawl_traces_spans_rejected_total", "counter",
                       "Spans that the collector rejected permanently", NULL,
                       (double)exporter->collector.rejected_count);
 }

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "programs/common/exec/traces_command.h"
-#include "programs/common/export/monitor.h"
+#include "programs/common/monitor/monitor.h"
 #include "programs/common/shell/environment.h"
 #include "programs/common/shell/session.h"
 #include "programs/traces/exporter.h"

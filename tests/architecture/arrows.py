@@ -17,8 +17,9 @@ import subprocess
 import sys
 import tempfile
 
-SHELL, EXEC, ADMIN, AUTHORING, EXPORT = (
-    f"programs/common/{name}" for name in ("shell", "exec", "admin", "authoring", "export"))
+SHELL, EXEC, ADMIN, AUTHORING, EXPORT, MONITOR = (
+    f"programs/common/{name}"
+    for name in ("shell", "exec", "admin", "authoring", "export", "monitor"))
 
 # room: (rooms it may use, libraries it may use), each below what it uses
 ARROWS = {
@@ -58,7 +59,7 @@ ARROWS = {
     "node/replica": (["proto", "raft", "workflow", "node/log", "node/store", "node/backup",
                       "workflow/dispatch", "workflow/time"], []),
     "node/host": (["proto", "runtime", "workflow/time", "wire/noise", "node/log"], ["openssl"]),
-    "node/cluster": (["proto", "wire", "node/host", "node/replica"], ["sodium"]),
+    "node/cluster": (["proto", "runtime", "wire", "node/host", "node/replica"], ["sodium"]),
     "node/http": (["proto", "node/host"], ["microhttpd"]),
     "node": (["proto", "workflow", "wire", "node/log", "node/store", "node/replica", "node/host",
               "node/cluster", "node/backup", "node/http", "workflow/time", "runtime"], ["sodium"]),
@@ -67,8 +68,9 @@ ARROWS = {
     EXEC: (["proto", "client", SHELL], []),
     ADMIN: (["proto", "client"], ["sodium"]),
     AUTHORING: (["proto", "workflow/time", "workflow/definition", "workflow/expression",
-                 "workflow/tasks", "workflow/trial"], []),
-    EXPORT: (["proto", "client", SHELL, ADMIN, "workflow/time"], ["microhttpd"]),
+                 "workflow/tasks", "workflow/trial", "runtime"], []),
+    EXPORT: (["proto", "client", SHELL, "workflow/time"], []),
+    MONITOR: (["proto", "runtime"], ["microhttpd"]),
     "programs/cli": (["proto", "wire", "client", SHELL, EXEC, "workflow/time",
                       "workflow/definition", "workflow/expression", "workflow/tasks",
                       "workflow/trial", ADMIN, AUTHORING], ["sodium", "zstd"]),
@@ -78,11 +80,12 @@ ARROWS = {
                           ADMIN, AUTHORING, "workflow/time", "workflow/tasks",
                           "workflow/expression", "workflow/trial"],
                          ["microhttpd", "gnutls", "sodium"]),
-    "programs/traces": (["proto", "runtime", "client", SHELL, EXEC, "workflow/time", EXPORT],
+    "programs/traces": (["proto", "runtime", "client", SHELL, EXEC, "workflow/time", EXPORT,
+                         MONITOR],
                         ["curl", "zlib"]),
     "programs/kafka": (["proto", "runtime", "client", SHELL, EXEC, EXPORT, "workflow/definition",
-                        "workflow/expression", "workflow/rows"], ["rdkafka", "sodium"]),
-    "programs/stats": (["proto", "client", SHELL, ADMIN, "workflow/time", EXPORT],
+                        "workflow/expression", "workflow/rows", MONITOR], ["rdkafka", "sodium"]),
+    "programs/stats": (["proto", "client", SHELL, ADMIN, "workflow/time", EXPORT, MONITOR],
                        ["lmdb", "sodium"]),
 }
 
@@ -219,7 +222,7 @@ def judge_include(room, header):
     """header: as a source of ours names it. None: allowed; else why not"""
     other = room_of(header)
     allowed = other is None or other == room or other in ARROWS[room][0]
-    allowed |= other == "runtime" and SHELL in ARROWS[room][0]  # any program may log
+    allowed |= other == "runtime" and SHELL in ARROWS[room][0]  # any program may use it
     return None if allowed else f"it may not enter {other}"
 
 

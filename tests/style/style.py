@@ -7,6 +7,8 @@
   files      no source is longer than 600 lines without a reason in LONG_FILES
   users      every function that a header declares is used by another file
   names      a file that a comment or a document names is there
+  basics     servers and tools read files, tell the time, listen and write metrics in one way
+  kinds      the console knows every kind of task that the engine has
 
 Each rule also reads a deliberately wrong fixture and must refuse just what is wrong in it.
 Usage: style.py SOURCE_DIR
@@ -51,6 +53,39 @@ LONG_FILES = {
     "tests/wire/wire_test.c": SUITE,
     "tests/workflow/support/film.c": "a table of commands, a function for each",
     "workflow/dispatch/dispatch.c": "one structure, whose invariants all of its functions keep",
+}
+
+# A pattern of C: (what to use instead, the files that may match). Each list starts with the
+# implementation. The other files are older than it; add none.
+BASICS = {
+    r"\b(clock_gettime|gettimeofday|timespec_get)\(|\btime\((NULL|0|&\w+)\)": (
+        "runtime/clock.h", """
+        runtime/clock.h node/host/say.c node/http/http.c node/offline/new_cluster.c
+        node/storage/system.c programs/cli/admin/backup.c programs/cli/admin/top.c
+        programs/cli/workflow/archive_file.c programs/cli/workflow/incidents.c
+        programs/cli/workflow/wait.c programs/common/exec/ending.c programs/common/shell/screen.c
+        programs/connect/http/exchange.c"""),
+    r"\b(fread|fscanf)\(|\bopen\([^;]*?O_RDONLY(?![^;]*O_DIRECTORY)": ("runtime/file.h", """
+        runtime/file.c node/host/usage.c node/host/zones.c node/offline/offline.c node/settings.c
+        node/store/lmdb/lmdb_file.c programs/cli/context.c programs/common/shell/text_file.c
+        programs/connect/call/secrets.c programs/connect/fetch.c"""),
+    r"(?<![\w.>\"])(bind|listen|getaddrinfo)\(": ("runtime/tcp.h", """
+        runtime/tcp.c node/host/address.c node/http/http.c programs/cli/dev_place.c"""),
+    r"# (HELP|TYPE) ": ("runtime/prometheus.h", """
+        runtime/prometheus.c node/replica/admin/metrics.c"""),
+    r"\bMHD_start_daemon\(": ("programs/common/monitor/monitor.h", """
+        programs/common/monitor/monitor.c programs/gateway/http/server.c node/http/http.c"""),
+}
+
+ENGINE_KINDS = "workflow/tasks/kinds.def"
+# The console's files that list the kinds of task, and the pattern of an entry in each.
+CONSOLE_KINDS = {
+    "console/src/diagram/graph.ts": r"const KINDS = \[[^]]*'KIND'",
+    "console/src/diagram/describe.ts": r"case 'KIND':",
+    "console/src/diagram/KindIcon.tsx": r"^  KIND: '",
+    "console/src/diagram/diagram.css": r"\[data-kind='KIND'\]",
+    "console/src/designer/templates.ts": r"template\(\s*'[^']*',\s*'KIND'",
+    "console/src/designer/inspector/kinds.tsx": r"const KIND_FORMS\b(?:.*\n(?!};))*?  KIND: ",
 }
 
 # What client programs are given: its functions need no user here.
@@ -277,6 +312,30 @@ def judge_names(root, tree):
     ]
 
 
+def judge_basics(root, tree):
+    return [
+        f"{path}:{line_of(text, match.start())}: use {header}"
+        for path, text in tree.items()
+        if path.startswith(("node/", "programs/", "runtime/")) and path.endswith(C_KINDS)
+        for code in [blanked(C_COMMENT, text)]
+        for pattern, (header, allowed) in BASICS.items()
+        if path not in allowed.split()
+        for match in re.finditer(pattern, code)
+    ]
+
+
+def judge_kinds(root, tree):
+    """A definition cannot name the kinds `workflow` and `extension`."""
+    kinds = set(re.findall(r"^TASK\((\w+)\)", tree[ENGINE_KINDS], re.M)) - {"workflow", "extension"}
+    return [
+        f"{path}:1: the kind of task `{kind}` of {ENGINE_KINDS} is missing"
+        for path, entry in CONSOLE_KINDS.items()
+        for kind in sorted(kinds)
+        if not re.search(entry.replace("KIND'", kind + "'").replace("KIND:", kind + ":"),
+                         tree.get(path, ""), re.M)
+    ]
+
+
 RULES = {
     "format": judge_format,
     "columns": judge_columns,
@@ -284,6 +343,8 @@ RULES = {
     "files": judge_files,
     "users": judge_users,
     "names": judge_names,
+    "basics": judge_basics,
+    "kinds": judge_kinds,
 }
 
 LONG_BODY = "{\n" + "    work();\n" * 70 + "}\n"
@@ -328,6 +389,25 @@ FIXTURES = {
         },
         {"raft/a.c:2", "raft/README.md:1", "run:2"},
     ),
+    "basics": (
+        {
+            "programs/a.c": 'clock_gettime(c, &t);\nfread(b, 1, 2, f);\nopen(p, O_RDONLY);\n'
+            'listen(fd, 1);\nputs("# HELP a");\nMHD_start_daemon(0);\ntime(NULL);\n'
+            "open(p, O_RDONLY | O_DIRECTORY); /* time(NULL) */\ntcp_listen(a);\n",
+            "runtime/tcp.c": "listen(fd, 1);\nfread(b, 1, 2, f);\n",
+            "client/b.c": "clock_gettime(c, &t);\n",
+        },
+        {"runtime/tcp.c:2", *(f"programs/a.c:{line}" for line in range(1, 8))},
+    ),
+    "kinds": (
+        {
+            ENGINE_KINDS: "TASK(workflow)\nTASK(set)\nTASK(nap)\n",
+            **dict.fromkeys(CONSOLE_KINDS, "const KINDS = ['set'];\ncase 'set':\n"
+                            "[data-kind='set']\ntemplate('Set', 'set'\n"
+                            "const KIND_FORMS = {\n  set: '',\n};\n"),
+        },
+        {f"{path}:1" for path in CONSOLE_KINDS},
+    ),
 }
 
 
@@ -340,7 +420,7 @@ def judge(rule, root, tree):
     wrong, places = FIXTURES[rule]
     with tempfile.TemporaryDirectory() as directory:
         for path, text in wrong.items():
-            pathlib.Path(directory, path).parent.mkdir(exist_ok=True)
+            pathlib.Path(directory, path).parent.mkdir(parents=True, exist_ok=True)
             pathlib.Path(directory, path).write_text(text, encoding="utf-8")
         refused = {place(error) for error in RULES[rule](directory, wrong)}
     if refused != places:

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <sodium.h>
-#include <time.h>
 
 enum {
     NONCE_BYTES = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES,
@@ -16,13 +15,6 @@ static_assert(sodium_base64_ENCODED_LEN(NONCE_BYTES + CIPHER_BYTES, BASE64) == T
 void ticket_key_derive(struct bytes content, uint8_t key_out[TICKET_KEY_BYTES])
 {
     (void)crypto_generichash(key_out, TICKET_KEY_BYTES, content.data, content.size, NULL, 0);
-}
-
-uint64_t ticket_now_ms(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
 void ticket_write(const struct ticket *ticket, enum ticket_purpose purpose,

@@ -17,7 +17,6 @@ struct ticket {
 
 /* Derives the key from the content of a key file. */
 void ticket_key_derive(struct bytes content, uint8_t key_out[TICKET_KEY_BYTES]);
-uint64_t ticket_now_ms(void);
 /* The text is base64url. */
 void ticket_write(const struct ticket *ticket, enum ticket_purpose purpose,
                   const uint8_t key[TICKET_KEY_BYTES], char text_out[TICKET_TEXT_BYTES]);

@@ -1,11 +1,12 @@
 #include "programs/common/authoring/authoring.h"
 
 #include <stdio.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "proto/base/limits.h"
 #include "proto/text/yaml.h"
+#include "runtime/clock.h"
+#include "runtime/file.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/time/tzif.h"
 #include "workflow/trial/judge.h"
@@ -19,19 +20,18 @@ extern const size_t definition_schema_size;
 static bool zone_exists(struct bytes name)
 {
     char path[sizeof ZONES_DIRECTORY + NAME_BYTES_MAX + 1];
-    uint8_t content[ZONE_FILE_BYTES_MAX];
+    struct buffer content = {0};
     struct zone_name zone;
     if (name.size > NAME_BYTES_MAX || !tzif_name_is_valid(name))
         return false;
     if (access(ZONES_DIRECTORY "/Etc", F_OK) != 0)
         return true;
     snprintf(path, sizeof path, ZONES_DIRECTORY "/%.*s", (int)name.size, (const char *)name.data);
-    FILE *file = fopen(path, "re");
-    if (file == NULL)
-        return false;
-    const size_t size = fread(content, 1, sizeof content, file);
-    (void)fclose(file);
-    return tzif_parse(bytes_of(content, size), &zone);
+    const enum pawl_error error = file_read(path, ZONE_FILE_BYTES_MAX, &content, NULL);
+    const bool exists =
+        (error == PAWL_OK || error == PAWL_E_LIMIT) && tzif_parse(buffer_bytes(&content), &zone);
+    buffer_done(&content);
+    return exists;
 }
 
 enum pawl_error authoring_lint(struct bytes source, struct bytes functions, struct arena *arena,
@@ -50,13 +50,6 @@ enum pawl_error authoring_schema(struct buffer *value_out, struct pawl_diag *dia
     return error;
 }
 
-static uint64_t now_us(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
-}
-
 enum pawl_error authoring_evaluate(const struct expression *expression, struct bytes input,
                                    const struct bytes *variables, expression_each each, void *user,
                                    struct pawl_diag *diag)
@@ -65,7 +58,7 @@ enum pawl_error authoring_evaluate(const struct expression *expression, struct b
     struct arena work = {.limit = HEAVY_ARENA_MAX};
     const struct expression_context context = {.input = input,
                                                .variables = variables,
-                                               .now_us = now_us(),
+                                               .now_us = clock_wall_us(),
                                                .fuel = &fuel,
                                                .arena = &work,
                                                .arena_bytes_max = HEAVY_ARENA_MAX};

@@ -10,9 +10,9 @@
 
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/sibling.h"
-#include "programs/common/shell/stats_channel.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
+#include "runtime/tcp.h"
 #include "runtime/variables.h"
 
 enum { TIMEOUT_MS = 5000, REPLY_BYTES_MAX = 16 << 10, URL_BYTES_MAX = 512 };
@@ -95,7 +95,7 @@ static enum pawl_error address_connect(const char *address, int *fd_out, struct 
 {
     struct addrinfo *addresses = NULL;
     int failure = 0;
-    TRY(stats_address_resolve(address, &addresses, diag));
+    TRY(tcp_resolve(address, &addresses, diag));
     for (const struct addrinfo *at = addresses; at != NULL && *fd_out < 0; at = at->ai_next) {
         const int fd = socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
         if (fd >= 0 && connect(fd, at->ai_addr, at->ai_addrlen) == 0) {

@@ -1,5 +1,3 @@
-pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd)
-
 pawl_room(export
-  ROOMS admin shell client time proto
-  LIBRARIES m PkgConfig::MICROHTTPD Threads::Threads)
+  ROOMS shell client runtime time proto
+  LIBRARIES m Threads::Threads)

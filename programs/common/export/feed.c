@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "programs/common/admin/ticket.h"
 #include "programs/common/shell/session.h"
+#include "runtime/clock.h"
 
 /* Polling, unlike a waiting read, makes batches under load, and each answer proves the lag. */
 enum { POLL_MS = 100, RETRY_MS_MAX = 5000 };
@@ -24,7 +24,7 @@ static enum pawl_error page_follow(struct feed *feed, bool *has_more_out, struct
                                        .after = feed->cursor[0] != '\0' ? feed->cursor : NULL,
                                        .types = feed->types,
                                        .definition = feed->definition};
-    const uint64_t asked_ms = ticket_now_ms();
+    const uint64_t asked_ms = clock_wall_ms();
     struct pawl_answer *answer = NULL;
     size_t size;
     diag->text[0] = '\0';

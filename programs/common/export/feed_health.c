@@ -4,16 +4,16 @@
 
 #include "runtime/log.h"
 
-#include "programs/common/admin/ticket.h"
-#include "programs/common/export/exposition.h"
 #include "proto/value/value.h"
+#include "runtime/clock.h"
+#include "runtime/prometheus.h"
 #include "workflow/time/timestamp.h"
 
 void feed_health_init(struct feed_health *health, const char *name)
 {
     *health = (struct feed_health){.name = name,
                                    .mutex = PTHREAD_MUTEX_INITIALIZER,
-                                   .total.position_ms = ticket_now_ms(),
+                                   .total.position_ms = clock_wall_ms(),
                                    .problem = {.text = "the event feed has not been read yet"}};
 }
 
@@ -92,9 +92,9 @@ void feed_health_write(struct feed_health *const *healths, size_t count, struct 
         {"pawl_feed_gaps_total", "counter", "Pages that reported deleted history or a restore"},
         {"pawl_feed_errors_total", "counter", "Failed attempts to read or process a page"},
     };
-    const uint64_t now_ms = ticket_now_ms();
+    const uint64_t now_ms = clock_wall_ms();
     for (size_t f = 0; f < sizeof families / sizeof *families; f++) {
-        exposition_family(out, families[f].name, families[f].type, families[f].help);
+        prometheus_family(out, families[f].name, families[f].type, families[f].help);
         for (size_t i = 0; i < count; i++) {
             struct feed_health *health = healths[i];
             pthread_mutex_lock(&health->mutex);
@@ -103,7 +103,7 @@ void feed_health_write(struct feed_health *const *healths, size_t count, struct 
             const double values[] = {(double)lag_ms / 1000, (double)total->event_count,
                                      (double)total->gap_count, (double)health->error_count};
             pthread_mutex_unlock(&health->mutex);
-            exposition_sample(out, families[f].name, LABELS("reader", health->name), values[f]);
+            prometheus_sample(out, families[f].name, LABELS("reader", health->name), values[f]);
         }
     }
 }

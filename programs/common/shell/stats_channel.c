@@ -4,13 +4,14 @@
 #include <errno.h>
 #include <poll.h>
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "proto/base/limits.h"
+#include "runtime/clock.h"
+#include "runtime/file.h"
+#include "runtime/tcp.h"
 
 enum {
     KEY_FILE_BYTES_MIN = 32,
@@ -25,27 +26,30 @@ enum pawl_error stats_key_read(const char *path, uint8_t key_out[STATS_KEY_BYTES
                                struct pawl_diag *diag)
 {
     static const uint8_t label[] = "pawl statistics channel";
-    uint8_t text[KEY_FILE_BYTES_MAX];
+    struct buffer text = {0};
+    struct pawl_diag reason = {0};
     if (sodium_init() < 0)
         return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
-    FILE *file = fopen(path, "re");
-    size_t size = file != NULL ? fread(text, 1, sizeof text, file) : 0;
-    const int failure = file == NULL || ferror(file) ? errno : 0;
-    if (file != NULL)
-        fclose(file);
-    if (failure != 0)
-        return diag_fail(diag, PAWL_E_INVALID, "cannot read the statistics key %s: %s", path,
-                         strerror(failure));
-    if (size < KEY_FILE_BYTES_MIN)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "the statistics key %s is shorter than %d bytes; generate one with: "
-                         "head -c 32 /dev/urandom | base64",
-                         path, KEY_FILE_BYTES_MIN);
-    while (size > KEY_FILE_BYTES_MIN && isspace(text[size - 1]))
+    enum pawl_error error = file_read(path, KEY_FILE_BYTES_MAX, &text, &reason);
+    size_t size = text.size;
+    while (size > KEY_FILE_BYTES_MIN && isspace(text.data[size - 1]))
         size--;
-    (void)crypto_generichash(key_out, STATS_KEY_BYTES, text, size, label, sizeof label);
-    sodium_memzero(text, sizeof text);
-    return PAWL_OK;
+    if (error != PAWL_OK && error != PAWL_E_LIMIT) /* the start of a longer file is the key */
+        error = diag_fail(diag, PAWL_E_INVALID, "cannot read the statistics key %s: %s", path,
+                          reason.text);
+    else if (size < KEY_FILE_BYTES_MIN)
+        error = diag_fail(diag, PAWL_E_INVALID,
+                          "the statistics key %s is shorter than %d bytes; generate one with: "
+                          "head -c 32 /dev/urandom | base64",
+                          path, KEY_FILE_BYTES_MIN);
+    else
+        error = PAWL_OK;
+    if (error == PAWL_OK)
+        (void)crypto_generichash(key_out, STATS_KEY_BYTES, text.data, size, label, sizeof label);
+    if (text.data != NULL)
+        sodium_memzero(text.data, text.size);
+    buffer_done(&text);
+    return error;
 }
 
 void stats_key_refresh(const char *path, uint8_t key[STATS_KEY_BYTES])
@@ -62,35 +66,9 @@ struct bytes stats_cluster_key(const char *connection)
     return bytes_string(strrchr(connection, '=') + 1);
 }
 
-enum pawl_error stats_address_resolve(const char *address, struct addrinfo **addresses_out,
-                                      struct pawl_diag *diag)
-{
-    const struct addrinfo hints = {.ai_flags = AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
-    const char *colon = strrchr(address, ':'), *port = colon != NULL ? colon + 1 : "";
-    char host[NAME_BYTES_MAX + 1];
-    if (colon == address || port[0] == '\0' || port[strspn(port, "0123456789")] != '\0' ||
-        strtoul(port, NULL, 10) > UINT16_MAX || strlen(address) > NAME_BYTES_MAX)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "\"%s\" is not an address; expected HOST:PORT, such as 127.0.0.1:4781",
-                         address);
-    const int bracket = address[0] == '[' && colon[-1] == ']';
-    snprintf(host, sizeof host, "%.*s", (int)(colon - address) - 2 * bracket, address + bracket);
-    const int result = getaddrinfo(host, port, &hints, addresses_out);
-    return result == 0 ? PAWL_OK
-                       : diag_fail(diag, PAWL_E_INVALID, "cannot resolve %s: %s", address,
-                                   gai_strerror(result));
-}
-
-static int64_t clock_ms(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 static bool ready_wait(int fd, short events, int64_t deadline_ms)
 {
-    for (int64_t left_ms; (left_ms = deadline_ms - clock_ms()) > 0;)
+    for (int64_t left_ms; (left_ms = deadline_ms - (int64_t)clock_monotonic_ms()) > 0;)
         if (poll(&(struct pollfd){fd, events, 0}, 1, (int)left_ms) > 0)
             return true;
     return false;
@@ -125,8 +103,9 @@ enum pawl_error stats_send(struct stats_channel *channel, const struct buffer *c
         message + HEAD_BYTES, tag, NULL, content->data, content->size, channel->last_nonce,
         STATS_NONCE_BYTES, NULL, nonce, channel->key);
     memcpy(channel->last_nonce, nonce, STATS_NONCE_BYTES);
-    const enum pawl_error error = transfer(channel->fd, POLLOUT, message,
-                                           HEAD_BYTES + content->size, clock_ms() + timeout_ms);
+    const enum pawl_error error =
+        transfer(channel->fd, POLLOUT, message, HEAD_BYTES + content->size,
+                 (int64_t)clock_monotonic_ms() + timeout_ms);
     free(message);
     return error;
 }
@@ -135,7 +114,7 @@ enum pawl_error stats_receive(struct stats_channel *channel, size_t size_max, ui
                               struct buffer *content_out)
 {
     const struct value_limits limits = {size_max, VALUE_DEPTH_MAX, UINT32_MAX};
-    const int64_t deadline_ms = clock_ms() + timeout_ms;
+    const int64_t deadline_ms = (int64_t)clock_monotonic_ms() + timeout_ms;
     uint8_t head[HEAD_BYTES];
     const uint8_t *nonce = head + 4, *tag = nonce + STATS_NONCE_BYTES;
     TRY(transfer(channel->fd, POLLIN, head, sizeof head, deadline_ms));
@@ -164,8 +143,9 @@ static int connect_to(const struct addrinfo *address, int *fd_out)
         return errno;
     if (connect(fd, address->ai_addr, address->ai_addrlen) != 0)
         failure = errno;
-    if (failure == EINPROGRESS && (!ready_wait(fd, POLLOUT, clock_ms() + CONNECT_MS) ||
-                                   getsockopt(fd, SOL_SOCKET, SO_ERROR, &failure, &size) != 0))
+    if (failure == EINPROGRESS &&
+        (!ready_wait(fd, POLLOUT, (int64_t)clock_monotonic_ms() + CONNECT_MS) ||
+         getsockopt(fd, SOL_SOCKET, SO_ERROR, &failure, &size) != 0))
         failure = ETIMEDOUT;
     if (failure == 0)
         *fd_out = fd;
@@ -182,7 +162,7 @@ enum pawl_error stats_ask(const char *address, const uint8_t key[STATS_KEY_BYTES
     struct addrinfo *addresses = NULL;
     struct pawl_diag why = {0};
     int failure = 0;
-    if (stats_address_resolve(address, &addresses, &why) != PAWL_OK)
+    if (tcp_resolve(address, &addresses, &why) != PAWL_OK)
         return diag_fail(diag, PAWL_E_NOT_READY, "cannot reach the statistics reader: %s",
                          why.text);
     for (const struct addrinfo *at = addresses; at != NULL && channel.fd < 0; at = at->ai_next)

@@ -9,8 +9,6 @@
 #ifndef PAWL_SHELL_STATS_CHANNEL_H
 #define PAWL_SHELL_STATS_CHANNEL_H
 
-#include <netdb.h>
-
 #include "proto/value/value.h"
 
 enum { STATS_KEY_BYTES = 32, STATS_NONCE_BYTES = 24, STATS_QUERY_BYTES_MAX = 16 << 10 };
@@ -28,9 +26,6 @@ MUST_USE enum pawl_error stats_key_read(const char *path, uint8_t key_out[STATS_
 void stats_key_refresh(const char *path, uint8_t key[STATS_KEY_BYTES]);
 /* Returns the cluster's public key in a result of pawl_connection_public. */
 struct bytes stats_cluster_key(const char *connection);
-/* Resolves HOST:PORT, and may block. The caller frees the result with freeaddrinfo. */
-MUST_USE enum pawl_error stats_address_resolve(const char *address, struct addrinfo **addresses_out,
-                                               struct pawl_diag *diag);
 
 /* These calls block for at most timeout_ms. They return PAWL_E_TIMEOUT, PAWL_E_NETWORK if the
  * connection ends, and PAWL_E_UNAUTHENTICATED for a message without the key. */

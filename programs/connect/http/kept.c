@@ -1,9 +1,10 @@
 #include "programs/connect/http/kept.h"
 
 #include <stdlib.h>
-#include <time.h>
 
-enum { KEPT_MAX = 256, PERMANENT_MAX = 16384, CANCEL_POLL_NS = 100 * 1000 * 1000 };
+#include "runtime/clock.h"
+
+enum { KEPT_MAX = 256, PERMANENT_MAX = 16384, CANCEL_POLL_MS = 100 };
 
 struct kept {
     struct kept *next;
@@ -34,7 +35,7 @@ struct bytes kept_get(struct call *call, struct bytes question)
     struct bytes answer = {NULL, 0};
     pthread_mutex_lock(&connector->mutex);
     struct kept **at = find(connector, question);
-    if (*at != NULL && (*at)->end_ms <= ending_now_ms()) {
+    if (*at != NULL && (*at)->end_ms <= clock_monotonic_ms()) {
         drop(at);
     } else if (*at != NULL) {
         const struct bytes kept = buffer_bytes(&(*at)->answer);
@@ -61,7 +62,7 @@ void kept_put(struct connector *connector, struct bytes question, struct bytes a
     struct kept *kept = calloc(1, sizeof *kept);
     if (kept == NULL)
         return;
-    kept->end_ms = life_ms == KEPT_PERMANENTLY ? KEPT_PERMANENTLY : ending_now_ms() + life_ms;
+    kept->end_ms = life_ms == KEPT_PERMANENTLY ? KEPT_PERMANENTLY : clock_monotonic_ms() + life_ms;
     buffer_append(&kept->question, question.data, question.size);
     buffer_append(&kept->answer, answer.data, answer.size);
     if (kept->question.is_failed || kept->answer.is_failed) {
@@ -106,15 +107,11 @@ static struct kept_lock **lock_find(struct connector *connector, struct bytes qu
 
 enum pawl_error kept_lock(struct call *call, struct bytes question, struct kept_lock *lock)
 {
-    enum { SECOND_NS = 1000 * 1000 * 1000 };
     struct connector *connector = call->connector;
     struct kept_lock **at;
     pthread_mutex_lock(&connector->mutex);
     while (*(at = lock_find(connector, question)) != NULL && !call_is_cancelled(call)) {
-        struct timespec until;
-        clock_gettime(CLOCK_MONOTONIC, &until);
-        until.tv_sec += (until.tv_nsec + CANCEL_POLL_NS) / SECOND_NS;
-        until.tv_nsec = (until.tv_nsec + CANCEL_POLL_NS) % SECOND_NS;
+        const struct timespec until = clock_timespec(clock_monotonic_ms() + CANCEL_POLL_MS);
         pthread_cond_clockwait(&connector->unlocked, &connector->mutex, CLOCK_MONOTONIC, &until);
     }
     const bool is_free = *at == NULL;

@@ -1,9 +1,8 @@
 #include "programs/connect/http/result.h"
 
-#include <time.h>
-
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/kept.h"
+#include "runtime/clock.h"
 #include "workflow/expression/expression.h"
 
 #define FILTER_FUEL      100000000 /* a few seconds */
@@ -15,12 +14,9 @@ static enum pawl_error filter_apply(struct call *call, struct bytes program, str
     struct pawl_diag diag = {0};
     struct arena work = {.limit = FILTER_ARENA_MAX};
     struct buffer filtered = {0};
-    struct timespec now;
     uint64_t fuel = FILTER_FUEL;
-    clock_gettime(CLOCK_REALTIME, &now);
     const struct expression_context context = {.input = buffer_bytes(result),
-                                               .now_us = (uint64_t)now.tv_sec * 1000000 +
-                                                         (uint64_t)now.tv_nsec / 1000,
+                                               .now_us = clock_wall_us(),
                                                .fuel = &fuel,
                                                .arena = &work,
                                                .arena_bytes_max = FILTER_ARENA_MAX};

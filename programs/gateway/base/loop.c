@@ -3,19 +3,13 @@
 #include <errno.h>
 #include <limits.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
-uint64_t loop_clock_us(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
-}
+#include "runtime/clock.h"
 
 enum pawl_error loop_init(struct loop *loop, struct pawl_diag *diag)
 {
-    *loop = (struct loop){.fd = epoll_create1(EPOLL_CLOEXEC), .now_ms = loop_clock_us() / 1000};
+    *loop = (struct loop){.fd = epoll_create1(EPOLL_CLOEXEC), .now_ms = clock_monotonic_ms()};
     return loop->fd >= 0 ? PAWL_OK : diag_fail(diag, PAWL_E_IO, "epoll: %s", strerror(errno));
 }
 
@@ -113,7 +107,7 @@ static int timeout_shorten(const struct loop *loop, int timeout_ms)
 {
     if (loop->earliest == NULL || timeout_ms == 0)
         return timeout_ms;
-    const uint64_t now_ms = loop_clock_us() / 1000, due_ms = loop->earliest->due_ms;
+    const uint64_t now_ms = clock_monotonic_ms(), due_ms = loop->earliest->due_ms;
     const uint64_t left_ms = due_ms > now_ms ? due_ms - now_ms : 0;
     const uint64_t most_ms = timeout_ms < 0 ? INT_MAX : (uint64_t)timeout_ms;
     return (int)(left_ms < most_ms ? left_ms : most_ms);
@@ -123,7 +117,7 @@ void loop_iterate(struct loop *loop, int timeout_ms)
 {
     loop->event_count =
         epoll_wait(loop->fd, loop->events, LOOP_EVENTS_MAX, timeout_shorten(loop, timeout_ms));
-    loop->now_ms = loop_clock_us() / 1000;
+    loop->now_ms = clock_monotonic_ms();
     for (int i = 0; i < loop->event_count; i++) {
         struct watch *watch = loop->events[i].data.ptr;
         if (watch != NULL)

@@ -58,7 +58,4 @@ static inline uint64_t loop_now_ms(const struct loop *loop)
     return loop->now_ms;
 }
 
-/* Reads the monotonic clock. */
-uint64_t loop_clock_us(void);
-
 #endif

@@ -5,6 +5,7 @@
 
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/http/browser.h"
+#include "runtime/clock.h"
 
 static void throttle(struct exchange *exchange, uint64_t wait_ms, const char *detail)
 {
@@ -71,7 +72,7 @@ static bool session_read(struct request *request, struct ticket *ticket_out)
     const struct gateway *gateway = request->gateway;
     const struct bytes text = field_cookie(request_header(request, "Cookie"), gateway->cookie_name);
     return ticket_read(text, TICKET_SESSION, gateway->cookie_key, ticket_out) &&
-           ticket_now_ms() < ticket_out->issued_ms + gateway->config->session_ms;
+           clock_wall_ms() < ticket_out->issued_ms + gateway->config->session_ms;
 }
 
 void authenticate(struct exchange *exchange, request_handler next)

@@ -9,6 +9,7 @@
 #include "programs/gateway/http/authenticate.h"
 #include "programs/gateway/http/browser.h"
 #include "programs/gateway/http/call.h"
+#include "runtime/clock.h"
 
 enum {
     CLIENT_CLOSED_REQUEST = 499,
@@ -80,7 +81,7 @@ struct exchange *exchange_new(struct connection *connection, const char *target)
                                               .body = value_empty_map,
                                               .arena = arena},
                                   .connection = connection,
-                                  .began_us = loop_clock_us(),
+                                  .began_us = clock_monotonic_us(),
                                   .path = bytes_of(copy, path_size),
                                   .query = path_size < size ? bytes_string(copy + path_size + 1)
                                                             : bytes_of(NULL, 0),
@@ -308,7 +309,7 @@ void exchange_free(struct exchange *exchange)
     struct request *request = &exchange->request;
     struct gateway *gateway = request->gateway;
     const unsigned status = exchange->status != 0 ? exchange->status : CLIENT_CLOSED_REQUEST;
-    const uint64_t duration_us = loop_clock_us() - exchange->began_us;
+    const uint64_t duration_us = clock_monotonic_us() - exchange->began_us;
     exchange->phase = PHASE_DONE;
     call_cancel(exchange);
     if (exchange->on_end != NULL)

@@ -11,6 +11,7 @@
 #include "programs/gateway/openapi/validate.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
+#include "runtime/clock.h"
 
 void reply_headers_add(struct request *request, const char *content_type)
 {
@@ -194,7 +195,7 @@ static uint32_t seconds_until(const char *timestamp)
     struct tm civil = {0};
     if (timestamp == NULL || strptime(timestamp, "%Y-%m-%dT%H:%M:%S", &civil) == NULL)
         return 0;
-    const time_t left = timegm(&civil) + 1 - time(NULL);
+    const time_t left = timegm(&civil) + 1 - (time_t)(clock_wall_ms() / 1000);
     return left > 0 ? (uint32_t)left : 0;
 }
 

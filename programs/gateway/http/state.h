@@ -7,6 +7,7 @@
 #include "programs/gateway/http/callers.h"
 #include "programs/gateway/http/metrics.h"
 #include "programs/gateway/http/request.h"
+#include "proto/base/limits.h"
 #include "runtime/log.h"
 
 struct connection;
@@ -48,7 +49,7 @@ struct gateway {
     struct watch daemon_watch;
     bool needs_run; /* the daemon has work that its descriptor does not show */
     struct tls *tls;
-    char url[160];
+    char url[NAME_BYTES_MAX + 32];
     bool is_loopback;
     uint32_t connection_count;
     size_t body_bytes; /* of all request bodies in memory */

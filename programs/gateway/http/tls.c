@@ -5,7 +5,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
-#include "programs/gateway/base/files.h"
+#include "runtime/file.h"
 
 struct tls {
     size_t reference_count;
@@ -26,8 +26,8 @@ static gnutls_datum_t datum_of(const struct buffer *buffer)
 static enum pawl_error credentials_load(struct tls *tls, const struct config *config,
                                         struct pem_files *files, struct pawl_diag *diag)
 {
-    TRY(file_read(config->tls_certificate, "certificate", &files->certificate, diag));
-    TRY(file_read(config->tls_key, "private key", &files->key, diag));
+    TRY(file_read_regular(config->tls_certificate, "certificate", &files->certificate, diag));
+    TRY(file_read_regular(config->tls_key, "private key", &files->key, diag));
     const gnutls_datum_t certificate = datum_of(&files->certificate), key = datum_of(&files->key);
     int result = gnutls_certificate_set_x509_key_mem(tls->credentials, &certificate, &key,
                                                      GNUTLS_X509_FMT_PEM);
@@ -38,7 +38,7 @@ static enum pawl_error credentials_load(struct tls *tls, const struct config *co
                          config->tls_certificate, config->tls_key, gnutls_strerror(result));
     if (!tls->verifies_clients)
         return PAWL_OK;
-    TRY(file_read(config->tls_client_ca, "client CA", &files->client_ca, diag));
+    TRY(file_read_regular(config->tls_client_ca, "client CA", &files->client_ca, diag));
     const gnutls_datum_t client_ca = datum_of(&files->client_ca);
     result =
         gnutls_certificate_set_x509_trust_mem(tls->credentials, &client_ca, GNUTLS_X509_FMT_PEM);

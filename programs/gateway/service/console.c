@@ -1,16 +1,13 @@
 #include "programs/gateway/service/console.h"
 
-#include <fcntl.h>
 #include <limits.h>
 #include <sodium.h>
 #include <stdio.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "programs/gateway/base/fields.h"
-#include "programs/gateway/base/files.h"
 #include "programs/gateway/http/connection.h"
 #include "programs/gateway/http/reply.h"
+#include "runtime/file.h"
 
 static const char html[] = "text/html; charset=utf-8";
 static const char nonce_placeholder[] = "__CSP_NONCE__";
@@ -56,16 +53,12 @@ static bool is_file_name(const char *path)
 }
 
 /* Returns -1 unless it is a regular file. */
-static int file_open(const char *folder, const char *path, const char *suffix, struct stat *file)
+static int file_open(const char *folder, const char *path, const char *suffix, uint64_t *size_out)
 {
     char name[PATH_MAX];
     if (snprintf(name, sizeof name, "%s%s%s", folder, path, suffix) >= (int)sizeof name)
         return -1;
-    const int fd = open(name, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (fd < 0 || (fstat(fd, file) == 0 && S_ISREG(file->st_mode)))
-        return fd;
-    close(fd);
-    return -1;
+    return file_open_regular(name, size_out, NULL);
 }
 
 static void policy_add(struct request *request, const char *nonce)
@@ -86,9 +79,9 @@ static bool file_serve(struct request *request, const char *path, bool is_immuta
     const char *folder = request->gateway->config->console;
     const char *encodings = request_header(request, "Accept-Encoding");
     const bool takes_gzip = bytes_string(encodings).size > 0 && field_weight(encodings, "gzip") > 0;
-    struct stat file;
-    const int compressed = takes_gzip ? file_open(folder, path, ".gz", &file) : -1;
-    const int fd = compressed >= 0 ? compressed : file_open(folder, path, "", &file);
+    uint64_t size = 0;
+    const int compressed = takes_gzip ? file_open(folder, path, ".gz", &size) : -1;
+    const int fd = compressed >= 0 ? compressed : file_open(folder, path, "", &size);
     if (fd < 0)
         return false;
     if (compressed >= 0)
@@ -98,7 +91,7 @@ static bool file_serve(struct request *request, const char *path, bool is_immuta
                        is_immutable ? "public, max-age=31536000, immutable" : "max-age=300");
     policy_add(request, "");
     reply_headers_add(request, content_type_of(path));
-    response_send_file(exchange_of(request), fd, (uint64_t)file.st_size);
+    response_send_file(exchange_of(request), fd, size);
     return true;
 }
 
@@ -120,7 +113,7 @@ static void page_serve(struct request *request)
     uint8_t random[16];
     char path[PATH_MAX], nonce[2 * sizeof random + 1];
     snprintf(path, sizeof path, "%s/index.html", request->gateway->config->console);
-    const bool is_installed = file_read(path, "page", &page, NULL) == PAWL_OK;
+    const bool is_installed = file_read_regular(path, "page", &page, NULL) == PAWL_OK;
     randombytes_buf(random, sizeof random);
     (void)sodium_bin2hex(nonce, sizeof nonce, random, sizeof random);
     nonce_insert(is_installed ? buffer_bytes(&page) : bytes_string(missing_page), nonce,

@@ -5,6 +5,7 @@
 
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/http/authenticate.h"
+#include "runtime/clock.h"
 
 #include "programs/gateway/service/handlers.def"
 
@@ -26,7 +27,7 @@ static void cookie_set(struct request *request, const char *value, uint64_t life
 
 static void session_start(struct request *request, const uint8_t secret[KEY_BYTES])
 {
-    struct ticket ticket = {.issued_ms = ticket_now_ms()};
+    struct ticket ticket = {.issued_ms = clock_wall_ms()};
     char text[TICKET_TEXT_BYTES];
     memcpy(ticket.secret, secret, KEY_BYTES);
     ticket_write(&ticket, TICKET_SESSION, request->gateway->cookie_key, text);

@@ -3,6 +3,7 @@
 
 #include "programs/gateway/http/state.h"
 #include "programs/gateway/openapi/document.h"
+#include "runtime/prometheus.h"
 
 #include "programs/gateway/service/handlers.def"
 
@@ -35,7 +36,7 @@ void service_metrics(struct request *request)
     const struct gateway *gateway = request->gateway;
     struct buffer text = {0};
     metrics_write(&gateway->metrics, gateway->connection_count, gateway->callers.open_count, &text);
-    buffer_reply(request, "text/plain; version=0.0.4; charset=utf-8", &text);
+    buffer_reply(request, PROMETHEUS_CONTENT_TYPE, &text);
 }
 
 void service_liveness(struct request *request)

@@ -1,9 +1,9 @@
 /* Serves /metrics, /livez and /readyz over HTTP, on a thread of its own. */
-#ifndef PAWL_EXPORT_MONITOR_H
-#define PAWL_EXPORT_MONITOR_H
+#ifndef PAWL_MONITOR_H
+#define PAWL_MONITOR_H
 
-#include "programs/common/export/listener.h"
 #include "proto/base/bytes.h"
+#include "runtime/tcp.h"
 
 struct MHD_Daemon;
 
@@ -17,7 +17,7 @@ struct monitor {
     struct MHD_Daemon *daemon;
 };
 
-/* Starts to serve. The monitor must not move until it is closed. Fails as listener_bind does.
+/* Starts to serve. The monitor must not move until it is closed. Fails as tcp_listen does.
  * With `address` NULL, it serves only the connections that it adopts. */
 MUST_USE enum pawl_error monitor_open(struct monitor *monitor, const char *address,
                                       struct pawl_diag *diag);

@@ -1,8 +1,10 @@
-#include "programs/common/export/monitor.h"
+#include "programs/common/monitor/monitor.h"
 
 #include <microhttpd.h>
 #include <netinet/in.h>
 #include <unistd.h>
+
+#include "runtime/prometheus.h"
 
 enum { CLIENTS_MAX = 256, IDLE_S = 10, CONNECTION_BYTES = 16 << 10 };
 
@@ -47,8 +49,7 @@ static enum MHD_Result request_serve(void *user, struct MHD_Connection *connecti
     buffer_done(&body);
     if (response == NULL)
         return MHD_NO;
-    (void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE,
-                                  "text/plain; version=0.0.4; charset=utf-8");
+    (void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, PROMETHEUS_CONTENT_TYPE);
     (void)MHD_add_response_header(response, "X-Content-Type-Options", "nosniff");
     if (!is_read)
         (void)MHD_add_response_header(response, MHD_HTTP_HEADER_ALLOW, "GET, HEAD");
@@ -62,7 +63,7 @@ enum pawl_error monitor_open(struct monitor *monitor, const char *address, struc
     const unsigned flags = MHD_USE_AUTO_INTERNAL_THREAD | MHD_USE_ITC |
                            (address == NULL ? MHD_USE_NO_LISTEN_SOCKET : 0);
     if (address != NULL)
-        TRY(listener_bind(address, &monitor->listener, diag));
+        TRY(tcp_listen(address, &monitor->listener, diag));
     /* Without an address, the list of options ends before the socket. */
     monitor->daemon =
         MHD_start_daemon(flags, 0, NULL, NULL, request_serve, monitor, MHD_OPTION_CONNECTION_LIMIT,

@@ -1,4 +1,4 @@
-#include "programs/common/export/exposition.h"
+#include "runtime/prometheus.h"
 
 #include <stdio.h>
 
@@ -7,7 +7,7 @@ static void text_append(struct buffer *out, const char *text)
     buffer_append(out, text, strlen(text));
 }
 
-void exposition_family(struct buffer *out, const char *name, const char *type, const char *help)
+void prometheus_family(struct buffer *out, const char *name, const char *type, const char *help)
 {
     const char *const parts[] = {"# HELP ", name, " ", help, "\n# TYPE ", name, " ", type, "\n"};
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
@@ -26,22 +26,30 @@ static void label_append(struct buffer *out, const char *name, const char *value
     text_append(out, "\"");
 }
 
-void exposition_sample(struct buffer *out, const char *name, const char *const *labels,
-                       double value)
+void prometheus_sample_text(struct buffer *out, const char *name, const char *const *labels,
+                            const char *number)
 {
-    char number[32];
     text_append(out, name);
     for (size_t i = 0; labels != NULL && labels[i] != NULL; i += 2) {
         text_append(out, i == 0 ? "{" : ",");
         label_append(out, labels[i], labels[i + 1]);
     }
-    snprintf(number, sizeof number, "%s %.15g\n", labels != NULL ? "}" : "", value);
+    text_append(out, labels != NULL ? "} " : " ");
     text_append(out, number);
+    text_append(out, "\n");
 }
 
-void exposition_single(struct buffer *out, const char *name, const char *type, const char *help,
+void prometheus_sample(struct buffer *out, const char *name, const char *const *labels,
+                       double value)
+{
+    char number[32];
+    snprintf(number, sizeof number, "%.15g", value);
+    prometheus_sample_text(out, name, labels, number);
+}
+
+void prometheus_single(struct buffer *out, const char *name, const char *type, const char *help,
                        const char *const *labels, double value)
 {
-    exposition_family(out, name, type, help);
-    exposition_sample(out, name, labels, value);
+    prometheus_family(out, name, type, help);
+    prometheus_sample(out, name, labels, value);
 }

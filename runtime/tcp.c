@@ -1,0 +1,67 @@
+#include "runtime/tcp.h"
+
+#include <errno.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+int tcp_lookup(const char *address, struct addrinfo **addresses_out)
+{
+    const struct addrinfo hints = {.ai_flags = AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
+    const char *colon = strrchr(address, ':'), *port = colon != NULL ? colon + 1 : "";
+    char host[NAME_BYTES_MAX + 1];
+    if (colon == address || port[0] == '\0' || port[strspn(port, "0123456789")] != '\0' ||
+        strtoul(port, NULL, 10) > UINT16_MAX || strlen(address) > NAME_BYTES_MAX)
+        return TCP_MALFORMED;
+    const int bracket = address[0] == '[' && colon[-1] == ']';
+    snprintf(host, sizeof host, "%.*s", (int)(colon - address) - 2 * bracket, address + bracket);
+    return getaddrinfo(host, port, &hints, addresses_out);
+}
+
+enum pawl_error tcp_resolve(const char *address, struct addrinfo **addresses_out,
+                            struct pawl_diag *diag)
+{
+    const int result = tcp_lookup(address, addresses_out);
+    if (result == TCP_MALFORMED)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "\"%s\" is not an address; expected HOST:PORT, such as 127.0.0.1:4781",
+                         address);
+    return result == 0 ? PAWL_OK
+                       : diag_fail(diag, PAWL_E_INVALID, "cannot resolve %s: %s", address,
+                                   gai_strerror(result));
+}
+
+enum pawl_error tcp_bind(const char *address, const struct addrinfo *resolved,
+                         struct tcp_listener *listener_out, struct pawl_diag *diag)
+{
+    const int on = 1;
+    struct sockaddr_storage bound;
+    socklen_t size = sizeof bound;
+    char port[8];
+    const int fd = socket(resolved->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
+        bind(fd, resolved->ai_addr, resolved->ai_addrlen) != 0 || listen(fd, SOMAXCONN) != 0 ||
+        getsockname(fd, (struct sockaddr *)&bound, &size) != 0 ||
+        getnameinfo((struct sockaddr *)&bound, size, NULL, 0, port, sizeof port, NI_NUMERICSERV)) {
+        (void)diag_fail(diag, PAWL_E_IO, "cannot listen on %s: %s", address, strerror(errno));
+        if (fd >= 0)
+            close(fd);
+        return PAWL_E_IO;
+    }
+    listener_out->fd = fd;
+    snprintf(listener_out->address, sizeof listener_out->address, "%.*s:%s",
+             (int)(strrchr(address, ':') - address), address, port);
+    return PAWL_OK;
+}
+
+enum pawl_error tcp_listen(const char *address, struct tcp_listener *listener_out,
+                           struct pawl_diag *diag)
+{
+    struct addrinfo *addresses = NULL;
+    TRY(tcp_resolve(address, &addresses, diag));
+    const enum pawl_error error = tcp_bind(address, addresses, listener_out, diag);
+    freeaddrinfo(addresses);
+    return error;
+}

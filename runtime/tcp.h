@@ -1,0 +1,29 @@
+/* TCP addresses and listening sockets. An address is HOST:PORT, with an IPv6 host in brackets. */
+#ifndef PAWL_RUNTIME_TCP_H
+#define PAWL_RUNTIME_TCP_H
+
+#include <netdb.h>
+
+#include "proto/base/error.h"
+#include "proto/base/limits.h"
+
+struct tcp_listener {
+    int fd;                            /* blocking */
+    char address[NAME_BYTES_MAX + 16]; /* HOST:PORT, with the port that was bound */
+};
+
+/* May block. The caller frees the result with freeaddrinfo. Returns PAWL_E_INVALID. */
+MUST_USE enum pawl_error tcp_resolve(const char *address, struct addrinfo **addresses_out,
+                                     struct pawl_diag *diag);
+/* Port 0 is any free port. Fails as tcp_resolve does, and with PAWL_E_IO. */
+MUST_USE enum pawl_error tcp_listen(const char *address, struct tcp_listener *listener_out,
+                                    struct pawl_diag *diag);
+
+/* The two steps of tcp_listen, for a program that checks the resolved address between them.
+ * tcp_lookup returns 0, TCP_MALFORMED or an error of getaddrinfo. */
+enum { TCP_MALFORMED = 1 };
+int tcp_lookup(const char *address, struct addrinfo **addresses_out);
+MUST_USE enum pawl_error tcp_bind(const char *address, const struct addrinfo *resolved,
+                                  struct tcp_listener *listener_out, struct pawl_diag *diag);
+
+#endif

@@ -1,0 +1,3 @@
+foreach(name clock file prometheus tcp)
+  pawl_test(runtime_${name}_test SOURCES ${name}_test.c ROOMS runtime)
+endforeach()
