@@ -1,5 +1,5 @@
-/* The pages and files that are made of tables are as the tables say now. PAWL_REWRITE=1 writes them
- * anew, for review as a diff. */
+/* The pages and files that are made of tables are as the tables say now. scripts/generate writes
+ * them. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -169,7 +169,7 @@ static void test_pages_metrics_page_is_current(void **state)
                  "all nodes. Only the leader reports sessions and workers. Every node reports "
                  "waiting steps,\n"
                  "assigned steps and timers from its own store. This page is generated from\n"
-                 "`node/replica/admin/metrics.def`.\n");
+                 "`node/replica/admin/metrics.def` by `scripts/generate`.\n");
     for (size_t i = 0; (about = metric_about(i)) != NULL; i++) {
         if (about->group != NULL)
             print(&page, "\n## %s\n\n| Metric | Type | Labels | Description |\n|---|---|---|---|\n",
