@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "node/host/say.h"
+#include "node/replica/replica.h"
 #include "proto/base/failpoint.h"
 #include "proto/messages/join_token.h"
 #include "runtime/file.h"
@@ -65,11 +66,13 @@ void forming_done(struct forming *forming)
 
 /* A node with a cluster */
 
-struct list forming_first_credentials(const struct forming *forming,
-                                      const struct identity *identity)
+void forming_configure(const struct forming *forming, const struct identity *identity,
+                       struct replica_options *options)
 {
-    return forming != NULL && is_of_cluster(forming, identity) ? forming->credentials
-                                                               : (struct list){NULL, 0};
+    if (forming == NULL || !is_of_cluster(forming, identity))
+        return;
+    options->formation = &forming->formation;
+    options->first_credentials = forming->credentials;
 }
 
 /* Returns the size of "HOST:" in a valid address. */

@@ -9,6 +9,8 @@
 #include "node/cluster/identity.h"
 #include "node/cluster/peers.h"
 
+struct replica_options;
+
 enum { FORMING_CALLERS_MAX = 2 * MEMBERS_MAX };
 
 struct forming {
@@ -37,9 +39,9 @@ MUST_USE enum pawl_error forming_load(const char *path, const struct identity *i
 void forming_done(struct forming *forming);
 
 /* For a node with a cluster. `forming` may be NULL in both. */
-/* Returns the credentials for struct replica_options: none if the file is of another cluster. */
-struct list forming_first_credentials(const struct forming *forming,
-                                      const struct identity *identity);
+/* Sets the formation and the first credentials, unless the file is of another cluster. */
+void forming_configure(const struct forming *forming, const struct identity *identity,
+                       struct replica_options *options);
 /* Finds the other members after all have moved, by dialling their hosts in the file at the port of
  * this node's peer address. */
 void forming_call_members(const struct forming *forming, struct peers *peers, struct bytes name,

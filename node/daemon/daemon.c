@@ -102,19 +102,18 @@ static void init_take(void *self, uint64_t connection, const struct msg_request 
 
 static enum pawl_error open_replica(struct daemon *daemon, const struct replica_restored *restored)
 {
-    struct replica_options options = {
-        .first_credentials = forming_first_credentials(daemon->forming, &daemon->identity),
-        .zones = &daemon->zones,
-        .links = {.self = daemon,
-                  .peer_send = peer_send,
-                  .client_send = client_send,
-                  .client_defer = client_defer,
-                  .client_close = client_close,
-                  .client_dial = client_dial},
-        .init = {.self = daemon, .take = init_take},
-        .defects = crash_notes_log,
-        .stopped = daemon->stopped};
+    struct replica_options options = {.zones = &daemon->zones,
+                                      .links = {.self = daemon,
+                                                .peer_send = peer_send,
+                                                .client_send = client_send,
+                                                .client_defer = client_defer,
+                                                .client_close = client_close,
+                                                .client_dial = client_dial},
+                                      .init = {.self = daemon, .take = init_take},
+                                      .defects = crash_notes_log,
+                                      .stopped = daemon->stopped};
     running_configure(&daemon->run, &daemon->options, &options);
+    forming_configure(daemon->forming, &daemon->identity, &options);
     TRY(replica_new(&options, restored, &daemon->run.replica));
     crash_notes_open(&daemon->dir, daemon->run.replica);
     return PAWL_OK;

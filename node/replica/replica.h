@@ -37,6 +37,8 @@ struct defects_port {
     void (*report)(void *self, enum defect_event event, const struct suspect *suspect);
 };
 
+struct formation;
+
 struct replica_options {
     struct id128 cluster;
     uint64_t node;
@@ -51,7 +53,8 @@ struct replica_options {
     struct cluster_key {
         uint8_t secret[32], open[32];
     } cluster_key; /* by which clients know it; who joins gets it, and every backup */
-    struct list first_credentials; /* struct msg_credential, borrowed: first_credentials.h */
+    struct list first_credentials;     /* struct msg_credential, borrowed: first_credentials.h */
+    const struct formation *formation; /* of this cluster, borrowed; NULL: none */
     struct clock_port clock;
     struct entropy_port entropy;
     struct links_port links;

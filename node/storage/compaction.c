@@ -14,7 +14,6 @@
 enum { PATH_BYTES = 4096, SYNC_BYTES = 8 << 20 };
 
 static const char folder_name[] = "compacting";
-static const uint64_t spare_bytes = (uint64_t)256 << 20; /* that the disk must have besides */
 
 static enum pawl_error fail(const char *what, struct pawl_diag *diag)
 {
@@ -59,12 +58,12 @@ static enum pawl_error check_room(const struct compaction *compaction, uint64_t 
     if (fstatvfs(compaction->place.dir->fd, &space) != 0)
         return fail("check the free space for", diag);
     const uint64_t there = (uint64_t)space.f_bavail * space.f_frsize;
-    if (there >= bytes + spare_bytes)
+    if (there >= bytes + compaction->spare_bytes)
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_DISK_FULL,
                      "the disk has %llu MiB free, and defragmenting the store needs %llu MiB more",
                      (unsigned long long)(there >> 20),
-                     (unsigned long long)((bytes + spare_bytes - there) >> 20));
+                     (unsigned long long)((bytes + compaction->spare_bytes - there) >> 20));
 }
 
 /* The rows that were copied are as of the last flush; so they are as of this one. */
@@ -93,6 +92,7 @@ static enum pawl_error begin(struct compaction *compaction, struct pawl_diag *di
     struct rows_size size;
     TRY(give_up(compaction, diag));
     rows_lmdb_measure(compaction->store, &size);
+    compaction->spare_bytes = rows_copy_spare_bytes(&size);
     TRY(check_room(compaction, size.used_bytes, diag));
     snprintf(folder, sizeof folder, "%s/%s", compaction->place.path, folder_name);
     if (mkdir(folder, 0700) != 0)

@@ -21,7 +21,8 @@ struct compaction {
     struct rows_lmdb *copy;  /* NULL: none is under way */
     struct walk walk;
     size_t unsynced_bytes;
-    bool has_failed; /* the copy could not follow a flush */
+    uint64_t spare_bytes; /* that must stay free on the disk */
+    bool has_failed;      /* the copy could not follow a flush */
 };
 
 /* What an earlier life has left is removed. PAWL_E_IO. */

@@ -46,6 +46,15 @@ struct rows_size {
     uint64_t used_bytes; /* of them, by what there is; the rest waits to be used again */
 };
 
+/* Returns the disk space that must stay free while the store is copied to defragment it. A store
+ * that is mostly unused needs less, so that it can be defragmented on a nearly full disk. */
+static inline uint64_t rows_copy_spare_bytes(const struct rows_size *size)
+{
+    const uint64_t usual = (uint64_t)256 << 20;
+    return size->file_bytes > 2 * size->used_bytes && size->used_bytes < usual ? size->used_bytes
+                                                                               : usual;
+}
+
 /* The smallest key above this one, for readers of all rows. Its size. */
 static inline size_t row_key_next(struct bytes key, uint8_t next_out[ROW_KEY_BYTES_MAX + 1])
 {

@@ -35,6 +35,13 @@ groups:
         annotations:
           summary: The leader has not heard from node {{ $labels.peer }} for a minute
           runbook: docs/operating/alerts.md#pawlpeersilent
+      - alert: PawlTooFewVoters
+        expr: max by (cluster) (pawl_raft_intended_voters - pawl_raft_voters) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster has fewer voters than intended
+          runbook: docs/operating/alerts.md#pawltoofewvoters
       - alert: PawlFrequentLeaderChanges
         expr: |
           max by (cluster) (max_over_time(pawl_raft_term[15m]))
@@ -75,6 +82,14 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} has less than 1 GB of free disk space
           runbook: docs/operating/alerts.md#pawldisklow
+      - alert: PawlDiskFillingUp
+        expr: (pawl_disk_until_full_seconds > 0) / 86400 < 7
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.instance }} will be full in {{ $value | printf "%.1f" }} days
+          runbook: docs/operating/alerts.md#pawldiskfillingup
       - alert: PawlSlowDisk
         expr: histogram_quantile(0.99, rate(pawl_log_append_seconds_bucket[5m])) > 0.1
         for: 10m

@@ -80,6 +80,10 @@ tests:
       - {series: 'pawl_raft_term{cluster="bad"}', values: 1+1x30}
       - {series: 'pawl_raft_term{cluster="good", instance="old"}', values: 90x30}
       - {series: 'pawl_raft_term{cluster="good", instance="new"}', values: _x20 0 90x8}
+      - {series: 'pawl_raft_voters{cluster="bad"}', values: 1x30}
+      - {series: 'pawl_raft_voters{cluster="good"}', values: 3x18 1x8 3x3}
+      - {series: 'pawl_raft_intended_voters{cluster="bad"}', values: 3x30}
+      - {series: 'pawl_raft_intended_voters{cluster="good"}', values: 3x30}
       - {series: 'pawl_clock_ahead_seconds{instance="bad"}', values: -2x30}
       - {series: 'pawl_clock_ahead_seconds{instance="good"}', values: 0.9x30}
       - {series: 'pawl_connections{instance="bad"}', values: 95x30}
@@ -92,6 +96,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="PawlPeerSilent", peer="bad"}', value: 1}
           - {labels: '{alertname="PawlFrequentLeaderChanges", cluster="bad"}', value: 1}
+          - {labels: '{alertname="PawlTooFewVoters", cluster="bad"}', value: 1}
           - {labels: '{alertname="PawlClockSkew", instance="bad"}', value: 1}
           - {labels: '{alertname="PawlConnectionsNearLimit", instance="bad"}', value: 1}
 
@@ -104,6 +109,9 @@ tests:
       - {series: 'pawl_disk_full{cluster="good"}', values: 0x30}
       - {series: 'pawl_disk_free_bytes{instance="bad"}', values: 900000000x30}
       - {series: 'pawl_disk_free_bytes{instance="good"}', values: 1100000000x30}
+      - {series: 'pawl_disk_until_full_seconds{instance="bad"}', values: 561600x30}
+      - {series: 'pawl_disk_until_full_seconds{instance="good"}', values: 610000x30}
+      - {series: 'pawl_disk_until_full_seconds{instance="steady"}', values: -1+0x30}
       - {series: 'pawl_log_append_seconds_bucket{instance="bad", le="0.065"}', values: 0+90x30}
       - {series: 'pawl_log_append_seconds_bucket{instance="bad", le="0.262"}', values: 0+100x30}
       - {series: 'pawl_log_append_seconds_bucket{instance="bad", le="+Inf"}', values: 0+100x30}
@@ -120,9 +128,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="PawlDiskFull", cluster="bad"}', value: 1}
           - {labels: '{alertname="PawlDiskLow", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlDiskFillingUp", instance="bad"}', value: 1}
           - {labels: '{alertname="PawlSlowDisk", instance="bad"}', value: 1}
           - {labels: '{alertname="PawlStoreCorrupt", instance="bad"}', value: 1}
           - {labels: '{alertname="PawlStoresDiffer", cluster="bad"}', value: 1}
+    alert_rule_test:
+      - alertname: PawlDiskFillingUp
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations:
+              summary: The disk of bad will be full in 6.5 days
+              runbook: docs/operating/alerts.md#pawldiskfillingup
 
   - name: workflows
     interval: 1m

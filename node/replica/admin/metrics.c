@@ -8,6 +8,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/base/tally.h"
 #include "node/replica/consensus/window.h"
+#include "node/replica/maintenance/compacting.h"
 #include "node/replica/membership/members.h"
 #include "node/replica/requests/defects.h"
 #include "proto/text/json.h"
@@ -426,6 +427,12 @@ static void write_times(const char *name, const struct histogram *histogram, str
     print(out, "pawl_%s_bucket{le=\"+Inf\"} %llu\npawl_%s_count %llu\npawl_%s_sum", name,
           (unsigned long long)count, name, (unsigned long long)count, name);
     print_value(out, (double)histogram->sum_us / 1e6);
+}
+
+static double seconds_until_full(const struct partition *partition)
+{
+    double seconds;
+    return compacting_seconds_until_full(partition, &seconds) ? seconds : -1;
 }
 
 static size_t rows_bytes(const struct partition *partition)

@@ -8,6 +8,7 @@
 #include "node/replica/consensus/consensus.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/window.h"
+#include "node/replica/maintenance/compacting.h"
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/members.h"
 #include "node/replica/membership/timekeeper.h"
@@ -74,6 +75,7 @@ static void put_members(struct buffer *out, const struct replica *replica)
 {
     const struct partition *partition = &replica->partition;
     pack_pair_unsigned(out, "votersWanted", partition->members.latest.is.voters_wanted);
+    pack_pair_unsigned(out, "intendedVoters", members_intended_voters(partition));
     pack_text(out, "formed");
     pack_bool(out, partition->members.latest.is.is_formed);
     pack_text(out, "members");
@@ -144,9 +146,16 @@ static void put_cluster(struct buffer *out, const struct replica *replica)
 
 static void put_store(struct buffer *out, const struct partition *partition)
 {
+    enum { DAYS_MAX = 9999 };
     const struct compacting *compacting = &partition->compacting;
+    double seconds;
     pack_pair_unsigned(out, "storeBytes", compacting->size.file_bytes);
     pack_pair_unsigned(out, "storeUsedBytes", compacting->size.used_bytes);
+    pack_text(out, "daysUntilFull");
+    if (compacting_seconds_until_full(partition, &seconds))
+        pack_unsigned(out, seconds < 86400.0 * DAYS_MAX ? (uint64_t)(seconds / 86400) : DAYS_MAX);
+    else
+        pack_null(out);
     pack_text(out, "compacting");
     pack_bool(out, compacting->is_wanted || compacting->is_under_way);
 }
@@ -174,7 +183,7 @@ struct bytes status_answer(const struct replica *replica, struct arena *arena)
     const bool is_waiting = status.leader == 0 && !is_stopped;
     const bool is_quarantined = status.quarantined.size > 0;
     const bool is_disputed = status.disputed.size > 0;
-    pack_map(&out, 45u + (is_stopped || is_waiting) + is_quarantined + is_disputed +
+    pack_map(&out, 47u + (is_stopped || is_waiting) + is_quarantined + is_disputed +
                        (status.trouble != NULL));
     put_cluster(&out, replica);
     pack_pair_unsigned(&out, "node", replica->options.node);

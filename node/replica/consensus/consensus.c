@@ -213,7 +213,7 @@ static struct msg_raft message_of(const struct partition *partition,
         .clock_us = is_leader ? timekeeper_now_us(partition) : 0,
         .agreed_us = is_leader ? partition->timekeeper.agreed_us : 0,
         .wall_us = replica->wall_us,
-        .free_bytes = partition->flush.free_bytes,
+        .free_bytes = partition->flush.available_bytes,
         .cut_index = is_leader ? members_stored_index(partition) : 0,
         .flushed_index = partition->window.flushed_index,
         .previous_check = is_leader ? stopped_check(partition, from->previous_index) : 0};

@@ -5,10 +5,10 @@
 static const uint64_t unused_bytes_min = (uint64_t)64 << 20; /* less is not worth the work */
 static const struct bytes nothing;
 
-/* The copy, and as much again as a node needs to take new work. */
 static uint64_t bytes_needed(const struct partition *partition)
 {
-    return partition->compacting.size.used_bytes + 2 * partition->replica->options.free_bytes_low;
+    return partition->compacting.size.used_bytes +
+           rows_copy_spare_bytes(&partition->compacting.size);
 }
 
 static bool is_worth_it(const struct partition *partition)
@@ -23,8 +23,21 @@ void compacting_measured(struct partition *partition, const struct rows_size *si
 {
     struct compacting *compacting = &partition->compacting;
     compacting->size = *size;
+    if (size->file_bytes > 0)
+        space_trend_add(&compacting->trend, partition->replica->now_us, size->used_bytes);
     if (partition->replica->now_us >= compacting->again_us && !compacting->is_under_way)
         compacting->is_wanted |= is_worth_it(partition);
+}
+
+bool compacting_seconds_until_full(const struct partition *partition, double *seconds_out)
+{
+    const struct flush *flush = &partition->flush;
+    const uint64_t reserve_bytes = partition->replica->options.free_bytes_low;
+    *seconds_out = 0;
+    return flush_lacks_space(flush, reserve_bytes) ||
+           (flush->available_bytes != UINT64_MAX &&
+            space_trend_seconds(&partition->compacting.trend, partition->replica->now_us,
+                                flush->available_bytes - reserve_bytes, seconds_out));
 }
 
 bool compacting_begins(struct partition *partition)
@@ -39,6 +52,7 @@ void compacting_ended(struct partition *partition)
 {
     const struct replica *replica = partition->replica;
     partition->compacting.is_under_way = false;
+    partition->compacting.trend.count = 0; /* the same rows now take fewer pages */
     partition->compacting.again_us =
         replica->now_us + (uint64_t)replica->options.scrub_interval_ms * 1000;
 }

@@ -13,6 +13,9 @@ struct partition;
 
 /* After each flush. */
 void compacting_measured(struct partition *partition, const struct rows_size *size);
+/* Estimates when this node's disk will be too full for new workflows. Returns false if there is no
+ * estimate (space.h). */
+bool compacting_seconds_until_full(const struct partition *partition, double *seconds_out);
 /* A person asks this node. */
 void compacting_take(struct partition *partition, const struct msg_request *request,
                      struct origin origin);

@@ -24,7 +24,8 @@ void flush_init(struct partition *partition, uint64_t flushed_index, uint64_t cu
                                       .cut_index = cut_index,
                                       .lag_index = cut_index,
                                       .measured_index = cut_index,
-                                      .free_bytes = UINT64_MAX};
+                                      .free_bytes = UINT64_MAX,
+                                      .available_bytes = UINT64_MAX};
 }
 
 void flush_done(struct partition *partition)
@@ -50,9 +51,11 @@ static uint64_t seal_index(const struct partition *partition)
     return partition->window.applied_index < stable ? partition->window.applied_index : stable;
 }
 
+/* The store's unused pages do not count here, because the log cannot use them. */
 static bool is_short_of_space(const struct partition *partition)
 {
-    return flush_lacks_space(&partition->flush, partition->replica->options.free_bytes_low);
+    return partition->flush.is_store_full ||
+           partition->flush.free_bytes < partition->replica->options.free_bytes_low;
 }
 
 /* As far as one flush goes: all of the window, or up to a common entry, or its beginning when it is
@@ -264,9 +267,12 @@ void flush_log_damaged(struct partition *partition, uint64_t index)
 
 static void note_space(struct partition *partition, const struct job *job)
 {
+    struct flush *flush = &partition->flush;
     if (job->flush.free_bytes != UINT64_MAX)
-        partition->flush.free_bytes = job->flush.free_bytes;
-    partition->flush.is_store_full = job->error == PAWL_E_DISK_FULL;
+        flush->free_bytes = job->flush.free_bytes;
+    flush->available_bytes = space_available_bytes(flush->free_bytes, &job->flush.size,
+                                                   partition->replica->options.free_bytes_low);
+    flush->is_store_full = job->error == PAWL_E_DISK_FULL;
 }
 
 static void note_rows(struct flush *flush, const struct rows_sum *sums)

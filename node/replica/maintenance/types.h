@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "node/replica/maintenance/space.h"
 #include "node/store/net_change.h"
 #include "node/store/rows_port.h"
 #include "node/store/rows_sum.h"
@@ -26,8 +27,9 @@ struct flush {
     uint64_t lag_index;       /* whose store has less than this is not waited for */
     uint64_t lag_bytes;       /* of the entries behind that, up to ... */
     uint64_t measured_index;
-    uint64_t free_bytes; /* of this node's disk; UINT64_MAX: not known */
-    bool is_store_full;  /* the last flush found no room */
+    uint64_t free_bytes;      /* of this node's disk; UINT64_MAX: not known */
+    uint64_t available_bytes; /* the same with the store's unused pages (space.h) */
+    bool is_store_full;       /* the last flush found no room */
     uint64_t count;
     bool is_scattered;                /* the last one was large, and had many scattered rows */
     uint64_t row_counts[TABLE_COUNT]; /* of the store, after the last one */
@@ -36,7 +38,7 @@ struct flush {
 /* The disk is full, or nearly. */
 static inline bool flush_lacks_space(const struct flush *flush, uint64_t free_bytes_low)
 {
-    return flush->is_store_full || flush->free_bytes < free_bytes_low;
+    return flush->is_store_full || flush->available_bytes < free_bytes_low;
 }
 
 struct scrubbing {
@@ -49,7 +51,8 @@ struct scrubbing {
 
 struct compacting {
     struct rows_size size; /* after the last flush */
-    bool is_wanted;        /* by the next round */
+    struct space_trend trend;
+    bool is_wanted; /* by the next round */
     bool is_under_way;
     uint64_t again_us; /* by itself not before */
 };

@@ -150,6 +150,15 @@ size_t configuration_voter_count(const struct configuration *configuration)
     return count_votes(configuration, MEMBER_VOTES);
 }
 
+uint32_t configuration_intended_voters(const struct configuration *configuration, bool is_restored,
+                                       uint32_t formation_size)
+{
+    uint32_t count = configuration->voters_wanted;
+    if (is_restored && count == 1 && configuration->member_count > 0)
+        count = ((uint32_t)configuration->member_count - 1) | 1;
+    return id128_is_none(configuration->change) && formation_size > count ? formation_size : count;
+}
+
 const char *configuration_role(const struct configuration *configuration, size_t place)
 {
     const uint8_t votes = configuration->members[place].votes;

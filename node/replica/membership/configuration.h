@@ -55,6 +55,11 @@ bool configuration_votes(const struct configuration *configuration, uint64_t nod
 /* Its voters change just now. */
 bool configuration_is_joint(const struct configuration *configuration);
 size_t configuration_voter_count(const struct configuration *configuration);
+/* Returns the number of voters that the operator probably intends, which can exceed voters_wanted.
+ * A restore sets that to one, so the nodes that have joined since count. So do the members of the
+ * formation file (0 without one), until an operator changes the membership. */
+uint32_t configuration_intended_voters(const struct configuration *configuration, bool is_restored,
+                                       uint32_t formation_size);
 /* Of the member at this place: "voter", "learner"; while voters change "arriving" and "leaving". */
 const char *configuration_role(const struct configuration *configuration, size_t place);
 struct raft_configuration configuration_for_raft(const struct configuration *configuration);

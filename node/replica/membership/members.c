@@ -5,6 +5,7 @@
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/membership/held_log.h"
+#include "proto/messages/formation.h"
 
 /* Who stays keeps what is known of it. */
 static void follow(struct partition *partition)
@@ -232,7 +233,7 @@ static uint64_t quorum_free_bytes(const struct partition *partition)
     for (size_t i = 0; i < members->count; i++) {
         const struct member *member = &members->at[i];
         const uint64_t free_bytes =
-            is_self(partition, member) ? partition->flush.free_bytes : member->free_bytes;
+            is_self(partition, member) ? partition->flush.available_bytes : member->free_bytes;
         if (is_self(partition, member) || member->is_heard)
             known[count++] = (struct raft_reached){.node = member->who.node,
                                                    .value = free_bytes > 0 ? free_bytes : 1};
@@ -245,4 +246,13 @@ bool members_lack_space(const struct partition *partition)
 {
     return partition->flush.is_store_full ||
            quorum_free_bytes(partition) < partition->replica->options.free_bytes_low;
+}
+
+uint32_t members_intended_voters(const struct partition *partition)
+{
+    const struct replica *replica = partition->replica;
+    const struct formation *formation = replica->options.formation;
+    return configuration_intended_voters(&partition->members.latest.is,
+                                         !id128_is_none(replica->former_clusters[0]),
+                                         formation != NULL ? (uint32_t)formation->member_count : 0);
 }

@@ -140,6 +140,7 @@ static void nodes_print(struct bytes report)
         {"FREE", "freeBytes"},
         {"PEER", "peerAddress"},
         {"CLIENT", "clientAddress"},
+        {"DAYS LEFT", "daysUntilFull"},
         {0},
     };
     struct bytes nodes;

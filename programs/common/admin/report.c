@@ -10,6 +10,7 @@
 
 enum {
     LEVEL_ENTRIES = 1000, /* who is no further behind can take over at once */
+    SPACE_LOW_DAYS = 7,
     TEXT_BYTES = 512,
 };
 
@@ -253,6 +254,17 @@ static void node_problems(struct scene *scene, const struct node *node)
         problem(scene, "the clock of %.*s is off; synchronize it with NTP", TEXT(node->name));
 }
 
+static void space_problem(struct scene *scene, const struct node *node)
+{
+    int64_t days;
+    if (value_integer(value_map_part(node->status, BYTES_LITERAL("daysUntilFull")), &days) &&
+        days < SPACE_LOW_DAYS && text_of(node->status, "unfitToLead").size == 0)
+        problem(scene,
+                "the disk of %.*s will be full within %d day%s; enlarge it, or shorten the "
+                "retention period with pawl retention set",
+                TEXT(node->name), (int)days + 1, days == 0 ? "" : "s");
+}
+
 /* A withheld vote comes back from a leader alone, and who has stopped votes no more. */
 static void votes_problem(struct scene *scene, bool of_before)
 {
@@ -275,9 +287,11 @@ static void votes_problem(struct scene *scene, bool of_before)
 static void find_problems(struct scene *scene)
 {
     const uint64_t wanted = number_of(scene->best, "votersWanted");
+    const uint64_t intended = number_of(scene->best, "intendedVoters");
     size_t voters = 0;
     for (size_t i = 0; i < scene->node_count; i++) {
         node_problems(scene, &scene->nodes[i]);
+        space_problem(scene, &scene->nodes[i]);
         voters += scene->nodes[i].votes;
     }
     if (scene->node_count > 0 && !scene->has_leader)
@@ -294,6 +308,11 @@ static void find_problems(struct scene *scene)
     else if (voters < wanted)
         problem(scene, "%zu voters, but %llu are configured; add nodes with pawl cluster join",
                 voters, (unsigned long long)wanted);
+    else if (voters < intended)
+        problem(scene,
+                "%zu of %llu intended voters; run pawl cluster voters %llu once the nodes have "
+                "joined",
+                voters, (unsigned long long)intended, (unsigned long long)intended);
     if (scene->is_joint)
         problem(scene,
                 "a membership change is in progress; do not restart a node until it completes");
@@ -324,7 +343,7 @@ static void put_value(struct buffer *out, const char *key, struct bytes map)
 
 static void put_node(struct buffer *out, const struct node *node)
 {
-    pack_map(out, 12);
+    pack_map(out, 13);
     put_name(out, "name", node);
     put_value(out, "node", node->member);
     pack_pair_string(out, "role", node->role);
@@ -336,6 +355,7 @@ static void put_node(struct buffer *out, const struct node *node)
     else
         pack_null(out);
     put_value(out, "freeBytes", node->status);
+    put_value(out, "daysUntilFull", node->status);
     put_value(out, "version", node->status);
     put_value(out, "peerAddress", node->member);
     put_value(out, "clientAddress", node->member);

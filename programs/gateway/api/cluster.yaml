@@ -170,6 +170,9 @@ components:
         lag: {<<: *count, description: Committed entries that it is missing., x-from: behind}
         version: {type: string}
         freeBytes: &freeBytes {<<: *count, description: Free disk space; 0 until it is measured.}
+        daysUntilFull: &daysUntilFull
+          type: integer
+          description: Estimated whole days until the disk is full; absent without an estimate.
         peerAddress: {type: string}
         clientAddress: {type: string}
     Member:
@@ -261,6 +264,9 @@ components:
         active: {type: boolean, description: The node is the leader and processes requests.}
         formed: *formed
         targetVoters: *targetVoters
+        intendedVoters:
+          type: integer
+          description: The voters that the cluster should have; above the target after a restore.
         members: *members
         lastIndex: {type: string}
         commitIndex: {type: string}
@@ -277,6 +283,7 @@ components:
         uptimeMs: *count
         memoryBytes: *count
         freeBytes: *freeBytes
+        daysUntilFull: *daysUntilFull
         storeBytes: *storeBytes
         storeUsedBytes: *storeUsedBytes
         defragmenting: {type: boolean, x-from: compacting}

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "node/replica/admin/status.h"
 #include "node/replica/base/partition.h"
 #include "tests/node/replica/single.h"
 
@@ -42,7 +43,8 @@ static void measure(struct single *single, uint64_t file_bytes, uint64_t used_by
 {
     static uint8_t number;
     single->store_size = (struct rows_size){file_bytes, used_bytes};
-    single_deploy(single, ++number, definition);
+    if (!replica_status(single->replica).is_out_of_space) /* a full node flushes by itself */
+        single_deploy(single, ++number, definition);
     single_sleep(single, MINUTE_US);
 }
 
@@ -65,10 +67,10 @@ static void test_store_is_compacted_when_most_of_it_is_unused(void **state)
 static void test_store_is_not_compacted_without_room_for_a_second_one(void **state)
 {
     struct single *single = *state;
-    single->free_bytes = 280 * mib;
+    single->free_bytes = 59 * mib;
     measure(single, 100 * mib, 30 * mib);
     assert_int_equal(single->compaction_count, 0);
-    single->free_bytes = 290 * mib;
+    single->free_bytes = 60 * mib;
     measure(single, 100 * mib, 30 * mib);
     assert_int_equal(single->compaction_count, 1);
 }
@@ -97,6 +99,67 @@ static void test_store_is_compacted_for_the_asking(void **state)
     assert_int_equal(single->compaction_count, 1);
 }
 
+static void test_unused_pages_count_as_space_while_the_log_has_room(void **state)
+{
+    struct single *single = *state;
+    single->free_bytes = 100 * mib;
+    measure(single, 1000 * mib, 973 * mib);
+    assert_true(replica_status(single->replica).is_out_of_space);
+    assert_non_null(replica_status(single->replica).trouble);
+    measure(single, 1000 * mib, 972 * mib);
+    assert_false(replica_status(single->replica).is_out_of_space);
+    assert_null(replica_status(single->replica).trouble);
+    single->free_bytes = 31 * mib;
+    measure(single, 1000 * mib, 600 * mib);
+    assert_true(replica_status(single->replica).is_out_of_space);
+    assert_int_equal(single->compaction_count, 0);
+    measure(single, 1000 * mib, 15 * mib);
+    assert_int_equal(single->compaction_count, 1);
+}
+
+/* Returns -1 without an estimate. */
+static int64_t days_until_full(const struct single *single)
+{
+    struct arena arena = {0};
+    int64_t days;
+    const struct bytes status = status_answer(single->replica, &arena);
+    if (!value_integer(value_map_part(status, BYTES_LITERAL("daysUntilFull")), &days))
+        days = -1;
+    arena_done(&arena);
+    return days;
+}
+
+static void test_status_estimates_the_days_until_the_disk_is_full(void **state)
+{
+    struct single *single = *state;
+    single->free_bytes = (128 + 5 * 1440) * mib;
+    for (uint64_t minute = 1; minute <= 20; minute++) {
+        measure(single, minute * mib, minute * mib);
+        if (minute < 10)
+            assert_int_equal(days_until_full(single), -1);
+    }
+    assert_int_equal(days_until_full(single), 5);
+    measure(single, 20 * mib, mib);
+    assert_int_equal(days_until_full(single), -1);
+    single->free_bytes = 100 * mib;
+    measure(single, 20 * mib, mib);
+    assert_int_equal(days_until_full(single), 0);
+}
+
+static void test_estimate_follows_the_last_day(void **state)
+{
+    const uint64_t hour_us = (uint64_t)60 * MINUTE_US;
+    struct space_trend trend = {.count = 0};
+    double seconds;
+    (void)state;
+    assert_false(space_trend_seconds(&trend, hour_us, 100, &seconds));
+    for (uint64_t hour = 0; hour <= 72; hour++) /* the growth slows down after a day */
+        space_trend_add(&trend, hour * hour_us, hour < 24 ? 1000 * hour : 24000 + hour);
+    assert_true(space_trend_seconds(&trend, 72 * hour_us, 100, &seconds));
+    assert_in_range((uint64_t)seconds, 100 * 3600 - 1, 100 * 3600);
+    assert_false(space_trend_seconds(&trend, 96 * hour_us, 100, &seconds));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -105,6 +168,11 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_store_is_not_compacted_without_room_for_a_second_one,
                                         begin, end),
         cmocka_unit_test_setup_teardown(test_store_is_compacted_for_the_asking, begin, end),
+        cmocka_unit_test_setup_teardown(test_unused_pages_count_as_space_while_the_log_has_room,
+                                        begin, end),
+        cmocka_unit_test_setup_teardown(test_status_estimates_the_days_until_the_disk_is_full,
+                                        begin, end),
+        cmocka_unit_test(test_estimate_follows_the_last_day),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

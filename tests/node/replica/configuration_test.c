@@ -317,9 +317,28 @@ static void test_configuration_tells_raft_who_votes(void **state)
     assert_int_equal(raft.learners[0], 5);
 }
 
+static void test_intended_voters(void **state)
+{
+    const struct member_seen seen[MEMBERS_MAX] = {{.silent_ms = NOW}};
+    struct configuration cluster = cluster_of(1, 1);
+    (void)state;
+    assert_int_equal(configuration_intended_voters(&cluster, true, 0), 1);
+    assert_int_equal(configuration_intended_voters(&cluster, true, 5), 5);
+    join(&cluster, "n2", 2, seen);
+    assert_int_equal(configuration_intended_voters(&cluster, true, 0), 1);
+    join(&cluster, "n3", 3, seen);
+    assert_int_equal(configuration_intended_voters(&cluster, true, 0), 3);
+    assert_int_equal(configuration_intended_voters(&cluster, false, 0), 1);
+    cluster = cluster_of(3, 3);
+    assert_int_equal(configuration_intended_voters(&cluster, false, 1), 3);
+    cluster.change.byte[0] = 1; /* an operator has shrunk it */
+    assert_int_equal(configuration_intended_voters(&cluster, false, 5), 3);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_intended_voters),
         cmocka_unit_test(test_configuration_grows_from_one_to_three_in_one_change),
         cmocka_unit_test(test_configuration_gives_the_same_data_the_same_id_and_no_id_twice),
         cmocka_unit_test(test_configuration_name_of_a_member_that_lives_is_refused),

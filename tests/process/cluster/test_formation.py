@@ -62,6 +62,10 @@ def _has_workflow(test, workflow, **where):
     return test.pawl('wf', 'show', workflow, namespace='shop', **where).code == 0
 
 
+def _problems(test):
+    return test.pawl('-o', 'json', 'cluster', 'status').json['problems']
+
+
 def _credentials(test):
     listed = test.pawl_ok('-o', 'json', 'auth', 'ls').json['credentials']
     return {credential['name']: credential['kind'] for credential in listed}
@@ -203,8 +207,11 @@ def case_two_wiped_nodes_wait_for_the_third(test):
         node.stop()
     test.pawl_ok('offline', 'recover', '--data', survivor.data, '--abandon', founded)
     cluster.start()
+    wait_until('all nodes to join', lambda: len(survivor.status().get('members', ())) == 3)
+    assert any(problem.startswith('1 of 3 intended voters') for problem in _problems(test))
     test.pawl_ok('cluster', 'voters', 3)
     _wait_formed(cluster)
+    wait_until('no problem to remain', lambda: not _problems(test))
     assert _has_workflow(test, 'kept')
 
 

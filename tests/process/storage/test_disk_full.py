@@ -154,6 +154,41 @@ def _run_recovery(test, directory):
     wait_until('it to lead itself', lambda: left.status()['role'] == 'leader')
 
 
+BULKY = """
+document: { dsl: '1.0.3', namespace: shop, name: bulky, version: '1.0.0' }
+do:
+  - make: { set: { text: '${ "x" * 900000 }' } }
+"""
+
+
+def _run_deletion(test, directory):
+    """A third of the workflows is deleted, so a defragmented copy of the store does not fit."""
+    node = test.cluster(1, parent=directory).form().nodes[0]
+    test.pawl_ok('def', 'deploy', test.write('bulky.yaml', BULKY))
+    kept = []
+
+    def start():
+        outcome = test.pawl('wf', 'start', 'bulky', '--id', f'run-{len(kept)}', namespace='shop')
+        if outcome.code == 0:
+            kept.append(f'run-{len(kept)}')
+        return outcome
+
+    def is_full():
+        while (outcome := start()).code == 0:
+            node.flush()
+        status = node.status()
+        return ('PAWL_DISK_FULL' in outcome.err and status['outOfSpace']
+                and status['cutIndex'] == status['lastIndex'])
+    wait_until('the store to fill the disk', is_full, deadline_s=120)
+    assert node.status()['daysUntilFull'] == 0
+    for workflow in kept[::3]:
+        test.pawl_ok('wf', 'delete', workflow, namespace='shop')
+    wait_until('a start to be accepted', lambda: start().code == 0)
+    status = node.status()
+    assert status['freeBytes'] < 128 * MIB and 'unfitToLead' not in status
+    assert 'defragmented' not in node.said()
+
+
 def _on_small_disk(test, size, run):
     directory = test.path('small')
     os.mkdir(directory)
@@ -167,6 +202,10 @@ def _on_small_disk(test, size, run):
 
 def case_disk_full(test):
     _on_small_disk(test, 448 * MIB, _run)
+
+
+def case_deleting_workflows_makes_room(test):
+    _on_small_disk(test, 240 * MIB, _run_deletion)
 
 
 def case_start(test):
