@@ -105,7 +105,8 @@ THREADED = ("node", "client", "programs", "wire")
 
 # library: (headers, as a pattern over their paths; what the linker is told)
 LIBRARIES = {
-    "msgpack": (r"/msgpack(\.h|/)", ["-lmsgpackc"]),
+    "msgpack": (r"/msgpack(\.h|/)", subprocess.getoutput(
+        "pkg-config --silence-errors --libs msgpack-c || pkg-config --libs msgpack").split()),
     "sodium": (r"/sodium(\.h|/)", ["-lsodium"]),
     "yaml": (r"/yaml\.h$", ["-lyaml"]),
     "nng": (r"/nng/", ["-lnng"]),

@@ -126,10 +126,24 @@ def _extract(commit, tree):
     _run('tar', '-x', cwd=tree, stdin=archive)
 
 
+def _describe_msgpack(tree):
+    """Returns a prefix in which pkg-config finds msgpack under both of its names. Releases up to
+    0.2.0 cannot use the description that msgpack-c 6.0.1 installs."""
+    libraries = _run('sh', '-c', 'pkg-config --libs msgpack-c || pkg-config --libs msgpack',
+                     cwd=tree).decode()
+    folder = tree / 'msgpack' / 'lib' / 'pkgconfig'
+    folder.mkdir(parents=True)
+    for name in ('msgpack', 'msgpack-c'):
+        (folder / f'{name}.pc').write_text(
+            f'Name: {name}\nDescription:\nVersion: 0\nLibs: {libraries}')
+    return tree / 'msgpack'
+
+
 def _compile(tree, targets=TARGETS):
     # -w: a newer compiler must not fail an old release. $ORIGIN lets the tree be renamed.
     options = ('-DCMAKE_BUILD_TYPE=', '-DCMAKE_C_FLAGS=-O0 -w', '-DCMAKE_BUILD_RPATH_USE_ORIGIN=ON')
-    _run('cmake', '-G', 'Ninja', '-S', '.', '-B', 'build', *options, cwd=tree)
+    _run('cmake', '-G', 'Ninja', '-S', '.', '-B', 'build', *options,
+         f'-DCMAKE_PREFIX_PATH={_describe_msgpack(tree)}', cwd=tree)
     jobs = str(len(os.sched_getaffinity(0)))
     _run('cmake', '--build', 'build', '--parallel', jobs, '--target', *targets, cwd=tree)
 
