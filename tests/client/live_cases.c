@@ -128,6 +128,8 @@ static int thread_count(void)
 {
     int count = 0;
     DIR *tasks = opendir("/proc/self/task");
+    if (tasks == NULL)
+        abort();
     while (readdir(tasks) != NULL)
         count++;
     closedir(tasks);

@@ -88,7 +88,7 @@ static void page_compare(struct page *page, const char *path)
     assert_non_null(file);
     if (getenv("PAWL_REWRITE") != NULL) {
         fputs(page->text, file);
-        rewind(file);
+        assert_int_equal(fseek(file, 0, SEEK_SET), 0);
     }
     committed[fread(committed, 1, sizeof committed - 1, file)] = '\0';
     assert_int_equal(fclose(file), 0);

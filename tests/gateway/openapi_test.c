@@ -110,14 +110,9 @@ static void examples_check(const struct example *examples, size_t count)
     api_done(&api);
 }
 
-#define GET(path, expected)                                                                        \
-    {                                                                                              \
-        .method = "GET", .target = (path), .outcome = (expected)                                   \
-    }
+#define GET(path, expected) {.method = "GET", .target = (path), .outcome = (expected)}
 #define PUT(json, expected)                                                                        \
-    {                                                                                              \
-        .method = "PUT", .target = "/pets/a", .body = (json), .outcome = (expected)                \
-    }
+    {.method = "PUT", .target = "/pets/a", .body = (json), .outcome = (expected)}
 
 static void test_routing(void **state)
 {

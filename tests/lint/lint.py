@@ -19,11 +19,13 @@ BUILD = ROOT / "build" / "sim"
 VENV = ROOT / "build" / "tools" / "venv" / "bin"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
 STAMPS = CACHE / "pawl" / "clang-tidy"  # shared by all clones, like the compiler cache
+# The analyzer does not know that a failed cmocka assertion ends the case.
+NOT_FOR_TESTS = "--checks=-clang-analyzer-unix.Stream,-clang-analyzer-unix.StdCLibraryFunctions"
 
 Tool = collections.namedtuple("Tool", "command wrong_name wrong_text finding")
 TOOLS = {
     "clang-tidy": Tool(
-        ["clang-tidy", "--quiet", f"--config-file={ROOT}/.clang-tidy", f"-p={BUILD}",
+        ["clang-tidy-19", "--quiet", f"--config-file={ROOT}/.clang-tidy", f"-p={BUILD}",
          "--extra-arg-before=-xc", "--extra-arg=-w", f"--extra-arg=-I{ROOT}"],
         "wrong.c", "int wrong(void)\n{\n    int *none = 0;\n    return *none;\n}\n",
         "NullDereference"),
@@ -103,7 +105,8 @@ def run_clang_tidy(path):
                 waiting += [header, os.path.join(os.path.dirname(name), header)]
     digest = hashlib.sha256(repr((path, sorted(texts.items()))).encode()).hexdigest()
     stamp = STAMPS / digest
-    findings = "" if stamp.exists() else run("clang-tidy", [path])
+    options = [NOT_FOR_TESTS] if path.startswith("tests/") else []
+    findings = "" if stamp.exists() else run("clang-tidy", [*options, path])
     if not findings:
         STAMPS.mkdir(parents=True, exist_ok=True)
         stamp.touch()

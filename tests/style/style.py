@@ -90,6 +90,7 @@ CONSOLE_KINDS = {
 
 # What client programs are given: its functions need no user here.
 PUBLIC_HEADER = "client/pawl.h"
+FORMATTER = "clang-format-19"
 
 C_KINDS = (".c", ".h", ".def")
 HASH_KINDS = (".py", ".awk", ".cmake", ".sh")  # and scripts, which have no suffix
@@ -136,13 +137,13 @@ def judge_format(root, tree):
 
     def run(some):
         try:
-            result = subprocess.run(["clang-format", style, "--dry-run", *some], cwd=root,
+            result = subprocess.run([FORMATTER, style, "--dry-run", *some], cwd=root,
                                     capture_output=True, text=True)
         except FileNotFoundError:
-            return ["clang-format is not installed: scripts/install --tests"]
+            return [f"{FORMATTER} is not installed: scripts/install --tests"]
         lines = re.findall(r"^(\S+?):(\d+):\d+: warning", result.stderr, re.M)
         first = {path: line for path, line in reversed(lines)}
-        return [f"{path}:{line}: the formatter disagrees: clang-format -i {path}"
+        return [f"{path}:{line}: the formatter disagrees: {FORMATTER} -i {path}"
                 for path, line in first.items()]
 
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:

@@ -17,7 +17,7 @@ struct entry_cache {
         uint64_t term;
         uint8_t kind;
         struct bytes payload;
-    } * ring;
+    } *ring;
     size_t capacity;                  /* a power of two, or 0 */
     uint64_t first_index, last_index; /* last < first: empty */
     size_t bytes;

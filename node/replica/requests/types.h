@@ -113,7 +113,7 @@ struct result_waits {
     struct closing {
         struct id128 run;
         uint64_t index;
-    } * closings;         /* the last runs that ended while this node led; a ring */
+    } *closings;          /* the last runs that ended while this node led; a ring */
     size_t closing_count; /* ever */
 };
 

@@ -548,10 +548,7 @@ static void test_late_note_of_an_unblocked_crash_is_answered(void **state)
     single_end(&single);
 }
 
-#define TEST(name, test, setup)                                                                    \
-    {                                                                                              \
-        name, test, setup, teardown, NULL                                                          \
-    }
+#define TEST(name, test, setup) {name, test, setup, teardown, NULL}
 #define BOTH(test)                                                                                 \
     TEST(#test " (assertion)", test, setup_assertion), TEST(#test " (crash)", test, setup_crash)
 
