@@ -27,8 +27,8 @@ public final class Order {
 
         var order = client.getObjectMapper().readValue(System.getenv("ORDER"), Map.class);
         var start = new StartRequest().definition("order").workflowId(id).input(order);
-        var result =
-                workflows.startWorkflow("shop", start, UUID.randomUUID().toString(), null, null);
+        var key = UUID.randomUUID().toString();
+        var result = workflows.startWorkflow("shop", start, key, null, null, null);
         var output = workflows.getRunResult("shop", result.getRun(), "wait=60", null).getOutput();
         System.out.println("output " + ((Map<?, ?>) output).get("status"));
 
