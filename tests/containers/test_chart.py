@@ -7,12 +7,10 @@ import pytest
 import yaml
 
 from cluster import ROOT
-from images import run, tool
+from images import cluster_tool, run, tool
 
 CHART = os.path.join(ROOT, 'packaging', 'helm', 'pawl')
 ALL_VALUES = os.path.join(ROOT, 'tests', 'containers', 'all-values.yaml')
-
-pytestmark = pytest.mark.integration
 
 
 def render(*options, release='pawl', chart=CHART):
@@ -82,11 +80,13 @@ def test_optional_values_reach_the_pods():
             if 'DELAY' in variable['name'] or 'STATS' in variable['name']] == ['9s']
 
 
+@pytest.mark.integration  # needs Helm 3.13 or later
 def test_the_notes_print_the_command_of_the_manual():
     def command(text):
         return re.search(r'pawl cluster prepare --.*? create -f -', text, re.S)[0].replace(
             '\\', '').split()
 
-    notes = run(tool('helm'), 'install', 'pawl', CHART, '--namespace=pawl', '--dry-run=client')
+    notes = run(cluster_tool('helm'), 'install', 'pawl', CHART, '--namespace=pawl',
+                '--dry-run=client')
     with open(os.path.join(ROOT, 'docs', 'operating', 'kubernetes.md')) as page:
         assert command(notes) == command(page.read())

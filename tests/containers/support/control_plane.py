@@ -7,7 +7,7 @@ import ssl
 import yaml
 
 from cluster import DEADLINE_S, ROOT, Failed, wait_until
-from images import run, tool
+from images import cluster_tool, run, tool
 from machine import ADDRESS
 
 NODES = ('machine-1', 'machine-2', 'machine-3')
@@ -33,7 +33,7 @@ class ControlPlane:
                                                       'insecure-skip-tls-verify': True}}],
             'users': [{'name': 'test', 'user': {'token': self.token}}],
             'contexts': [{'name': 'test', 'context': {'cluster': 'test', 'user': 'test'}}]}))
-        folders = [tool(name).rpartition('/')[0] for name in ('helm', 'kubectl')]
+        folders = [cluster_tool(name).rpartition('/')[0] for name in ('helm', 'kubectl')]
         self.environment = {
             **test.environment, 'KUBECONFIG': config, 'HOME': test.directory,
             'PATH': ':'.join([test.pawl_path.rpartition('/')[0], *folders,

@@ -11,8 +11,8 @@ import subprocess
 import tempfile
 
 from cluster import ROOT, Failed
+from fresh_root import CACHE, bootstrap
 
-CACHE = pathlib.Path(os.environ.get('XDG_CACHE_HOME') or pathlib.Path.home() / '.cache') / 'pawl'
 STORE = CACHE / 'images'
 TOOLS = pathlib.Path(ROOT, 'build', 'tools')
 BASE = 'localhost/debian:bookworm-slim'
@@ -21,12 +21,17 @@ LOCAL_AUTHORITIES = '/usr/local/share/ca-certificates'
 SLIM = ('usr/share/doc', 'usr/share/info', 'usr/share/locale', 'usr/share/man')
 
 
-def tool(name):
+def cluster_tool(name):
     """Returns the path of a program that scripts/install --integration provides."""
-    path = shutil.which(name, path=f'{TOOLS}:{CACHE}/kubernetes/bin:{os.environ["PATH"]}:/usr/sbin')
+    path = shutil.which(name, path=f'{CACHE}/kubernetes/bin:{os.environ["PATH"]}:/usr/sbin')
     if path is None:
         raise Failed(f'{name} is not installed; run scripts/install --integration')
     return path
+
+
+def tool(name):
+    """Like cluster_tool, but prefers build/tools, which has an older Helm."""
+    return shutil.which(name, path=TOOLS) or cluster_tool(name)
 
 
 def run(*words, **named):
@@ -44,27 +49,17 @@ def buildah(*words):
                env={**os.environ, 'TMPDIR': str(STORE)}).strip()
 
 
-def _mirror():
-    known = run('apt-get', 'indextargets', '--format', '$(REPO_URI)', 'Identifier: Packages',
-                'Origin: Debian', 'Label: Debian').split()
-    if not known:
-        raise Failed('apt knows no mirror of Debian; run apt-get update')
-    return known[0]
-
-
 def _import_base(root):
-    """Makes a root from debootstrap the base image, with this machine's settings for apt."""
+    """Makes a root from debootstrap the base image."""
     for folder in (*SLIM, 'var/cache/apt', 'var/lib/apt/lists'):
         shutil.rmtree(root / folder)
         (root / folder).mkdir()
     (root / 'etc/dpkg/dpkg.cfg.d/slim').write_text(
         ''.join(f'path-exclude /{folder}/*\n' for folder in SLIM)
-        + 'path-include /usr/share/doc/*/copyright\nforce-unsafe-io\n')
-    settings = [line for line in run('apt-config', 'dump', 'Acquire').splitlines()
-                if line.startswith(('Acquire::Check', 'Acquire::http'))]
-    settings += ['Dir::Cache::pkgcache "";', 'Dir::Cache::srcpkgcache "";',
-                 'DPkg::Post-Invoke {"rm -f /var/cache/apt/archives/*.deb";};']
-    (root / 'etc/apt/apt.conf.d/local').write_text('\n'.join(settings) + '\n')
+        + 'path-include /usr/share/doc/*/copyright\n')
+    (root / 'etc/apt/apt.conf.d/no-cache').write_text(
+        'Dir::Cache::pkgcache "";\nDir::Cache::srcpkgcache "";\n'
+        'DPkg::Post-Invoke {"rm -f /var/cache/apt/archives/*.deb";};\n')
     container = buildah('from', 'scratch')
     buildah('add', container, root, '/')
     buildah('config', '--env', 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
@@ -77,8 +72,7 @@ def _ensure_base():
         return
     with tempfile.TemporaryDirectory(dir=CACHE) as directory:
         root = pathlib.Path(directory, 'root')
-        run('unshare', '--mount', '--pid', '--fork', '--kill-child', 'debootstrap',
-            '--variant=minbase', 'bookworm', root, _mirror())
+        bootstrap('bookworm', root)
         _import_base(root)
 
 

@@ -3,6 +3,7 @@ mock records the calls of the maintainer scripts, and package_steps.sh runs the 
 import glob
 import os
 import pathlib
+import platform
 import shutil
 import subprocess
 import tempfile
@@ -10,6 +11,7 @@ import tempfile
 import pytest
 
 from cluster import ROOT, Failed
+from fresh_root import bootstrap
 from releases import RELEASES
 
 BUILD = os.path.join(ROOT, 'build')
@@ -28,19 +30,6 @@ def _apart(*words):
     return ['unshare', '--mount', '--pid', '--fork', '--kill-child', *words]
 
 
-def _mirror():
-    """Where this machine has its own packages from."""
-    with open('/etc/os-release') as file:
-        codename = next(line.strip().split('=')[1] for line in file
-                        if line.startswith('VERSION_CODENAME='))
-    known = _run('apt-get', 'indextargets', '--format', '$(ORIGIN) $(CODENAME) $(REPO_URI)',
-                 'Identifier: Packages')
-    for line in known.splitlines():
-        if line.startswith(f'Debian {codename} '):
-            return codename, line.split(' ', 2)[2]
-    raise Failed(f'no mirror of Debian {codename} is known to apt:\n{known}')
-
-
 def _packages(test):
     _run(os.path.join(ROOT, 'scripts', 'package'), deadline_s=1800)
     packages = {os.path.basename(path).split('_')[0]: path
@@ -52,14 +41,6 @@ def _packages(test):
     return packages
 
 
-def _fresh_root(root):
-    codename, mirror = _mirror()
-    debs = os.path.join(BUILD, 'debs')  # what was fetched once is not fetched again
-    os.makedirs(debs, exist_ok=True)
-    _run(*_apart('debootstrap', '--variant=minbase', f'--cache-dir={debs}', codename, root, mirror))
-    (root / 'etc/dpkg/dpkg.cfg.d/no-sync').write_text('force-unsafe-io\n')
-
-
 @pytest.mark.integration
 @pytest.mark.release
 @pytest.mark.timeout(3600)
@@ -69,7 +50,7 @@ def case_fresh_root(test):
     root = pathlib.Path(tempfile.mkdtemp(prefix='root-', dir=BUILD))
     test.defer(shutil.rmtree, root, True)
     root.chmod(0o755)
-    _fresh_root(root)
+    bootstrap(platform.freedesktop_os_release()['VERSION_CODENAME'], root)
     for name, path in packages.items():
         shutil.copy(path, root / f'tmp/{name}.deb')
     shutil.copy(pathlib.Path(__file__).with_name('package_steps.sh'), root / 'tmp')
