@@ -4,8 +4,8 @@
 jobs=$(nproc)
 export jobs
 # The tests import Debian's Python packages, which another python3 on the path would not find.
-# Debian's Go is the oldest that the SDK supports, and the one that its staticcheck understands.
-export PATH=/usr/lib/go-1.19/bin:/usr/bin:$PATH PYTHONDONTWRITEBYTECODE=1
+# Debian's Go is the one that its staticcheck understands.
+export PATH=/usr/bin:$PATH PYTHONDONTWRITEBYTECODE=1
 unset GOROOT
 
 # usage [PROBLEM]: print the calling script's header comment and exit.
@@ -27,9 +27,30 @@ open_log() {
     mkdir -p "$log"
 }
 
-# build PRESET [TARGET...]: print only errors.
+# report_progress NAME: print how far the command that writes that log is, every 15 seconds.
+report_progress() {
+    local counter='^\[[0-9]+/[0-9]+\]|\[ *[0-9]+%\]|^ *[0-9]+/[0-9]+ Test' at
+    while sleep 15 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
+        at=$(grep -aoE "$counter" "$log/$1" | tail -n 1 | tr -cd '0-9/%') || true
+        printf '%6d s  %s: %s\n' "$SECONDS" "$1" "${at:-running}"
+    done
+}
+
+# logged NAME COMMAND...: run the command with its output in that log, and print its progress.
+logged() {
+    local status=0 reporter
+    : >"$log/$1"
+    report_progress "$1" &
+    reporter=$!
+    "${@:2}" >>"$log/$1" 2>&1 || status=$?
+    kill "$reporter"
+    wait "$reporter" || true
+    return "$status"
+}
+
+# build PRESET [TARGET...]: print only progress and errors.
 build() {
-    scripts/build "$@" >"$log/build-$1" 2>&1 || {
+    logged "build-$1" scripts/build "$@" || {
         grep -E -m 8 -A12 'rror:|^FAILED|CMake Error' "$log/build-$1" || tail "$log/build-$1"
         return 1
     }

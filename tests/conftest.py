@@ -9,6 +9,7 @@ import pytest
 
 from cluster import ROOT, Test
 from namespaces import private_network
+from shipped import is_sanitized
 
 DEFAULT_SEED = 1
 REPORTS = pytest.StashKey[list]()
@@ -37,7 +38,11 @@ def pytest_report_header(config):
     return f'build: {config.option.build}, seed: {config.option.seed}'
 
 
+@pytest.hookimpl(tryfirst=True)  # before -m selects by marker
 def pytest_collection_modifyitems(items):
+    for item in items:
+        if is_sanitized(item.nodeid) and item.get_closest_marker('unsanitized') is None:
+            item.add_marker('sanitized')
     items.sort(key=lambda item: item.get_closest_marker('slow') is None)
 
 

@@ -116,8 +116,10 @@ static void test_access_file_of_another_user_is_refused(void **state)
 {
     (void)state;
     const char *path = file_write("own", "pawl://b:1" KEYS, 0600);
-    if (chown(path, 4711, 4711) != 0)
-        skip(); /* only root gives files away */
+    if (chown(path, 4711, 4711) != 0) {
+        print_message("%s: skipped: needs root to change the owner of a file\n", __func__);
+        skip();
+    }
     refuses(path, PAWL_E_INVALID, "belongs to another user");
 }
 

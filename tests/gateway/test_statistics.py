@@ -147,6 +147,7 @@ def test_sums_are_exact_across_kills_and_repairs(test):
     assert 'unknown field' not in api.gateway.log()
 
 
+@pytest.mark.quick
 def test_access_and_configuration(test):
     _, reader, api = open_shop(test)
     api.start('quick', 'one')

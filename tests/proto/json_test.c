@@ -547,6 +547,7 @@ static void test_json_of_floats_does_not_see_the_locale(void **state)
     struct buffer text = {0};
     if (!comma_locale_enter(directory)) {
         comma_locale_leave(directory);
+        print_message("%s: skipped: needs the package locales\n", __func__);
         skip();
     }
     snprintf(comma, sizeof comma, "%.1f", 1.5);

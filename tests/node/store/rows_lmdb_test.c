@@ -680,6 +680,7 @@ static void test_rows_lmdb_full_disk_drops_the_flush_and_goes_on_with_room(void 
     scratch_make(&fixture.scratch);
     if (!small_disk_mount(&fixture.scratch)) {
         scratch_remove(&fixture.scratch);
+        print_message("%s: skipped: needs the permission to mount a file system\n", __func__);
         skip();
     }
     scratch_file(&fixture.scratch, "ballast", ballast);

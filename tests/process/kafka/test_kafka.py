@@ -258,6 +258,7 @@ out:
 
 
 @both_brokers
+@pytest.mark.quick
 def test_a_step_publishes_by_an_asyncapi_document(test, is_real):
     test.cluster(1).form()
     kafka = kafka_start(test, is_real, {'mail': 1})

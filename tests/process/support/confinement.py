@@ -30,10 +30,16 @@ def children(pid):
         return [int(word) for word in file.read().split()]
 
 
+def _skip_without_namespaces():
+    if subprocess.run([*UNSHARE, 'true'], capture_output=True, check=False).returncode != 0:
+        pytest.skip('needs root, with mount and PID namespaces')
+
+
 class Secret:
     """A directory that is laid out and updated like a Kubernetes Secret volume."""
 
     def __init__(self, test, name, mode):
+        _skip_without_namespaces()
         self.directory, self.mode, self.files = test.path(name), mode, {}
         self.version = 0
         os.mkdir(self.directory)
@@ -63,8 +69,7 @@ class Container:
     """`volume` is owned by root and a group, and has a lost+found that only root can read."""
 
     def __init__(self, test, name):
-        if subprocess.run([*UNSHARE, 'true'], capture_output=True, check=False).returncode != 0:
-            pytest.skip('needs mount and PID namespaces')
+        _skip_without_namespaces()
         self.test, self.name, self.volume = test, name, test.path(f'{name}-volume')
         self.environment = {'PATH': ':'.join(
             [test.path('image/bin'), '/usr/bin', '/bin'])}
