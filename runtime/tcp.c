@@ -25,12 +25,13 @@ enum pawl_error tcp_resolve(const char *address, struct addrinfo **addresses_out
 {
     const int result = tcp_lookup(address, addresses_out);
     if (result == TCP_MALFORMED)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "\"%s\" is not an address; expected HOST:PORT, such as 127.0.0.1:4781",
-                         address);
-    return result == 0 ? PAWL_OK
-                       : diag_fail(diag, PAWL_E_INVALID, "cannot resolve %s: %s", address,
-                                   gai_strerror(result));
+        (void)diag_fail(diag, PAWL_E_INVALID,
+                        "\"%s\" is not an address; expected HOST:PORT, such as 127.0.0.1:4781",
+                        address);
+    else if (result != 0)
+        (void)diag_fail(diag, PAWL_E_INVALID, "cannot resolve %s: %s", address,
+                        gai_strerror(result));
+    return result == 0 ? PAWL_OK : PAWL_E_INVALID;
 }
 
 enum pawl_error tcp_bind(const char *address, const struct addrinfo *resolved,

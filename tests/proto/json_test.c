@@ -525,9 +525,8 @@ static bool comma_locale_enter(char directory[])
         return false;
     snprintf(command, sizeof command,
              "localedef --no-archive -i de_DE -f UTF-8 %s/de_DE.UTF-8 2>/dev/null", directory);
-    const bool is_made = system(command) == 0;
     setenv("LOCPATH", directory, 1);
-    return is_made && setlocale(LC_ALL, "de_DE.UTF-8") != NULL;
+    return system(command) == 0 && setlocale(LC_ALL, "de_DE.UTF-8") != NULL;
 }
 
 static void comma_locale_leave(const char *directory)

@@ -15,7 +15,7 @@ ASSERTING_CBRT = """
 double cbrt(double x)
 {
     assert(x != 1);
-#line 1 "node/store/memory/rows.c"
+#line 1 "node/store/memory/row_index.c"
     assert(x != 2);
     return x;
 }
@@ -68,5 +68,5 @@ def test_a_release_contains_any_assertion_except_those_of_the_store(test):
     # The store's memory may be inconsistent after an assertion, so the node must not continue.
     test.spawn('start', test.words(*start('store', 2, 0)))
     assert node.wait() == -signal.SIGABRT
-    assert "node/store/memory/rows.c:1: cbrt: Assertion `x != 2' failed" in node.log()
+    assert "node/store/memory/row_index.c:1: cbrt: Assertion `x != 2' failed" in node.log()
     os.truncate(node.log_path, 0)  # the fixture fails a case whose logs report an assertion
