@@ -2,6 +2,7 @@
 import datetime
 import os
 import pathlib
+import shutil
 import signal
 import socket
 
@@ -12,6 +13,7 @@ from contract import Api
 from gateway import Gateway, token_of
 from small_disk import fill, mount
 from stats import Stats
+from traces import get
 
 ORDER = '''document:
   dsl: '1.0.3'
@@ -43,6 +45,9 @@ do:
 '''
 QUICK = '''document: { dsl: '1.0.3', namespace: shop, name: quick, version: '1.0.0' }
 do: [done: { set: { ok: true } }]
+'''
+LOOP = '''document: { dsl: '1.0.3', namespace: shop, name: loop, version: '1.0.0' }
+do: [loop: { for: { in: '${ [range(12000)] }' }, do: [done: { set: { ok: true } }] }]
 '''
 STATUSES = {'completed': 'completed', 'faulted': 'failed', 'cancelled': 'cancelled',
             'terminated': 'terminated', 'open': 'running, waiting, paused'}
@@ -160,9 +165,15 @@ def test_access_and_configuration(test):
         api.getNamespaceStatistics(status=400, **wrong)
 
     other = token_of(test, 'other', 'read', 'other')
-    api.getDefinitionStatistics(name='quick', token=token_of(test, 'analyst', 'read', 'shop'))
-    api.getDefinitionStatistics(name='quick', token=other, status=403)
-    api.getDefinitionStatistics(name='quick', token=None, status=401)
+    analyst = token_of(test, 'analyst', 'read', 'shop')
+    assert api.getDefinitionStatistics(name='quick', token=analyst)['runs']['started'] == 1
+    assert api.getNamespaceStatistics(token=analyst)['runs']['started'] == 1
+    writer = token_of(test, 'writer', 'start,signal', 'shop')
+    test.pawl_ok('auth', 'delete', 'analyst')
+    for token, status in ((other, 403), (writer, 403), (None, 401), (analyst, 401)):
+        api.getNamespaceStatistics(token=token, status=status)
+        for name in ('quick', 'quik'):
+            api.getDefinitionStatistics(name=name, token=token, status=status)
     assert api.getNamespaceStatistics(namespace='other', token=other)['definitions'] == []
 
     wrong_key = test.write('wrong.key', 'w' * 43)
@@ -172,6 +183,9 @@ def test_access_and_configuration(test):
     with socket.create_connection((host, int(port)), DEADLINE_S) as plain:
         plain.sendall(b'GET /v1/namespaces/shop/statistics HTTP/1.1'.ljust(44))
         assert plain.recv(1) == b''
+    assert get(reader.address, '/v1/namespaces/shop/statistics')[0] == 404
+    assert get(reader.address, '/livez') == get(reader.address, '/readyz') == (200, 'ok\n')
+    assert os.stat(reader.data).st_mode & 0o077 == 0
 
     def refusal(*options):
         outcome = test.pawl('stats', '--listen', '127.0.0.1:0', '--key', reader.key, '--data',
@@ -179,21 +193,72 @@ def test_access_and_configuration(test):
         assert outcome.code != 0, outcome
         return outcome.err
     assert 'another pawl stats is running' in refusal('--data', reader.data)
-    assert 'shorter than 32 bytes' in refusal('--key', test.write('empty.key', ''))
-    assert 'at least a day' in refusal('--retention', '30')
+    assert 'shorter than 32 bytes' in refusal('--key', test.write('short.key', 'k' * 31))
+    assert 'at least a day' in refusal('--retention', '23h')
     assert 'HOST:PORT' in refusal('--listen', '4781')
     assert 'read' in refusal('--connection', test.path('other.pawl'))
 
     reader.terminate()
     assert reader.wait() == 0
     test.cluster(1).form()
+    stored = pathlib.Path(reader.data, 'data.mdb').read_bytes()
     assert 'statistics of another cluster' in refusal('--data', reader.data)
+    assert pathlib.Path(reader.data, 'data.mdb').read_bytes() == stored
     reader.start()
     foreign = Api(Gateway(test, *reader.gateway_options).start())
     assert 'another cluster' in foreign.getNamespaceStatistics(status=503)['detail']
     reader.kill()
     os.truncate(os.path.join(reader.data, 'data.mdb'), 8192)
     assert 'corrupt' in refusal('--data', reader.data)
+
+
+def test_a_backlog_the_retention_an_outage_and_a_lost_directory(test):
+    cluster, reader, api = open_shop(test)
+    api.deploy(LOOP)
+    test.pawl_ok('wf', 'start', 'loop', '--wait', namespace='shop')
+    api.start('quick', 'last')
+    reader.start('--timeout', '1s')
+    report = current(api, 'quick')  # its run follows several pages of the feed
+    assert report['runs']['completed'] == 1 and report['freshness']['rebuiltAt'] is None
+    for _ in range(40):  # more than the gateway runs at a time
+        api.getNamespaceStatistics()
+    for _ in range(70):  # the same for the reader
+        assert get(reader.address, '/livez')[0] == 200
+    started = datetime.datetime.fromisoformat(
+        test.pawl_ok('-o', 'json', 'wf', 'show', 'last', namespace='shop').json['startedAt'])
+
+    def assert_kept_from(kept):
+        report = api.getNamespaceStatistics(**{'from': '2001-01-01T00:00:00Z', 'interval': 'day'})
+        assert report['from'] == f'{(started - kept).date()}T00:00:00.000Z'
+        assert report['intervalMs'] == 86_400_000 and report['runs']['completed'] == 2
+    assert_kept_from(datetime.timedelta(days=90))
+    earlier = (started - datetime.timedelta(hours=2)).isoformat()
+    assert api.getNamespaceStatistics(until=earlier)['runs']['started'] == 0
+
+    # The gateway needs the cluster too, so the reader is held until the cluster is back.
+    node = cluster.nodes[0]
+    node.kill()
+    wait_until('a problem', lambda: get(reader.address, '/readyz')[0] == 503)
+    reader.failpoints.pause_at('stats-before-commit')
+    wait_until('a pause', lambda: reader.failpoints.is_reached('stats-before-commit'))
+    node.start()
+    api.start('quick', 'after')
+    report = api.getDefinitionStatistics(name='quick')
+    assert report['runs']['started'] == 1 and report['freshness']['problem']
+    reader.failpoints.resume('stats-before-commit')
+    report = current(api, 'quick')
+    assert report['runs']['started'] == 2 and report['freshness']['problem'] is None
+
+    api.deleteWorkflow(workflowId='after')
+    assert current(api, 'quick')['runs']['started'] == 2
+    reader.kill()
+    api.getNamespaceStatistics(status=503)
+    shutil.rmtree(reader.data)
+    reader.start('--retention', '1d')
+    assert current(api, 'quick')['runs']['started'] == 1
+    assert_kept_from(datetime.timedelta(days=1))
+    test.pawl_ok('auth', 'delete', 'stats')
+    assert reader.wait() == 6
 
 
 def test_a_gap_is_shown_and_a_restore_rebuilds(test):

@@ -2,187 +2,10 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
-#include <stdio.h>
-#include <stdlib.h>
 
 #include <cmocka.h>
 
-#include "programs/stats/fold.h"
-#include "programs/stats/report.h"
-#include "programs/stats/sums.h"
-#include "proto/text/json.h"
-#include "workflow/time/time.h"
-
-#define EPOCH_MS (20000 * DAY_MS)
-
-enum { ROWS_MAX = 4096 };
-
-static struct row {
-    struct buffer key, value;
-} table[ROWS_MAX];
-static size_t row_count;
-static struct buffer events, report, fork_run;
-
-static size_t row_find(struct bytes key)
-{
-    size_t i = 0;
-    while (i < row_count && bytes_compare(buffer_bytes(&table[i].key), key) < 0)
-        i++;
-    return i;
-}
-
-static enum pawl_error row_seek(void *self, struct bytes key, struct bytes *key_out,
-                                struct bytes *value_out)
-{
-    const size_t i = row_find(key);
-    (void)self;
-    *key_out = i < row_count ? buffer_bytes(&table[i].key) : bytes_of(NULL, 0);
-    *value_out = i < row_count ? buffer_bytes(&table[i].value) : bytes_of(NULL, 0);
-    return PAWL_OK;
-}
-
-static enum pawl_error row_remove(void *self, struct bytes key)
-{
-    const size_t i = row_find(key);
-    (void)self;
-    if (i < row_count && bytes_equal(buffer_bytes(&table[i].key), key)) {
-        buffer_done(&table[i].key);
-        buffer_done(&table[i].value);
-        memmove(&table[i], &table[i + 1], (--row_count - i) * sizeof *table);
-    }
-    return PAWL_OK;
-}
-
-static enum pawl_error row_put(void *self, struct bytes key, struct bytes value)
-{
-    TRY(row_remove(self, key));
-    const size_t i = row_find(key);
-    assert_true(row_count < ROWS_MAX);
-    memmove(&table[i + 1], &table[i], (row_count++ - i) * sizeof *table);
-    table[i] = (struct row){.key = {0}};
-    buffer_append(&table[i].key, key.data, key.size);
-    buffer_append(&table[i].value, value.data, value.size);
-    return PAWL_OK;
-}
-
-static const struct rows rows = {NULL, row_seek, row_put, row_remove};
-
-static int teardown(void **state)
-{
-    (void)state;
-    while (row_count > 0)
-        (void)row_remove(NULL, buffer_bytes(&table[0].key));
-    buffer_done(&events);
-    buffer_done(&report);
-    buffer_done(&fork_run);
-    return 0;
-}
-
-static size_t rows_in(enum table wanted)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < row_count; i++)
-        count += table[i].key.data[0] == wanted;
-    return count;
-}
-
-static void parse(const char *json, struct buffer *value)
-{
-    buffer_reset(value);
-    assert_int_equal(json_read(bytes_string(json), NULL, value, NULL), PAWL_OK);
-}
-
-/* `run` is the run's start, and `at` the event's time, both in milliseconds after EPOCH_MS. */
-static void event(uint64_t run, uint64_t at, const char *name, const char *members)
-{
-    struct id128 id = {{0}};
-    char run_text[37], time[25], text[1024];
-    be64_put(id.byte, (EPOCH_MS + run) << 16);
-    id128_format(id, run_text);
-    time_format((EPOCH_MS + at) * 1000, time);
-    snprintf(text, sizeof text,
-             "%s{\"event\":\"%s\",\"time\":\"%s\",\"run\":\"%s\",\"namespace\":\"shop\","
-             "\"definition\":\"order\"%s%s}",
-             events.size > 0 ? "," : "", name, time, run_text, members[0] ? "," : "", members);
-    buffer_append(&events, text, strlen(text));
-}
-
-static enum pawl_error describe(void *user, struct id128 run, struct bytes *run_out)
-{
-    (void)user, (void)run;
-    *run_out = buffer_bytes(&fork_run);
-    return fork_run.size > 0 ? PAWL_OK : PAWL_E_NOT_FOUND;
-}
-
-static enum pawl_error page_fold(const char *missing)
-{
-    const struct fold_options options = {&rows, 5 * DAY_MS, describe, NULL};
-    struct buffer page = {0};
-    char *json = NULL;
-    buffer_append(&events, "", 1);
-    assert_true(asprintf(&json, "{\"events\":[%s],\"next\":\"7-x\",\"missingUpTo\":%s}",
-                         (const char *)events.data, missing) > 0);
-    parse(json, &page);
-    free(json);
-    buffer_reset(&events);
-    const enum pawl_error error = fold_page(&options, buffer_bytes(&page), EPOCH_MS + MINUTE_MS);
-    buffer_done(&page);
-    return error;
-}
-
-/* The default range is the first hour. */
-static enum pawl_error ask(const char *members)
-{
-    const struct freshness freshness = {.now_ms = EPOCH_MS + HOUR_MS};
-    struct buffer query = {0};
-    char json[256];
-    snprintf(json, sizeof json, "{\"namespace\":\"shop\",\"definition\":\"order\",%s}", members);
-    parse(json, &query);
-    buffer_reset(&report);
-    const enum pawl_error error =
-        report_pack(&rows, buffer_bytes(&query), &freshness, &report, NULL);
-    buffer_done(&query);
-    if (error == PAWL_OK)
-        assert_int_equal(value_check(buffer_bytes(&report), NULL, NULL), PAWL_OK);
-    return error;
-}
-
-static void fold_and_ask(void)
-{
-    assert_int_equal(page_fold("null"), PAWL_OK);
-    assert_int_equal(ask("\"from\":\"2024-10-04\",\"attribute\":\"country\""), PAWL_OK);
-}
-
-/* The path has keys and indexes, separated by dots. */
-static struct bytes part_at(const char *path)
-{
-    struct bytes value = buffer_bytes(&report);
-    for (size_t size; (size = strcspn(path, ".")) > 0; path += size + (path[size] == '.')) {
-        struct value_cursor cursor = value_cursor_of(value);
-        struct value_head head;
-        assert_int_equal(value_next(&cursor, &head), PAWL_OK);
-        if (head.kind == VALUE_MAP)
-            value = value_map_part(value, bytes_of(path, size));
-        for (long i = 0; head.kind == VALUE_ARRAY && i <= strtol(path, NULL, 10); i++)
-            if (value_take(&cursor, &value) != PAWL_OK)
-                return value_null;
-    }
-    return value.size > 0 ? value : value_null;
-}
-
-#define EXPECT(path, json)                                                                         \
-    do {                                                                                           \
-        struct buffer text = {0};                                                                  \
-        json_write(part_at(path), JSON_COMPACT, &text);                                            \
-        buffer_append(&text, "", 1);                                                               \
-        assert_string_equal((const char *)text.data, json);                                        \
-        buffer_done(&text);                                                                        \
-    } while (0)
-
-#define V1     "\"version\":\"1.0.0\""
-#define V2     "\"version\":\"2.0.0\""
-#define SWISS  ",\"attributes\":{\"country\":\"CH\",\"total\":12.5}"
-#define CHARGE "\"task\":\"/do/0/charge\",\"step\":1"
+#include "tests/programs/stats_rows.h"
 
 static void test_steps_have_queue_and_work_times(void **state)
 {
@@ -330,6 +153,215 @@ static void test_percentiles_are_within_their_bound(void **state)
     buffer_done(&sums);
 }
 
+static void test_each_outcome_counts_where_the_run_started(void **state)
+{
+    static const char *const outcomes[] = {"workflow-completed", "workflow-faulted",
+                                           "workflow-cancelled", "workflow-terminated", NULL};
+    uint64_t run = MINUTE_MS - 15;
+    (void)state;
+    for (unsigned kind = 0; kind < 5; kind++)
+        for (unsigned i = 0; i <= kind; i++, run++) {
+            event(run, run, "workflow-started", V1 SWISS);
+            if (outcomes[kind] != NULL)
+                event(run, run + 10 * MINUTE_MS, outcomes[kind], V1 SWISS);
+        }
+    event(MINUTE_MS, MINUTE_MS, "workflow-started", V1);
+    event(7, 20 * MINUTE_MS, "workflow-completed", V1); /* its start was deleted */
+    fold_and_ask();
+    EXPECT("series.1.runs.started", "1");
+    EXPECT("series.0.runs.started", "15");
+    EXPECT("series.0.runs.completed", "1");
+    EXPECT("series.0.runs.faulted", "2");
+    EXPECT("series.0.runs.cancelled", "3");
+    EXPECT("series.0.runs.terminated", "4");
+    EXPECT("series.0.runs.open", "5");
+    EXPECT("runs.duration.count", "1");
+    EXPECT("runs.duration.meanMs", "600000");
+    EXPECT("sums", "[{\"attribute\":\"total\",\"started\":187.5,\"completed\":12.5}]");
+}
+
+static void test_each_kind_of_task_is_counted(void **state)
+{
+    static const char *const names[] = {"wait-started", "listen-started", "event-emitted",
+                                        "task-completed"};
+    char types[FOLD_TYPES_BYTES];
+    (void)state;
+    fold_types(types);
+    event(0, 0, "workflow-started", V1);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        event(0, 1, names[i], "\"task\":\"/do/0/a\"");
+        assert_non_null(strstr(types, names[i]));
+    }
+    event(0, 2, "task-faulted", "\"task\":\"/do/1/b\"");
+    fold_and_ask();
+    EXPECT("tasks.0.count", "4");
+    EXPECT("tasks.0.failures", "0");
+    EXPECT("tasks.1.count", "0");
+    EXPECT("tasks.1.failures", "1");
+}
+
+static void test_a_step_without_a_report_has_no_work_time(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1);
+    event(0, 0, "step-scheduled", CHARGE);
+    event(0, 3, "step-handed-out", CHARGE);
+    event(0, 100, "step-returned", CHARGE);
+    event(0, 103, "step-handed-out", CHARGE);
+    event(0, 200, "step-handed-over", CHARGE);
+    event(0, 203, "step-handed-out", CHARGE);
+    event(0, 300, "step-abandoned", CHARGE);
+    fold_and_ask();
+    EXPECT("tasks.0.count", "1");
+    EXPECT("tasks.0.queueTime.count", "3");
+    EXPECT("tasks.0.queueTime.meanMs", "3");
+    EXPECT("tasks.0.workTime", "null");
+    assert_int_equal(rows_in(TABLE_RUNS), 1);
+}
+
+static void test_a_migrated_run_moves_and_its_tasks_stay(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1 SWISS);
+    event(0, 1, "step-scheduled", CHARGE);
+    event(0, 2, "asked-for", "\"type\":\"migrate\",\"value\":{\"to\":\"2.0.0\"}");
+    event(0, 3, "wait-started", "\"task\":\"/do/1/rest\"");
+    event(1, 4, "workflow-started", V1);
+    event(1, 5, "workflow-completed", V2); /* only the closing event shows the migration */
+    fold_and_ask();
+    EXPECT("versions.0.version", "\"2.0.0\"");
+    EXPECT("versions.0.runs.started", "2");
+    EXPECT("versions.0.runs.open", "1");
+    EXPECT("versions.1", "null");
+    EXPECT("groups.0.started", "1");
+    EXPECT("tasks.0.version", "\"1.0.0\"");
+    EXPECT("tasks.0.task", "\"/do/0/charge\"");
+    EXPECT("tasks.1.version", "\"2.0.0\"");
+    EXPECT("tasks.1.task", "\"/do/1/rest\"");
+}
+
+static void test_only_a_fork_has_no_duration(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1);
+    event(0, 1, "workflow-faulted", V1);
+    event(0, 2, "asked-for", "\"type\":\"fork\""); /* of this run, not into it */
+    event(0, 30, "workflow-completed", V1);
+    event(1, 1, "asked-for", "\"type\":\"fork\""); /* it has been deleted */
+    event(1, 2, "workflow-completed", V1);
+    fold_and_ask();
+    EXPECT("runs.started", "1");
+    parse("{" V1 "}", &fork_run);
+    event(2, 2, "asked-for", "\"type\":\"fork\"");
+    event(2, 3, "workflow-faulted", V1);
+    event(2, 4, "workflow-completed", V1);
+    event(0, 40, "workflow-resumed", "");
+    event(0, 50, "workflow-cancelled", V1);
+    fold_and_ask();
+    EXPECT("runs.started", "2");
+    EXPECT("runs.completed", "1");
+    EXPECT("runs.cancelled", "1");
+    EXPECT("runs.faulted", "0");
+    EXPECT("runs.duration.count", "1");
+    EXPECT("runs.duration.meanMs", "30");
+}
+
+static void country_start(uint64_t run, const char *json)
+{
+    char members[512];
+    snprintf(members, sizeof members, V1 ",\"attributes\":{\"country\":%s}", json);
+    event(run, run, "workflow-started", members);
+}
+
+static void test_a_value_has_up_to_256_bytes_and_numbers_add_up(void **state)
+{
+    char text[300];
+    (void)state;
+    for (int size = 256; size <= 257; size++) {
+        snprintf(text, sizeof text, "\"%0*d\"", size, 0);
+        country_start((uint64_t)size, text);
+    }
+    country_start(1, "-3");
+    country_start(2, "-3.0");
+    fold_and_ask();
+    EXPECT("groups.0.value", "-3");
+    EXPECT("groups.0.started", "2");
+    EXPECT("groups.0.sums.0.started", "-6");
+    assert_int_equal(value_map_string(part_at("groups.1"), BYTES_LITERAL("value")).size, 256);
+    EXPECT("groups.2.value", "null");
+    EXPECT("groups.2.started", "1");
+    EXPECT("maxGroups", "100");
+}
+
+static void test_the_cap_on_values_is_for_each_day(void **state)
+{
+    char text[16];
+    (void)state;
+    for (unsigned i = 0; i < 100; i++) {
+        snprintf(text, sizeof text, "%u", i);
+        country_start(i, text);
+    }
+    for (unsigned i = 0; i < 3; i++) {
+        country_start(DAY_MS - 1 - i, "\"late\"");
+        country_start(DAY_MS + i, "\"late\"");
+    }
+    freshness.now_ms = EPOCH_MS + 2 * DAY_MS;
+    fold_and_ask();
+    EXPECT("groups.0.value", "\"late\"");
+    EXPECT("groups.0.started", "3");
+    EXPECT("groups.99.value", "98");
+    EXPECT("groups.100.value", "null");
+    EXPECT("groups.100.started", "4");
+    EXPECT("groups.101", "null");
+}
+
+static void test_a_definition_has_64_attribute_names(void **state)
+{
+    char members[128];
+    (void)state;
+    for (unsigned i = 0; i < 65; i++) {
+        snprintf(members, sizeof members, V1 ",\"attributes\":{\"a%u\":2}", i);
+        event(i, i, "workflow-started", members);
+    }
+    fold_and_ask();
+    EXPECT("runs.started", "65");
+    EXPECT("attributes.63", "\"a63\"");
+    EXPECT("attributes.64", "null");
+    EXPECT("sums.63", "{\"attribute\":\"a63\",\"started\":2,\"completed\":0}");
+    assert_int_equal(ask("\"attribute\":\"a63\""), PAWL_OK);
+    EXPECT("groups.0.started", "1");
+    assert_int_equal(ask("\"attribute\":\"a64\""), PAWL_OK);
+    EXPECT("groups", "[]");
+}
+
+/* Moves the cluster's clock, and returns the number of rows in a table. */
+static size_t rows_at(uint64_t ms, enum table wanted)
+{
+    event(0, ms, "timer-fired", "");
+    assert_int_equal(page_fold("null"), PAWL_OK);
+    return rows_in(wanted);
+}
+
+static void test_nothing_is_deleted_early(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1);
+    assert_int_equal(rows_at(2 * DAY_MS + HOUR_MS - 1, TABLE_MINUTES), 1);
+    assert_int_equal(ask("\"from\":\"2024-10-04\",\"interval\":\"minute\""), PAWL_OK);
+    event(1, 1, "workflow-started", V1);
+    fold_and_ask();
+    EXPECT("series.0.runs.started", "2");
+    assert_int_equal(rows_at(2 * DAY_MS + HOUR_MS, TABLE_MINUTES), 0);
+    event(DAY_MS, DAY_MS, "workflow-started", V1);
+    assert_int_equal(rows_at(6 * DAY_MS - 1, TABLE_HOURS), 2);
+    assert_int_equal(rows_at(6 * DAY_MS, TABLE_HOURS), 1);
+    event(DAY_MS, 6 * DAY_MS, "workflow-completed", V1);
+    freshness.now_ms = EPOCH_MS + 6 * DAY_MS;
+    fold_and_ask();
+    EXPECT("from", "\"2024-10-05T00:00:00.000Z\"");
+    EXPECT("runs.completed", "1");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -340,6 +372,15 @@ int main(void)
         cmocka_unit_test_teardown(test_the_retention_deletes_sums_and_runs, teardown),
         cmocka_unit_test_teardown(test_gaps_lag_and_wrong_input, teardown),
         cmocka_unit_test_teardown(test_percentiles_are_within_their_bound, teardown),
+        cmocka_unit_test_teardown(test_each_outcome_counts_where_the_run_started, teardown),
+        cmocka_unit_test_teardown(test_each_kind_of_task_is_counted, teardown),
+        cmocka_unit_test_teardown(test_a_step_without_a_report_has_no_work_time, teardown),
+        cmocka_unit_test_teardown(test_a_migrated_run_moves_and_its_tasks_stay, teardown),
+        cmocka_unit_test_teardown(test_only_a_fork_has_no_duration, teardown),
+        cmocka_unit_test_teardown(test_a_value_has_up_to_256_bytes_and_numbers_add_up, teardown),
+        cmocka_unit_test_teardown(test_the_cap_on_values_is_for_each_day, teardown),
+        cmocka_unit_test_teardown(test_a_definition_has_64_attribute_names, teardown),
+        cmocka_unit_test_teardown(test_nothing_is_deleted_early, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
