@@ -158,12 +158,29 @@ def case_spans_of_runs(test):
         'start broken': [{'trace': broken, 'id': ROOT_SPAN, 'pawl.link': 'fork'}]}
     assert outline(spans, fork)[0] == ('start broken', None)
 
+    assert_attributes([span for span in spans if span['trace'] == saga])
     assert_handlers_saw_their_spans(test, spans, seen)
     assert_times_are_those_of_the_history(test, [span for span in spans if span['trace'] == slow])
     assert SECRET not in json.dumps(receiver.requests())
     assert_any_cursor_gives_the_same_spans(test, receiver, spans)
     assert_payloads_are_sent_on_request(test, receiver)
     assert_a_long_history_is_read(test, receiver)
+
+
+def assert_attributes(spans):
+    common = {'pawl.namespace': 'default', 'pawl.workflow.id': 'saga', 'pawl.definition': 'saga'}
+    for span in spans:
+        assert common.items() <= span['attributes'].items(), span
+        assert ('error.type' in span['attributes']) == span['is_error'], span
+        assert span['resource'] == {'service.name': 'pawl'}
+    last = {span['name']: span['attributes'] for span in spans}
+    assert last['start saga'] == {**common, 'pawl.definition.version': '1.0.0'}
+    assert last['run saga'] == {**last['start saga'], 'pawl.outcome': 'faulted',
+                                'error.type': 'https://example.com/no'}
+    assert last['charge'] == {**common, 'pawl.task': '/do/0/charge', 'pawl.step.type': 'charge',
+                              'pawl.step': 1, 'pawl.attempt': 1, 'pawl.outcome': 'completed',
+                              'pawl.assignee': last['flaky']['pawl.assignee']}
+    assert last['flaky']['pawl.attempt'] == 3
 
 
 def assert_handlers_saw_their_spans(test, spans, seen):
@@ -177,11 +194,15 @@ def assert_handlers_saw_their_spans(test, spans, seen):
 
 
 def assert_payloads_are_sent_on_request(test, receiver):
+    deploy(test, 'large', QUICK)
+    test.pawl_ok('wf', 'start', 'large', '--wait', '-i', json.dumps('x' * 20_000))
     Traces(test, f'{receiver.url}/payloads', '--payloads').start().catch_up()
     payloads = {span['name']: span['attributes'] for span in receiver.spans('/payloads')}
     assert json.loads(payloads['start saga']['pawl.input']) == {'card': SECRET}
     assert json.loads(payloads['slow']['pawl.output']) == {'card': SECRET}
     assert json.loads(payloads['run saga']['pawl.error'])['detail'] == SECRET
+    assert len(payloads['start large']['pawl.input'].encode()) == 16 << 10
+    assert receiver.requests('/payloads')[0]['path'] == '/payloads/v1/traces'
 
 
 def assert_a_long_history_is_read(test, receiver):
