@@ -261,9 +261,51 @@ static void the_offset_follows_a_recreated_topic_back(void **state)
     assert_int_equal(window.done_offset, 1);
 }
 
+static void up_to_256_records_are_in_flight(void **state)
+{
+    static struct entry entries[257];
+    struct window window;
+    size_t count = 0;
+    (void)state;
+    window_init(&window);
+    while (count < 257 && window_has_room(&window)) {
+        window_add(&window, &entries[count]);
+        assert_ptr_equal(window_next(&window, 0), &entries[count++]);
+    }
+    assert_int_equal(count, 256);
+}
+
+static void a_pause_repeats_the_oldest_record_at_least_once_a_second(void **state)
+{
+    struct entry entries[4] = {{0}};
+    struct window window;
+    uint64_t now_ms = 5000, pause_ms = 0;
+    (void)state;
+    window_init(&window);
+    for (size_t i = 0; i < 4; i++)
+        window_add(&window, &entries[i]);
+    assert_ptr_equal(window_next(&window, now_ms), &entries[0]);
+    for (int attempt = 0; attempt < 40; attempt++, now_ms += pause_ms) {
+        window_answer(&window, &entries[0], OUTCOME_RETRY, now_ms);
+        for (pause_ms = 0; window_next(&window, now_ms + pause_ms) == NULL; pause_ms++)
+            assert_true(pause_ms < 1000);
+        assert_int_equal(entries[0].state, ENTRY_SENT);
+        assert_null(window_next(&window, now_ms + pause_ms));
+    }
+    assert_int_equal(pause_ms, 1000);
+    window_answer(&window, &entries[0], OUTCOME_ACKNOWLEDGED, now_ms);
+    assert_true(window_has_room(&window));
+    assert_ptr_equal(window_next(&window, now_ms), &entries[1]);
+    assert_ptr_equal(window_next(&window, now_ms), &entries[2]);
+    assert_null(window_next(&window, now_ms));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(no_record_is_lost_or_reordered),
-                                       cmocka_unit_test(the_offset_follows_a_recreated_topic_back)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(no_record_is_lost_or_reordered),
+        cmocka_unit_test(up_to_256_records_are_in_flight),
+        cmocka_unit_test(a_pause_repeats_the_oldest_record_at_least_once_a_second),
+        cmocka_unit_test(the_offset_follows_a_recreated_topic_back)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

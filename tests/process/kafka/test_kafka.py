@@ -1,18 +1,29 @@
 """pawl kafka between real nodes and Kafka. Under --integration, Kafka is a real broker."""
 import json
 import os
-import signal
 import subprocess
 import uuid
 
 import pytest
 
-from bridge import Bridge, both_brokers, kafka_start
+from bridge import (
+    PLAIN,
+    Bridge,
+    both_brokers,
+    deploy,
+    feed,
+    kafka_start,
+    run,
+    shop,
+    started,
+    wait_committed,
+    wait_crash,
+    wait_records,
+)
 from cluster import ROOT, free_ports, wait_until
 
 pytestmark = pytest.mark.kafka
 
-PLAIN = "do: [ { done: { set: '${ . }' } } ]"
 START = '''
 in:
   - topic: orders
@@ -47,43 +58,6 @@ ASYNCAPI_2 = '''
 asyncapi: 2.6.0
 channels: { shop/mail: { bindings: { kafka: { topic: mail } }, publish: { operationId: post } } }
 '''
-
-
-def deploy(test, name, body):
-    document = f"document: {{ dsl: '1.0.3', namespace: shop, name: {name}, version: '1.0.0' }}"
-    test.pawl_ok('def', 'deploy', '-', stdin=f'{document}\n{body}')
-
-
-def shop(test, *words):
-    return test.pawl_ok('-o', 'json', *words, namespace='shop').json
-
-
-def run(test, definition, workflow_id, value):
-    return test.pawl('-o', 'json', 'wf', 'start', definition, '--id', workflow_id, '--input', '-',
-                     '--wait', stdin=json.dumps(value), namespace='shop')
-
-
-def feed(test, types):
-    lines = test.pawl_ok('-o', 'json', 'events', '--type', types, namespace='shop').out.splitlines()
-    return [event for event in map(json.loads, lines) if 'event' in event]
-
-
-def started(test):
-    return [event['workflowId'] for event in feed(test, 'workflow-started')]
-
-
-def wait_committed(kafka, topic, offsets, deadline_s=60):
-    wait_until(f'the offsets {offsets} of {topic}',
-               lambda: kafka.committed('shop', topic, len(offsets)) == offsets, deadline_s, 0.3)
-
-
-def wait_records(kafka, topic, is_complete):
-    return wait_until(f'records in {topic}',
-                      lambda: is_complete(records := kafka.consume(topic)) and records, every_s=0.2)
-
-
-def wait_crash(bridge):
-    assert bridge.wait() == -signal.SIGKILL
 
 
 @both_brokers
@@ -271,18 +245,27 @@ def test_a_step_publishes_by_an_asyncapi_document(test, is_real):
             ('channel', f'channel: shop/mail, {message}', ''),
             ('once', f'operation: sendMail, {message}',
              ', metadata: { pawl: { atMostOnce: true } }'),
-            ('receive', 'operation: sendMail, subscription: { consume: { amount: 1 } }', '')):
-        deploy(test, name, f'do: [ {{ publish: {{ {call}, {arguments} }} {more} }} }} ]')
+            ('receive', 'operation: sendMail, subscription: { consume: { amount: 1 } }', ''),
+            ('kafka', f'operation: sendMail, protocol: kafka, server: {{ name: b }}, {message}',
+             ''),
+            ('mqtt', f'operation: sendMail, protocol: mqtt, {message}', ''),
+            ('login', 'operation: sendMail, authentication: { bearer: { token: t } }, message: {}',
+             ''),
+            ('secret', "operation: sendMail, message: { payload: { a: '${ $secrets.a }' } }", '')):
+        use = 'use: { secrets: [ a ] }\n' if name == 'secret' else ''
+        deploy(test, name, f'{use}do: [ {{ publish: {{ {call}, {arguments} }} {more} }} }} ]')
     bridge = Bridge(test, kafka, '''
 asyncapi: { 'https://example.com/3': three.yaml, 'https://example.com/2': two.yaml }
-''').start()
+''', permissions='shop/serve:asyncapi', **{'message.max.bytes': 10_000}).start()
     calls = [('send', {'doc': 3, 'operation': 'sendMail', 'to': 'ada'}),
-             ('send', {'doc': 2, 'operation': 'post', 'key': 17}), ('channel', {'doc': 2})]
+             ('send', {'doc': 2, 'operation': 'post', 'key': 17}), ('channel', {'doc': 2}),
+             ('kafka', {'doc': 3, 'key': 'ada'})]
     for offset, (name, value) in enumerate(calls):
         assert run(test, name, f'w{offset}', value).json == {
             'topic': 'mail', 'partition': 0, 'offset': offset}
     records = kafka.consume('mail')
-    assert [record['key'] for record in records] == ['w0', '17', 'w2']
+    assert [record['key'] for record in records] == ['w0', '17', 'w2', 'ada']
+    assert sorted(records[3]['headers']) == ['content-type', 'idempotency-key', 'n', 'traceparent']
     assert json.loads(records[0]['payload']) == {'to': 'ada'}
     headers, run_id = records[0]['headers'], shop(test, 'wf', 'show', 'w0')['run']
     assert headers['n'] == '1' and headers['idempotency-key'].startswith(run_id)
@@ -295,8 +278,20 @@ asyncapi: { 'https://example.com/3': three.yaml, 'https://example.com/2': two.ya
             ('send', {'doc': 3, 'operation': 'sendMial'}, "did you mean 'sendMail'"),
             ('send', {'doc': 3, 'operation': 'sendUser'}, 'is not a Kafka topic'),
             ('send', {'doc': 4, 'operation': 'post'}, 'does not list the document'),
-            ('receive', {'doc': 3}, 'only publishes')):
-        assert expected in fault(name, value)['detail']
+            ('send', {'doc': 3, 'operation': 'post'}, "has no operation 'post'"),
+            ('send', {'doc': 3, 'operation': 'mail'}, "has no operation 'mail'"),
+            ('receive', {'doc': 3}, 'only publishes'),
+            ('mqtt', {'doc': 3}, 'only the protocol kafka'),
+            ('login', {'doc': 3}, 'credentials from its mapping'),
+            ('secret', {'doc': 3}, 'credentials from its mapping')):
+        problem = fault(name, value)
+        assert expected in problem['detail'] and problem['type'].endswith('/configuration')
+    assert fault('once', {'doc': 3, 'to': 'x' * 20_000})['type'].endswith('/validation')
+    assert len(kafka.consume('mail')) == len(calls)
+    metrics = bridge.get('/metrics')[1]
+    assert '_total{outcome="completed"} 4\n' in metrics and '{outcome="failed"} 10\n' in metrics
+    unauthorized = Bridge(test, kafka, bridge.rules, 'unauthorized', 'shop/serve:other')
+    assert unauthorized.start().wait() == 6
 
     assert bridge.stop() == 0
     kafka.kill()
@@ -304,9 +299,10 @@ asyncapi: { 'https://example.com/3': three.yaml, 'https://example.com/2': two.ya
     bridge.start()
     assert fault(*calls[0])['type'].endswith('/communication')
     assert fault('once', {'doc': 3})['type'].endswith('/outcome-unknown')
-    assert bridge.get('/readyz')[0] == 503 and bridge.get('/livez')[0] == 200
+    bridge.wait_not_ready('cannot reach Kafka')
+    assert bridge.get('/livez')[0] == 200
     kafka.start()
-    wait_until('readiness', lambda: bridge.get('/readyz')[0] == 200)
+    bridge.wait_ready()
 
 
 @pytest.mark.slow
@@ -364,6 +360,10 @@ def test_no_record_is_lost_or_repeated_when_bridge_broker_and_leader_die(test, i
     assert len({record['headers']['ce_id'] for record in results}) == count
     assert kafka.consume('shop.dead-letters') == []
     wait_until('one exporter', lambda: first.metric('exporting') + second.metric('exporting') == 1)
+    first.wait_ready()
+    second.wait_ready()
+    wait_until('one replica with the metrics of the feed', lambda: 1 == sum(
+        'pawl_feed_lag_seconds' in bridge.get('/metrics')[1] for bridge in (first, second)))
 
 
 @both_brokers

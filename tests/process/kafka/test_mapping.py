@@ -34,12 +34,30 @@ MISTAKES = [
     (SETTING + 'sasl.password: { file: absent }', '5:18: cannot read'),
     (SETTING + 'security.protocol: { file: password }', '5:22: invalid value for security'),
     (SETTING + 'security.protocol: tls', '5:22: Invalid value "tls"'),
-    (SETTING + 'enable.auto.commit: true', '5:3: pawl kafka sets enable.auto.commit itself'),
+    *((SETTING + f'{name}: 1', f'5:3: pawl kafka sets {name} itself') for name in (
+        'group.id', 'acks', 'request.required.acks', 'enable.idempotence', 'transactional.id',
+        'enable.auto.commit', 'auto.commit.enable', 'enable.auto.offset.store')),
+    (SETTING + 'sasl.password: { file: empty }', '5:18: the file'),
+    ('kafka: {}\n' + RULE, "1:1: the mapping needs 'name'"),
+    ('name: shop\nkafka: {}\n' + RULE, "2:8: 'kafka' needs 'bootstrap.servers'"),
+    (HEAD + RULE + 'deadLetterTopic: shop.cursor', 'must be different topics'),
+    (HEAD + RULE + 'deadLetterTopic: orders', '3:16: orders is the dead-letter topic'),
+    (HEAD + 'out: [ { topic: shop.cursor, emitted: all } ]', '3:17: shop.cursor is the cursor'),
+    (HEAD + 'out: [ { topic: a } ]', "3:8: a rule needs 'emitted' or 'history'"),
+    (IN + 'if: .a', '4:3: a rule needs exactly one'),
+    (IN + 'start: {}', "5:10: 'start' needs 'definition'"),
+    (IN + 'start: { definition: a, onReuse: "${ .a }" }', 'cannot contain an expression'),
+    (IN + 'event: { ttl: "${ .a }" }', 'cannot contain an expression'),
+    (IN + 'event: { ttl: 0s }', "5:17: "),
+    (IN + 'event: { workflowId: a }', "5:12: unknown key 'workflowId'"),
+    *((IN + f'if: .a\n  event: {{}}\n- {{ topic: orders, {member}, event: {{}} }}',
+       "move it to the topic's first rule") for member in ('order: key', 'generation: 2')),
 ]
 
 
 def test_a_mistake_is_reported_with_its_position(test):
     test.write('password', 'hunter2\n')
+    test.write('empty', '\n')
     assert 'valid' in test.pawl_ok('kafka', '--check', test.write('mapping.yaml', HEAD + RULE)).out
     for text, expected in MISTAKES:
         outcome = test.pawl('kafka', '--check', test.write('mapping.yaml', text))

@@ -1,6 +1,8 @@
 """A real `pawl kafka` with its own credential, for the namespace shop of the test's cluster."""
+import json
 import os
 import re
+import signal
 import urllib.error
 import urllib.request
 
@@ -15,6 +17,7 @@ PERMISSIONS = 'shop/start,shop/signal,shop/read,shop/serve:asyncapi'
 # outlasts a stall, and the 3 seconds for which the mock broker holds a group's first member.
 SETTINGS = {'session.timeout.ms': 4000, 'heartbeat.interval.ms': 300, 'fetch.wait.max.ms': 50,
             'reconnect.backoff.max.ms': 300}
+PLAIN = "do: [ { done: { set: '${ . }' } } ]"
 
 both_brokers = pytest.mark.parametrize('is_real', [
     pytest.param(False, id='mock'),
@@ -31,26 +34,64 @@ def kafka_start(test, is_real, topics, properties=None):
     return kafka
 
 
+def deploy(test, name, body):
+    document = f"document: {{ dsl: '1.0.3', namespace: shop, name: {name}, version: '1.0.0' }}"
+    test.pawl_ok('def', 'deploy', '-', stdin=f'{document}\n{body}')
+
+
+def shop(test, *words):
+    return test.pawl_ok('-o', 'json', *words, namespace='shop').json
+
+
+def run(test, definition, workflow_id, value):
+    return test.pawl('-o', 'json', 'wf', 'start', definition, '--id', workflow_id, '--input', '-',
+                     '--wait', stdin=json.dumps(value), namespace='shop')
+
+
+def feed(test, types):
+    lines = test.pawl_ok('-o', 'json', 'events', '--type', types, namespace='shop').out.splitlines()
+    return [event for event in map(json.loads, lines) if 'event' in event]
+
+
+def started(test):
+    return [event['workflowId'] for event in feed(test, 'workflow-started')]
+
+
+def wait_committed(kafka, topic, offsets, deadline_s=60):
+    wait_until(f'the offsets {offsets} of {topic}',
+               lambda: kafka.committed('shop', topic, len(offsets)) == offsets, deadline_s, 0.3)
+
+
+def wait_records(kafka, topic, is_complete):
+    return wait_until(f'records in {topic}',
+                      lambda: is_complete(records := kafka.consume(topic)) and records, every_s=0.2)
+
+
+def wait_crash(bridge):
+    assert bridge.wait() == -signal.SIGKILL
+
+
 class Bridge(Program):
-    """start() may be called again after any exit. `rules` is the mapping after `kafka`."""
+    """start() may be called again after any exit. `head` is the mapping before `kafka`, and `rules`
+    the part after it."""
 
     def __init__(self, test, kafka, rules, name='bridge', permissions=PERMISSIONS, **settings):
         self.test, self.name, self.address = test, name, test.unused_address()
         self.settings = {'bootstrap.servers': kafka.address, **SETTINGS, **settings}
-        self.rules = rules
+        self.head, self.rules = 'name: shop\nnamespace: shop\n', rules
         self.connection = test.path(f'{name}.pawl')
         self.failpoints = Failpoints(test.path('failpoints', name), test.pawl_path)
         test.pawl_ok('auth', 'create', name, '--can', permissions, '--out', self.connection)
 
-    def start(self, **environment):
+    def start(self, *options, **environment):
         settings = ''.join(f'  {name}: {value}\n' for name, value in self.settings.items())
-        mapping = self.test.write(f'{self.name}.yaml',
-                                  f'name: shop\nnamespace: shop\nkafka:\n{settings}{self.rules}')
+        mapping = self.test.write(f'{self.name}.yaml', f'{self.head}kafka:\n{settings}{self.rules}')
         environment |= {**self.test.environment, **self.failpoints.environment,
                         'PAWL_CONNECTION': self.connection, 'PAWL_KAFKA_LISTEN': self.address}
         path = self.test.path(f'{self.name}.log')
         start_count = self.log().count('listening on') if os.path.exists(path) else 0
-        Program.__init__(self, self.name, self.test.words('kafka', mapping), path, environment)
+        words = self.test.words('kafka', mapping, *options)
+        Program.__init__(self, self.name, words, path, environment)
         self.test.programs.append(self)
 
         def has_started():
@@ -81,3 +122,9 @@ class Bridge(Program):
 
     def wait_metric(self, name, value):
         wait_until(f'{name} to be {value}', lambda: self.metric(name) == value)
+
+    def wait_ready(self):
+        wait_until('readiness', lambda: self.get('/readyz')[0] == 200)
+
+    def wait_not_ready(self, problem):
+        wait_until(problem, lambda: (got := self.get('/readyz'))[0] == 503 and problem in got[1])
