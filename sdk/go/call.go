@@ -140,8 +140,10 @@ func (c *Client) do(ctx context.Context, request call, out any, opts []CallOptio
 			}
 			failure.cause = ctx.Err()
 		}
-		// A response that names a run shows that the start took effect.
-		if failure.Response == nil || failure.Response.Run == "" {
+		// A gateway of release 0.2.0 reports no effect for a start whose run failed.
+		if request.method != http.MethodGet && failure.Code == "WORKFLOW_FAILED" {
+			failure.Outcome = OutcomeAccepted
+		} else if failure.Outcome != OutcomeAccepted {
 			failure.Outcome = outcome
 		}
 		failure.IdempotencyKey = request.key

@@ -3,6 +3,7 @@ package pawl
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -68,7 +69,12 @@ func Execute[Output any](
 	if started.Status == api.WorkflowStatusCompleted {
 		return outputOf[Output](started.Output)
 	}
-	return Result[Output](ctx, &Workflow{ID: started.WorkflowID, Run: started.Run, client: c})
+	output, err = Result[Output](ctx, &Workflow{ID: started.WorkflowID, Run: started.Run, client: c})
+	var failure *Error
+	if errors.As(err, &failure) {
+		failure.Outcome = OutcomeAccepted
+	}
+	return output, err
 }
 
 func outputOf[Output any](data json.RawMessage) (output Output, err error) {

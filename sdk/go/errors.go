@@ -14,6 +14,9 @@ const (
 	OutcomeNone Outcome = "none"
 	// OutcomeUnknown means that the call may have taken effect.
 	OutcomeUnknown Outcome = "unknown"
+	// OutcomeAccepted means that the call started a workflow, and then the workflow or the wait for
+	// it failed.
+	OutcomeAccepted Outcome = "accepted"
 )
 
 // Error is a failed call. Find it with [errors.As].

@@ -123,8 +123,8 @@ func decodeResponse(url *url.URL, head responseHead, body []byte, out any) *Erro
 	if problem.Code == "WORKFLOW_FAILED" && failure.Problem == nil {
 		failure.Problem = &api.WorkflowError{}
 	}
-	if problem.Outcome == string(OutcomeNone) {
-		failure.Outcome = OutcomeNone
+	if stated := Outcome(problem.Outcome); stated == OutcomeNone || stated == OutcomeAccepted {
+		failure.Outcome = stated
 	}
 	return failure
 }

@@ -171,3 +171,36 @@ func TestClient(t *testing.T) {
 		t.Fatalf("got %+v after the gap", event)
 	}
 }
+
+func TestExecuteReportsThatItStartedTheWorkflow(t *testing.T) {
+	const failed = `{"code":"WORKFLOW_FAILED","outcome":%q,"run":"r"}`
+	for name, start := range map[string]struct {
+		status int
+		body   string
+	}{
+		"in the start":      {424, fmt.Sprintf(failed, "accepted")},
+		"an older gateway":  {424, fmt.Sprintf(failed, "none")},
+		"in the later wait": {202, `{"workflowId":"w","run":"r","status":"running"}`},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodPost {
+				w.WriteHeader(start.status)
+				fmt.Fprint(w, start.body)
+			} else {
+				w.WriteHeader(http.StatusFailedDependency)
+				fmt.Fprintf(w, failed, "none")
+			}
+		}))
+		connection := pawl.Connection{URL: server.URL, Token: "t"}
+		client := must(pawl.NewClient(pawl.ClientOptions{Connection: connection}))
+		_, err := pawl.Execute[any](ctx, client, api.StartRequest{Definition: "d"})
+		if got := wantCode(t, err, "WORKFLOW_FAILED").Outcome; got != pawl.OutcomeAccepted {
+			t.Errorf("%s: got the outcome %q", name, got)
+		}
+		_, err = pawl.Result[any](ctx, client.Workflow("w"))
+		if got := wantCode(t, err, "WORKFLOW_FAILED").Outcome; got != pawl.OutcomeNone {
+			t.Errorf("%s: a read has the outcome %q", name, got)
+		}
+		server.Close()
+	}
+}

@@ -20,8 +20,9 @@ def test_starting_and_waiting(test):
     failed = check_problem(start(gateway, 'fail', 'bad', wait=60).response(), 424,
                            'WORKFLOW_FAILED')
     assert (failed['workflowId'], failed['error']['status']) == ('bad', 402)
-    assert check_problem(gateway.get(f'{SHOP}/runs/{failed["run"]}/result'), 424,
-                         'WORKFLOW_FAILED')['error'] == failed['error']
+    read = check_problem(gateway.get(f'{SHOP}/runs/{failed["run"]}/result'), 424, 'WORKFLOW_FAILED')
+    assert (read['error'], read['outcome'], failed['outcome']) == (
+        failed['error'], 'none', 'accepted')
 
     opened = start(gateway, 'await', 'one', wait=1).response()
     assert (opened.status, opened.json['status']) == (202, 'waiting')
@@ -36,6 +37,10 @@ def test_starting_and_waiting(test):
     test.pawl_ok('wf', 'signal', 'one', 'go', namespace='shop')
     results = [request.response().json for request in pending]
     assert all(result['output'] == {'done': True} for result in results) and results[0]['existing']
+
+    doomed = start(gateway, 'await', 'doomed', wait=60)
+    wait_until('the run', lambda: gateway.post(f'{SHOP}/workflows/doomed/terminate').status == 200)
+    assert check_problem(doomed.response(), 424, 'WORKFLOW_FAILED')['outcome'] == 'accepted'
 
     test.pawl_ok('wf', 'cancel', 'cancelled', namespace='shop')
     check_problem(gateway.get(f'{SHOP}/workflows/cancelled/result', headers=WAIT), 424,

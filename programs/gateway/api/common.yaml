@@ -126,10 +126,10 @@ components:
             `QUOTA`, `NO_LEADER`, `TIMEOUT`, `WORKFLOW_FAILED` or `INCIDENT_OPEN`.
         outcome:
           type: string
-          enum: [none, unknown]
+          enum: [none, unknown, accepted]
           description: >-
-            `none`: the request had no effect, except that a start that responds with 424 has
-            started its run. `unknown`: the request may have taken effect.
+            `none`: the request had no effect. `unknown`: the request may have taken effect.
+            `accepted`: the request took effect, as a start whose run then failed.
         retryable: {type: boolean, description: The same request may succeed later.}
         namespace: {type: string, description: The namespace of the workflow concerned.}
         workflowId: {type: string, description: The workflow that failed or is blocked.}

@@ -135,7 +135,7 @@ components:
         namespace: {type: string}
         workflowId: {type: string}
         idempotencyKey: {type: string, description: The same in all attempts of the step.}
-        input: {description: The arguments of the step., nullable: true}
+        input: {description: The arguments of the step.}
         deadline:
           type: string
           format: date-time
@@ -173,7 +173,7 @@ components:
           description: >-
             `returned`: the step has not started. `handed-over`: it may have started, and the worker
             is stopping. Neither spends an attempt.
-        output: {description: 'The result of a completed step (default: null).', nullable: true}
+        output: {description: 'The result of a completed step (default: null).'}
         error: {$ref: '#/components/schemas/StepError'}
     StepError:
       type: object

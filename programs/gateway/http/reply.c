@@ -36,9 +36,16 @@ static unsigned status_of(const struct problem *problem)
     return problem->status != 0 ? problem->status : (unsigned)pawl_error_http(problem->error);
 }
 
-void problem_write(const struct problem *problem, struct buffer *json_out)
+static const char *outcome_of(const struct request *request, enum pawl_error error)
 {
-    const bool is_unknown = pawl_error_outcome(problem->error) == PAWL_OUTCOME_UNKNOWN;
+    if (request->has_taken_effect)
+        return "accepted";
+    return pawl_error_outcome(error) == PAWL_OUTCOME_UNKNOWN ? "unknown" : "none";
+}
+
+void problem_write(const struct request *request, const struct problem *problem,
+                   struct buffer *json_out)
+{
     const bool has_detail = problem->detail != NULL && problem->detail[0] != '\0';
     struct members more = members_of(problem->members);
     struct buffer value = {0}, detail = {0};
@@ -50,7 +57,7 @@ void problem_write(const struct problem *problem, struct buffer *json_out)
     pack_pair_unsigned(&value, "status", status_of(problem));
     pack_pair_string(&value, "detail", buffer_bytes(&detail));
     pack_pair_string(&value, "code", bytes_string(problem_code(problem->error)));
-    pack_pair_string(&value, "outcome", bytes_string(is_unknown ? "unknown" : "none"));
+    pack_pair_string(&value, "outcome", bytes_string(outcome_of(request, problem->error)));
     pack_text(&value, "retryable");
     pack_bool(&value, pawl_error_is_retryable(problem->error));
     while (members_next(&more)) {
@@ -78,7 +85,7 @@ void request_fail_with(struct request *request, const struct problem *problem)
     if (!may_reply(exchange))
         return;
     buffer_reset(&exchange->out);
-    problem_write(problem, &exchange->out);
+    problem_write(request, problem, &exchange->out);
     if (exchange->out.is_failed) {
         connection_drop(exchange->connection);
         return;

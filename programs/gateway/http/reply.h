@@ -10,6 +10,7 @@ void reply_headers_add(struct request *request, const char *content_type);
 void reply_project(struct request *request, const struct shape *shape, struct bytes value,
                    struct buffer *json_out);
 /* Appends the problem as JSON. */
-void problem_write(const struct problem *problem, struct buffer *json_out);
+void problem_write(const struct request *request, const struct problem *problem,
+                   struct buffer *json_out);
 
 #endif

@@ -26,6 +26,7 @@ struct request {
     struct bytes body;          /* the validated JSON body as a value, or an empty map */
     struct bytes raw_body;      /* as received, followed by a NUL */
     const char *media_type;     /* of the body, in lower case, without parameters; "" if none */
+    bool has_taken_effect;      /* set by the handler: any later problem is `accepted` */
     void *state;                /* for the handler */
     struct pawl_diag diag;      /* for the handler and REQUEST_CALL */
 };

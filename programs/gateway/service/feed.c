@@ -206,7 +206,8 @@ static void stream_answered(struct request *request, struct pawl_answer *answer)
         loop_timer_start(request->loop, &feed->retry, RETRY_MS);
     } else {
         text_append(&exchange->out, "event: problem\ndata: ");
-        problem_write(&(struct problem){.error = error, .detail = pawl_answer_detail(answer)},
+        problem_write(request,
+                      &(struct problem){.error = error, .detail = pawl_answer_detail(answer)},
                       &exchange->out);
         text_append(&exchange->out, "\n\n");
         stream_finish(request);

@@ -165,6 +165,7 @@ static void started(struct request *request, struct pawl_answer *answer)
     char location[192];
     if (request_relay_error(request, answer))
         return;
+    request->has_taken_effect = true;
     *kept = request_keep(request, answer_value(answer));
     const struct pawl_target target = {.size = sizeof target,
                                        .run = request_member_text(request, *kept, "run")};

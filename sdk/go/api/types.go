@@ -386,8 +386,8 @@ type Problem struct {
 	Findings []DefinitionFinding `json:"findings,omitempty"`
 	// The namespace of the workflow concerned.
 	Namespace string `json:"namespace,omitempty"`
-	// "none": the request had no effect, except that a start that responds with 424 has started
-	// its run. "unknown": the request may have taken effect.
+	// "none": the request had no effect. "unknown": the request may have taken effect. "accepted":
+	// the request took effect, as a start whose run then failed.
 	Outcome string         `json:"outcome"`
 	Quota   *ExceededQuota `json:"quota,omitempty"`
 	// The same request may succeed later.

@@ -62,6 +62,14 @@ def test_a_server_that_is_no_gateway(server, post, response, outcome):
     assert (failure.value.outcome, len(server.paths)) == (outcome, 1)
 
 
+def test_an_accepted_request_keeps_its_outcome(server, post):
+    server.response = b'HTTP/1.0 424 Failed\r\n\r\n{"code":"WORKFLOW_FAILED","outcome":"accepted"}'
+    server.start()
+    with pytest.raises(PawlError) as failure:
+        post(server.url)
+    assert (failure.value.outcome, len(server.paths)) == ("accepted", 1)
+
+
 def test_tls(server, post, tmp_path):
     pem = tmp_path / "server.pem"
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=test",

@@ -115,8 +115,9 @@ export class Caller {
         const leftMs = deadline - performance.now() - pauseMs;
         const hasTime = leftMs > Math.min(this.#timeoutMs / 2, ATTEMPT_MS_MIN);
         if (!error.retryable || error.code === 'QUOTA' || signal?.aborted || !hasTime) {
-          // A response that names a run shows that the start took effect.
-          if (error.response?.run === undefined) error.outcome = unknown ? 'unknown' : 'none';
+          // A gateway of release 0.2.0 reports no effect for a start whose run failed.
+          if (key !== undefined && error.code === 'WORKFLOW_FAILED') error.outcome = 'accepted';
+          if (error.outcome !== 'accepted') error.outcome = unknown ? 'unknown' : 'none';
           error.idempotencyKey = key;
           throw error;
         }

@@ -6,7 +6,7 @@ import {
   type WriteOptions,
 } from './caller.js';
 import { type ConnectionOptions, resolveConnection } from './connection.js';
-import { invalid } from './errors.js';
+import { invalid, PawlError } from './errors.js';
 import { Feed, type FeedOptions } from './feed.js';
 import type { Schemas } from './types.js';
 import { type EventOptions, WorkflowHandle } from './workflow.js';
@@ -53,7 +53,12 @@ export class Client {
   async execute<Output = unknown>(definition: string, options: StartOptions = {}): Promise<Output> {
     const { workflowId, run, status, output } = await this.#start(definition, options, WAIT_S);
     if (status === 'completed') return output as Output;
-    return this.workflow<Output>(workflowId, run).result({ signal: options.signal });
+    try {
+      return await this.workflow<Output>(workflowId, run).result({ signal: options.signal });
+    } catch (error) {
+      if (error instanceof PawlError) error.outcome = 'accepted';
+      throw error;
+    }
   }
 
   /** Returns a handle of the newest run with this ID, or of the given run. */

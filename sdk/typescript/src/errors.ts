@@ -9,8 +9,11 @@ export interface Problem {
   [member: string]: unknown;
 }
 
-/** `none`: the call changed nothing. `unknown`: the call may have taken effect. */
-export type Outcome = 'none' | 'unknown';
+/**
+ * `none`: the call changed nothing. `unknown`: the call may have taken effect. `accepted`: the call
+ * started a workflow, and then the workflow or the wait for it failed.
+ */
+export type Outcome = 'none' | 'unknown' | 'accepted';
 
 export interface PawlErrorDetails {
   code: string;

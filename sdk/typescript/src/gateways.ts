@@ -39,9 +39,10 @@ function errorOf(url: string, reply: Reply, body: unknown): PawlError {
     });
   }
   const Failure = response.code === 'WORKFLOW_FAILED' ? WorkflowFailedError : PawlError;
+  const { outcome } = response;
   return new Failure(response.detail ?? response.title ?? '', {
     code: response.code,
-    outcome: response.outcome === 'none' ? 'none' : 'unknown',
+    outcome: outcome === 'none' || outcome === 'accepted' ? outcome : 'unknown',
     retryable: response.retryable === true,
     retryAfterMs,
     response,

@@ -29,6 +29,7 @@ test('a schema validates and converts the input', async () => {
   expect(await client.execute('one', { input: { items: ['1', 2] } })).toBe(3);
   const failure = await client.execute('one', { input: { items: [1, 'x'] } }).catch((e) => e);
   expect(failure).toBeInstanceOf(WorkflowFailedError);
+  expect(failure.outcome).toBe('accepted');
   expect(failure.problem).toMatchObject({
     status: 400,
     type: expect.stringMatching(/validation$/),

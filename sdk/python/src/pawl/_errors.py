@@ -8,8 +8,9 @@ class PawlError(Exception):
 
     `code` is an error code of the API, such as `NOT_FOUND`. If `outcome` is `"none"`, the request
     had no effect. If it is `"unknown"`, the request may have taken effect: repeat the call with
-    `idempotency_key=error.idempotency_key`, and it is applied at most once. `response` is the
-    gateway's problem document, if one was received.
+    `idempotency_key=error.idempotency_key`, and it is applied at most once. `"accepted"` means
+    that a start that waited created its run, and the run failed. `response` is the gateway's
+    problem document, if one was received.
     """
 
     def __init__(
@@ -17,7 +18,7 @@ class PawlError(Exception):
         detail: str,
         *,
         code: str = "INTERNAL",
-        outcome: Literal["none", "unknown"] = "none",
+        outcome: Literal["none", "unknown", "accepted"] = "none",
         retryable: bool = False,
         status: int | None = None,
         response: dict[str, Any] | None = None,

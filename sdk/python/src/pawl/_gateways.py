@@ -134,7 +134,7 @@ def decode(gateway: Gateway, status: int, body: bytes) -> Any:
         raise (WorkflowFailed if value["code"] == "WORKFLOW_FAILED" else PawlError)(
             value.get("detail") or value.get("title", ""),
             code=value["code"],
-            outcome="none" if value["outcome"] == "none" else "unknown",
+            outcome=value["outcome"] if value["outcome"] in ("none", "accepted") else "unknown",
             retryable=bool(value.get("retryable")),
             status=status,
             response=value,

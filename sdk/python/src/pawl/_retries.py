@@ -48,6 +48,7 @@ class Retries:
             delay = backoff(self._failures, self._gateways)
             if time.monotonic() + delay < self._deadline:
                 return delay
-        error.outcome = "unknown" if self._may_have_effect else "none"
+        if error.outcome != "accepted":
+            error.outcome = "unknown" if self._may_have_effect else "none"
         error.idempotency_key = self._request.headers.get("Idempotency-Key")
         raise error
