@@ -1,3 +1,6 @@
 pawl_test(gateway_base_test SOURCES base_test.c ROOMS gateway)
 pawl_test(gateway_openapi_test SOURCES openapi_test.c ROOMS gateway)
 pawl_test(gateway_project_test SOURCES project_test.c ROOMS gateway)
+pawl_test(gateway_settings_test SOURCES settings_test.c ROOMS gateway)
+pawl_test(gateway_callers_test SOURCES callers_test.c ROOMS gateway)
+target_link_options(gateway_callers_test PRIVATE -Wl,--wrap=pawl_whoami_async)

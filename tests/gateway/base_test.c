@@ -77,6 +77,35 @@ static void test_header_fields(void **state)
     assert_false(list_has("ab,", BYTES_LITERAL("a")) || list_has("ab,", BYTES_LITERAL("")));
 }
 
+static void test_names_match_whole(void **state)
+{
+    (void)state;
+    assert_int_equal(field_wait_s("waiting=5, wai=6, await=7"), 0);
+    assert_null(field_bearer("Bearerx abc").data);
+    assert_null(field_bearer("Bear abc").data);
+    assert_null(field_cookie("ab=1; A=2; b=a=3", "a").data);
+    assert_null(field_cookie("a=1", "ab").data);
+    assert_false(list_has("a", BYTES_LITERAL("ab")) || list_has("ba", BYTES_LITERAL("a")));
+    assert_false(list_has(NULL, BYTES_LITERAL("a")));
+    assert_int_equal(
+        field_weight("application/js, application/json-seq, app/*, text/*", "application/json"), 0);
+    assert_false(field_is_token("") || field_is_token("a:b"));
+}
+
+static void test_the_time_of_a_key(void **state)
+{
+    static const char *const untimed[] = {NULL,
+                                          "pawl.timed.019b76daa80-x",
+                                          "pawl.timed.019b76daa8000-x",
+                                          "pawl.timed.019B76DAA800-x",
+                                          "pawl.timed.019b76daa800",
+                                          "pawl.timer.019b76daa800-x"};
+    (void)state;
+    assert_int_equal(field_key_time_ms("pawl.timed.019b76daa800-x"), 0x019b76daa800);
+    for (size_t i = 0; i < sizeof untimed / sizeof untimed[0]; i++)
+        assert_int_equal(field_key_time_ms(untimed[i]), 0);
+}
+
 static void test_tokens_are_masked(void **state)
 {
     char text[] = "/" TOKEN "/Bearer%20" TOKEN "/019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42";
@@ -202,6 +231,8 @@ int main(void)
         cmocka_unit_test(test_percent_decoding),
         cmocka_unit_test(test_the_most_specific_accept_entry_decides),
         cmocka_unit_test(test_header_fields),
+        cmocka_unit_test(test_names_match_whole),
+        cmocka_unit_test(test_the_time_of_a_key),
         cmocka_unit_test(test_tokens_are_masked),
         cmocka_unit_test(test_a_bucket_allows_a_burst_and_then_the_rate),
         cmocka_unit_test(test_a_ticket_opens_only_unchanged_and_for_its_purpose),

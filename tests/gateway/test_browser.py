@@ -1,11 +1,16 @@
-"""What browsers need: sessions, CORS and the console's files."""
+"""What browsers need: sessions and the console's files."""
 import gzip
 import os
 import re
+import signal
 
 from cluster import wait_until
 from gateway import Gateway, token_of
 from serving import SHOP, check_problem, open_shop
+
+POLICY = ("default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; "
+          "font-src 'self'; connect-src 'self'; worker-src 'self'; base-uri 'none'; "
+          "form-action 'self'; frame-ancestors 'none'")
 
 
 def log_in(gateway, token, **headers):
@@ -60,25 +65,53 @@ def test_sessions(test):
     assert whoami(gateway).status == 401
 
 
-def test_cors(test):
-    gateway = open_shop(test, '--cors-origins', 'https://a.example.com,https://b.example.com')
+def test_the_cookie(test):
+    key = test.write('cookie-key', 'k' * 32)
+    gateway = open_shop(test, '--cookie-key', key, '--session-ttl', '90m')
+    for pasted in (f'Bearer {gateway.token}', f"PAWL_TOKEN='{gateway.token}'",
+                   f'pawl://a:1?secret={gateway.token}&namespace=shop'):
+        cookie, *attributes = log_in(gateway, pasted, Origin=gateway.url).split('; ')
+        assert attributes == ['Path=/v1', 'Max-Age=5400', 'HttpOnly', 'SameSite=Strict']
+    name, value = cookie.split('=')
+    assert name == f'pawl_session_{test.nodes[0].status()["clusterKey"][:8]}'
+    assert gateway.delete('/v1/login', token=None).headers['Set-Cookie'] == (
+        f'{name}=; Path=/v1; Max-Age=0; HttpOnly; SameSite=Strict')
 
-    def preflight(through, origin):
-        return through.request('OPTIONS', f'{SHOP}/workflows', token=None, headers={
-            'Origin': origin, 'Access-Control-Request-Method': 'POST',
-            'Access-Control-Request-Headers': 'authorization,idempotency-key'})
+    def status(through, text=cookie):
+        return through.get('/v1/whoami', token=None, headers={'Cookie': text}).status
 
-    allowed = preflight(gateway, 'https://b.example.com')
-    assert allowed.status == 204 and 'POST' in allowed.headers['Access-Control-Allow-Methods']
-    assert allowed.headers['Access-Control-Allow-Headers'] == 'authorization,idempotency-key'
-    failed = gateway.get('/v1/whoami', token=None, headers={'Origin': 'https://b.example.com'})
-    for response in (allowed, failed):
-        assert response.headers['Access-Control-Allow-Origin'] == 'https://b.example.com'
-        assert response.headers['Vary'] == 'Origin'
-        assert 'Access-Control-Allow-Credentials' not in response.headers
-    for response in (preflight(gateway, 'https://c.example.com'),
-                     preflight(Gateway(test).start(), 'https://b.example.com')):
-        assert response.status == 405 and 'Access-Control-Allow-Origin' not in response.headers
+    assert status(gateway) == 200
+    for text in (f'{name}x={value}', f'{name[:-1]}={value}', f'{name}={gateway.token}',
+                 cookie[:-1], cookie + 'A'):
+        assert status(gateway, text) == 401, text
+    assert gateway.get('/v1/whoami', token=value).status == 401
+    as_link = gateway.get(f'/v1/login?ticket={value}', token=None)
+    assert (as_link.headers['Location'], as_link.headers['Set-Cookie']) == ('/?login=expired', None)
+
+    # The gateway has accepted this token before, and must still ask the cluster.
+    revoked = token_of(test, 'revoked', 'read', 'shop')
+    log_in(gateway, revoked)
+    test.pawl_ok('auth', 'delete', 'revoked')
+    rejected = gateway.post('/v1/login', {'token': revoked}, token=None)
+    assert (rejected.status, rejected.headers['Set-Cookie']) == (401, None)
+
+    keyless = Gateway(test).start()
+    transient = log_in(keyless, keyless.token).split(';')[0]
+    for signalled in (keyless, gateway):
+        signalled.process.send_signal(signal.SIGHUP)
+        wait_until('the reload', lambda signalled=signalled: 'reloaded' in signalled.log())
+    assert (status(keyless, transient), status(gateway)) == (200, 200)
+    for restarted in (keyless, gateway):
+        assert restarted.stop() == 0
+        restarted.start()
+    assert (status(keyless, transient), status(gateway)) == (401, 200)
+
+    os.replace(test.write('next', 'n' * 31), key)
+    wait_until('the failure', lambda: re.search('level=error .*shorter than 32', gateway.log()))
+    assert status(gateway) == 200
+    os.replace(test.write('next', 'k' * 32 + 'n'), key)
+    wait_until('the new key to end the session', lambda: status(gateway) == 401)
+    assert status(gateway, log_in(gateway, gateway.token).split(';')[0]) == 200
 
 
 def test_console_files(test):
@@ -98,7 +131,11 @@ def test_console_files(test):
         policy = page.headers['Content-Security-Policy']
         [nonce] = re.findall(r"style-src 'self' 'nonce-(\w{32})'", policy)
         assert page.text.count(nonce) == 2 and page.headers['Cache-Control'] == 'no-store'
-        assert "default-src 'none'; script-src 'self';" in policy and 'unsafe' not in policy
+        assert policy.replace(f" 'nonce-{nonce}'", '') == POLICY
+        assert [page.headers[name] for name in (
+            'Content-Type', 'X-Content-Type-Options', 'Cross-Origin-Opener-Policy',
+            'Cross-Origin-Resource-Policy', 'Referrer-Policy')] == [
+                'text/html; charset=utf-8', 'nosniff', *['same-origin'] * 3]
         nonces.add(nonce)
     assert len(nonces) == 3
 
@@ -108,11 +145,21 @@ def test_console_files(test):
     assert packed.headers['Content-Encoding'] == 'gzip'
     assert packed.headers['Content-Type'].startswith('text/javascript')
     assert 'immutable' in packed.headers['Cache-Control']
-    check_problem(gateway.get('/assets/app-0.js'), 404, 'NOT_FOUND')
+    assert (packed.headers['Vary'], plain.headers['Content-Encoding']) == ('Accept-Encoding', None)
+    for name, media_type in (('icon.svg', 'image/svg+xml'), ('a.css', 'text/css; charset=utf-8'),
+                             ('a.json', 'application/json'), ('a.jsx', 'application/octet-stream')):
+        test.write(f'dist/{name}', name)
+        file = gateway.get(f'/{name}', token=None, headers={'Accept-Encoding': 'gzip'})
+        assert (file.text, file.headers['Content-Type']) == (name, media_type)
+        assert file.headers.get_all('Cache-Control') == ['max-age=300']
+        assert file.headers['Content-Security-Policy'] == POLICY
+    for method, path in (('GET', '/assets/app-0.js'), ('GET', '/v1/nothing'), ('POST', '/')):
+        check_problem(gateway.request(method, path, headers={'Accept': 'text/html'}), 404,
+                      'NOT_FOUND')
     check_problem(gateway.get('/workflows', headers={'Accept': 'application/json'}), 404,
                   'NOT_FOUND')
     for path in ('/../outside.txt', '/assets/../../outside.txt', '/%2e%2e/outside.txt',
-                 '/assets/..%2f..%2foutside.txt', '/.env', '/assets',
+                 '/assets/..%2f..%2foutside.txt', '/.env', '/assets', '/assets/../.env',
                  '/' + test.path('outside.txt')):
         assert 'private' not in gateway.get(path).text
 

@@ -6,16 +6,10 @@ import pytest
 
 from cluster import wait_until
 from gateway import Gateway, segment, token_of
-from serving import SHOP, check_problem, is_closed, open_shop, read_response, start
+from serving import SHOP, check_problem, is_closed, open_shop, read_response, send, start
 
 MIB = 1 << 20
 JSON = {'Content-Type': 'application/json'}
-
-
-def send(gateway, *lines, body=b''):
-    connection = gateway.socket()
-    connection.sendall('\r\n'.join([*lines, '', '']).encode() + body)
-    return connection
 
 
 def post(gateway, *headers, body=b''):

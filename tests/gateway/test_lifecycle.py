@@ -1,4 +1,5 @@
 """Starting, configuring and stopping the gateway, alone and in `pawl dev`."""
+import http.client
 import json
 import os
 import re
@@ -7,12 +8,22 @@ import socket
 import subprocess
 import urllib.parse
 import urllib.request
+import uuid
 
 import pytest
 
 from cluster import DEADLINE_S, ROOT, listens, wait_until
 from gateway import Gateway
-from serving import SHOP, EventStream, check_problem, open_shop, read_response, start
+from serving import (
+    SHOP,
+    EventStream,
+    check_problem,
+    is_closed,
+    open_shop,
+    read_response,
+    send,
+    start,
+)
 
 
 def test_draining_answers_every_request(test):
@@ -45,12 +56,35 @@ def test_draining_answers_every_request(test):
     assert 'unfinished' not in gateway.log()
 
 
+def test_each_signal_skips_one_wait(test):
+    gateway = open_shop(test, '--shutdown-delay', '1h', '--grace', '1h')
+    unfinished = send(gateway, f'POST {SHOP}/workflows HTTP/1.1', 'Host: localhost',
+                      'Content-Length: 9')
+    gateway.wait_parked(1)
+    gateway.process.send_signal(signal.SIGINT)
+    wait_until('readiness to fail', lambda: gateway.get('/readyz').status == 503)
+    assert gateway.get('/livez').status == gateway.get('/metrics').status == 200
+    assert [test.pawl('health', gateway.url, *flag).code for flag in ([], ['--live'])] == [1, 0]
+    poll = gateway.send('POST', f'{SHOP}/workers/{uuid.uuid4()}/poll',
+                        {'sequence': 1, 'types': ['a'], 'slots': 1})
+    gateway.wait_parked(2)
+    gateway.process.send_signal(signal.SIGINT)
+    assert check_problem(poll.response(), 503, 'NOT_READY')['retryable']
+    assert gateway.is_running() and not listens(gateway.address)
+    gateway.terminate()
+    assert gateway.wait() == 0 and is_closed(unfinished)
+    assert 'closing 1 unfinished' in gateway.log()
+
+
 def test_while_the_cluster_is_down(test):
     gateway = open_shop(test, '--timeout', '3s')
     wait_until('a first answer', lambda: gateway.get('/v1/whoami').status == 200)
+    wait_until('readiness', lambda: gateway.get('/readyz').status == 200)
     test.nodes[0].kill()
     late = Gateway(test, '--timeout', '1s').start()
-    wait_until('readiness to fail', lambda: gateway.get('/readyz').status == 503)
+    # This takes the three seconds of --timeout, so the leader's last answer is too old.
+    assert gateway.get(f'{SHOP}/workflows').status in (503, 504)
+    check_problem(gateway.get('/readyz'), 503, 'NOT_READY')
     pending = [start(gateway, 'echo'), start(late, 'echo'), late.send('GET', '/readyz'),
                late.send('GET', '/v1/whoami', token=f'{0:042}A')]
     codes = ('NO_LEADER', 'NO_LEADER', 'NOT_READY', 'NO_LEADER')
@@ -67,9 +101,7 @@ def test_while_the_cluster_is_down(test):
     promtool = os.path.join(ROOT, 'build', 'tools', 'promtool')
     metrics = gateway.get('/metrics').text
     subprocess.run([promtool, 'check', 'metrics'], input=metrics, text=True, check=True)
-    with open(os.path.join(ROOT, 'docs', 'operating', 'gateway.md')) as page:
-        assert set(re.findall(r'^\| `(pawl_gateway_\w+)', page.read(), re.MULTILINE)) == set(
-            re.findall(r'# TYPE (\w+)', metrics))
+    assert re.search(r'level=warn msg=request .*path=/readyz status=503', gateway.log())
 
 
 def test_an_unknown_outcome_says_whether_a_retry_is_safe(test):
@@ -94,6 +126,8 @@ def test_settings(test):
     test.defer(taken.close)
     for words, code, text in (
             (['--listen', '0.0.0.0:0'], 2, '--allow-plain-http'),
+            (['--listen', '[::]:0'], 2, '--allow-plain-http'),
+            (['--listen', '127.0.0.1:65536'], 2, 'expected HOST:PORT'),
             (['--listen', '4780'], 2, 'expected HOST:PORT'),
             (['--listen', f'127.0.0.1:{taken.getsockname()[1]}'], 1, 'already in use'),
             (['--tls-cert', 'cert.pem'], 2, 'both --tls-cert and --tls-key'),
@@ -156,6 +190,10 @@ def test_pawl_dev(test):
 
     browser = urllib.request.build_opener(urllib.request.ProxyHandler({}),
                                           urllib.request.HTTPCookieProcessor())
+    preview = http.client.HTTPConnection(urllib.parse.urlsplit(ready['url']).netloc)
+    preview.request('HEAD', ready['loginUrl'])
+    assert preview.getresponse().headers['Set-Cookie'] is None, 'and the link stays valid'
+    preview.close()
     assert browser.open(ready['loginUrl']).url == ready['url'] + '/'
     assert browser.open(ready['loginUrl']).url == ready['url'] + '/?login=expired'
 

@@ -62,3 +62,31 @@ def test_every_operation_checks_the_credential(test):
     assert not wrong, '\n'.join(map(str, wrong))
     assert public == {'/livez', '/readyz', '/metrics', '/v1/openapi.json', '/v1/login'}
     assert (api.listAuditRecords(), api.getWorkflowHistory(workflowId='order-17')) == before
+
+
+def test_the_stated_permission_is_enough(test):
+    test.cluster(1).form()
+    api = Api(Gateway(test).start())
+    tokens = {permissions: api.createCredential({'namespace': 'shop',
+                                                 'permissions': permissions.split(',')})['token']
+              for permissions in (*VERBS, '*/read', 'control,read')}
+    wrong = []
+    for operation in api.document.operations.values():
+        permission = operation.spec.get('x-permission', 'signal').replace('serve', 'serve:*')
+        if permission == 'admin' or operation.spec.get('security') == []:
+            continue
+        body, options = example_request(api, operation, str(uuid.uuid4()))
+        body = {**body, 'waitMs': 0} if operation.id == 'pollSteps' else body
+        cases = [(permission, options, False)]
+        if operation.id == 'resolveIncidents':
+            cases = [('control', options, True), ('control,read', options, False)]
+        if any('*/read' in parameter.get('description', '') and parameter['name'] == 'namespace'
+               for parameter in operation.parameters):
+            everywhere = {**options, 'namespace': '-'}
+            cases += [('*/read', everywhere, False)]
+            cases += [] if '{run}' in operation.path else [('read', everywhere, True)]
+        for held, arguments, is_forbidden in cases:
+            response = api.request(operation.id, body, token=tokens[held], **arguments)
+            if (response.status in (401, 403)) != is_forbidden:
+                wrong.append((operation.id, held, response))
+    assert not wrong, '\n'.join(map(str, wrong))

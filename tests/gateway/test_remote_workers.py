@@ -1,5 +1,6 @@
 """The rules of the poll protocol, as docs/guides/http-workers.md states them."""
 
+import datetime
 import json
 import os
 import uuid
@@ -63,10 +64,12 @@ class Shop:
         self.gateways = [Gateway(test).start() for _ in range(2)]
         self.gateway = self.gateways[0]
 
-    def serve(self, name, token=None, **task):
+    def serve(self, name, token=None, catch=None, **task):
         """Deploys a workflow with one step, and returns a worker for it."""
         document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': '1.0.0'}
         tasks = [{'work': {'call': f'{name}.work', 'with': {'n': '${ .n }'}, **task}}]
+        if catch:
+            tasks = [{'guarded': {'try': tasks, 'catch': catch}}]
         definition = json.dumps({'document': document, 'do': tasks})
         self.test.pawl_ok('def', 'deploy', '-', stdin=definition)
         return Worker(self.gateways, f'{name}.work', token)
@@ -149,7 +152,8 @@ def check_leaving_costs_no_attempt(shop):
         started = min(leaving.take(2), key=lambda step: step['workflowId'])
         assert leaving.post('leave', json={'sequence': 0, 'started': []}).json['code'] == 'STALE'
         assert [leaving.leave(started['fence']).status for _ in range(2)] == [204, 204]
-        assert leaving.poll(sequence=1).json['code'] == 'STALE'
+        for sequence in (1, leaving.sequence - 1):
+            assert leaving.poll(sequence=sequence).json['code'] == 'STALE'
         assert leaving.poll().json['code'] == 'CONFLICT'
         assert shop.listed(leaving) == {}
     assert [step['attempt'] for step in Worker(shop.gateways, worker.type).take(2)] == [1, 1]
@@ -170,6 +174,76 @@ def check_each_outcome_has_its_effect(shop):
     error = {'type': 'https://example.com/declined', 'title': 'No', 'detail': 'é', 'status': 402}
     assert worker.report(report_of(step, 'failed', error={**error, 'retryable': False})) == ['OK']
     assert error.items() <= shop.result('outcome-0')['error'].items()
+
+
+def check_only_a_returned_step_may_start_again_at_most_once(shop):
+    worker = shop.serve('strict', **AT_MOST_ONCE)
+    shop.start('strict')
+    assert worker.report(report_of(worker.take()[0], 'returned')) == ['OK']
+    assert worker.report(report_of(worker.take()[0], 'handed-over')) == ['OK']
+    assert shop.result('strict-0')['error']['type'].endswith('outcome-unknown')
+
+
+def check_an_error_decides_about_the_next_attempt(shop):
+    worker = shop.serve('error', catch={'retry': {'limit': {'attempt': {'count': 2}}}})
+    shop.start('error', 3)
+    errors = [{}, {'retryAfterMs': 2**32 + 1}, {'retryable': False}]
+    steps = sorted(worker.take(3), key=lambda step: step['workflowId'])
+    assert steps[0].items() >= {'deadline': None, 'timeoutMs': None, 'atMostOnce': False}.items()
+    for step, error in reversed(list(zip(steps, errors, strict=True))):
+        assert worker.report(report_of(step, 'failed', error=error)) == ['OK']
+    [again] = worker.take()
+    assert (again['workflowId'], again['attempt']) == ('error-0', 2)
+    assert again['idempotencyKey'] == steps[0]['idempotencyKey'] != steps[1]['idempotencyKey']
+    assert worker.report(report_of(again)) == ['OK']
+    assert shop.result('error-0')['output'] is None
+    assert shop.result('error-2')['error']['type'].endswith('/runtime')
+    [delayed] = shop.gateway.get(f'{SHOP}/workflows/error-1/why').json['waits']
+    assert delayed['dueAt'] > (datetime.date.today() + datetime.timedelta(days=1)).isoformat()
+
+
+def check_slots_limit_the_steps(shop):
+    worker = shop.serve('slots')
+    shop.start('slots', 4)
+    assert worker.poll(slots=0).json['steps'] == []
+    first, second = worker.take(2, slots=2)
+    held = [first['fence'], second['fence']]
+    assert worker.poll(slots=2, held=held).json['steps'] == []
+    assert [step['fence'] for step in worker.take(slots=0, held=held[:1])] == held[1:]
+    response = worker.post('reports', json={'reports': [report_of(first)]})
+    assert response.json == {
+        'results': [{'fence': first['fence'], 'code': 'OK', 'detail': '', 'retryable': False}]
+    }
+    [third] = worker.take(slots=2, held=held)
+    assert third['fence'] not in held
+    repeated = worker.post('reports', json={'reports': [report_of(first, 'failed')] * 256}).json
+    assert [(each['code'], each['retryable']) for each in repeated['results']] == [
+        ('STALE', False)
+    ] * 256
+    assert worker.poll(sequence=worker.sequence).json['code'] == 'STALE'
+
+
+def check_the_payload_quota_fails_only_its_step(shop):
+    worker = shop.serve('quota')
+    shop.start('quota', 2)
+    large, small = worker.take(2)
+    assert shop.gateway.put(f'{SHOP}/quota', {'maxPayloadBytes': 100}).status == 200
+    reports = report_of(large, output='x' * 200), report_of(small, output='x')
+    assert worker.report(*reports) == ['QUOTA_PAYLOAD', 'OK']
+    assert shop.gateway.delete(f'{SHOP}/quota').status == 204
+    assert shop.result(large['workflowId'])['code'] == 'WORKFLOW_FAILED'
+    assert shop.result(small['workflowId'])['output'] == 'x'
+
+
+def check_a_session_belongs_to_its_namespace(shop):
+    worker = shop.serve('space')
+    shop.start('space')
+    [step] = worker.take()
+    elsewhere = f'/v1/namespaces/other/workers/{worker.id}'
+    body = {**worker.poll_body(), 'sequence': 0}
+    assert shop.gateway.post(f'{elsewhere}/poll', body).json['steps'] == []
+    assert shop.gateway.post(f'{elsewhere}/leave', {'sequence': 999, 'started': []}).status == 204
+    assert [again['fence'] for again in worker.take()] == [step['fence']]
 
 
 def check_one_bad_report_does_not_affect_the_others(shop):

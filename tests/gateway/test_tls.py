@@ -1,5 +1,6 @@
 """HTTPS, client certificates, and their reload."""
 import os
+import shutil
 import signal
 import ssl
 import subprocess
@@ -9,6 +10,8 @@ import pytest
 from cluster import wait_until
 from gateway import Gateway
 from serving import SHOP, EventStream, check_problem, open_shop, start
+
+VERSIONS = {'tls1': False, 'tls1_1': False, 'tls1_2': True, 'tls1_3': True}
 
 
 def certify(test, name, issuer=None, purpose=None):
@@ -38,6 +41,12 @@ def mount(test, name):
     return '--tls-cert', test.path('tls.pem'), '--tls-key', test.path('tls.key')
 
 
+def handshakes(gateway, version):
+    words = ['openssl', 's_client', '-connect', gateway.address, f'-{version}',
+             '-cipher', 'DEFAULT@SECLEVEL=0']
+    return subprocess.run(words, input=b'', capture_output=True).returncode == 0
+
+
 def reload(gateway, expected):
     gateway.process.send_signal(signal.SIGHUP)
     wait_until('the reload', lambda: expected in gateway.log())
@@ -53,6 +62,8 @@ def test_certificates(test):
     assert start(gateway, 'echo', wait=60, input='x' * 100000).response().status == 200
     assert '; Secure' in gateway.post('/v1/login', {'token': gateway.token}).headers['Set-Cookie']
     check_problem(gateway.get('/livez', headers={'X-Large': 'x' * 9000}), 431, 'LIMIT')
+    assert gateway.get('/metrics', headers={'Host': 'example.org'}).status == 200
+    assert {version: handshakes(gateway, version) for version in VERSIONS} == VERSIONS
     abandoned = start(gateway, 'await', wait=60)
     stream = EventStream(gateway, f'{SHOP}/events?after=now&definition=echo')
     gateway.wait_parked(2)
@@ -71,10 +82,12 @@ def test_certificates(test):
     start(gateway, 'echo', 'after').response()
     assert stream.next_message()['data']['workflowId'] == 'after', 'a connection outlasts a reload'
 
-    mutual = Gateway(test, *files, '--tls-client-ca', test.path('new.pem'),
+    authorities = shutil.copy(test.path('new.pem'), test.path('clients.pem'))
+    mutual = Gateway(test, *files, '--tls-client-ca', authorities, '--hosts', 'pawl.example.com',
                      tls=client(test, 'new', 'new-client')).start()
     assert mutual.get('/v1/whoami').status == 200
     check_problem(mutual.get('/v1/whoami', token=None), 401, 'UNAUTHENTICATED')
+    assert mutual.get('/metrics', headers={'Host': 'example.org'}).status == 403
     test.environment.update(PAWL_GATEWAY_LISTEN=gateway.address, PAWL_GATEWAY_TLS_CERT='tls.pem')
     assert test.pawl('health', 'gateway').code == 0
     assert test.pawl('health', mutual.url).code == 1
@@ -86,4 +99,15 @@ def test_certificates(test):
             mutual.tls.maximum_version = version
             with pytest.raises(OSError):
                 mutual.get('/v1/whoami')
+
+    mutual.tls = client(test, 'new', 'new-client')
+    os.replace(test.write('next', 'no certificate'), authorities)
+    wait_until('the failure', lambda: 'has no PEM certificate' in mutual.log())
+    assert mutual.get('/livez').status == 200
+    os.replace(shutil.copy(test.path('old.pem'), test.path('next')), authorities)
+    wait_until('the new authority', lambda: 'reloaded' in mutual.log())
+    with pytest.raises(OSError):
+        mutual.get('/livez')
+    mutual.tls = client(test, 'new', 'old-client')
+    assert mutual.get('/livez').status == 200
     assert (mutual.stop(), gateway.stop()) == (0, 0)

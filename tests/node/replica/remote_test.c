@@ -116,6 +116,50 @@ static void test_a_silent_worker_loses_what_it_was_sent(void **state)
     assert_false(is_step_offered(single));
 }
 
+static void test_a_poll_and_a_report_renew_the_lease(void **state)
+{
+    struct single *single = *state;
+    const struct msg_reports reports = {.worker.id = id_of_number(1)};
+    start(single);
+    assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
+    pass(single, 8);
+    assert_true(poll(single, GATEWAY, 1, 2, 0)->is_here);
+    pass(single, 8);
+    single_request(single, GATEWAY, 1, 3, 0, REQUEST_REPORTS, &schema_reports, &reports);
+    pass(single, 11); /* the lease lasts an eighth longer than it states */
+    assert_int_equal(slots_taken(single), 1);
+    pass(single, 1);
+    assert_false(is_step_offered(single));
+}
+
+static void test_polls_return_within_a_second_while_a_revoked_step_is_held(void **state)
+{
+    struct single *single = *state;
+    struct msg_fence unknown = {.term = 1, .index = 1};
+    struct msg_poll message = {
+        .worker.id = id_of_number(1), .sequence = 1, .held = {&unknown, 1}, .wait_ms = 5000};
+    single->answers[1] = single->answers[2] = (struct single_answer){.is_here = false};
+    single_request(single, GATEWAY, 1, 1, 0, REQUEST_POLL, &schema_poll, &message);
+    assert_true(single->answers[1].is_here); /* the revocation is news */
+    message.sequence = 2;
+    single_request(single, GATEWAY, 1, 2, 0, REQUEST_POLL, &schema_poll, &message);
+    assert_false(single->answers[2].is_here);
+    pass(single, 1);
+    assert_true(single->answers[2].is_here);
+    assert_int_equal(single->answers[2].error, PAWL_OK);
+}
+
+static void test_a_short_lease_shortens_the_wait(void **state)
+{
+    struct single *single = *state;
+    single->replica->options.session_lease_ms = 4000;
+    const struct single_answer *parked = poll(single, GATEWAY, 1, 1, 60000);
+    pass(single, 1);
+    assert_false(parked->is_here);
+    pass(single, 1);
+    assert_true(parked->is_here);
+}
+
 static void test_a_step_that_was_never_sent_is_not_lost(void **state)
 {
     struct single *single = *state;
@@ -219,6 +263,9 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
         TEST(test_a_silent_worker_loses_what_it_was_sent),
+        TEST(test_a_poll_and_a_report_renew_the_lease),
+        TEST(test_polls_return_within_a_second_while_a_revoked_step_is_held),
+        TEST(test_a_short_lease_shortens_the_wait),
         TEST(test_a_step_that_was_never_sent_is_not_lost),
         TEST(test_a_worker_without_a_poll_gets_nothing),
         TEST(test_a_newer_poll_replaces_the_parked_one),

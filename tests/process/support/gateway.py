@@ -65,7 +65,7 @@ class Gateway(Program):
     def __init__(self, test, *options, environment=None, tls=None):
         self.test, self.options, self.tls = test, options, tls
         self.environment = {**test.environment, **(environment or {})}
-        self.address = test.unused_address()
+        self.address = self.listen = test.unused_address()
         self.port = int(self.address.rsplit(':', 1)[1])
         self.name = f'gateway-{self.port}'
         self.url = f'{"https" if tls else "http"}://{self.address}'
@@ -73,7 +73,7 @@ class Gateway(Program):
         self.start_count = 0
 
     def start(self):
-        words = self.test.words('gateway', '--listen', self.address, *self.options)
+        words = self.test.words('gateway', '--listen', self.listen, *self.options)
         Program.__init__(self, self.name, words, self.test.path(f'{self.name}.log'),
                          self.environment)
         self.test.programs.append(self)

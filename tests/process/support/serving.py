@@ -42,6 +42,12 @@ def check_problem(response, status, code, detail=''):
     return problem
 
 
+def send(gateway, *lines, body=b''):
+    connection = gateway.socket()
+    connection.sendall('\r\n'.join([*lines, '', '']).encode() + body)
+    return connection
+
+
 def read_response(connection, method='GET'):
     received = http.client.HTTPResponse(connection, method=method)
     received.begin()
