@@ -152,6 +152,9 @@ struct pawl_scope {
     uint32_t timeout_ms;    /* of calls that name none; 0: the parent's */
     pawl_answered answered; /* NULL: plain calls block */
     void *user;
+    /* A second UUID for that call. A call whose request id is new, but whose alias is known, gets
+     * the first answer. Leaders of release 0.2.0 ignore it. NULL: none. */
+    const char *request_alias;
 };
 PAWL_MUST_USE enum pawl_error pawl_scope(struct pawl *parent, const struct pawl_scope *options,
                                          struct pawl **scope_out, struct pawl_diag *diag);

@@ -6,6 +6,7 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/request.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/heavy.h"
 #include "workflow/tasks/kinds.h"
@@ -140,6 +141,8 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
     enum pawl_error error = wf_permit_command(&decide);
     if (error == PAWL_OK)
         error = context->defect == NULL ? command_decide(&decide) : wf_quarantine(&decide);
+    if (error == PAWL_OK && context->defect == NULL && !id128_is_none(command->alias))
+        error = wf_request_alias_keep(&decide);
     if (error == PAWL_E_NOT_LOADED && !id128_is_none(decide.quarantined))
         error = wf_quarantine_defer(&decide);
     if (decide.heavy.wanted != NULL) {

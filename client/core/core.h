@@ -42,6 +42,7 @@ struct client_request {
     uint64_t token; /* the caller's name for it; unique among the unanswered */
     enum request_kind kind;
     struct id128 request;   /* mutating kinds */
+    struct id128 alias;     /* as in struct msg_request */
     struct bytes body;      /* copied */
     uint64_t deadline_ms;   /* on the clock of now_ms; 0: none */
     struct msg_fence fence; /* REQUEST_REPORT: the hand-out that it ends */

@@ -91,6 +91,7 @@ enum pawl_error requests_add(struct requests *requests, const struct client_requ
         .token = given->token,
         .kind = given->kind,
         .id = given->request,
+        .alias = given->alias,
         .fence = given->fence,
         .deadline_ms = given->deadline_ms == 0 ? UINT64_MAX : given->deadline_ms,
         .is_patient = given->is_patient || given->kind == REQUEST_RESULT,

@@ -33,7 +33,7 @@ struct request {
     uint64_t retry_at_ms;
     enum request_kind kind;
     uint32_t retry_count;
-    struct id128 id;
+    struct id128 id, alias;
     struct msg_fence fence;
     bool is_patient;       /* as in struct client_request */
     bool is_ambiguous;     /* an earlier sending may have taken effect */

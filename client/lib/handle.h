@@ -56,7 +56,7 @@ enum { CONNECTIONS_KEPT = 16 };
 /* The calls that were made through one struct pawl (scope.c). */
 struct scope {
     struct pawl *root; /* the handle that pawl_open returned; may be this one */
-    struct id128 request_id;
+    struct id128 request_id, request_alias;
     pawl_answered answered;
     void *user;
     _Atomic uint32_t reference_count; /* the user, calls, `cancel`; of a root: scopes, its loop */

@@ -9,8 +9,10 @@ static enum pawl_error user_call_fill(struct user_call *call, const struct pawl 
                                       const struct question *question, struct pawl_diag *diag)
 {
     const struct request_rule *rule = request_rule((uint8_t)question->kind);
-    if (rule->id == ID_TIMED)
+    if (rule->id == ID_TIMED) {
         call->call.request.request = pawl->scope.request_id;
+        call->call.request.alias = pawl->scope.request_alias;
+    }
     TRY(request_id_parse(question->request_id, &call->call.request.request, diag));
     if (rule->schema != NULL)
         codec_encode(rule->schema, question->message, &call->call.body);

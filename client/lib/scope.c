@@ -50,9 +50,10 @@ enum pawl_error pawl_scope(struct pawl *parent, const struct pawl_scope *given,
                            struct pawl **scope_out, struct pawl_diag *diag)
 {
     struct pawl_scope options = {.size = sizeof options};
-    struct id128 request_id = {{0}};
+    struct id128 request_id = {{0}}, request_alias = {{0}};
     TRY(options_take(&options, sizeof options, given, diag));
     TRY(request_id_parse(options.request_id, &request_id, diag));
+    TRY(request_id_parse(options.request_alias, &request_alias, diag));
     if (handle_enter(parent) != PAWL_OK)
         return diag_fail(diag, PAWL_E_CLOSED, "the handle belongs to the parent process");
     struct pawl *pawl = calloc(1, sizeof *pawl);
@@ -69,6 +70,7 @@ enum pawl_error pawl_scope(struct pawl *parent, const struct pawl_scope *given,
     pawl->namespace_name = namespace_name;
     pawl->timeout_ms = options.timeout_ms != 0 ? options.timeout_ms : parent->timeout_ms;
     pawl->scope.request_id = request_id;
+    pawl->scope.request_alias = request_alias;
     pawl->scope.answered = options.answered;
     pawl->scope.user = options.user;
     *scope_out = pawl;

@@ -7,6 +7,7 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
 {
     struct arena *arena = &replica->turn_arena;
     *out = (struct command){.request = request->request,
+                            .alias = request->alias,
                             .session = connection->session,
                             .verb = request_rule(request->kind)->verb};
     switch ((enum request_kind)request->kind) {

@@ -137,6 +137,7 @@ static const struct field request_fields[] = {
     FIELD(struct msg_request, body, 7, FIELD_BINARY, .meaning = "the message of that kind"),
     FIELD(struct msg_request, wait_ms, 8, FIELD_U32,
           .meaning = "when the client gives up; absent: never (result), immediately (await)"),
+    FIELD(struct msg_request, alias, 9, FIELD_ID, .meaning = "a second ID of the request"),
 };
 SCHEMA_LOOPS(request)
 const struct schema schema_request = SCHEMA_LOOPED("request", struct msg_request, request);

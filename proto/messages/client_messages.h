@@ -138,6 +138,7 @@ struct msg_request {
     struct bytes body;         /* binary: the encoded message of that kind */
     uint32_t wait_ms;          /* RESULT, AWAIT: the client has given up after this time. 0: RESULT
                                   waits without a limit, and AWAIT does not wait */
+    struct id128 alias;        /* a second ID under which a command is remembered; optional */
 };
 
 /* The node still responds to the request, with PAWL_E_CANCELLED if it was waiting. */

@@ -12,6 +12,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
+#include "proto/value/value_sum.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -366,6 +367,8 @@ static void test_value_equal_compares_meaning(void **state)
         if (value_equal(buffer_bytes(&a), buffer_bytes(&b)) != equals[i].is_equal ||
             value_equal(buffer_bytes(&b), buffer_bytes(&a)) != equals[i].is_equal)
             fail_msg("%s and %s", equals[i].a, equals[i].b);
+        if ((value_sum(buffer_bytes(&a)) == value_sum(buffer_bytes(&b))) != equals[i].is_equal)
+            fail_msg("the sums of %s and %s", equals[i].a, equals[i].b);
         buffer_done(&a);
         buffer_done(&b);
     }

@@ -14,6 +14,7 @@ static void decide(struct partition *partition, const struct client_connection *
     struct command command = {.kind = CMD_CONTROL,
                               .verb = request_rule(REQUEST_CONTROL)->verb,
                               .request = reading->request,
+                              .alias = reading->alias,
                               .session = connection->session,
                               .past = {.error = (uint32_t)found->error,
                                        .detail = bytes_string(found->diag.text),

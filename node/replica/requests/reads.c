@@ -96,6 +96,7 @@ void reads_take(struct partition *partition, const struct msg_request *request,
                                 .round = rounds_next(partition),
                                 .audit_index = reads->audit_index,
                                 .request = request->request,
+                                .alias = request->alias,
                                 .expires_us = request->wait_ms == 0
                                                   ? UINT64_MAX
                                                   : partition->replica->now_us +

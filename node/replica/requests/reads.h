@@ -28,6 +28,7 @@ struct reading {
     struct id128 run;           /* RESULT: the run it waits for */
     uint64_t expires_us;        /* RESULT: its client has given up by then; UINT64_MAX: never */
     struct following following; /* EVENTS */
+    struct id128 alias;         /* CONTROL: of its request */
     struct id128 request;       /* CONTROL: of the command that needs to know this ... */
     struct job *found;          /* ... and what was found; or NULL */
     size_t body_bytes;

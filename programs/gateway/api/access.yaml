@@ -36,9 +36,11 @@ paths:
       tags: [access]
       summary: Create a credential
       description: >-
-        The response is the only copy of the secret, so the request cannot be replayed. If the
-        response is lost, revoke the credential by its name and create it again.
+        The cluster does not store the secret. If the response is lost, repeat the request with the
+        same `Idempotency-Key` to get the same credential and secret.
       x-permission: admin
+      parameters:
+        - $ref: '#/components/parameters/AnyIdempotencyKey'
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/CredentialRequest'}}}
@@ -81,8 +83,10 @@ paths:
       operationId: createJoinToken
       tags: [access]
       summary: Create a token with which a node joins the cluster
-      description: The response is the only copy of the token, so the request cannot be replayed.
+      description: Only a repetition with the same `Idempotency-Key` returns the token again.
       x-permission: admin
+      parameters:
+        - $ref: '#/components/parameters/AnyIdempotencyKey'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/JoinTokenRequest'}}}
       responses:
@@ -106,6 +110,15 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/AuditRecordList'}}}
         default: *problem
 components:
+  parameters:
+    # For operations that ignored the header in release 0.2.0, and therefore accepted any value.
+    AnyIdempotencyKey:
+      name: Idempotency-Key
+      in: header
+      description: >-
+        Makes the request safe to repeat for 24 hours with the same credential. If the key was used
+        with other content, the request counts as new.
+      schema: {type: string}
   schemas:
     PermissionCheck:
       type: object

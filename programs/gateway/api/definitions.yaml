@@ -12,6 +12,7 @@ paths:
       x-permission: deploy
       parameters:
         - $ref: '#/components/parameters/Namespace'
+        - $ref: '#/components/parameters/AnyIdempotencyKey'
       requestBody:
         required: true
         content:

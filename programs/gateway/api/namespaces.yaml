@@ -81,6 +81,7 @@ paths:
           in: query
           description: "The definition of the rule (default: the namespace's own rule)."
           schema: {type: string, minLength: 1, maxLength: 128}
+        - $ref: '#/components/parameters/AnyIdempotencyKey'
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/RetentionRequest'}}}

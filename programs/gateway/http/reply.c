@@ -219,6 +219,16 @@ static void quota_describe(struct request *request, struct bytes answer, struct 
     buffer_done(&json);
 }
 
+/* Names the run of the first request under a reused key. */
+static void conflict_describe(struct bytes answer, struct problem *problem, struct buffer *members)
+{
+    pack_map(members, 2);
+    pack_pair_string(members, "workflowId", value_map_string(answer, BYTES_LITERAL("workflowId")));
+    pack_pair_string(members, "run", value_map_string(answer, BYTES_LITERAL("run")));
+    if (!members->is_failed)
+        problem->members = buffer_bytes(members);
+}
+
 static const char *repeat_advice(struct request *request)
 {
     const struct operation *operation = request->operation;
@@ -236,9 +246,13 @@ static const char *remedy_translate(struct request *request, enum pawl_error err
                                     const char *detail)
 {
     static const char reused[] = "the request id was used";
-    if (error == PAWL_E_CONFLICT && strncmp(detail, reused, strlen(reused)) == 0)
-        return "the Idempotency-Key was used for a different request; nothing was changed; use "
-               "another key";
+    if (error == PAWL_E_CONFLICT && strncmp(detail, reused, strlen(reused)) == 0) {
+        const char *rest = detail + strlen(reused);
+        const char *advice = strstr(rest, "; use another id"); /* of a leader of release 0.2.0 */
+        (void)diag_fail(&request->diag, error, "the Idempotency-Key was used%.*s",
+                        (int)(advice != NULL ? (size_t)(advice - rest) : strlen(rest)), rest);
+        return request->diag.text;
+    }
     if (pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN || !pawl_error_is_retryable(error))
         return detail;
     (void)diag_fail(&request->diag, error, "%.*s; %s", (int)strcspn(detail, ";"), detail,
@@ -256,6 +270,8 @@ bool request_relay_error(struct request *request, struct pawl_answer *answer)
     if ((problem.error == PAWL_E_QUOTA || problem.error == PAWL_E_QUOTA_PAYLOAD) &&
         member_of(answer_value(answer), "quota").size > 0)
         quota_describe(request, answer_value(answer), &problem, &members);
+    if (problem.error == PAWL_E_CONFLICT && member_of(answer_value(answer), "run").size > 0)
+        conflict_describe(answer_value(answer), &problem, &members);
     request_fail_with(request, &problem);
     buffer_done(&members);
     return true;

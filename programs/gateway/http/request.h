@@ -135,6 +135,7 @@ struct call_options {
     uint32_t timeout_ms;        /* default: the gateway's request timeout */
     const char *id_salt;        /* a handler that makes several changes gives each a stable text */
     const char *node;           /* "host:port" of the node to ask; never text from the client */
+    const char *request_id;     /* instead of the derived one; the alias stays */
     uint64_t id_time_ms;        /* of a timed idempotency key; the request ID starts with it */
     /* Marks a long poll. When the gateway drains, the call is cancelled and this function runs
      * instead of the continuation. Other calls are awaited. */

@@ -2,6 +2,7 @@
 #include <sodium.h>
 
 #include "programs/common/admin/credentials.h"
+#include "programs/gateway/http/request_id.h"
 #include "programs/gateway/routes/route.h"
 
 void route_whoami(struct request *request)
@@ -43,6 +44,7 @@ struct creation {
     struct pawl_credential options;
     const char *namespace_name;
     struct new_credential credential;
+    char request_id[37]; /* random; "" without an Idempotency-Key */
     struct buffer permissions, join_token;
 };
 
@@ -60,14 +62,30 @@ static void pack_secrets(const struct creation *creation, struct buffer *out)
     sodium_memzero(text, sizeof text);
 }
 
+/* A replay needs the first secret, which nothing stores. It follows from the caller's secret and
+ * the first request's random ID, which the cluster returns only while it remembers the key. */
+static void secret_derive(struct request *request, struct bytes request_id)
+{
+    struct new_credential *credential = &((struct creation *)request->state)->credential;
+    (void)crypto_generichash(credential->line.secret, KEY_BYTES, request_id.data, request_id.size,
+                             caller_secret(&exchange_of(request)->use), KEY_BYTES);
+    (void)crypto_scalarmult_base(credential->open, credential->line.secret);
+}
+
 static void on_created(struct request *request, struct pawl_answer *answer)
 {
-    const struct creation *creation = request->state;
+    struct creation *creation = request->state;
     struct buffer out = {0};
     if (request_relay_error(request, answer))
         return;
+    const struct bytes first =
+        value_map_string(answer_value(answer), BYTES_LITERAL("firstRequest"));
+    if (first.size > 0)
+        secret_derive(request, first);
+    out.is_failed = creation->options.kind == PAWL_CREDENTIAL_TOKEN &&
+                    credential_join_token(&creation->credential, &creation->join_token) != PAWL_OK;
     pack_map(&out, creation->options.kind == PAWL_CREDENTIAL_TOKEN ? 3 : 4);
-    pack_pair_string(&out, "name", bytes_string(creation->credential.name));
+    pack_pair_string(&out, "name", value_map_string(answer_value(answer), BYTES_LITERAL("name")));
     pack_text(&out, "expiresAt");
     pack_value(&out, member_of(answer_value(answer), "expiresAt"));
     pack_secrets(creation, &out);
@@ -83,9 +101,13 @@ static enum pawl_error generate(struct request *request, struct bytes status)
     TRY(credential_locate_cluster(status, &credential->line, &request->diag));
     creation->options.name = credential->name;
     creation->options.key = credential->open;
-    return creation->options.kind == PAWL_CREDENTIAL_TOKEN
-               ? credential_join_token(credential, &creation->join_token)
-               : PAWL_OK;
+    if (request_key(request) != NULL) {
+        struct id128 id;
+        randombytes_buf(id.byte, sizeof id.byte);
+        id128_format(id, creation->request_id);
+        secret_derive(request, bytes_string(creation->request_id));
+    }
+    return PAWL_OK;
 }
 
 static void on_cluster_located(struct request *request, struct pawl_answer *answer)
@@ -98,7 +120,10 @@ static void on_cluster_located(struct request *request, struct pawl_answer *answ
         route_fail(request, error);
         return;
     }
-    request_next_call(request, &(struct call_options){.namespace_name = creation->namespace_name});
+    request_next_call(request, &(struct call_options){.namespace_name = creation->namespace_name,
+                                                      .request_id = creation->request_id[0] != '\0'
+                                                                        ? creation->request_id
+                                                                        : NULL});
     REQUEST_CALL(request, on_created, pawl_credential_create, &creation->options);
 }
 

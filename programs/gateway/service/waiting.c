@@ -3,7 +3,7 @@
 
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
-#include "programs/gateway/http/request.h"
+#include "programs/gateway/http/request_id.h"
 
 #include "programs/gateway/service/handlers.def"
 
@@ -209,11 +209,12 @@ void service_start(struct request *request)
         .traceparent = request_text(request, "traceparent")};
     request->state = ARENA_NEW(&request->arena, struct bytes);
     /* An older gateway derives another request ID from a timed key, but rejects the parameter. */
-    const uint64_t key_time_ms = field_key_time_ms(request_text(request, "Idempotency-Key"));
+    const uint64_t key_time_ms = field_key_time_ms(request_key(request));
+    const bool needs_flag = field_key_time_ms(request_text(request, "Idempotency-Key")) != 0;
     request_next_call(request, &(struct call_options){.id_time_ms = key_time_ms});
     if (request->state == NULL)
         request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
-    else if (request_flag(request, "timedKey") != (key_time_ms != 0))
+    else if (request_flag(request, "timedKey") ? key_time_ms == 0 : needs_flag)
         request_fail(
             request, PAWL_E_INVALID,
             "the query timedKey=true and an Idempotency-Key that starts with 'pawl.timed.', "

@@ -55,6 +55,7 @@ struct command {
     enum command_kind kind;
     uint8_t verb;         /* enum verb: that it needs */
     struct id128 request; /* mutating requests of clients */
+    struct id128 alias;   /* a second ID under which the answer is kept; optional */
     struct id128 session; /* whose request this is; none: internal */
     struct {              /* CMD_CONTROL, FORK: what a reader has answered (query/scan/past.c) */
         uint32_t error;   /* enum pawl_error */

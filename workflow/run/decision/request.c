@@ -1,9 +1,13 @@
 #include "workflow/run/decision/request.h"
 
+#include "proto/value/value_sum.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
 
 enum { EXPIRIES_MAX = 256 }; /* answers forgotten by one decision */
+/* From this cluster version on, a row has the sum of its payload's meaning, not of its bytes. */
+enum { LEVEL_VALUE_SUMS = 10 };
 
 static struct bytes or_else(struct bytes said, struct bytes usual)
 {
@@ -17,11 +21,10 @@ static uint64_t sum_of(uint64_t sum, const struct bytes *parts, size_t count)
     return sum;
 }
 
-static uint64_t start_sum(uint64_t sum, const struct msg_start *start)
+static uint64_t start_sum(uint64_t sum, const struct msg_start *start, struct bytes input)
 {
     const struct bytes parts[] = {or_else(start->namespace_name, BYTES_LITERAL("default")),
-                                  start->definition, start->version, start->workflow_id,
-                                  or_else(start->input, value_null)};
+                                  start->definition, start->version, start->workflow_id, input};
     return sum_of(sum, parts, sizeof parts / sizeof parts[0]);
 }
 
@@ -34,27 +37,83 @@ static uint64_t control_sum(uint64_t sum, const struct msg_control *control)
     return sum_of(sum, parts, sizeof parts / sizeof parts[0]);
 }
 
-static uint64_t publish_sum(uint64_t sum, const struct msg_publish *publish)
+static uint64_t publish_sum(uint64_t sum, const struct msg_publish *publish, struct bytes event)
 {
-    const struct bytes parts[] = {or_else(publish->namespace_name, BYTES_LITERAL("default")),
-                                  publish->event, publish->workflow_id, id128_bytes(&publish->run)};
+    const struct bytes parts[] = {or_else(publish->namespace_name, BYTES_LITERAL("default")), event,
+                                  publish->workflow_id, id128_bytes(&publish->run)};
     return sum_of(sum, parts, sizeof parts / sizeof parts[0]);
+}
+
+static struct bytes payload_of(struct bytes value, bool is_by_meaning, uint8_t room[8])
+{
+    if (!is_by_meaning)
+        return value;
+    be64_put(room, value_sum(value));
+    return bytes_of(room, 8);
 }
 
 /* What is asked for, as a number: an id that is used for something else is a mistake, which would
  * be answered as if it had been done. 0: of other commands their kind is enough. */
-static uint32_t content_of(const struct command *command)
+static uint32_t content_of(const struct command *command, bool is_by_meaning)
 {
+    uint8_t room[8];
     uint64_t sum = command->kind;
     if (command->kind == CMD_START)
-        sum = start_sum(sum, &command->start);
+        sum = start_sum(sum, &command->start,
+                        payload_of(or_else(command->start.input, value_null), is_by_meaning, room));
     else if (command->kind == CMD_CONTROL)
         sum = control_sum(sum, &command->control);
     else if (command->kind == CMD_PUBLISH)
-        sum = publish_sum(sum, &command->publish);
+        sum = publish_sum(sum, &command->publish,
+                          payload_of(command->publish.event, is_by_meaning, room));
     else
         return 0;
     return (uint32_t)sum | 1;
+}
+
+static enum pawl_error row_get(struct decide *decide, struct id128 id, struct request_row *row_out)
+{
+    return changes_get_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, id),
+                           &schema_request_row, row_out);
+}
+
+/* A start that named no workflow has the ID under which its row was written. */
+static enum pawl_error alias_get(struct decide *decide, struct request_row *row_out)
+{
+    char alias[37];
+    TRY(row_get(decide, decide->command->alias, row_out));
+    if (row_out->workflow_id.size > 0)
+        return PAWL_OK;
+    id128_format(decide->command->alias, alias);
+    row_out->workflow_id = arena_copy(decide->arena, bytes_string(alias));
+    return row_out->workflow_id.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+/* Answers with the first result, and names it. */
+static enum pawl_error conflict_fail(struct decide *decide, const struct request_row *row)
+{
+    static const char used[] = "the request id was used for a different request";
+    struct decision *decision = decide->decision;
+    const size_t begin = decide->scratch->size;
+    char request[37];
+    id128_format(decide->command->request, request);
+    if (row->answer.size > 0) {
+        pack_value(decide->scratch, row->answer);
+    } else {
+        pack_map(decide->scratch, 2);
+        pack_pair_id(decide->scratch, "run", row->run);
+        pack_pair_string(decide->scratch, "workflowId",
+                         or_else(row->workflow_id, bytes_string(request)));
+    }
+    TRY(wf_scratch_take(decide, begin, &decision->answer));
+    const bool is_event = row->kind == CMD_PUBLISH;
+    const struct bytes name =
+        value_map_string(decision->answer, bytes_string(is_event ? "id" : "run"));
+    const char *result = is_event                 ? "sent the event"
+                         : row->kind == CMD_START ? "started the run"
+                                                  : "returned the run";
+    return diag_fail(&decision->diag, PAWL_E_CONFLICT, "%s, which %s %.*s; nothing was changed",
+                     used, result, (int)name.size, (const char *)name.data);
 }
 
 enum pawl_error wf_request_find(struct decide *decide, struct request_row *row_out,
@@ -64,19 +123,18 @@ enum pawl_error wf_request_find(struct decide *decide, struct request_row *row_o
     *is_known_out = false;
     if (id128_is_none(command->request))
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "the request has no request id");
-    enum pawl_error error =
-        changes_get_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, command->request),
-                        &schema_request_row, row_out);
+    enum pawl_error error = row_get(decide, command->request, row_out);
+    if (error == PAWL_E_NOT_FOUND && !id128_is_none(command->alias))
+        error = alias_get(decide, row_out);
     if (error == PAWL_E_NOT_FOUND || WF_MUTANT(REQUEST_FORGOTTEN))
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
     TRY(error);
     if (row_out->kind != command->kind)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "the request id was used for another kind of request");
-    if (row_out->content != 0 && row_out->content != content_of(command))
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_CONFLICT,
-            "the request id was used for a different request; nothing was changed; use another id");
+    if (row_out->content != 0 && row_out->content != content_of(command, true) &&
+        row_out->content != content_of(command, false))
+        return conflict_fail(decide, row_out);
     *is_known_out = true;
     return PAWL_OK;
 }
@@ -84,7 +142,7 @@ enum pawl_error wf_request_find(struct decide *decide, struct request_row *row_o
 enum pawl_error wf_request_keep(struct decide *decide, struct request_row *row)
 {
     row->kind = (uint8_t)decide->command->kind;
-    row->content = content_of(decide->command);
+    row->content = content_of(decide->command, decide->context->level >= LEVEL_VALUE_SUMS);
     return changes_put_row(&decide->changes, TABLE_REQUEST,
                            key_run(decide->arena, decide->command->request), &schema_request_row,
                            row, !WF_MUTANT(REQUEST_FORGOTTEN));
@@ -99,6 +157,38 @@ enum pawl_error wf_request_expire(struct decide *decide, struct id128 request)
 {
     return wf_timer_put(decide, TIMER_REQUEST_EXPIRY, expiry_us(decide->context->now_us), request,
                         REQUEST_TIMER_NUMBER);
+}
+
+/* A gateway derives a new credential's secret from the request ID, and needs it for a replay. */
+static enum pawl_error first_request_add(struct decide *decide, struct bytes *answer)
+{
+    struct value_cursor cursor = value_cursor_of(*answer);
+    struct value_head head;
+    const size_t begin = decide->scratch->size;
+    TRY(value_next(&cursor, &head));
+    pack_map(decide->scratch, head.count + 1);
+    buffer_append(decide->scratch, cursor.at, (size_t)(cursor.end - cursor.at));
+    pack_pair_id(decide->scratch, "firstRequest", decide->command->request);
+    return wf_scratch_take(decide, begin, answer);
+}
+
+enum pawl_error wf_request_alias_keep(struct decide *decide)
+{
+    const struct command *command = decide->command;
+    struct request_row kept;
+    enum pawl_error error = row_get(decide, command->alias, &kept);
+    if (error != PAWL_E_NOT_FOUND)
+        return error;
+    error = row_get(decide, command->request, &kept);
+    if (error != PAWL_OK) /* a dry run is not remembered */
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    struct request_row row = {
+        .kind = kept.kind, .content = kept.content, .answer = decide->decision->answer};
+    if (command->kind == CMD_CREDENTIAL)
+        TRY(first_request_add(decide, &row.answer));
+    TRY(changes_put_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, command->alias),
+                        &schema_request_row, &row, true));
+    return wf_request_expire(decide, command->alias);
 }
 
 enum pawl_error wf_request_unexpire(struct decide *decide, struct id128 request, uint64_t ended_us)

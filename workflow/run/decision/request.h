@@ -16,6 +16,8 @@ MUST_USE enum pawl_error wf_request_answer_keep(struct decide *decide);
 MUST_USE enum pawl_error wf_request_answer_keep_for(struct decide *decide, uint64_t keep_us);
 /* Keep it; the row's kind is filled in. */
 MUST_USE enum pawl_error wf_request_keep(struct decide *decide, struct request_row *row);
+/* Call after the decision. If the request is remembered, remembers it under its alias too. */
+MUST_USE enum pawl_error wf_request_alias_keep(struct decide *decide);
 /* The answer given to a request is kept until a horizon from now. */
 MUST_USE enum pawl_error wf_request_expire(struct decide *decide, struct id128 request);
 /* It is kept on: what was to end at a time goes on. */

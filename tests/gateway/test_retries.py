@@ -1,0 +1,200 @@
+"""A change that is repeated under its Idempotency-Key is applied once, however it is spelled."""
+import base64
+import hashlib
+import json
+import uuid
+
+from contract import Api
+from serving import SHOP, open_shop
+
+HEAD = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '%s'}\n"
+TASKS = 'do: [first: {call: a.first}, second: {call: a.second}]\n'
+DATA = {'b': [1, {'y': 'é', 'x': None}], 'a': 2}
+EVENT = {'type': 'ping', 'data': DATA}
+# These change no stored data, or set a state that a repetition sets again.
+WITHOUT_KEY = {'logIn', 'logOut', 'changeMembers', 'transferLeadership', 'unblockCluster',
+               'drainNode', 'resumeNode', 'defragmentNode', 'drainWorker', 'resumeWorker',
+               'pollSteps', 'reportSteps', 'leaveWorker'}
+
+
+def respelled(value):
+    if isinstance(value, dict):
+        return {name: respelled(value[name]) for name in reversed(value)}
+    return [respelled(item) for item in value] if isinstance(value, list) else value
+
+
+class Retrier:
+    def __init__(self, test):
+        self.api, self.repeated = Api(open_shop(test)), set()
+
+    def send(self, operation, key, text, **options):
+        headers = {'Idempotency-Key': key, 'Content-Type': 'application/json'}
+        return self.api.request(operation, body=text.encode(), headers=headers, **options)
+
+    def __call__(self, operation, body=None, undo=lambda: None, observe=lambda: None, **options):
+        """Sends four spellings. No repetition may change what `observe` returns after `undo`."""
+        key = str(uuid.uuid4())
+        texts = [json.dumps(body), json.dumps(respelled(body), indent=1, ensure_ascii=False)]
+        texts = ['', '{}'] if body is None else texts
+        keys = [key, f'"{key}"'][::1 if len(self.repeated) % 2 else -1]
+        first = self.send(operation, keys[0], texts[0], **options)
+        assert first.status < 300, first
+        undo()
+        before = observe(), self.api.listAuditRecords(limit=1000)
+        for spelling in ((key, text) for text in reversed(texts) for key in reversed(keys)):
+            again = self.send(operation, *spelling, **options)
+            assert (again.status, again.body) == (first.status, first.body), (spelling, again)
+        assert (observe(), self.api.listAuditRecords(limit=1000)) == before, operation
+        self.repeated.add(operation)
+        return first.json if first.body else None
+
+
+def block(api, run):
+    """Fails the steps of a run of `stuck` until it has an incident."""
+    worker, sequence = {'workerId': str(uuid.uuid4())}, 0
+    while api.getRun(run=run)['status'] != 'paused':
+        sequence += 1
+        poll = {'sequence': sequence, 'types': ['bank.charge'], 'slots': 9, 'waitMs': 100}
+        reports = [{'outcome': 'failed', **{key: step[key] for key in ('fence', 'run', 'step')}}
+                   for step in api.pollSteps(poll, **worker)['steps']]
+        api.reportSteps({'reports': reports}, **worker)
+    api.leaveWorker({'sequence': sequence + 1, 'started': []}, **worker)
+
+
+def repeat_on_workflows(repeat, api, by):
+    def on_new(operation, body=None, prepare=lambda run: None, definition='two'):
+        name = f'{operation} {by}'
+        run = api.start(definition, name, version='1.0.0')
+        prepare(run)
+        where = {'workflowId': name} if by == 'Workflow' else {'run': run}
+        undo = {'pause_': api.resumeRun, 'resume_': api.pauseRun}.get(operation, dict)
+        repeat(operation.replace('_', by), body, lambda: undo(run=run), lambda: (
+            api.request('getRunHistory', run=run).json.get('events'),
+            api.countWorkflows()['count']), **where)
+
+    said = {'reason': 'é', 'actor': 'ada'}
+    for operation in ('cancel_', 'terminate_', 'pause_'):
+        on_new(operation, said)
+    on_new('resume_', said, lambda run: api.pauseRun(run=run))
+    for operation in ('retry_', 'giveUp_'):
+        on_new(operation, said, lambda run: block(api, run), 'stuck')
+    on_new('skip_Task', {'output': DATA})
+    on_new('set_Data', {'variables': DATA})
+    on_new('move_', {'task': 'second', 'input': DATA})
+    on_new('migrate_', {'version': '2.0.0', **said})
+    on_new('fork_', {'task': 'first', 'workflowId': f'fork {by}'})
+    on_new('signal_', EVENT)
+    on_new('delete_', prepare=lambda run: api.terminateRun(run=run))
+
+
+def test_every_change_is_applied_once(test):
+    repeat = Retrier(test)
+    api = repeat.api
+    for version in ('1.0.0', '2.0.0'):
+        api.deploy(HEAD % ('two', version) + TASKS)
+    api.deploy(HEAD % ('yearly', '1.0.0') + "schedule: {cron: '0 6 1 1 *'}\n" + TASKS)
+    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': 'stuck', 'version': '1.0.0'}
+    retry = {'retry': {'limit': {'attempt': {'count': 2}}}}
+    repeat('deployDefinition', {'document': document, 'do': [{'pay': {
+        'try': [{'charge': {'call': 'bank.charge'}}], 'catch': retry,
+        'metadata': {'pawl': {'onFault': 'pause'}}}}]})
+    repeat('startWorkflow', {'definition': 'two', 'input': DATA})
+    repeat('publishEvent', EVENT, observe=lambda: api.getEventUsage()['count'])
+    for by in ('Workflow', 'Run'):
+        repeat_on_workflows(repeat, api, by)
+    stuck = api.start('stuck', 'stuck')
+    block(api, stuck)
+    [cause] = api.listIncidentCauses()['causes']
+    # Its response counts the open incidents, so the same ones must be open again.
+    resolved = {'resolution': 'retry', 'reason': 'r'}
+    repeat('resolveIncidents', resolved, lambda: block(api, stuck),
+           lambda: api.getRunHistory(run=stuck)['events'], cause=cause['cause'])
+
+    batch = {'batchId': repeat('startBatch', {'operation': 'signal', 'query': 'definition = two',
+                                              'event': EVENT, 'rate': '1/h'})['batchId']}
+    schedule, limit = {'name': 'yearly'}, {'type': 'a.first'}
+    for kind, where, observe in (('Batch', batch, lambda: api.getBatch(**batch)['state']),
+                                 ('Schedule', schedule, api.listSchedules),
+                                 ('Limit', limit, lambda: [each['paused'] for each in
+                                                           api.listLimits()['limits']])):
+        for one, other in (('pause', 'resume'), ('resume', 'pause')):
+            opposite = getattr(api, other + kind)
+            if one == 'resume':
+                opposite(**where)
+            repeat(one + kind, None, lambda o=opposite, w=where: o(**w), observe, **where)
+    repeat('stopBatch', **batch)
+    repeat('triggerSchedule', **schedule)
+    repeat('backfillSchedule', {'from': '2020-02-01T00:00:00Z', 'until': '2020-02-02T00:00:00Z'},
+           **schedule)
+    for kind, body, where, observe in (
+            ('Limit', {'running': 1, 'rate': '9/s'}, limit,
+             lambda: api.getLimit(**limit).get('settings')),
+            ('Quota', {'maxOpen': 99, 'maxStarts': 99}, {}, lambda: api.request('getQuota').status),
+            ('Retention', {'keepMs': 86400000}, {}, lambda: api.getRetention()['rules'])):
+        put, delete = getattr(api, f'set{kind}'), getattr(api, f'delete{kind}')
+        repeat(f'set{kind}', body, lambda d=delete, w=where: d(**w), observe, **where)
+        put(body, **where)
+        repeat(f'delete{kind}', None, lambda p=put, b=body, w=where: p(b, **w), observe, **where)
+
+    for body in ({'permissions': ['read'], 'kind': 'user'}, {'permissions': ['read'], 'name': 'a'}):
+        created = repeat('createCredential', body)
+        assert api.whoami(token=created['token'])['name'] == created['name']
+    repeat('revokeCredential', name=created['name'])
+    created = repeat('createJoinToken', {'nodes': ['n9'], 'ttlMs': 3600000})
+    repeat('revokeJoinToken', name=created['name'])
+
+    changes = {each.id for each in api.document.operations.values()
+               if each.method != 'GET' and each.spec['tags'] != ['authoring']}
+    assert changes - WITHOUT_KEY == repeat.repeated
+
+
+def test_other_content_under_a_known_key(test):
+    repeat = Retrier(test)
+    api, send = repeat.api, repeat.send
+    start = '{"definition": "await", "input": %s}'
+    first = send('startWorkflow', 'a"b', start % '[1, 2]').json
+    assert send('startWorkflow', r'"a\"b"', start % '[1.0, 2e0]').json == first
+    for key in ('a"b', r'"a\"b"'):
+        conflict = send('startWorkflow', key, start % '[2, 1]')
+        assert (conflict.status, conflict.json['run']) == (409, first['run'])
+        assert conflict.json['workflowId'] == first['workflowId']
+        assert conflict.json['detail'].endswith(f'the run {first["run"]}; nothing was changed')
+    assert send('startWorkflow', '"a"b"', start % '[1, 2]').json['run'] != first['run']
+    timed = 'pawl.timed.019b76daa800-a'
+    assert len({send('startWorkflow', key, start % 1, timedKey=flag).json['run'] for key, flag in (
+        (timed, True), (f'"{timed}"', True), (f'"{timed}"', False))}) == 1
+    sent = send('publishEvent', 'k', '{"type": "a"}').json
+    assert sent['id'] in send('publishEvent', 'k', '{"type": "b"}').json['detail']
+
+    # Any other change with other content, or for another target, is new.
+    other = api.start('await', 'other')
+    for run, value in ((first['run'], 1), (other, 1), (other, 2)):
+        send('setRunData', 'k', f'{{"variables": {{"a": {value}}}}}', run=run)
+        assert api.getRun(run=run)['variables'] == {'a': value}
+    assert len({send('createCredential', key, f'{{"permissions": ["{verb}"]}}').json['token']
+                for key, verb in (('k', 'read'), ('k', 'start'), ('k' * 999, 'read'),
+                                  ('', 'read'), ('', 'read'))}) == 5
+
+
+def test_a_request_of_release_0_2_0_is_replayed(test):
+    """Its gateway sent the request ID below, and no alias."""
+    repeat = Retrier(test)
+    api = repeat.api
+
+    def released_id(*parts):
+        text = ''.join(f'{part}\0' for part in ('pawl request id', 'shop', *parts))
+        secret = base64.urlsafe_b64decode(api.gateway.token + '=')
+        return str(uuid.UUID(bytes=hashlib.blake2b(text.encode(), key=secret,
+                                                   digest_size=16).digest()))
+
+    for key in ('k', '"q"'):
+        run = test.pawl_ok('-o', 'json', 'wf', 'start', 'await', '--request',
+                           released_id('startWorkflow', '', key), namespace='shop').json['run']
+        assert repeat.send('startWorkflow', key, '{"definition": "await"}').json['run'] == run
+        body = '{"reason":  "r"}'
+        request = released_id('pauseRun', '', key, f'{SHOP}/runs/{run}/pause', '', body)
+        test.pawl_ok('wf', 'pause', run, '--request', request, namespace='shop')
+        api.resumeRun(run=run)
+        for text in (body, '{"reason":"r"}'):
+            assert repeat.send('pauseRun', key, text, run=run).json['status'] == 'paused'
+            assert api.getRun(run=run)['status'] == 'waiting'
