@@ -54,6 +54,7 @@ enum {
     LEVEL_RECYCLED_LOG = 9,
     LEVEL_ORDERED_EVENT_IDS = 9,
     LEVEL_EVENT_RANGES = 9, /* one timer for many events, and for many of their IDs */
+    LEVEL_COMPUTED_BASE_URI = 10,
     LEVEL_COMPENSATION_INCIDENTS = 10,
     LEVEL_COMMIT = 10,
     LEVEL_NEW_EVENTS = 10,

@@ -646,7 +646,7 @@ $defs:
   openId:
     type: object
     properties:
-      authority: { type: string, pattern: '^[a-zA-Z][a-zA-Z0-9+.-]*://' }
+      authority: { $ref: '#/$defs/uri' }
       grant:
         enum:
           - authorization_code

@@ -84,6 +84,8 @@ def rewritten(value):
     value = {key: rewritten(part) for key, part in value.items()}
     if "status" in value and "type" in value:
         error_rewritten(value)
+    if is_expression(value.get("authority")):  # it differs between environments, as endpoints do
+        value["authority"] = "https://example.com"
     duration_rewritten(value)
     event_rewritten(value.get("event"))
     loop_rewritten(value.get("for"))

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/clauses/uri.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/secret.h"
@@ -78,6 +79,11 @@ static enum pawl_error text_read(struct compile *compile, struct bytes node,
     const bool is_expression = text_is_expression(text);
     if ((shape->takes & SHAPE_URI) != 0 && !is_expression && uri_has_scheme(text))
         return compile_uri(compile, node, place, out);
+    if ((shape->takes & SHAPE_URI) != 0 && bytes_have_prefix(text, BYTES_LITERAL("${")) &&
+        !(is_expression && (shape->takes & SHAPE_EXPRESSION) != 0)) {
+        compile_need_level(compile, LEVEL_COMPUTED_BASE_URI);
+        return compile_uri(compile, node, place, out);
+    }
     if ((shape->takes & SHAPE_DURATION) != 0)
         TRY(compile_duration(compile, node, what, &duration));
     if ((shape->takes & (SHAPE_TEXT | SHAPE_DURATION)) != 0 ||

@@ -115,7 +115,10 @@ enum pawl_error compile_uri(struct compile *compile, struct bytes node, enum exp
     struct bytes text, whole;
     struct buffer resolved = {.limit = 0}, written = {.limit = 0};
     TRY(node_want_string(compile, node, "a URI", &text));
-    dot_segments_remove(text, &resolved);
+    if (uri_has_scheme(text))
+        dot_segments_remove(text, &resolved);
+    else
+        buffer_append(&resolved, text.data, text.size);
     enum pawl_error error = members_replace(compile, node, buffer_bytes(&resolved), &written);
     whole = arena_copy(compile->arena, buffer_bytes(&written));
     if (error == PAWL_OK && (resolved.is_failed || written.is_failed || whole.data == NULL))

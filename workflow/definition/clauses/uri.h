@@ -9,7 +9,7 @@ struct compile;
 
 /* "https://" and so on. */
 bool uri_has_scheme(struct bytes uri);
-/* node: a string with a scheme, in which expressions may stand too. */
+/* node: a string that begins with a scheme or an expression, and may contain expressions. */
 MUST_USE enum pawl_error compile_uri(struct compile *compile, struct bytes node,
                                      enum expression_place place, struct template *out);
 
