@@ -9,6 +9,7 @@
 #include "programs/connect/call/values.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
+#include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
 
@@ -18,6 +19,10 @@ struct filling {
     struct arena *arena;
     struct masks *masks;
     struct pawl_diag *diag;
+};
+
+struct named_secret {
+    struct bytes name, text;
 };
 
 /* ---- one secret ---- */
@@ -65,7 +70,15 @@ static bool variable_read(struct bytes name, char variable[], struct buffer *out
     return value != NULL;
 }
 
-/* Its text, without the line end that editors leave. */
+static bool is_blank(struct bytes text)
+{
+    for (size_t i = 0; i < text.size; i++)
+        if (!isspace(text.data[i]))
+            return false;
+    return true;
+}
+
+/* Its text, without the byte order mark and the line end that editors leave. */
 static enum pawl_error text_read(const struct filling *filling, struct bytes name,
                                  struct bytes *text_out)
 {
@@ -87,14 +100,18 @@ static enum pawl_error text_read(const struct filling *filling, struct bytes nam
         text.size--;
     if (text.size > 0 && text.data[text.size - 1] == '\r')
         text.size--;
-    *text_out = arena_copy(filling->arena, buffer_bytes(&text));
-    const bool is_whole = !text.is_failed && (text.size == 0 || text_out->data != NULL);
+    *text_out = arena_copy(filling->arena, text_unmarked(buffer_bytes(&text)));
+    const bool is_empty = !text.is_failed && is_blank(text_unmarked(buffer_bytes(&text)));
+    const bool is_whole = !text.is_failed && text_out->data != NULL;
     buffer_done(&text);
+    if (is_empty)
+        return diag_fail(filling->diag, PAWL_E_INVALID, "the secret '%.*s' is empty; check %s",
+                         (int)name.size, (const char *)name.data,
+                         variable[0] != '\0' ? variable : "its file in --secrets");
     if (!is_whole || !utf8_is_valid(*text_out))
         return diag_fail(filling->diag, PAWL_E_INVALID,
-                         "the secret '%.*s' is no text of at most 1 "
-                         "MiB",
-                         (int)name.size, (const char *)name.data);
+                         "the secret '%.*s' is not UTF-8 text of at most 1 MiB", (int)name.size,
+                         (const char *)name.data);
     return PAWL_OK;
 }
 
@@ -122,17 +139,51 @@ enum pawl_error masks_add(struct masks *masks, struct arena *arena, struct bytes
     return PAWL_OK;
 }
 
+static enum pawl_error string_mask(const struct filling *filling, struct bytes secret,
+                                   struct bytes text)
+{
+    struct masks *masks = filling->masks;
+    size_t at = 0;
+    while (at < text.size && (!iscntrl(text.data[at]) || text.data[at] == '\t'))
+        at++;
+    if (at < text.size) {
+        if (!ARENA_RESERVE(filling->arena, &masks->named, &masks->named_capacity,
+                           masks->named_count + 1))
+            return PAWL_E_NO_MEMORY;
+        masks->named[masks->named_count++] = (struct named_secret){secret, text};
+    }
+    return masks_add(masks, filling->arena, text);
+}
+
+const char *masks_control_hint(const struct masks *masks, struct arena *arena, struct bytes text)
+{
+    for (size_t i = 0; i < masks->named_count; i++) {
+        const struct named_secret *secret = &masks->named[i];
+        char hint[NAME_BYTES_MAX + 80];
+        if (text.size == 0 ||
+            memmem(text.data, text.size, secret->text.data, secret->text.size) == NULL)
+            continue;
+        snprintf(hint, sizeof hint,
+                 ": the secret '%.*s' has a line break or another control character",
+                 (int)secret->name.size, (const char *)secret->name.data);
+        const char *copy = arena_string(arena, bytes_string(hint));
+        return copy != NULL ? copy : "";
+    }
+    return "";
+}
+
 /* Masks every string in a value, and every number that is long enough to be a credential. */
-static enum pawl_error value_mask(const struct filling *filling, struct bytes value)
+static enum pawl_error value_mask(const struct filling *filling, struct bytes secret,
+                                  struct bytes value)
 {
     enum { NUMBER_BYTES_MIN = 4 };
     struct value_cursor elements = elements_of(value), members = members_of(value);
     struct buffer buffer = {0};
     struct bytes name, part;
     while (element_next(&elements, &part) || member_next(&members, &name, &part))
-        TRY(value_mask(filling, part));
+        TRY(value_mask(filling, secret, part));
     if (value_string(value, &part))
-        return masks_add(filling->masks, filling->arena, part);
+        return string_mask(filling, secret, part);
     if (value_kind_of(value) != VALUE_INTEGER && value_kind_of(value) != VALUE_UNSIGNED)
         return PAWL_OK;
     value_text_append(value, &buffer);
@@ -162,7 +213,7 @@ static enum pawl_error secret_read(const struct filling *filling, struct bytes w
                              (int)name.size, (const char *)name.data, (int)utf8_cut(text, 80).size,
                              (const char *)text.data);
     }
-    return value_mask(filling, *value_out);
+    return value_mask(filling, name, *value_out);
 }
 
 /* ---- arguments ---- */

@@ -18,14 +18,19 @@
 struct masks {
     struct bytes *texts;
     size_t count, capacity;
+    struct named_secret *named; /* those with a control character */
+    size_t named_count, named_capacity;
 };
 
 /* The arguments of a step with all secrets in their places, where the list that came with them says
  * that they are. directory NULL: there is none. PAWL_E_FORBIDDEN: one is not here; PAWL_E_INVALID:
- * one is of another form. diag never shows one. */
+ * one is empty or of another form. diag never shows one. */
 MUST_USE enum pawl_error secrets_fill(const char *directory, struct bytes arguments,
                                       struct arena *arena, struct bytes *filled_out,
                                       struct masks *masks, struct pawl_diag *diag);
+/* Returns the end of an error message that names a secret with a control character in `text`, or ""
+ * if there is none. */
+const char *masks_control_hint(const struct masks *masks, struct arena *arena, struct bytes text);
 /* One more text that nothing tells. It must last as long as the arena. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error masks_add(struct masks *masks, struct arena *arena, struct bytes text);
 /* Appends `text` with "***" for each of them, also where it is percent-encoded or escaped as in a

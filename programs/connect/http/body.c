@@ -1,6 +1,7 @@
 #include "programs/connect/http/body.h"
 
 #include "programs/connect/call/values.h"
+#include "programs/connect/http/binary.h"
 #include "programs/connect/http/charset.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/style.h"
@@ -49,6 +50,24 @@ static enum pawl_error style_reject(struct call *call, struct bytes name)
     return call_refuse(call, "configuration",
                        "the style of the field '%s' is unsupported or cannot represent its value",
                        call_quote(call, name));
+}
+
+/* Rejects a marked value with a member that would be ignored. */
+static enum pawl_error marked_check(struct call *call, struct bytes value, bool is_part)
+{
+    struct value_cursor members = members_of(value);
+    struct bytes name, member;
+    while (member_next(&members, &name, &member)) {
+        const bool is_label =
+            bytes_equal(name, KEY("filename")) || bytes_equal(name, KEY("contentType"));
+        if (!bytes_equal(name, KEY(BINARY_KEY)) &&
+            !(is_part && is_label && value_kind_of(member) == VALUE_STRING))
+            return call_refuse(call, "configuration",
+                               "cannot use '%s' beside '" BINARY_KEY "'; only a multipart field "
+                               "can have more members, the strings 'filename' and 'contentType'",
+                               call_quote(call, name));
+    }
+    return PAWL_OK;
 }
 
 /* ---- application/x-www-form-urlencoded ---- */
@@ -108,20 +127,32 @@ static enum pawl_error part_add(struct call *call, struct request *request, stru
                                 struct bytes value, struct bytes options)
 {
     struct bytes type = value_map_string(options, KEY("contentType"));
+    struct bytes filename = name;
+    const bool is_marked = binary_is_marked(value);
     struct part part = {.name = arena_string(&call->arena, name),
-                        .is_file = value_map_is_true(options, KEY("isFile"))};
-    TRY(occurrence_encode(call, name, value, options, &part.data));
-    if (!is_one_line(name) || !is_one_line(type))
+                        .is_file = is_marked || value_map_is_true(options, KEY("isFile"))};
+    if (is_marked) {
+        TRY(marked_check(call, value, true));
+        if (value_map_string(value, KEY("filename")).size > 0)
+            filename = value_map_string(value, KEY("filename"));
+        if (value_map_string(value, KEY("contentType")).size > 0)
+            type = value_map_string(value, KEY("contentType"));
+    }
+    TRY(binary_unpack(call, value, type, &part.data));
+    if (part.data.data == NULL)
+        TRY(occurrence_encode(call, name, value, options, &part.data));
+    if (!is_one_line(name) || !is_one_line(filename) || !is_one_line(type))
         return call_refuse(call, "configuration",
                            "the name or the media type of the field '%s' has a control character",
                            call_quote(call, name));
     /* A list or a range of media types does not say which one this content has. */
     if (type.size == 0 || memchr(type.data, ',', type.size) != NULL || content_is_range(type))
-        type = is_structured(value) ? KEY("application/json")
-               : part.is_file       ? KEY("application/octet-stream")
-                                    : KEY("");
+        type = is_structured(value) && !is_marked ? KEY("application/json")
+               : part.is_file                     ? KEY("application/octet-stream")
+                                                  : KEY("");
     part.type = arena_string(&call->arena, type);
-    if (part.name == NULL || part.type == NULL ||
+    part.filename = arena_string(&call->arena, filename);
+    if (part.name == NULL || part.type == NULL || part.filename == NULL ||
         !ARENA_RESERVE(&call->arena, &request->parts, &request->part_capacity,
                        request->part_count + 1))
         return PAWL_E_NO_MEMORY;
@@ -154,7 +185,7 @@ static enum pawl_error multipart_set(struct call *call, struct request *request,
     while (member_next(&members, &name, &value)) {
         const struct bytes options = value_map_part(fields, name);
         bool explodes = true;
-        if (value_kind_of(value) == VALUE_MAP && has_style(options))
+        if (value_kind_of(value) == VALUE_MAP && !binary_is_marked(value) && has_style(options))
             return style_reject(call, name);
         if (value_kind_of(value) == VALUE_ARRAY &&
             value_boolean(value_map_part(options, KEY("explode")), &explodes) && !explodes)
@@ -208,14 +239,23 @@ enum pawl_error body_set(struct call *call, struct request *request, struct byte
 {
     struct buffer text = {0};
     const bool is_string = value_kind_of(value) == VALUE_STRING;
+    const bool is_marked = binary_is_marked(value);
     if (strcmp(request->method, "HEAD") == 0)
         return call_refuse(call, "configuration", "a HEAD request cannot have a body");
     TRY(request_header(call, request, KEY("Content-Type"),
-                       is_string ? KEY("text/plain; charset=utf-8") : KEY("application/json"),
+                       is_string   ? KEY("text/plain; charset=utf-8")
+                       : is_marked ? KEY("application/octet-stream")
+                                   : KEY("application/json"),
                        false));
     const char *const header = request_find_header(request, "content-type")->value;
     const struct bytes type = bytes_of(header, strlen(header));
     request->has_body = true;
+    if (is_marked)
+        TRY(marked_check(call, value, false));
+    if (is_marked || request_find_header(request, "content-transfer-encoding") == NULL)
+        TRY(binary_unpack(call, value, type, &request->body));
+    if (request->body.data != NULL)
+        return PAWL_OK;
     if (content_is(type, CONTENT_MULTIPART) && value_kind_of(value) == VALUE_MAP)
         return multipart_set(call, request, value, fields);
     if (content_is(type, CONTENT_MULTIPART) && strstr(header, "boundary=") == NULL)

@@ -5,7 +5,8 @@
 #include "programs/connect/http/request.h"
 
 /* Sets the body. The media type is the request's Content-Type; without one, a string is sent as
- * text/plain and any other value as JSON. Fails the call if the type cannot represent the value.
+ * text/plain and any other value as JSON; binary.h describes the values that stand for bytes. Fails
+ * the call if the type cannot represent the value.
  *
  * `fields` is empty for `call: http`. For an OpenAPI operation it maps the name of a form field to
  * its options: those of style_append, `contentType`, and `isFile`. */

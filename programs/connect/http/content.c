@@ -74,6 +74,29 @@ static bool is_text(struct bytes type)
            begins(type, CONTENT_FORM);
 }
 
+bool content_is_binary(struct bytes type)
+{
+    static const char *const prefixes[] = {"image/",
+                                           "audio/",
+                                           "video/",
+                                           "font/",
+                                           "application/vnd.openxmlformats-officedocument.",
+                                           "application/vnd.oasis.opendocument."};
+    static const char *const suffixes[] = {"/pdf", "zip",     "/zstd",    "/x-tar",   "/msword",
+                                           "cbor", "msgpack", "protobuf", ".parquet", "/wasm"};
+    /* A parameter such as ";base64" says that the service expects the encoded form. */
+    if (is_text(type) || content_is_json(type) || memmem(type.data, type.size, "base64", 6) != NULL)
+        return false;
+    type = bare(type);
+    for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++)
+        if (begins(type, prefixes[i]))
+            return true;
+    for (size_t i = 0; i < sizeof suffixes / sizeof suffixes[0]; i++)
+        if (ends(type, suffixes[i]))
+            return true;
+    return false;
+}
+
 bool content_decode(struct bytes body, struct bytes type, bool prefers_utf8, struct buffer *out)
 {
     const struct bytes mark = BYTES_LITERAL("\xef\xbb\xbf");

@@ -16,6 +16,8 @@ extern const struct value_limits response_limits;
 bool content_is(struct bytes type, const char *name);
 /* "application/problem+json; charset=utf-8" is JSON. */
 bool content_is_json(struct bytes type);
+/* Returns true for a format of which base64 text is never a valid instance, such as PDF or PNG. */
+bool content_is_binary(struct bytes type);
 /* Returns true for a media range, which has an asterisk in place of a type or a subtype. */
 bool content_is_range(struct bytes type);
 /* Returns false for a media type that is known to have a syntax other than JSON's. */

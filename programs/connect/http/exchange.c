@@ -247,7 +247,7 @@ static curl_mime *multipart_make(CURL *curl, const struct request *request)
         if (curl_mime_name(part, given->name) != CURLE_OK ||
             curl_mime_data(part, (const char *)given->data.data, given->data.size) != CURLE_OK ||
             (given->type[0] != '\0' && curl_mime_type(part, given->type) != CURLE_OK) ||
-            (given->is_file && curl_mime_filename(part, given->name) != CURLE_OK)) {
+            (given->is_file && curl_mime_filename(part, given->filename) != CURLE_OK)) {
             curl_mime_free(mime);
             mime = NULL;
         }

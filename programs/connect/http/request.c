@@ -44,9 +44,9 @@ enum pawl_error request_header(struct call *call, struct request *request, struc
     static const char *const ours[] = {"connection", "content-length", "transfer-encoding", "te",
                                        "upgrade"};
     if (!is_token(name) || !is_one_line(value))
-        return call_refuse(call, "configuration",
-                           "the header '%s' has a name or a value that HTTP cannot carry",
-                           call_quote(call, name));
+        return call_refuse(
+            call, "configuration", "the header '%s' has a name or a value that HTTP cannot carry%s",
+            call_quote(call, name), masks_control_hint(&call->masks, &call->arena, value));
     struct header header = {.name = arena_string(&call->arena, name),
                             .value = arena_string(&call->arena, value),
                             .is_secret = is_secret};
@@ -108,8 +108,9 @@ enum pawl_error request_password(struct call *call, struct request *request, str
     if (request->user == NULL || request->password == NULL)
         return PAWL_E_NO_MEMORY;
     if (!is_one_line(user) || !is_one_line(password)) /* RFC 7617, 2 */
-        return call_refuse(call, "configuration",
-                           "the username or the password has a control character");
+        return call_refuse(
+            call, "configuration", "the username or the password has a control character%s",
+            masks_control_hint(&call->masks, &call->arena, is_one_line(user) ? password : user));
     return is_digest ? PAWL_OK : basic_mask(call, request);
 }
 
@@ -120,7 +121,8 @@ enum pawl_error request_uri(struct call *call, struct request *request, struct b
 {
     struct url url;
     if (!is_one_line(endpoint))
-        return call_refuse(call, "configuration", "the endpoint is no URI");
+        return call_refuse(call, "configuration", "the endpoint is no URI%s",
+                           masks_control_hint(&call->masks, &call->arena, endpoint));
     request->uri = url_with_query(&call->arena, endpoint, query);
     if (request->uri == NULL)
         return PAWL_E_NO_MEMORY;

@@ -15,6 +15,7 @@ struct part {
     const char *type; /* empty: plain text */
     struct bytes data;
     bool is_file;
+    const char *filename; /* if it is a file */
 };
 
 struct request {

@@ -16,7 +16,7 @@ class Asked:
         self.method, self.path, self.whole = handler.command, parts.path, handler.path
         self.query = dict(urllib.parse.parse_qsl(parts.query))
         self.headers = {name.lower(): value for name, value in handler.headers.items()}
-        self.body = body.decode(errors='replace')
+        self.raw, self.body = body, body.decode(errors='replace')
 
 
 class Stub:

@@ -76,6 +76,34 @@ static void test_secret_that_is_not_there_is_forbidden(void **state)
     }
 }
 
+static void test_secret_has_no_byte_order_mark_and_is_not_empty(void **state)
+{
+    (void)state;
+    static const char *const rows[][2] = {
+        /* the variable, what it becomes (NULL: rejected) */
+        {"\xef\xbb\xbfk2\r\n", "\"k2\""},
+        {"\xef\xbb\xbf{\"a\":\"\"}", "{\"a\":\"\"}"},
+        {" k2\n\n", "\" k2\\n\""},
+        {"", NULL},
+        {" \r\n\n", NULL},
+        {"\xef\xbb\xbf", NULL},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        enum pawl_error error;
+        struct pawl_diag diag = {0};
+        setenv("PAWL_SECRET_SAVED", rows[i][0], 1);
+        const char *text =
+            filled("{\"a\":[{\"secret\":[\"saved\"]}],\"secrets\":[[\"a\"]]}", &error, &diag);
+        if (rows[i][1] != NULL) {
+            assert_non_null(text);
+            assert_memory_equal(text + strlen("{\"a\":"), rows[i][1], strlen(rows[i][1]));
+        } else {
+            assert_int_equal(error, PAWL_E_INVALID);
+            assert_string_equal(diag.text, "the secret 'saved' is empty; check PAWL_SECRET_SAVED");
+        }
+    }
+}
+
 static void test_masks_hide_the_longest(void **state)
 {
     (void)state;
@@ -96,6 +124,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_secrets_are_put_where_the_list_says),
         cmocka_unit_test(test_secret_that_is_not_there_is_forbidden),
+        cmocka_unit_test(test_secret_has_no_byte_order_mark_and_is_not_empty),
         cmocka_unit_test(test_masks_hide_the_longest),
     };
     setenv("PAWL_SECRET_MY_KEY", "k1\n", 1);
