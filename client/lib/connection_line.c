@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "proto/base/text_place.h"
 #include "proto/messages/address.h"
 
 static const struct bytes scheme = BYTES_INITIAL("pawl://");
@@ -26,7 +27,7 @@ static struct bytes without_spaces(struct bytes text)
 /* Also removes enclosing quotes, which `docker --env-file` and similar tools keep. */
 static struct bytes trimmed(struct bytes text)
 {
-    text = without_spaces(text);
+    text = without_spaces(text_unmarked(text));
     const bool is_quoted = text.size >= 2 && (text.data[0] == '"' || text.data[0] == '\'') &&
                            text.data[text.size - 1] == text.data[0];
     return is_quoted ? without_spaces(bytes_of(text.data + 1, text.size - 2)) : text;
@@ -129,6 +130,9 @@ static enum pawl_error line_read(struct bytes text, bool is_public,
                                  struct connection_line *line_out, struct pawl_diag *diag)
 {
     struct connection_line line = {0};
+    if (trimmed(text).size == 0)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the credential is empty; expected one line that starts with pawl://");
     if (!connection_line_is_one(text))
         return diag_fail(diag, PAWL_E_INVALID,
                          "not a connection string; expected one line that starts with pawl://");

@@ -16,6 +16,7 @@
 #include "programs/gateway/http/tls.h"
 #include "programs/gateway/openapi/document.h"
 #include "programs/gateway/service/console.h"
+#include "proto/base/text_place.h"
 #include "runtime/clock.h"
 #include "runtime/file.h"
 
@@ -54,7 +55,7 @@ static enum pawl_error cookie_key_read(const char *path, uint8_t key_out[TICKET_
 {
     struct buffer content = {0};
     enum pawl_error error = file_read_regular(path, "cookie key", &content, diag);
-    const struct bytes text = text_trim(buffer_bytes(&content));
+    const struct bytes text = text_trim(text_unmarked(buffer_bytes(&content)));
     if (error == PAWL_OK && text.size < COOKIE_KEY_BYTES_MIN)
         error = diag_fail(diag, PAWL_E_INVALID,
                           "the cookie key %s is shorter than %d bytes; generate one with: "

@@ -9,6 +9,7 @@
 
 #include "programs/traces/otlp.h"
 #include "proto/base/arena.h"
+#include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
 
 enum { TIMEOUT_MS_DEFAULT = 10000, PAIRS_MAX = 128 };
@@ -23,7 +24,8 @@ struct variable {
 static const char *value_of(const char *name)
 {
     const char *value = getenv(name);
-    return value != NULL && value[0] != '\0' ? value : NULL;
+    const struct bytes text = text_unmarked(bytes_string(value != NULL ? value : ""));
+    return text.size > 0 ? (const char *)text.data : NULL;
 }
 
 /* The variable for traces overrides the one for all signals. */
@@ -178,7 +180,8 @@ static enum pawl_error pairs_read(const char *name, struct pairs *pairs, struct 
                              "item %zu of %s is malformed; expected key=value,key=value", number,
                              name);
         if (!is_blank && !pair_set(pairs, key, value))
-            return diag_fail(diag, PAWL_E_INVALID, "%s has too many items", name);
+            return diag_fail(diag, PAWL_E_INVALID, "%s has too many items; the limit is %d", name,
+                             PAIRS_MAX);
         at = end + (*end == ',');
     }
     return PAWL_OK;

@@ -2,6 +2,8 @@
 
 #include <sodium.h>
 
+#include "proto/base/text_place.h"
+
 enum { VARIANT = sodium_base64_VARIANT_URLSAFE_NO_PADDING, CHECK_BYTES = 4 };
 static const struct bytes prefix = BYTES_INITIAL("pawl1");
 
@@ -48,6 +50,7 @@ enum pawl_error join_token_read(struct bytes text, struct arena *arena,
     enum { KEYS_BYTES = 2 * KEY_BYTES };
     uint8_t check[CHECK_BYTES];
     size_t size = 0;
+    text = text_unmarked(text);
     if (text.size > JOIN_TOKEN_BYTES_MAX || text.size <= prefix.size ||
         memcmp(text.data, prefix.data, prefix.size) != 0)
         return refuse(diag);

@@ -36,7 +36,8 @@ static void test_line_parts_are_what_they_say(void **state)
 {
     struct connection_line line;
     (void)state;
-    const char *text = "  pawl://a:1,b:2/shop?secret=" SECRET "&cluster=" CLUSTER "\r\n";
+    const char *text =
+        "\xef\xbb\xbf  pawl://a:1,b:2/shop?secret=" SECRET "&cluster=" CLUSTER "\r\n";
     assert_int_equal(connection_line_read(bytes_string(text), &line, NULL), PAWL_OK);
     assert_string_equal(line.nodes, "a:1,b:2");
     assert_string_equal(line.namespace_name, "shop");
@@ -51,7 +52,8 @@ static void test_line_wrong_is_refused_in_words(void **state)
     static const struct {
         const char *text, *words;
     } wrong[] = {
-        {"", "starts with pawl://"},
+        {"", "the credential is empty"},
+        {"\xef\xbb\xbf\r\n", "the credential is empty"},
         {"10.0.0.1:4770", "starts with pawl://"},
         {"http://10.0.0.1:4770" KEYS, "starts with pawl://"},
         {"PAWL://10.0.0.1:4770" KEYS, "starts with pawl://"},

@@ -52,7 +52,7 @@ def test_sessions(test):
     assert 'Max-Age=0' in gateway.delete('/v1/login').headers['Set-Cookie']
 
     # The key is shared, whatever line ending the file has.
-    same = Gateway(test, '--cookie-key', test.write('copy', 'k' * 32 + '\r\n')).start()
+    same = Gateway(test, '--cookie-key', test.write('copy', '\ufeff' + 'k' * 32 + '\r\n')).start()
     assert whoami(same).status == 200
     rebound = {'Host': f'other.example.com:{same.port}'}
     check_problem(whoami(same, **rebound), 403, 'FORBIDDEN', '--hosts')

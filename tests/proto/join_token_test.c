@@ -31,6 +31,11 @@ static void test_a_token_is_one_line_and_read_back(void **state)
     assert_int_equal(token.cluster[31], 7);
     assert_int_equal(token.secret[0], 0xfe);
     assert_true(bytes_equal(token.addresses, BYTES_LITERAL("n1.example:4770,[::1]:4770")));
+    struct buffer marked = {0};
+    buffer_append(&marked, "\xef\xbb\xbf", 3);
+    buffer_append(&marked, text.data, text.size);
+    assert_int_equal(join_token_read(buffer_bytes(&marked), &arena, &token, NULL), PAWL_OK);
+    buffer_done(&marked);
     buffer_done(&text);
     arena_done(&arena);
 }

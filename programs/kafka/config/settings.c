@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "programs/common/shell/text_file.h"
+#include "proto/base/text_place.h"
 
 enum { SECRET_BYTES_MAX = 1 << 20 };
 
@@ -61,9 +62,12 @@ static enum pawl_error reference_read(const struct document *document, struct by
         return document_fail(document, node, "%s needs either 'file' or 'env'", setting->name);
     if (file != NULL)
         return file_read(document, node, file, &setting->value);
-    setting->value = getenv(variable);
-    if (setting->value == NULL || setting->value[0] == '\0')
+    const char *value = getenv(variable);
+    if (value == NULL)
         return document_fail(document, node, "the environment variable %s is not set", variable);
+    setting->value = (const char *)text_unmarked(bytes_string(value)).data;
+    if (setting->value[strspn(setting->value, " \t\r\n")] == '\0')
+        return document_fail(document, node, "the environment variable %s is empty", variable);
     return PAWL_OK;
 }
 
