@@ -5,6 +5,7 @@
  *    the usual message. What it leaves is looked up pair by pair.
  */
 #include <assert.h>
+#include <stdio.h>
 
 #include "proto/base/utf8.h"
 #include "proto/codec/codec_loops.h"
@@ -16,6 +17,14 @@ static enum pawl_error fail(const struct decoder *decoder, const struct field *f
     if (field == NULL)
         return diag_fail(decoder->diag, error, "%s: %s", decoder->schema->name, what);
     return diag_fail(decoder->diag, error, "%s.%s: %s", decoder->schema->name, field->name, what);
+}
+
+__attribute__((cold)) static enum pawl_error
+limit_fail(const struct decoder *decoder, const struct field *field, const char *what, size_t max)
+{
+    char text[80];
+    snprintf(text, sizeof text, "%s; the limit is %zu", what, max);
+    return fail(decoder, field, PAWL_E_LIMIT, text);
 }
 
 static inline enum pawl_error head_take(struct decoder *decoder, const struct field *field,
@@ -60,7 +69,7 @@ enum pawl_error string_decode(struct decoder *decoder, const struct field *field
     struct value_head head;
     TRY(head_take(decoder, field, VALUE_STRING, "expected a string", &head));
     if (head.bytes.size > field_bytes_max(field))
-        return fail(decoder, field, PAWL_E_LIMIT, "too long");
+        return limit_fail(decoder, field, "too long", field_bytes_max(field));
     if (!utf8_is_valid(head.bytes))
         return fail(decoder, field, PAWL_E_INVALID, "not UTF-8");
     *out = head.bytes;
@@ -72,7 +81,7 @@ enum pawl_error binary_decode(struct decoder *decoder, const struct field *field
     struct value_head head;
     TRY(head_take(decoder, field, VALUE_BINARY, "expected binary", &head));
     if (head.bytes.size > field_bytes_max(field))
-        return fail(decoder, field, PAWL_E_LIMIT, "too long");
+        return limit_fail(decoder, field, "too long", field_bytes_max(field));
     *out = head.bytes;
     return PAWL_OK;
 }
@@ -111,7 +120,7 @@ enum pawl_error list_decode(struct decoder *decoder, const struct field *field, 
     struct value_head head;
     TRY(head_take(decoder, field, VALUE_ARRAY, "expected a list", &head));
     if (head.count > field_count_max(field))
-        return fail(decoder, field, PAWL_E_LIMIT, "too many elements");
+        return limit_fail(decoder, field, "too many elements", field_count_max(field));
     if (head.count == 0)
         return PAWL_OK;
     const size_t element_bytes = field_element_bytes(field);
@@ -172,7 +181,7 @@ static enum pawl_error message_decode(struct decoder *decoder, uint8_t *message)
     struct value_head head;
     assert(schema->field_count <= SCHEMA_FIELDS_MAX);
     if (decoder->depth == MESSAGE_DEPTH_MAX)
-        return fail(decoder, NULL, PAWL_E_LIMIT, "nested too deeply");
+        return limit_fail(decoder, NULL, "nested too deeply", MESSAGE_DEPTH_MAX);
     TRY(head_take(decoder, NULL, VALUE_MAP, "expected a message", &head));
     decoder->pair_count = head.count;
     decoder->seen = 0;

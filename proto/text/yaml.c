@@ -154,9 +154,12 @@ static enum pawl_error document_start(struct reader *reader, const yaml_event_t 
 
 static enum pawl_error anchors_fail(const struct reader *reader, size_t offset)
 {
-    const bool is_limit = reader->anchors.is_past_limit;
-    return fail(reader, offset, is_limit ? PAWL_E_LIMIT : PAWL_E_NO_MEMORY,
-                is_limit ? "there is too much that has an anchor" : "no memory for the anchors");
+    if (!reader->anchors.is_past_limit)
+        return fail(reader, offset, PAWL_E_NO_MEMORY, "no memory for the anchors");
+    text_place_tell(reader->text, offset, reader->diag);
+    return diag_fail(reader->diag, PAWL_E_LIMIT,
+                     "there is too much that has an anchor; the limit is %d anchors and %zu MiB",
+                     TEXT_ANCHORS_MAX, TEXT_ANCHORED_MAX >> 20);
 }
 
 static enum pawl_error container_start(struct reader *reader, bool is_map,

@@ -56,9 +56,10 @@ static enum pawl_error definition_make(struct bytes value, const struct reading 
     definition->arena.limit = DEFINITION_COMPILED_MAX;
     enum pawl_error error = definition_compile(value, reading, definition);
     if (error != PAWL_OK && definition->arena.is_past_limit)
-        error = diag_fail(
-            reading->diag, PAWL_E_LIMIT,
-            "the compiled definition needs too much memory; use fewer or smaller expressions");
+        error = diag_fail(reading->diag, PAWL_E_LIMIT,
+                          "the compiled definition needs too much memory; the limit is %zu MiB; "
+                          "use fewer or smaller expressions",
+                          DEFINITION_COMPILED_MAX >> 20);
     if (error != PAWL_OK) {
         definition_free(definition);
         return error;

@@ -20,7 +20,7 @@ static struct bytes brief(const struct text *text)
 
 static enum pawl_error report_limit(const struct work *work, struct pawl_diag *diag)
 {
-    return diag_fail(diag, PAWL_E_LIMIT, "the expression was stopped: %s", work->limit);
+    return work_limit_report(work, "expression", diag);
 }
 
 /* What a person reads: the error as text, or the limit that was passed. */

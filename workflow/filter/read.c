@@ -467,8 +467,11 @@ static enum pawl_error either_read(struct reader *reader, const struct filter **
 static enum pawl_error one_read(struct reader *reader, const struct filter **filter_out)
 {
     const struct filter *inner = NULL;
-    if (reader->depth == DEPTH_MAX)
-        return wrong(reader, &reader->piece, "the query is nested too deeply");
+    if (reader->depth == DEPTH_MAX) {
+        char why[64];
+        snprintf(why, sizeof why, "the query is nested too deeply; the limit is %d", DEPTH_MAX);
+        return wrong(reader, &reader->piece, why);
+    }
     if (is_word(reader, "not")) {
         go_on(reader);
         reader->depth++;

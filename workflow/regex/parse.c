@@ -12,6 +12,13 @@ struct parser {
     bool is_quoted;   /* behind \Q */
 };
 
+static void depth_fail(struct reader *reader)
+{
+    reader->error =
+        diag_fail(reader->diag, PAWL_E_LIMIT,
+                  "a regular expression nests too deeply; the limit is %d", REGEX_DEPTH_MAX);
+}
+
 static struct pattern *parse_choice(struct parser *parser);
 
 static struct pattern *node_new(struct parser *parser, enum pattern_kind kind)
@@ -69,7 +76,7 @@ static struct pattern **adopt(struct parser *parser, struct pattern *parent, str
     if (child == NULL)
         return NULL;
     if (child->depth >= REGEX_DEPTH_MAX) {
-        reader_limit(parser->reader, "a regular expression nests too deeply");
+        depth_fail(parser->reader);
         return NULL;
     }
     if (child->depth >= parent->depth)
@@ -134,7 +141,7 @@ static struct pattern *parse_inside(struct parser *parser, uint32_t options)
 {
     const uint32_t outside = parser->options;
     if (parser->depth == REGEX_DEPTH_MAX) {
-        reader_limit(parser->reader, "a regular expression nests too deeply");
+        depth_fail(parser->reader);
         return NULL;
     }
     parser->depth++;

@@ -15,7 +15,7 @@ bool reader_fail_name(struct reader *reader, const char *before, struct bytes na
     return false;
 }
 
-bool reader_limit(struct reader *reader, const char *message)
+static bool reader_limit(struct reader *reader, const char *message)
 {
     reader->error = diag_fail(reader->diag, PAWL_E_LIMIT, "%s", message);
     return false;

@@ -18,7 +18,6 @@ struct reader {
 bool reader_fail(struct reader *reader, const char *message);
 bool reader_fail_name(struct reader *reader, const char *before, struct bytes name,
                       const char *after);
-bool reader_limit(struct reader *reader, const char *message);
 
 bool reader_charge(struct reader *reader, uint64_t steps);
 /* Zeroed memory, paid for; NULL: the reader has failed. */

@@ -98,7 +98,8 @@ bool hold_schema(struct hold *hold, struct datum schema, struct datum value, con
     if (schema.kind == DATUM_FALSE)
         return hold_deny(hold, way, fits_out, "must not be there");
     if (hold->depth == NESTING_MAX)
-        return work_limit(hold->work, "its schemas lead to each other without end");
+        return work_limit_of(hold->work, "its schemas lead to each other without end", NESTING_MAX,
+                             "nested schemas");
     if (!datum_open(hold->work, schema, &question.schema))
         return false;
     hold->depth++;
@@ -413,7 +414,7 @@ static enum pawl_error outcome(struct work *work, const struct schema_means *mea
     *means->fuel = work->fuel;
     if (is_done)
         return fits ? PAWL_OK : PAWL_E_EXPRESSION;
-    return diag_fail(diag, PAWL_E_LIMIT, "the schema was stopped: %s", work->limit);
+    return work_limit_report(work, "schema", diag);
 }
 
 enum pawl_error schema_check(struct bytes schema, const struct schema_means *means,

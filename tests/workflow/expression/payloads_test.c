@@ -109,6 +109,30 @@ static enum pawl_error evaluate(const char *text, struct bytes input, struct are
     return expression_evaluate(expression, &context, value_out, NULL, diag);
 }
 
+static void test_a_limit_error_names_the_limit(void **state)
+{
+    static const char *const rows[][2] = {
+        {"[range(12000) | {a: 1, b: 2, c: 3, d: 4, e: 5, f: 6}]",
+         "the limit is 131072 scalars, keys, arrays and objects"},
+        {"[range(2) | \"a\" * 600000]", "its output is too large; the limit is 1048576 bytes"},
+        {"[range(2) | \"a\" * 600000] | tojson", "too long; the limit is 1048576 bytes"},
+        {"reduce range(65) as $i (0; [.])", "the limit is 64 levels"},
+        {"setpath([range(65)]; 1)", "the limit is 64 levels"},
+        {"\"[\" * 65 + \"]\" * 65 | fromjson", "more than 64 levels"},
+        {"\"a\" | test(\"(\" * 300)", "nests too deeply; the limit is 256"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct arena arena = {.limit = HEAVY_ARENA_MAX};
+        struct pawl_diag diag = {0};
+        struct bytes value;
+        if (evaluate(rows[i][0], value_null, &arena, &value, &diag) != PAWL_E_LIMIT ||
+            strstr(diag.text, rows[i][1]) == NULL)
+            fail_msg("%s: %s", rows[i][0], diag.text);
+        arena_done(&arena);
+    }
+}
+
 /* It may fail, as of a wrong type, and may make what is too large for a value. */
 static bool is_stopped(const char *program, size_t size, struct bytes payload)
 {
@@ -151,6 +175,7 @@ static void test_largest_payloads_go_through_builtins(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_largest_payloads_go_through_builtins)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_a_limit_error_names_the_limit),
+                                       cmocka_unit_test(test_largest_payloads_go_through_builtins)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -115,8 +115,10 @@ bool value_fromjson(struct work *work, struct datum input, const struct datum *a
         return false;
     struct buffer buffer = {.data = memory, .capacity = capacity, .limit = capacity};
     const enum pawl_error error = json_read(datum_bytes(input), NULL, &buffer, &diag);
-    if (error == PAWL_E_LIMIT)
-        return work_limit(work, "a JSON text is too large");
+    if (error == PAWL_E_LIMIT) {
+        const char *limit = arena_string(work->arena, bytes_string(diag.text));
+        return work_limit(work, limit != NULL ? limit : "a JSON text is too large");
+    }
     if (error != PAWL_OK)
         return work_fail(work, "%s (while parsing '%a')", diag.text, &input);
     *output_out = datum_of_value(buffer_bytes(&buffer));

@@ -146,7 +146,7 @@ static bool deepen(struct work *work, struct datum *container, struct datum chil
     if (child.kind < DATUM_ARRAY)
         return true;
     if (child.depth >= DATUM_DEPTH_MAX)
-        return work_limit(work, "a value nests too deeply");
+        return work_limit_of(work, "a value nests too deeply", DATUM_DEPTH_MAX, "levels");
     if (container->depth <= child.depth)
         container->depth = (uint8_t)(child.depth + 1);
     return true;

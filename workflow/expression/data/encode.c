@@ -18,21 +18,24 @@ enum { SCALAR_BYTES_MAX = 9, HEAD_BYTES_MAX = 5 };
 
 static bool too_large(struct work *work)
 {
-    return work_limit(work, "its output is too large");
+    return work_limit_of(work, "its output is too large", EXPRESSION_OUTPUT_MAX, "bytes");
 }
 
 static bool measure_add(struct measure *measure, size_t byte_count)
 {
     measure->byte_count += byte_count;
     measure->node_count++;
-    if (measure->byte_count > MEASURED_BYTES_MAX || measure->node_count > VALUE_NODES_MAX)
+    if (measure->byte_count > MEASURED_BYTES_MAX)
         return too_large(measure->work);
+    if (measure->node_count > VALUE_NODES_MAX)
+        return work_limit_of(measure->work, "its output is too large", VALUE_NODES_MAX,
+                             "scalars, keys, arrays and objects");
     return work_charge_elements(measure->work, 1);
 }
 
 static bool too_deep(struct work *work)
 {
-    return work_limit(work, "its output nests too deeply");
+    return work_limit_of(work, "its output nests too deeply", VALUE_DEPTH_MAX, "levels");
 }
 
 static bool measure_known(struct measure *measure, struct value_cursor cursor,

@@ -270,7 +270,7 @@ static bool set_element(struct work *work, struct datum target, struct datum key
     if (place < 0)
         return work_fail(work, "Out of bounds negative array index");
     if (place >= UINT32_MAX)
-        return work_limit(work, "an array grows too long");
+        return work_limit_of(work, "an array grows too long", UINT32_MAX, "elements");
     *changed_out = target;
     return datum_array_edit(work, changed_out, (uint32_t)place, value, edit);
 }
@@ -320,7 +320,8 @@ static bool set_from(struct work *work, struct datum target, const struct assign
 /* What a path reaches nests as deep as the path is long. */
 static bool path_is_short(struct work *work, struct datum path)
 {
-    return path.size <= DATUM_DEPTH_MAX || work_limit(work, "a path is too long");
+    return path.size <= DATUM_DEPTH_MAX ||
+           work_limit_of(work, "a path is too long", DATUM_DEPTH_MAX, "levels");
 }
 
 bool path_edit(struct work *work, struct datum target, struct datum path, struct datum value,

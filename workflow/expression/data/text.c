@@ -7,7 +7,7 @@ enum { BRIEF_BYTES_MAX = 14, BRIEF_BYTES_KEPT = 11 };
 static bool text_grow(struct text *text, size_t needed)
 {
     if (needed > EXPRESSION_OUTPUT_MAX)
-        return work_limit(text->work, "a string grows too long");
+        return work_limit_of(text->work, "a string grows too long", EXPRESSION_OUTPUT_MAX, "bytes");
     size_t capacity = text->capacity != 0 ? text->capacity : 64;
     while (capacity < needed)
         capacity *= 2;

@@ -1,10 +1,26 @@
 #include "workflow/expression/data/work.h"
 
-bool work_limit(struct work *work, const char *limit)
+bool work_limit_of(struct work *work, const char *limit, size_t max, const char *unit)
 {
     work->failure = PAWL_E_LIMIT;
     work->limit = limit;
+    work->limit_max = max;
+    work->limit_unit = unit;
     return false;
+}
+
+bool work_limit(struct work *work, const char *limit)
+{
+    return work_limit_of(work, limit, 0, NULL);
+}
+
+enum pawl_error work_limit_report(const struct work *work, const char *subject,
+                                  struct pawl_diag *diag)
+{
+    if (work->limit_unit == NULL)
+        return diag_fail(diag, PAWL_E_LIMIT, "the %s was stopped: %s", subject, work->limit);
+    return diag_fail(diag, PAWL_E_LIMIT, "the %s was stopped: %s; the limit is %zu %s", subject,
+                     work->limit, work->limit_max, work->limit_unit);
 }
 
 bool work_charge(struct work *work, uint64_t units)

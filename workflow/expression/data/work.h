@@ -11,6 +11,7 @@
 #define PAWL_WORKFLOW_EXPRESSION_WORK_H
 
 #include "proto/base/arena.h"
+#include "proto/base/error.h"
 #include "workflow/expression/data/datum.h"
 
 enum {
@@ -29,7 +30,9 @@ struct work {
     uint64_t fuel;
     uint64_t now_us;
     enum pawl_error failure;
-    const char *limit; /* which limit was passed, for people */
+    const char *limit;      /* which limit was passed, for people */
+    const char *limit_unit; /* of limit_max; NULL: the limit has no number */
+    size_t limit_max;
     struct datum error;
     uint32_t edit_count; /* edits begun */
     uint32_t small;      /* elements not yet charged */
@@ -65,6 +68,11 @@ void *work_alloc_charged(struct work *work, size_t size);
 
 /* Fail; always false, so that `return work_limit(...)` reads as one step. */
 bool work_limit(struct work *work, const char *limit);
+/* The same for a limit with a number, such as 64 "levels". */
+bool work_limit_of(struct work *work, const char *limit, size_t max, const char *unit);
+/* Returns PAWL_E_LIMIT, and explains in `diag` why `subject` was stopped. */
+enum pawl_error work_limit_report(const struct work *work, const char *subject,
+                                  struct pawl_diag *diag);
 /* Fail with an error value that a program can catch. */
 bool work_raise(struct work *work, struct datum error);
 

@@ -356,8 +356,13 @@ enum { RESOLVE_DEPTH_MAX = 4 * EXPRESSION_DEPTH_MAX };
 
 static bool resolve(struct compiler *compiler, struct node *node, const struct scope *scope)
 {
-    if (compiler->depth == RESOLVE_DEPTH_MAX)
-        return fail_limit(compiler, "the expression nests too deeply");
+    if (compiler->depth == RESOLVE_DEPTH_MAX) {
+        compiler->error = diag_fail(
+            compiler->diag, PAWL_E_LIMIT,
+            "the expression nests too deeply; the limit is %d with the functions that it calls",
+            RESOLVE_DEPTH_MAX);
+        return false;
+    }
     compiler->depth++;
     const bool is_resolved = resolve_kind(compiler, node, scope);
     compiler->depth--;

@@ -32,6 +32,13 @@ struct node *parser_fail(struct parser *parser, const char *message)
     return NULL;
 }
 
+struct node *parser_fail_past(struct parser *parser, const char *message, size_t max)
+{
+    if (parser->error == PAWL_OK)
+        parser->error = diag_fail(parser->diag, PAWL_E_LIMIT, "%s; the limit is %zu", message, max);
+    return NULL;
+}
+
 struct node *parser_fail_limit(struct parser *parser, const char *message)
 {
     if (parser->error == PAWL_OK)
@@ -74,7 +81,7 @@ struct node *node_new(struct parser *parser, enum node_kind kind, uint32_t child
         depth = child[i]->depth > depth ? child[i]->depth : depth;
     }
     if (depth >= EXPRESSION_DEPTH_MAX)
-        return parser_fail_limit(parser, "the expression nests too deeply");
+        return parser_fail_past(parser, "the expression nests too deeply", EXPRESSION_DEPTH_MAX);
     *node = (struct node){.kind = (uint8_t)kind,
                           .depth = (uint16_t)(depth + 1),
                           .count = child_count,
@@ -313,7 +320,7 @@ static bool enter(struct parser *parser)
         parser->depth++;
         return true;
     }
-    parser_fail_limit(parser, "the expression nests too deeply");
+    parser_fail_past(parser, "the expression nests too deeply", EXPRESSION_DEPTH_MAX);
     return false;
 }
 
@@ -368,7 +375,8 @@ static bool parse_parameters(struct parser *parser, struct parameters *parameter
     do {
         const uint32_t i = parameters->count;
         if (i == PARAMETERS_MAX)
-            return parser_fail_limit(parser, "a function has too many parameters") != NULL;
+            return parser_fail_past(parser, "a function has too many parameters", PARAMETERS_MAX) !=
+                   NULL;
         if (!take_parameter(parser, &parameters->name[i], &parameters->is_value[i]))
             return false;
         parameters->count++;

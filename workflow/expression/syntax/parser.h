@@ -52,6 +52,8 @@ struct node *node_index(struct parser *parser, struct node *key, struct node *ta
 /* Always NULL. */
 struct node *parser_fail(struct parser *parser, const char *message);
 struct node *parser_fail_limit(struct parser *parser, const char *message);
+/* The same for a limit with a number. */
+struct node *parser_fail_past(struct parser *parser, const char *message, size_t max);
 bool parser_is(const struct parser *parser, const char *symbol_or_keyword);
 bool parser_skip(struct parser *parser, const char *symbol_or_keyword);
 bool parser_expect(struct parser *parser, const char *symbol_or_keyword);

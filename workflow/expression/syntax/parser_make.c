@@ -243,7 +243,7 @@ static struct pattern *parse_pattern(struct parser *parser)
 {
     struct pattern *pattern = ARENA_NEW(parser->arena, struct pattern);
     if (pattern == NULL || ++parser->depth > EXPRESSION_DEPTH_MAX) {
-        parser_fail_limit(parser, "the expression nests too deeply");
+        parser_fail_past(parser, "the expression nests too deeply", EXPRESSION_DEPTH_MAX);
         return NULL;
     }
     const bool is_whole = pattern_content(parser, pattern);
@@ -260,7 +260,7 @@ struct patterns *parser_patterns(struct parser *parser)
     }
     do {
         if (patterns->count == sizeof patterns->at / sizeof *patterns->at) {
-            parser_fail_limit(parser, "too many alternatives of ?//");
+            parser_fail_past(parser, "too many alternatives of ?//", patterns->count);
             return NULL;
         }
         struct pattern *pattern = parse_pattern(parser);
@@ -332,7 +332,8 @@ static bool names_add(struct parser *parser, struct names *names, struct bytes n
             return true;
     }
     if (names->count == sizeof names->at / sizeof *names->at)
-        return parser_fail_limit(parser, "too many variables in ?// alternatives") != NULL;
+        return parser_fail_past(parser, "too many variables in ?// alternatives", names->count) !=
+               NULL;
     names->at[names->count++] = name;
     return true;
 }

@@ -37,7 +37,8 @@ static struct node *parse_if(struct parser *parser)
         return NULL;
     if (parser_skip(parser, "elif")) {
         if (++parser->depth > EXPRESSION_DEPTH_MAX)
-            return parser_fail_limit(parser, "the expression nests too deeply");
+            return parser_fail_past(parser, "the expression nests too deeply",
+                                    EXPRESSION_DEPTH_MAX);
         otherwise = parse_if(parser);
         parser->depth--;
     } else if (parser_skip(parser, "else")) {

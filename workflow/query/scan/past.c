@@ -163,9 +163,10 @@ static enum pawl_error signal_look(struct search *search, struct signal_search *
     search->bytes += event.value.size;
     if (signals->count == ARRIVALS_MAX || search->bytes > PAST_BYTES_MAX)
         return diag_fail(search->query->diag, PAWL_E_LIMIT,
-                         "the run received too many signals after '%.*s' to pass them on; no "
-                         "workflow was started; choose a later step, or start a new workflow",
-                         TEXT_OF(search->past.task));
+                         "the run received too many signals after '%.*s' to pass them on; the "
+                         "limit is %d signals and %zu MiB; no workflow was started; choose a later "
+                         "step, or start a new workflow",
+                         TEXT_OF(search->past.task), ARRIVALS_MAX, PAST_BYTES_MAX >> 20);
     if (!ARENA_RESERVE(arena, &found->signals, &found->signal_capacity, signals->count + 1))
         return PAWL_E_NO_MEMORY;
     found->signals[signals->count++] = event;
@@ -218,8 +219,9 @@ static enum pawl_error record_add(struct search *search, const struct journal_re
     if (search->record_count <= PAST_RECORDS_MAX && search->bytes <= PAST_BYTES_MAX)
         return PAWL_OK;
     return diag_fail(query->diag, PAWL_E_LIMIT,
-                     "the history before that step is too large to fork; choose an earlier step, "
-                     "or move the run");
+                     "the history before that step is too large to fork; the limit is %d records "
+                     "and %zu MiB; choose an earlier step, or move the run",
+                     PAST_RECORDS_MAX, PAST_BYTES_MAX >> 20);
 }
 
 /* Newest events first, up to the step that is meant; then its record is the newest of the past. */

@@ -207,7 +207,9 @@ static enum pawl_error memory_check(struct decide *decide)
 {
     if (decide->arena->used - decide->arena_begin <= ARENA_BYTES_MAX / 2)
         return PAWL_OK;
-    return wf_fault(decide, PROBLEM_EXPRESSION, "the expressions of a task take too much memory");
+    return wf_fault(decide, PROBLEM_EXPRESSION,
+                    "the expressions of a task take too much memory; the limit is %zu MiB",
+                    ARENA_BYTES_MAX / 2 >> 20);
 }
 
 static enum pawl_error heavy_get(struct decide *decide, const struct run *run,

@@ -109,9 +109,11 @@ static enum pawl_error refuse(struct decide *decide, const struct evaluation *ev
                               struct pawl_diag *diag)
 {
     if (evaluation->is_relived)
-        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                         "the expressions before that step are too large to replay; choose an "
-                         "earlier step, or move the run");
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_LIMIT,
+            "the expressions before that step are too large to replay; the limit is %d heavy ones, "
+            "with %zu MiB of data and the work of %d; choose an earlier step, or move the run",
+            HEAVIES_MAX, HEAVIES_BYTES_MAX >> 20, HEAVIES_FUEL / HEAVY_FUEL);
     return diag_fail(diag, PAWL_E_EXPRESSION,
                      "the expressions of the task take more work than those of one task may do");
 }

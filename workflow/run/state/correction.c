@@ -332,8 +332,10 @@ static enum pawl_error as_fault(struct decide *decide, enum pawl_error error)
 {
     if (error != PAWL_E_LIMIT)
         return error;
+    const struct pawl_diag cause = decide->decision->diag;
     decide->decision->diag = (struct pawl_diag){.text = ""};
-    return wf_fault(decide, PROBLEM_RUNTIME, "its data is too large with what a person has set");
+    return wf_fault(decide, PROBLEM_RUNTIME, "its data is too large with what a person has set: %s",
+                    cause.text);
 }
 
 enum pawl_error wf_correct_input(struct decide *decide, struct run *run, const struct token *token,

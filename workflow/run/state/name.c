@@ -169,6 +169,8 @@ enum pawl_error wf_names_carry(struct decide *decide, struct run *run,
     run->row.names = 0;
     if (value.size > VALUE_BYTES_MAX)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                         "the task paths are too long to store; use shorter task names");
+                         "the task paths are too long to store; the limit is %zu bytes in total; "
+                         "use shorter task names",
+                         VALUE_BYTES_MAX);
     return value.size > 0 ? wf_value_add(decide, run, value, &run->row.names) : PAWL_OK;
 }

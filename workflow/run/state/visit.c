@@ -129,7 +129,10 @@ enum pawl_error wf_visit(struct decide *decide, const struct run *run, const str
         text_add_number(&text, rounds);
     }
     if (text.size >= VISIT_BYTES_MAX)
-        return wf_fault(decide, PROBLEM_RUNTIME, "too many nested loops to name a step");
+        return wf_fault(
+            decide, PROBLEM_RUNTIME,
+            "too many nested loops to name a step; their counters may have %d characters",
+            VISIT_BYTES_MAX - 1);
     *visit_out = text_take(&text, decide->arena);
     return visit_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
