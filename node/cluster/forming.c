@@ -1,6 +1,7 @@
 #include "node/cluster/forming.h"
 
 #include <stdio.h>
+#include <unistd.h>
 
 #include "node/host/say.h"
 #include "node/replica/replica.h"
@@ -10,6 +11,7 @@
 
 #define TEXT(bytes) (int)(bytes).size, (const char *)(bytes).data
 
+static const char claim_name[] = "claimed";
 static const char silent_message[] = "waiting for an initial member to answer";
 static const char empty_message[] = "an initial member has no cluster yet";
 static const char member_message[] = "waiting to join the existing cluster";
@@ -116,7 +118,8 @@ static enum pawl_error make_token(struct forming *forming, struct arena *arena)
 }
 
 enum pawl_error forming_start(struct forming *forming, struct bytes name, struct id128 process,
-                              struct wire *wire, struct arena *arena, struct pawl_diag *diag)
+                              struct wire *wire, const struct data_dir *dir, struct arena *arena,
+                              struct pawl_diag *diag)
 {
     const struct formation *formation = &forming->formation;
     forming->founding = (struct founding){
@@ -127,13 +130,37 @@ enum pawl_error forming_start(struct forming *forming, struct bytes name, struct
                          "Correct --name, or add this node to the cluster with --join TOKEN",
                          TEXT(name), TEXT(formation->members[0].name));
     forming->wire = wire;
+    forming->dir = dir;
+    forming->is_claim_stored = faccessat(dir->fd, claim_name, F_OK, 0) == 0;
+    if (forming->is_claim_stored)
+        forming_claim(forming);
     if (formation->member_count > 1)
         TRY(make_token(forming, arena));
     if (!wire_meet(wire, &(struct wire_keys){.plane = PLANE_CLIENT, .self = forming->cluster_key}))
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot start the handshake thread");
     say(SAY_INFO, "asking the initial members for their cluster", "members=%zu founder=\"%.*s\"",
-        formation->member_count, TEXT(formation->members[0].name));
+        formation->member_count,
+        TEXT(formation->is_founded ? BYTES_LITERAL("") : formation->members[0].name));
     return PAWL_OK;
+}
+
+/* If the claim cannot be stored, the next call tries again. */
+void forming_claim(struct forming *forming)
+{
+    static const struct bytes text =
+        BYTES_INITIAL("A running cluster has called this node, so the node founds no new one.\n");
+    if (!forming->is_claimed)
+        say(SAY_WARNING, "a running cluster has a member at this address", "name=\"%.*s\"",
+            TEXT(forming->formation.members[forming->founding.self].name));
+    forming->is_claimed = true;
+    if (!forming->is_claim_stored)
+        forming->is_claim_stored = data_dir_write(forming->dir, claim_name, text, NULL) == PAWL_OK;
+}
+
+void forming_joined(const struct forming *forming)
+{
+    if (forming != NULL)
+        (void)unlinkat(forming->dir->fd, claim_name, 0);
 }
 
 static bool has_caller(const struct forming *forming, uint64_t connection)
@@ -164,8 +191,11 @@ static bool answer_join(const struct forming *forming, const struct wire_event *
 }
 
 /* Clients are disconnected, and try another node. */
-bool forming_serve(struct forming *forming, const struct wire_event *event, bool is_claimed)
+bool forming_serve(struct forming *forming, const struct wire_event *event, bool has_cluster)
 {
+    if (event->kind == WIRE_MET && !has_cluster &&
+        memcmp(&event->peer, &forming->cluster_key.open, KEY_BYTES) == 0)
+        forming_claim(forming);
     if (event->kind == WIRE_MET && memcmp(&event->peer, &forming->token_key, KEY_BYTES) == 0) {
         forming->callers[forming->caller_count++ % FORMING_CALLERS_MAX] = event->connection;
         return false;
@@ -174,7 +204,7 @@ bool forming_serve(struct forming *forming, const struct wire_event *event, bool
         return false;
     const bool is_confirmed = event->kind == WIRE_FRAME && event->type == FRAME_PEER_JOIN &&
                               has_caller(forming, event->connection) &&
-                              answer_join(forming, event, is_claimed);
+                              answer_join(forming, event, has_cluster || forming->is_claimed);
     wire_close(forming->wire, event->connection);
     if (is_confirmed)
         FAILPOINT("founding-confirmed");
@@ -207,6 +237,7 @@ static struct forming_report report_of(struct bytes name, const struct msg_joine
         why = BYTES_LITERAL("another membership change is in progress");
     else if (has_cluster && why.size == 0)
         why = bytes_string(pawl_error_text((enum pawl_error)answer->error));
+    report.has_cluster = has_cluster;
     report.message = has_cluster || why.size > 0 ? member_message : empty_message;
     if (why.size > 0)
         snprintf(report.why, sizeof report.why, "%.*s", TEXT(why));
@@ -256,18 +287,29 @@ static bool append_members(struct forming *forming, const char *message, const c
     return out->size > 0;
 }
 
-const char *forming_status(struct forming *forming, bool is_claimed)
+static bool may_be_admitted(const struct forming *forming)
+{
+    for (size_t i = 0; i <= forming->formation.member_count; i++)
+        if (forming->reports[i].message == silent_message || forming->reports[i].has_cluster)
+            return true;
+    return false;
+}
+
+const char *forming_status(struct forming *forming)
 {
     buffer_reset(&forming->status);
+    if (forming->is_claimed && !may_be_admitted(forming))
+        return "its data: a running cluster has called this node. To rejoin, restart the node "
+               "with --join and a token of that cluster. If that cluster is gone permanently, "
+               "delete the file claimed in the data directory and restart the node";
     if (append_members(forming, member_message, "the existing cluster to admit it; ") ||
         append_members(forming, silent_message, "every initial member to answer; ")) {
         buffer_append(&forming->status, "", 1);
         return forming->status.is_failed ? "the initial members"
                                          : (const char *)forming->status.data;
     }
-    if (is_claimed)
-        return "its data: a running cluster has a member at this address, and no initial member "
-               "belongs to it. To rejoin, restart this node with --join and a token of that "
-               "cluster";
+    if (forming->formation.is_founded)
+        return "a member with data: this formation file has changed members and founds no "
+               "cluster. Restore a backup on one node, or prepare a new cluster";
     return "the first initial member to found the cluster; see the log of that node";
 }

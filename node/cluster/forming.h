@@ -17,6 +17,8 @@ struct forming {
     struct formation formation;
     struct founding founding;
     struct wire *wire;
+    const struct data_dir *dir;
+    bool is_claimed, is_claim_stored; /* founding.h */
     struct noise_keys cluster_key;
     struct noise_key token_key;            /* public */
     struct list credentials;               /* what the founder installs */
@@ -26,6 +28,7 @@ struct forming {
     struct forming_report {
         const char *message; /* NULL: not asked yet */
         char why[256];
+        bool has_cluster;
     } reports[MEMBERS_MAX + 1]; /* by member; the last is for a leader at another address */
     struct buffer status;
 };
@@ -51,15 +54,20 @@ void forming_call_members(const struct forming *forming, struct peers *peers, st
 /* Starts to accept the other members on the client port. Returns PAWL_E_INVALID if no member has
  * this name. */
 MUST_USE enum pawl_error forming_start(struct forming *forming, struct bytes name,
-                                       struct id128 process, struct wire *wire, struct arena *arena,
+                                       struct id128 process, struct wire *wire,
+                                       const struct data_dir *dir, struct arena *arena,
                                        struct pawl_diag *diag);
+/* Records that a running cluster has called this node. Blocks the first time. */
+void forming_claim(struct forming *forming);
+/* Deletes the stored claim of a node that has joined. `forming` may be NULL. */
+void forming_joined(const struct forming *forming);
 /* Handles an event of the client port. Returns true if this node has sent a confirmation. */
-bool forming_serve(struct forming *forming, const struct wire_event *event, bool is_claimed);
+bool forming_serve(struct forming *forming, const struct wire_event *event, bool has_cluster);
 /* Records and logs the outcome of a join request: `answer`, or NULL and the reason for none.
  * `forming` may be NULL. */
 void forming_record(struct forming *forming, struct bytes address, const struct msg_joined *answer,
                     struct bytes why);
 /* Returns what the node is waiting for, borrowed until the next call. */
-const char *forming_status(struct forming *forming, bool is_claimed);
+const char *forming_status(struct forming *forming);
 
 #endif

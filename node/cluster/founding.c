@@ -34,8 +34,9 @@ struct msg_joined founding_answer(const struct founding *founding, struct bytes 
     struct msg_joined answer = {.error = PAWL_E_NOT_BOOTSTRAPPED,
                                 .name = members[founding->self].name};
     if (is_claimed)
-        answer.detail = BYTES_LITERAL("the node has no data, but a running cluster is calling it");
-    else if (founding->self != FOUNDER && bytes_equal(asker, members[FOUNDER].name))
+        answer.detail = BYTES_LITERAL("the node has no data, but a running cluster has called it");
+    else if (founding->self != FOUNDER && !founding->formation->is_founded &&
+             bytes_equal(asker, members[FOUNDER].name))
         answer.process = founding->process;
     return answer;
 }
@@ -74,5 +75,5 @@ bool founding_is_allowed(const struct founding *founding, bool is_claimed)
     for (size_t i = FOUNDER + 1; i < founding->formation->member_count; i++)
         if (founding->of[i].count < ROUNDS)
             return false;
-    return founding->self == FOUNDER && !is_claimed;
+    return founding->self == FOUNDER && !is_claimed && !founding->formation->is_founded;
 }

@@ -12,12 +12,22 @@
  * 3. Silence and any other answer discard all confirmations, and so does a restart.
  * 4. A member that confirms abandons its unanswered join request, so that a late answer cannot put
  *    it into a cluster that is gone. Nothing is stored: a crash ends the request too.
+ *
+ * The confirmations say nothing about members that were added later. For those:
+ *
+ * 5. A node that a running cluster has called is claimed. It neither founds nor confirms, and
+ *    stores the claim until it has joined or an operator deletes it.
+ * 6. Members call each other anyway. They also call the founder's address after the cluster has
+ *    left it, and the founder listens for that before it founds.
+ * 7. With a file whose members were changed, no node founds or confirms.
  */
 #ifndef PAWL_NODE_CLUSTER_FOUNDING_H
 #define PAWL_NODE_CLUSTER_FOUNDING_H
 
 #include "proto/messages/formation.h"
 #include "proto/messages/peer_messages.h"
+
+enum { FOUNDING_CALL_MS = 500, FOUNDING_LISTEN_MS = 2000 };
 
 struct founding {
     const struct formation *formation;
@@ -35,7 +45,7 @@ void founding_addresses(const struct founding *founding, struct buffer *out);
 size_t founding_member_at(const struct founding *founding, struct bytes address);
 
 /* Returns the answer of this node, which has no cluster, to a join request. `is_claimed`: a member
- * of a running cluster is calling this node. If the answer has a process, it is a confirmation. */
+ * of a running cluster has called this node. If the answer has a process, it is a confirmation. */
 struct msg_joined founding_answer(const struct founding *founding, struct bytes asker,
                                   bool is_claimed);
 /* Records the outcome of a join request to `address`. `answer` is NULL if there was none. */

@@ -84,7 +84,8 @@ enum pawl_error newcomer_new(const struct newcomer_options *options, uint64_t no
     if (newcomer == NULL)
         return PAWL_E_NO_MEMORY;
     newcomer->options = *options;
-    newcomer->ready_us = now_us + (uint64_t)LISTEN_MS * 1000;
+    newcomer->ready_us =
+        now_us + (uint64_t)(options->forming != NULL ? FOUNDING_LISTEN_MS : LISTEN_MS) * 1000;
     *newcomer_out = newcomer;
     return join_unattended(newcomer, now_us, diag);
 }
@@ -180,6 +181,7 @@ static enum pawl_error become(struct newcomer *newcomer, const struct identity *
         newcomer->failure = diag_fail(&newcomer->failure_diag, error, "%s", diag->text);
     TRY(error);
     FAILPOINT("membership-written");
+    forming_joined(options->forming);
     options->written(options->user, identity);
     TRY(options->begin(options->user, diag));
     FAILPOINT("membership-started");
@@ -216,25 +218,18 @@ static enum pawl_error found_cluster(struct newcomer *newcomer, uint32_t voters,
     return become(newcomer, &identity, diag);
 }
 
-/* The only member of a formation has nobody to ask, so it remembers a claim until it restarts. */
-static bool is_claimed(const struct newcomer *newcomer, uint64_t now_us)
-{
-    return now_us < newcomer->claimed_until_us ||
-           (newcomer->claimed_until_us != 0 && newcomer->options.forming->token.size == 0);
-}
-
-static bool may_found(const struct newcomer *newcomer, uint64_t now_us)
+static bool may_found(const struct newcomer *newcomer)
 {
     const struct forming *forming = newcomer->options.forming;
     return forming != NULL && id128_is_none(newcomer->options.identity->cluster) &&
-           founding_is_allowed(&forming->founding, is_claimed(newcomer, now_us));
+           founding_is_allowed(&forming->founding, forming->is_claimed);
 }
 
 static void found_when_ready(struct newcomer *newcomer, uint64_t now_us)
 {
     struct pawl_diag diag = {.text = ""};
     uint32_t voters = 0;
-    if (may_found(newcomer, now_us))
+    if (may_found(newcomer))
         voters = (uint32_t)newcomer->options.forming->formation.member_count;
     for (size_t i = 0; i < newcomer->asker_count && voters == 0; i++)
         if (newcomer->askers[i].kind == REQUEST_INIT)
@@ -370,7 +365,7 @@ uint64_t newcomer_deadline_us(const struct newcomer *newcomer)
     for (size_t i = 0; i < newcomer->asker_count; i++)
         if (newcomer->askers[i].kind == REQUEST_INIT && newcomer->ready_us < deadline_us)
             deadline_us = newcomer->ready_us;
-    if (may_found(newcomer, newcomer->ready_us) && newcomer->ready_us < deadline_us)
+    if (may_found(newcomer) && newcomer->ready_us < deadline_us)
         deadline_us = newcomer->ready_us;
     return deadline_us;
 }
@@ -406,9 +401,8 @@ void newcomer_peer_event(struct newcomer *newcomer, const struct wire_event *eve
     if (event->connection == newcomer->connection) {
         dialled_event(newcomer, event, now_us);
     } else if (event->kind == WIRE_CLOSED && event->plane == PLANE_PEER) {
-        if (newcomer->options.forming != NULL && newcomer->claimed_until_us == 0)
-            say(SAY_WARNING, "a running cluster has a member at this address", "name=\"%.*s\"",
-                (int)newcomer->options.name.size, (const char *)newcomer->options.name.data);
+        if (newcomer->options.forming != NULL && id128_is_none(newcomer->options.identity->cluster))
+            forming_claim(newcomer->options.forming);
         newcomer->claimed_until_us = now_us + (uint64_t)CLAIM_MS * 1000;
     }
 }
@@ -419,8 +413,8 @@ static void serve_formation(struct newcomer *newcomer, const struct wire_event *
 {
     const struct newcomer_options *options = &newcomer->options;
     const bool has_cluster = !id128_is_none(options->identity->cluster); /* and a full disk */
-    if (forming_serve(options->forming, event, has_cluster || is_claimed(newcomer, now_us)) &&
-        newcomer->connection != 0 && newcomer->connection == newcomer->asked_over)
+    if (forming_serve(options->forming, event, has_cluster) && newcomer->connection != 0 &&
+        newcomer->connection == newcomer->asked_over)
         judge(newcomer, joining_unanswered(&newcomer->joining, bytes_of(NULL, 0), now_us), now_us);
 }
 
@@ -433,7 +427,7 @@ static const char *waits_for(const struct newcomer *newcomer, uint64_t now_us)
         return "free disk space: its disk is full. No data is lost, and the node starts "
                "automatically when space is available";
     if (newcomer->options.forming != NULL)
-        return forming_status(newcomer->options.forming, is_claimed(newcomer, now_us));
+        return forming_status(newcomer->options.forming);
     if (newcomer->is_joining)
         return "a member of the cluster to accept its join request; see the node's log for the "
                "cause";

@@ -234,6 +234,7 @@ struct replica_members {
     uint64_t index;       /* of the entry that says so; 0: they were the first ones */
     uint64_t removed_max; /* nodes up to this id that are not among them have left; 0: not known */
     uint32_t level;       /* what all of them understand; 0: not known, or nothing new */
+    struct bytes absent_founder; /* the address of the formation's founder, if no member has it */
 };
 /* Rises when they are others. */
 uint64_t replica_member_changes(const struct replica *replica);

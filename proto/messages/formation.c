@@ -8,6 +8,7 @@
 #include "proto/text/json.h"
 
 static const struct bytes format_name = BYTES_INITIAL("pawl-formation-1");
+static const struct bytes founded_format_name = BYTES_INITIAL("pawl-changed-formation-1");
 
 /* For "%.*s". */
 #define SHOWN(text) (int)utf8_cut(text, NAME_BYTES_MAX).size, (const char *)(text).data
@@ -41,6 +42,8 @@ enum pawl_error formation_add_member(struct formation *formation, struct bytes n
     if (formation->member_count == MEMBERS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "a cluster has at most %d members", MEMBERS_MAX);
     formation->members[formation->member_count++] = (struct formation_member){name, client_address};
+    if (!formation->is_founded)
+        formation->founder = formation->members[0].client_address;
     return PAWL_OK;
 }
 
@@ -125,8 +128,10 @@ static void pack_key(struct buffer *out, const char *name, const uint8_t key[KEY
 void formation_write(const struct formation *formation, struct buffer *out)
 {
     struct buffer value = {0};
-    pack_map(&value, 5);
-    pack_pair_string(&value, "format", format_name);
+    pack_map(&value, 5u + formation->is_founded);
+    pack_pair_string(&value, "format", formation->is_founded ? founded_format_name : format_name);
+    if (formation->is_founded)
+        pack_pair_string(&value, "founder", formation->founder);
     pack_key(&value, "clusterSecret", formation->cluster_secret);
     pack_key(&value, "tokenSecret", formation->token_secret);
     pack_text(&value, "members");
@@ -173,14 +178,30 @@ static enum pawl_error open_array(struct bytes map, const char *name,
     return PAWL_OK;
 }
 
+static enum pawl_error read_format(struct bytes value, struct formation *formation,
+                                   struct pawl_diag *diag)
+{
+    const struct bytes format = value_map_string(value, BYTES_LITERAL("format"));
+    if (bytes_equal(format, format_name))
+        return PAWL_OK;
+    if (!bytes_equal(format, founded_format_name))
+        return diag_fail(diag, PAWL_E_INVALID, "\"format\" is not \"%.*s\" or \"%.*s\"",
+                         SHOWN(format_name), SHOWN(founded_format_name));
+    formation->is_founded = true;
+    formation->founder = value_map_string(value, BYTES_LITERAL("founder"));
+    if (address_is_sound(formation->founder))
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "\"founder\" is missing or is not of the form HOST:PORT");
+}
+
 static enum pawl_error read_value(struct bytes value, struct arena *arena,
                                   struct formation *formation, struct pawl_diag *diag)
 {
     struct value_cursor cursor;
     struct bytes item;
     uint32_t count = 0;
-    if (!bytes_equal(value_map_string(value, BYTES_LITERAL("format")), format_name))
-        return diag_fail(diag, PAWL_E_INVALID, "\"format\" is not \"%.*s\"", SHOWN(format_name));
+    TRY(read_format(value, formation, diag));
     TRY(read_key(value, "clusterSecret", formation->cluster_secret, diag));
     TRY(read_key(value, "tokenSecret", formation->token_secret, diag));
     TRY(open_array(value, "members", &cursor, &count, diag));

@@ -6,6 +6,10 @@
  *    "credentials": [{"name": "admin", "can": "admin", "publicKey": KEY}, ...]}
  *
  * It holds no cluster ID, because each founding generates its own.
+ *
+ * `pawl cluster prepare --from` changes the members of a cluster that exists. Such a file founds no
+ * cluster, so it has a format that older releases reject. It keeps the address of the original
+ * first member: {"format": "pawl-changed-formation-1", "founder": "HOST:PORT", ...}
  */
 #ifndef PAWL_PROTO_FORMATION_H
 #define PAWL_PROTO_FORMATION_H
@@ -27,6 +31,8 @@ struct formation {
         struct bytes client_address;
     } members[MEMBERS_MAX]; /* only the first may found the cluster */
     size_t member_count;
+    struct bytes founder; /* the address of the first member of the original file */
+    bool is_founded;      /* the cluster exists, so no member may found one */
     struct formation_credential {
         struct bytes name;
         struct bytes can;

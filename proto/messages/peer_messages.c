@@ -181,6 +181,8 @@ static const struct field configuration_fields[] = {
     FIELD(struct msg_configuration, index, 7, FIELD_U64, .meaning = "of the entry that holds it"),
     FIELD(struct msg_configuration, cluster, 8, FIELD_ID, .meaning = "whose members they are"),
     FIELD(struct msg_configuration, level, 9, FIELD_U32, .meaning = "what all of them understand"),
+    FIELD(struct msg_configuration, founder, 10, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "client address of the first member of the original formation file"),
 };
 const struct schema schema_configuration =
     SCHEMA("configuration", struct msg_configuration, configuration_fields);

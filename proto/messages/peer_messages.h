@@ -182,6 +182,7 @@ struct msg_configuration {
     uint64_t index;         /* of the entry that holds it */
     struct id128 cluster;   /* whose members they are */
     uint32_t level;         /* what each of them understands; it never falls */
+    struct bytes founder;   /* the address of the formation's founder; or empty */
 };
 
 extern const struct schema schema_join, schema_joined, schema_configuration;

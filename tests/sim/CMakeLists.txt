@@ -10,7 +10,7 @@ add_executable(sim
   check/cluster/reads.c world/restoration.c world/rot.c sim.c world/staging.c
   actors/starter.c totals.c check/cluster/trail.c check/engine/versions.c actors/worker.c
   actors/workload.c actors/handlers.c actors/repairs.c actors/gateway.c actors/remote_worker.c
-  formation/check.c formation/member.c formation/run.c
+  formation/check.c formation/growth.c formation/member.c formation/run.c
   ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client)
 

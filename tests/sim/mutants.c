@@ -146,6 +146,7 @@ static const struct mutant {
     NODE(REMOTE_INHERITED_UNSENT),
     NODE(FOUNDING_SILENCE_CONFIRMS),
     NODE(FOUNDING_NAME_UNCHECKED),
+    NODE(FOUNDING_FOUNDER_FORGOTTEN),
     NODE(FILTER_SCAN_CUT_SHORT),
 };
 static const size_t mutant_count = sizeof mutants / sizeof mutants[0];

@@ -5,6 +5,7 @@
 #include "node/replica/admin/acts.h"
 #include "node/replica/admin/first_credentials.h"
 #include "node/replica/admin/transfer.h"
+#include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/consensus.h"
 #include "node/replica/consensus/role.h"
@@ -46,6 +47,8 @@ static enum pawl_error propose(struct partition *partition, struct configuration
     do
         entropy->fill(entropy->self, &next->number, sizeof next->number);
     while (next->number == 0);
+    if (!NODE_MUTANT(FOUNDING_FOUNDER_FORGOTTEN))
+        next->founder = members_founder(partition);
     return consensus_change(partition, next) == RAFT_OK ? PAWL_OK : PAWL_E_BUSY;
 }
 
@@ -158,7 +161,9 @@ static enum pawl_error token_check(struct partition *partition, const struct msg
         return PAWL_E_UNAUTHENTICATED;
     const struct credential_row *by = caller_credential(partition, connection);
     TRY(caller_permit(by, VERB_JOIN, none, none, diag));
-    if (by->nodes.count > 0 && !is_named(&by->nodes, join->name))
+    if (by->nodes.count > 0 &&
+        !is_named(first_credentials_token_names(partition, caller_key(connection), &by->nodes),
+                  join->name))
         return diag_fail(diag, PAWL_E_FORBIDDEN,
                          "this token is not valid for a node named \"%.*s\"", (int)join->name.size,
                          (const char *)join->name.data);

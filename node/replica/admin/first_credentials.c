@@ -42,3 +42,13 @@ bool first_credentials_install(struct partition *partition)
     }
     return true;
 }
+
+const struct list *first_credentials_token_names(const struct partition *partition,
+                                                 struct bytes key, const struct list *stored)
+{
+    const struct list *list = &partition->replica->options.first_credentials;
+    const struct msg_credential *credentials = list->elements;
+    return list->count > 0 && bytes_equal(credentials[list->count - 1].key, key)
+               ? &credentials[list->count - 1].nodes
+               : stored;
+}

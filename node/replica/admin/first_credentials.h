@@ -7,7 +7,7 @@
 #ifndef PAWL_NODE_REPLICA_FIRST_CREDENTIALS_H
 #define PAWL_NODE_REPLICA_FIRST_CREDENTIALS_H
 
-#include <stdbool.h>
+#include "proto/messages/client_messages.h"
 
 struct partition;
 
@@ -16,5 +16,9 @@ bool first_credentials_are_pending(const struct partition *partition);
 /* Called by the leader. Returns true if all are in the log, and false if one is waiting for rows to
  * be loaded. */
 bool first_credentials_install(struct partition *partition);
+/* Returns the node names that the token with this key admits: `stored`, or for the formation's
+ * token the members in this node's file, which may have changed since the founding. */
+const struct list *first_credentials_token_names(const struct partition *partition,
+                                                 struct bytes key, const struct list *stored);
 
 #endif

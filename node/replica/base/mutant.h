@@ -47,12 +47,13 @@ enum node_mutant {
     NODE_MUTANT_SESSION_OUTLIVES,    /* the cluster in which it was handed steps */
     NODE_MUTANT_PLACE_OF_ANYBODY,    /* a backup goes on with what another cluster has */
     NODE_MUTANT_REMOTE_HELD_IGNORED, /* a poll returns steps that the worker holds */
-    NODE_MUTANT_REMOTE_POLL_UNCONFIRMED,   /* a poll is answered without proof of leadership */
-    NODE_MUTANT_REMOTE_GRACE_SHORT,        /* a new leader does not wait for a remote lease */
-    NODE_MUTANT_REMOTE_INHERITED_UNSENT,   /* what an earlier leader sent counts as never sent */
-    NODE_MUTANT_FOUNDING_SILENCE_CONFIRMS, /* an unreachable member counts as empty */
-    NODE_MUTANT_FOUNDING_NAME_UNCHECKED,   /* one node confirms for another's address */
-    NODE_MUTANT_FILTER_SCAN_CUT_SHORT,     /* a filter is used after the first chunk */
+    NODE_MUTANT_REMOTE_POLL_UNCONFIRMED,    /* a poll is answered without proof of leadership */
+    NODE_MUTANT_REMOTE_GRACE_SHORT,         /* a new leader does not wait for a remote lease */
+    NODE_MUTANT_REMOTE_INHERITED_UNSENT,    /* what an earlier leader sent counts as never sent */
+    NODE_MUTANT_FOUNDING_SILENCE_CONFIRMS,  /* an unreachable member counts as empty */
+    NODE_MUTANT_FOUNDING_NAME_UNCHECKED,    /* one node confirms for another's address */
+    NODE_MUTANT_FILTER_SCAN_CUT_SHORT,      /* a filter is used after the first chunk */
+    NODE_MUTANT_FOUNDING_FOUNDER_FORGOTTEN, /* a cluster that has moved does not call it */
 };
 
 #ifdef PAWL_MUTANTS

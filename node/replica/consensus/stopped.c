@@ -93,6 +93,7 @@ void stopped_removed(struct partition *partition)
         return;
     stopped_begin(partition,
                   BYTES_LITERAL("this node was removed from the cluster. Its data is kept but no "
-                                "longer used; to rejoin, start it with an empty directory"));
+                                "longer used; to rejoin, start it with an empty directory and a "
+                                "join token"));
     role_disown_leader(partition);
 }

@@ -38,7 +38,8 @@ enum pawl_error configuration_decode(struct bytes payload, struct arena *arena,
                                           .number = message.number,
                                           .index = message.index,
                                           .cluster = message.cluster,
-                                          .level = message.level};
+                                          .level = message.level,
+                                          .founder = message.founder};
     if (message.members.count > 0)
         memcpy(configuration.members, message.members.elements,
                message.members.count * sizeof configuration.members[0]);
@@ -73,7 +74,8 @@ void configuration_entry_encode(const struct configuration *configuration, struc
         .number = configuration->number,
         .index = configuration->index,
         .cluster = configuration->cluster,
-        .level = configuration->level};
+        .level = configuration->level,
+        .founder = configuration->founder};
     codec_encode(&schema_configuration, &message, &value);
     struct row_write write = {
         .table = TABLE_META, .key = configuration_key, .value = buffer_bytes(&value)};

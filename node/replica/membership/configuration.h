@@ -23,7 +23,8 @@ struct configuration {
     struct id128 change;
     uint64_t number, index;
     struct id128 cluster;
-    uint32_t level; /* what each member understands, also one that is down */
+    uint32_t level;       /* what each member understands, also one that is down */
+    struct bytes founder; /* its address (node/cluster/founding.h); or empty */
 };
 
 /* What the leader knows of a member. */

@@ -120,6 +120,22 @@ uint64_t replica_member_changes(const struct replica *replica)
     return 2 * partition->members.change_count + is_committed(partition);
 }
 
+struct bytes members_founder(const struct partition *partition)
+{
+    const struct formation *formation = partition->replica->options.formation;
+    const struct bytes recorded = partition->members.latest.is.founder;
+    return recorded.size == 0 && formation != NULL ? formation->founder : recorded;
+}
+
+static struct bytes absent_founder(const struct partition *partition)
+{
+    const struct bytes founder = members_founder(partition);
+    for (size_t i = 0; i < partition->members.count; i++)
+        if (bytes_equal(partition->members.at[i].who.client_address, founder))
+            return bytes_of(NULL, 0);
+    return founder;
+}
+
 struct replica_members replica_members(const struct replica *replica,
                                        struct msg_member members_out[MEMBERS_MAX])
 {
@@ -128,7 +144,8 @@ struct replica_members replica_members(const struct replica *replica,
         .count = members_list(partition, members_out),
         .index = partition->members.latest.is.index,
         .removed_max = is_committed(partition) ? partition->members.latest.is.last_node : 0,
-        .level = members_committed_level(partition)};
+        .level = members_committed_level(partition),
+        .absent_founder = absent_founder(partition)};
 }
 
 void members_done(struct partition *partition)

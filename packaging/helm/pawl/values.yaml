@@ -17,7 +17,8 @@ logFormat: json # or text
 podSecurityContext: { runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001 }
 
 node:
-  replicas: 3 # as many as the Secret has members
+  replicas: 3 # as many as the formation file has members
+  formationSecret: '' # from `pawl cluster prepare --from`; default: the Secret above
   # At most one node runs in each domain of topologyKey. With `preferred`, nodes share a domain if
   # there are too few.
   antiAffinity: required

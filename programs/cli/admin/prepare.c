@@ -110,20 +110,35 @@ static enum pawl_error add_credential(struct preparation *preparation, const cha
     return PAWL_OK;
 }
 
-static enum pawl_error generate(struct preparation *preparation, const struct arguments *arguments)
+static enum pawl_error read_formation(struct preparation *preparation, const char *path,
+                                      struct formation *stored_out, struct pawl_diag *why)
+{
+    struct buffer text = {0};
+    enum pawl_error error = text_read(path, FORMATION_BYTES_MAX, &text, why);
+    if (error == PAWL_OK)
+        error = formation_read(bytes_of(text.data, text.size - 1), &preparation->arena, stored_out,
+                               why);
+    buffer_done(&text);
+    return error;
+}
+
+static enum pawl_error add_members(struct preparation *preparation,
+                                   const struct arguments *arguments)
+{
+    for (size_t i = 0; i < arguments->word_count; i++)
+        TRY(add_member(preparation, arguments->words[i]));
+    return formation_check_size(&preparation->formation, &preparation->diag);
+}
+
+static enum pawl_error prepare_new(struct preparation *preparation,
+                                   const struct arguments *arguments)
 {
     struct formation *formation = &preparation->formation;
     char gateway[CONNECTION_LINE_BYTES];
-    struct buffer text = {0};
-    if (sodium_init() < 0)
-        return diag_fail(&preparation->diag, PAWL_E_INTERNAL,
-                         "cannot initialize the random number generator");
     randombytes_buf(formation->cluster_secret, KEY_BYTES);
     randombytes_buf(formation->token_secret, KEY_BYTES);
     (void)crypto_scalarmult_base(preparation->line.cluster, formation->cluster_secret);
-    for (size_t i = 0; i < arguments->word_count; i++)
-        TRY(add_member(preparation, arguments->words[i]));
-    TRY(formation_check_size(formation, &preparation->diag));
+    TRY(add_members(preparation, arguments));
     TRY(add_credential(preparation, "admin=admin"));
     for (size_t i = 0; i < arguments->pair_count; i++)
         TRY(add_credential(preparation, arguments->pairs[i]));
@@ -131,7 +146,36 @@ static enum pawl_error generate(struct preparation *preparation, const struct ar
     add_text_file(preparation, "gateway.pawl", gateway);
     add_key_file(preparation, "cookie.key");
     add_key_file(preparation, "stats.key");
-    formation_write(formation, &text);
+    return PAWL_OK;
+}
+
+static enum pawl_error prepare_changed(struct preparation *preparation,
+                                       const struct arguments *arguments)
+{
+    const char *path = arguments->values[OPTION_FROM];
+    struct pawl_diag why = {.text = ""};
+    if (arguments->pair_count > 0)
+        return diag_fail(&preparation->diag, PAWL_E_INVALID,
+                         "--credential cannot be used with --from; a running cluster gets further "
+                         "credentials from pawl auth create");
+    if (read_formation(preparation, path, &preparation->formation, &why) != PAWL_OK)
+        return diag_fail(&preparation->diag, PAWL_E_INVALID,
+                         "cannot use %s: %s. Pass the cluster's " FORMATION_FILE " to --from", path,
+                         why.text);
+    preparation->formation.is_founded = true;
+    preparation->formation.member_count = 0;
+    return add_members(preparation, arguments);
+}
+
+static enum pawl_error generate(struct preparation *preparation, const struct arguments *arguments)
+{
+    struct buffer text = {0};
+    if (sodium_init() < 0)
+        return diag_fail(&preparation->diag, PAWL_E_INTERNAL,
+                         "cannot initialize the random number generator");
+    TRY(arguments->values[OPTION_FROM] != NULL ? prepare_changed(preparation, arguments)
+                                               : prepare_new(preparation, arguments));
+    formation_write(&preparation->formation, &text);
     add_file(preparation, FORMATION_FILE, buffer_bytes(&text)); /* last: nodes wait for it */
     pack_map(&preparation->files, preparation->file_count);
     buffer_append(&preparation->files, preparation->pairs.data, preparation->pairs.size);
@@ -207,6 +251,9 @@ static bool has_credential(const struct formation *formation,
 /* Returns what differs, or NULL. */
 static const char *difference(const struct formation *a, const struct formation *b)
 {
+    if (a->is_founded != b->is_founded ||
+        (a->is_founded && memcmp(a->cluster_secret, b->cluster_secret, KEY_BYTES) != 0))
+        return "arguments";
     if (a->member_count != b->member_count)
         return "members";
     for (size_t i = 0; i < a->member_count; i++) {
@@ -225,15 +272,9 @@ static enum pawl_error read_stored(struct preparation *preparation, const char *
                                    struct formation *stored_out)
 {
     char path[PATH_MAX + sizeof FORMATION_FILE];
-    struct buffer text = {0};
     struct pawl_diag why = {.text = ""};
     snprintf(path, sizeof path, "%s/" FORMATION_FILE, directory);
-    enum pawl_error error = text_read(path, FORMATION_BYTES_MAX, &text, &why);
-    if (error == PAWL_OK)
-        error = formation_read(bytes_of(text.data, text.size - 1), &preparation->arena, stored_out,
-                               &why);
-    buffer_done(&text);
-    if (error == PAWL_OK)
+    if (read_formation(preparation, path, stored_out, &why) == PAWL_OK)
         return PAWL_OK;
     return diag_fail(&preparation->diag, PAWL_E_CORRUPT,
                      "cannot use the existing %s: %s. Nothing was changed; restore the file, or "
@@ -278,8 +319,8 @@ static enum pawl_error write_directory(struct preparation *preparation,
     if (what != NULL)
         return diag_fail(&preparation->diag, PAWL_E_CONFLICT,
                          "%s was prepared with other %s, and was not changed. Repeat the original "
-                         "arguments, or choose another directory for a new cluster. A running "
-                         "cluster gets further credentials from pawl auth create",
+                         "arguments, or choose another directory. A running cluster gets other "
+                         "members with --from, and further credentials from pawl auth create",
                          directory, what);
     print_directory(arguments, &stored, is_existing);
     return PAWL_OK;

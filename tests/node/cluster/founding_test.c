@@ -73,9 +73,24 @@ static void test_founding_is_only_for_the_first_member(void **state)
         assert_false(ask(&second, node(i % 2 * 2, 3), false));
 }
 
+static void test_a_changed_formation_neither_founds_nor_confirms(void **state)
+{
+    struct formation changed = formation;
+    struct founding founder = node(0, 1), third = node(2, 3);
+    (void)state;
+    changed.is_founded = true;
+    third.formation = &changed;
+    for (size_t i = 0; i < 8; i++)
+        assert_false(ask(&founder, i % 2 == 0 ? node(1, 2) : third, false));
+    founder.formation = &changed;
+    for (size_t i = 0; i < 8; i++)
+        assert_false(ask(&founder, node(1 + i % 2, 2), false));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_changed_formation_neither_founds_nor_confirms),
         cmocka_unit_test(test_founding_needs_two_rounds),
         cmocka_unit_test(test_founding_needs_the_same_processes),
         cmocka_unit_test(test_founding_starts_over_after_any_other_outcome),

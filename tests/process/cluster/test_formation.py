@@ -215,6 +215,84 @@ def case_two_wiped_nodes_wait_for_the_third(test):
     assert _has_workflow(test, 'kept')
 
 
+def _prepare_first(test, cluster, count):
+    """Returns the initial members and the others. Only the former have the formation file."""
+    initial, added = cluster.nodes[:count], cluster.nodes[count:]
+    cluster.nodes = initial
+    _prepare(test, cluster).start()
+    _wait_formed(cluster)
+    return initial, added
+
+
+def _change_formation(test, nodes):
+    test.pawl_ok('cluster', 'prepare', *(f'{node.name}={node.client}' for node in nodes),
+                 '--from', test.path('secrets', 'formation.json'), '--out', test.path('changed'))
+    return ['--formation', test.path('changed', 'formation.json')]
+
+
+def case_a_grown_cluster_is_not_founded_again(test):
+    cluster = test.cluster(3)
+    (founder,), added = _prepare_first(test, cluster, 1)
+    founded, original = founder.status()['cluster'], founder.more
+    cluster.nodes = [founder, *added]
+    changed = _change_formation(test, cluster.nodes)
+    for node in cluster.nodes:
+        node.more = changed
+    added[0].start()
+    _wait_status(added[0], 'this token is not valid')  # the leader still has the original file
+    founder.stop()
+    founder.start()
+    added[1].start()
+    wait_until('all nodes to join', lambda: len(founder.status().get('members', ())) == 3)
+    assert any(problem.startswith('1 of 3 intended voters') for problem in _problems(test))
+    test.pawl_ok('cluster', 'voters', 3)
+    assert _wait_formed(cluster) == founded
+
+    _wipe(founder)
+    founder.more = original
+    founder.start()
+    wait_until('the claim', lambda: os.path.exists(founder.path('claimed')))
+    _wipe(*added)
+    founder.kill()
+    founder.start()
+    _wait_status(founder, 'delete the file claimed')
+
+    founder.kill()
+    os.remove(founder.path('claimed'))
+    founder.more = changed
+    cluster.start()
+    _wait_status(founder, 'founds no cluster')
+    founder.kill()
+    founder.more = original
+    founder.start()
+    wait_until('a new cluster', lambda: founder.status().get('cluster', founded) != founded)
+
+
+def case_a_moved_cluster_is_not_founded_again(test):
+    """The new members have no formation file, and the old one is emptied after its removal."""
+    cluster = test.cluster(4)
+    (founder,), added = _prepare_first(test, cluster, 1)
+    for node in added:
+        node.more = ['--join', founder.token()]
+        node.start()
+    wait_until('all nodes to join', lambda: len(founder.status()['members']) == 4)
+    test.pawl_ok('cluster', 'voters', 3)
+    wait_until('the removal', lambda: test.pawl(
+        'cluster', 'remove', founder.name, nodes=','.join(node.client for node in added)).code == 0)
+    cluster.nodes = added
+    _wait_formed(cluster)
+    _wipe(founder)
+    founder.start()
+    _wait_status(founder, 'a running cluster has called this node')
+
+    _wipe(founder)  # another formation may use the address
+    test.pawl_ok('cluster', 'prepare', f'{founder.name}={founder.client}', '--out',
+                 test.path('other'))
+    founder.more = ['--formation', test.path('other', 'formation.json')]
+    founder.start()
+    wait_until('its own cluster', lambda: founder.status()['role'] == 'leader')
+
+
 def _resolve(test, addresses):
     """Rewrites the file in place, because the nodes have it mounted."""
     test.write('hosts', ''.join(f'{address} {node.name}.pawl.test\n'

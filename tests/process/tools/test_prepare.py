@@ -50,6 +50,36 @@ def case_a_directory_is_written_once(test):
     assert _contents(test) == files
 
 
+def case_members_are_changed_into_a_new_file(test):
+    def change(source, target, *words):
+        return test.pawl('cluster', 'prepare', *words, '--from', test.path(source),
+                         '--out', test.path(target))
+    test.pawl_ok(*_words(test))
+    files = _contents(test)
+    assert change('secrets/formation.json', 'moved', 'n4=d.test:4770').code == 0
+    for _ in range(2):
+        assert change('moved/formation.json', 'again', 'n5=e.test:4770').code == 0
+    assert {name: json.loads(text) for name, text in _contents(test, 'again').items()} == {
+        'formation.json': {**json.loads(files['formation.json']),
+                           'format': 'pawl-changed-formation-1',
+                           'founder': 'a.test:4770',
+                           'members': [{'name': 'n5', 'client': 'e.test:4770'}]}}
+
+    assert change('secrets/formation.json', 'secrets', *MEMBERS).code == 4
+    assert _contents(test) == files
+    test.pawl_ok(*_words(test, 'other'))
+    assert change('other/formation.json', 'moved', 'n4=d.test:4770').code == 4
+    nameless = json.loads(_contents(test, 'again')['formation.json'])
+    del nameless['founder']
+    test.write('nameless.json', json.dumps(nameless))
+    for source, words in (('secrets/formation.json', MEMBERS[:2]), ('missing', MEMBERS),
+                          ('secrets', MEMBERS), ('secrets/admin.pawl', MEMBERS),
+                          ('nameless.json', MEMBERS),
+                          ('secrets/formation.json', [*MEMBERS, '--credential', 'a=admin'])):
+        assert change(source, 'never', *words).code == 2
+    assert not pathlib.Path(test.path('never')).exists()
+
+
 def case_a_killed_run_is_completed(test):
     for _ in range(1 + len(FILES)):  # each run writes one file
         test.pawl_killed_at('prepared-file-written', *_words(test))

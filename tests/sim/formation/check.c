@@ -73,7 +73,7 @@ static bool is_settled(const struct member *member)
 
 static void check_credentials(const struct member *member)
 {
-    const struct list *list = &member->world->credentials;
+    const struct list *list = &member->world->initial.credentials;
     const struct msg_credential *credentials = list->elements;
     const struct rows_port rows = rows_map_port(member->volume.rows);
     struct rows_snapshot *snapshot;

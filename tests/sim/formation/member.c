@@ -12,7 +12,7 @@ static uint64_t now_us(const struct member *member)
 
 static const struct formation_member *self_of(const struct member *member)
 {
-    return &member->world->formation.members[member->index];
+    return &member->world->changed.formation.members[member->index];
 }
 
 /* The network */
@@ -111,11 +111,14 @@ static void open_replica(struct member *member)
                                       .node = volume->node,
                                       .name = self->name,
                                       .level = RELEASE_LEVEL,
-                                      .first_credentials = world->credentials,
                                       .clock = host_clock_port(&world->clock),
                                       .entropy = {&world->random, fill},
                                       .links = {member, peer_send, client_send, client_close, NULL},
                                       .jobs = {member, submit}};
+    if (!member->has_only_token) {
+        options.first_credentials = member->file->credentials;
+        options.formation = world->is_growing ? &member->file->formation : NULL;
+    }
     if (volume->node == 1) {
         options.members[0] = (struct msg_member){.node = 1,
                                                  .name = self->name,
@@ -123,7 +126,7 @@ static void open_replica(struct member *member)
                                                  .client_address = self->client_address,
                                                  .data = volume->data};
         options.member_count = 1;
-        options.voters_wanted = (uint32_t)world->member_count;
+        options.voters_wanted = (uint32_t)world->initial.formation.member_count;
     }
     struct wal_recovery recovery;
     struct replica_restored restored;
@@ -169,7 +172,7 @@ static void turn(struct member *member, const struct replica_input *inputs, size
 
 static void receive_with_cluster(struct member *member, const struct message *message)
 {
-    const struct list *credentials = &member->world->credentials;
+    const struct list *credentials = &member->world->initial.credentials;
     const struct msg_credential *all = credentials->elements;
     const struct replica_input inputs[] = {
         {.kind = REPLICA_CLIENT_MET,
@@ -183,6 +186,46 @@ static void receive_with_cluster(struct member *member, const struct message *me
         turn(member, &inputs[1], 1);
     else if (message->kind == MESSAGE_JOIN)
         turn(member, inputs, 2);
+}
+
+void member_request_change(struct member *member, const struct msg_members *change)
+{
+    struct world *world = member->world;
+    const uint64_t connection = ++world->connection_count * WORLD_MEMBERS_MAX + member->index;
+    const struct msg_hello hello = {.version_min = PROTOCOL_VERSION,
+                                    .version_max = PROTOCOL_VERSION,
+                                    .session = random_id(&world->random)};
+    struct buffer greeting = {0}, attachment = {0}, body = {0}, frame = {0};
+    const struct msg_attach attach = {
+        .term = replica_status(member->replica).term, .attachment = 1, .session = hello.session};
+    codec_encode(&schema_hello, &hello, &greeting);
+    codec_encode(&schema_attach, &attach, &attachment);
+    codec_encode(&schema_members, change, &body);
+    const struct msg_request request = {.correlation = 1,
+                                        .attachment = 1,
+                                        .term = replica_status(member->replica).term,
+                                        .request = random_id(&world->random),
+                                        .kind = REQUEST_MEMBERS,
+                                        .body = buffer_bytes(&body)};
+    codec_encode(&schema_request, &request, &frame);
+    const struct replica_input inputs[] = {{.kind = REPLICA_CLIENT_MET, .source = connection},
+                                           {.kind = REPLICA_CLIENT_FRAME,
+                                            .source = connection,
+                                            .type = FRAME_HELLO,
+                                            .body = buffer_bytes(&greeting)},
+                                           {.kind = REPLICA_CLIENT_FRAME,
+                                            .source = connection,
+                                            .type = FRAME_ATTACH,
+                                            .body = buffer_bytes(&attachment)},
+                                           {.kind = REPLICA_CLIENT_FRAME,
+                                            .source = connection,
+                                            .type = FRAME_REQUEST,
+                                            .body = buffer_bytes(&frame)}};
+    turn(member, inputs, sizeof inputs / sizeof inputs[0]);
+    buffer_done(&greeting);
+    buffer_done(&attachment);
+    buffer_done(&body);
+    buffer_done(&frame);
 }
 
 /* Finished jobs are reported one step later, so that a crash can come in between. */
@@ -225,7 +268,8 @@ static void ask(struct member *member, struct bytes address)
 {
     struct world *world = member->world;
     const struct formation_member *self = self_of(member);
-    const size_t to = world->members[founding_member_at(&member->founding, address)].name_leads_to;
+    const struct founding all = {.formation = &world->changed.formation};
+    const size_t to = world->members[founding_member_at(&all, address)].name_leads_to;
     const struct msg_join join = {.name = self->name,
                                   .peer_address = self->client_address,
                                   .client_address = self->client_address,
@@ -246,7 +290,8 @@ static void ask(struct member *member, struct bytes address)
 static void answer(struct member *member, uint64_t connection)
 {
     const struct bytes asker = self_of(asker_of(member->world, connection))->name;
-    const struct msg_joined joined = founding_answer(&member->founding, asker, false);
+    const struct msg_joined joined =
+        founding_answer(&member->founding, asker, member->volume.is_claimed);
     struct buffer body = {0};
     codec_encode(&schema_joined, &joined, &body);
     (void)client_send(member, connection, FRAME_PEER_JOINED, buffer_bytes(&body));
@@ -284,13 +329,15 @@ static void receive_without_cluster(struct member *member, const struct message 
 
 static void step_without_cluster(struct member *member)
 {
-    if (founding_is_allowed(&member->founding, false)) {
+    if (now_us(member) >= member->listen_until_us &&
+        founding_is_allowed(&member->founding, member->volume.is_claimed)) {
         const struct id128 cluster = random_id(&member->world->random);
         check_founding(member, cluster);
         become(member, cluster, 1);
         return;
     }
-    if (now_us(member) < joining_deadline_us(&member->joining))
+    if (member->file->formation.member_count == 1 ||
+        now_us(member) < joining_deadline_us(&member->joining))
         return;
     if (member->connection != 0)
         unanswered(member);
@@ -307,13 +354,15 @@ static void start(struct member *member)
     struct buffer addresses = {0};
     world_trace(world, "n%zu: starts", member->index + 1);
     member->is_up = true;
-    member->founding = (struct founding){.formation = &world->formation,
+    if (world->is_growing)
+        member->listen_until_us = now_us(member) + (uint64_t)FOUNDING_LISTEN_MS * 1000;
+    member->founding = (struct founding){.formation = &member->file->formation,
                                          .self = member->index,
                                          .process = random_id(&world->random)};
     founding_addresses(&member->founding, &addresses);
     const enum pawl_error error =
         joining_begin(&member->joining, buffer_bytes(&addresses), true, now_us(member), NULL);
-    assert(error == PAWL_OK || world->member_count == 1);
+    assert(error == PAWL_OK || member->file->formation.member_count == 1);
     buffer_done(&addresses);
     if (!id128_is_none(member->volume.cluster))
         open_replica(member);
@@ -395,7 +444,8 @@ void member_init(struct world *world, size_t index)
     world->members[index] = (struct member){.world = world,
                                             .index = index,
                                             .volume = volume_new(&world->random),
-                                            .name_leads_to = index};
+                                            .name_leads_to = index,
+                                            .file = &world->initial};
 }
 
 void member_done(struct member *member)

@@ -108,23 +108,28 @@ static const struct fault {
     const char *name;
     void (*strike)(struct member *member);
     unsigned percent;
+    bool wipes;
 } faults[] = {
-    {"killed", kill_process, 20},
-    {"power cut", cut_power, 15},
-    {"wiped", wipe, 20},
-    {"paused", pause_process, 10},
-    {"isolated", isolate, 10},
-    {"its name is wrong", misdirect, 10},
-    {"all restart under new addresses", move_all, 5},
-    {"all are wiped", wipe_all, 5},
-    {"unreachable, and all others are wiped", wipe_others_and_hide, 5},
+    {"killed", kill_process, 20, false},
+    {"power cut", cut_power, 15, false},
+    {"wiped", wipe, 20, true},
+    {"paused", pause_process, 10, false},
+    {"isolated", isolate, 10, false},
+    {"its name is wrong", misdirect, 10, false},
+    {"all restart under new addresses", move_all, 5, false},
+    {"all are wiped", wipe_all, 5, true},
+    {"unreachable, and all others are wiped", wipe_others_and_hide, 5, true},
 };
 
-static void strike(struct world *world)
+void world_strike(struct world *world, bool may_wipe)
 {
     const struct fault *fault = faults;
+    if (world->events.now_us < world->next_fault_us)
+        return;
     for (uint64_t rest = random_below(&world->random, 100); rest >= fault->percent; fault++)
         rest -= fault->percent;
+    if (fault->wipes && !may_wipe)
+        return;
     const bool is_founder = random_chance(&world->random, 300000);
     const size_t index = is_founder ? 0 : random_below(&world->random, world->member_count);
     world_trace(world, "n%zu: %s", index + 1, fault->name);
@@ -142,10 +147,11 @@ void world_hasten_fault(struct world *world)
 
 static void prepare(struct world *world)
 {
-    static const char *const names[WORLD_MEMBERS_MAX][2] = {
-        {"n1", "n1:1"}, {"n2", "n2:1"}, {"n3", "n3:1"}, {"n4", "n4:1"}, {"n5", "n5:1"}};
+    static const char *const names[WORLD_MEMBERS_MAX][2] = {{"n1", "n1:1"}, {"n2", "n2:1"},
+                                                            {"n3", "n3:1"}, {"n4", "n4:1"},
+                                                            {"n5", "n5:1"}, {"n6", "n6:1"}};
     static const char *const credentials[][2] = {{"admin", "admin"}, {"stats", "*/read"}};
-    struct formation *formation = &world->formation;
+    struct formation *formation = &world->initial.formation;
     bool is_valid = true;
     random_fill(&world->random, formation->token_secret, KEY_BYTES);
     for (size_t i = 0; i < world->member_count; i++)
@@ -158,7 +164,16 @@ static void prepare(struct world *world)
                                              bytes_string(credentials[i][1]), key, &world->arena,
                                              NULL) == PAWL_OK;
     }
-    is_valid &= formation_credentials(formation, &world->arena, &world->credentials) == PAWL_OK;
+    is_valid &=
+        formation_credentials(formation, &world->arena, &world->initial.credentials) == PAWL_OK;
+    formation = &world->changed.formation;
+    *formation = world->initial.formation;
+    formation->is_founded = true;
+    for (size_t i = world->member_count; i < WORLD_MEMBERS_MAX; i++)
+        is_valid &= formation_add_member(formation, bytes_string(names[i][0]),
+                                         bytes_string(names[i][1]), NULL) == PAWL_OK;
+    is_valid &=
+        formation_credentials(formation, &world->arena, &world->changed.credentials) == PAWL_OK;
     assert(is_valid);
 }
 
@@ -169,6 +184,9 @@ static void begin(struct world *world, uint64_t seed)
     world->clock.events = &world->events;
     world->engine = engine_new();
     world->member_count = sizes[random_below(&world->random, sizeof sizes / sizeof sizes[0])];
+    world->is_growing = seed % 4 == 2;
+    if (world->is_growing && world->member_count > 3)
+        world->member_count = 1;
     world->faults_until_us = random_below(&world->random, 90 * (uint64_t)SECOND_US);
     world->next_fault_us = outage_us(world);
     prepare(world);
@@ -180,17 +198,28 @@ static void begin(struct world *world, uint64_t seed)
     }
 }
 
+static void step_members(struct world *world)
+{
+    for (size_t i = 0; i < world->member_count; i++) {
+        if (world->events.now_us >= world->members[i].name_wrong_until_us)
+            world->members[i].name_leads_to = i;
+        member_step(&world->members[i]);
+    }
+}
+
+void world_step(struct world *world)
+{
+    world->events.now_us += STEP_US;
+    step_members(world);
+}
+
 /* Returns false when the run is over. */
 static bool step(struct world *world)
 {
     const uint64_t now_us = world->events.now_us += STEP_US;
-    if (now_us >= world->next_fault_us && now_us < world->faults_until_us)
-        strike(world);
-    for (size_t i = 0; i < world->member_count; i++) {
-        if (now_us >= world->members[i].name_wrong_until_us)
-            world->members[i].name_leads_to = i;
-        member_step(&world->members[i]);
-    }
+    if (now_us < world->faults_until_us)
+        world_strike(world, true);
+    step_members(world);
     if (now_us % LOOK_US != 0)
         return true;
     if (check_is_complete(world))
@@ -211,7 +240,9 @@ struct formation_result formation_run(uint64_t seed, bool is_traced)
     world->is_traced = is_traced;
     world->result = &result;
     begin(world, seed);
-    while (result.failure[0] == '\0' && step(world))
+    if (world->is_growing)
+        growth_run(world);
+    while (!world->is_growing && result.failure[0] == '\0' && step(world))
         continue;
     result.hash = world->events.hash;
     for (size_t i = 0; i < world->member_count; i++)

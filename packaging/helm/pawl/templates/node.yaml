@@ -58,7 +58,17 @@ spec:
             - { name: data, mountPath: /var/lib/pawl }
             - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
       volumes:
+        {{- if $node.formationSecret }}
+        - name: secrets
+          projected:
+            defaultMode: 288 # 0440
+            sources:
+              - secret:
+                  name: {{ quote $node.formationSecret }}
+                  items: [{ key: formation.json, path: formation.json }]
+        {{- else }}
         - {{ include "pawl.secrets" (append $this (list "formation.json")) | indent 10 | trim }}
+        {{- end }}
         {{- if $restore }}
         - name: backups
           persistentVolumeClaim: { claimName: {{ quote .Values.backup.claim }} }
