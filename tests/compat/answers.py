@@ -1,5 +1,7 @@
 """Compares JSON answers of two releases. A later release may add to an answer, and nothing else."""
 
+import re
+
 # Sentences for people, which may be reworded.
 PROSE = {'says', 'detail', 'text', 'message', 'note', 'hint', 'problems', 'next'}
 # Fields whose values programs branch on.
@@ -29,3 +31,13 @@ def lost_values(old, new, ignored=PROSE, path=''):
     else:
         return [] if old == new else [f'{path}: was {old!r:.200}, is now {new!r:.200}']
     return [lost for step, *pair in pairs for lost in lost_values(*pair, ignored, path + step)]
+
+
+def metric_series(text):
+    """Returns the name and the label names of every sample."""
+    samples = re.findall(r'(?m)^(\w+)(?:\{(.*)\})? ', text)
+    return {(name, *sorted(re.findall(r'(\w+)="', labels))) for name, labels in samples}
+
+
+def metric_types(text):
+    return set(re.findall(r'(?m)^# TYPE (\w+) (\w+)', text))

@@ -12,8 +12,9 @@ SAMPLES = {
     'N/s': '1/s',
     'STATUS': 'running',
     'TASK=TASK': 'a=b',
+    'NAME=PERMISSION': 'a=shop/read',
 }
-FLAG = re.compile(r'^ +(?:(-\w), )?(--[a-z-]+)((?: \S+(?: [A-Z]+\b)?)?)', re.MULTILINE)
+FLAG = re.compile(r'^ {1,8}(?:(-\w), )?(--[a-z-]+)((?: \S+(?: [A-Z]+\b)?)?)', re.MULTILINE)
 
 
 def _listed(text):

@@ -15,6 +15,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLES = ('payment', 'inventory', 'shipping', 'review', 'feed', 'audit')
 TARGETS = ('pawld', 'pawl_command', 'pawl_shared', *(f'order-{name}' for name in EXAMPLES))
+GO_DRIVER = 'build/sdk/go-driver'
 
 
 class BuildError(Exception):
@@ -56,6 +57,7 @@ class Programs:
 @dataclass(frozen=True)
 class Release:
     commit: str
+    has_gateway: bool = False  # and SDKs, feed readers, the Kafka bridge, formation and a chart
 
     def __str__(self):
         return self.commit[:8]
@@ -71,7 +73,9 @@ class Release:
                 partial = tree.with_suffix('.partial')
                 shutil.rmtree(partial, ignore_errors=True)
                 _extract(self.commit, partial)
-                _compile(partial)
+                _compile(partial, ('programs', 'pawl_shared') if self.has_gateway else TARGETS)
+                if self.has_gateway:
+                    _build_sdks(partial)
                 partial.rename(tree)
         return tree
 
@@ -95,8 +99,10 @@ class Release:
 
 # To add a release, add its commit here. The tests of this folder then cover it.
 RELEASES = (
-    Release('337e0ff21ae357f78d8e7eba3844b5b0eb219275'),
+    Release('337e0ff21ae357f78d8e7eba3844b5b0eb219275'),  # 0.1.0
+    Release('6eebd39e3938a2457c19b9318ecccb6f55dec44b', has_gateway=True),  # 0.2.0
 )
+WITH_GATEWAY = tuple(release for release in RELEASES if release.has_gateway)
 
 # The last release that limits the number of kept events.
 VERSION_8 = Release('c6e4df82c388720c8ff306427a673a337a3ec412')
@@ -148,10 +154,22 @@ def _compile(tree, targets=TARGETS):
     _run('cmake', '--build', 'build', '--parallel', jobs, '--target', *targets, cwd=tree)
 
 
+def build_typescript(tree):
+    """Builds the TypeScript SDK, unless it is current. The first build downloads its tools."""
+    _run('node', 'sdk/typescript/build.js', cwd=tree)
+
+
+def _build_sdks(tree):
+    build_typescript(tree)
+    driver = tree / 'tests' / 'sdk' / 'drivers' / 'go'
+    _run('go', 'build', '-buildvcs=false', '-o', str(tree / GO_DRIVER), cwd=driver)
+
+
 def main():
     try:
         for release in (*RELEASES, VERSION_8, FORMAT_4):
             print(f'{release}: {release.build()}', flush=True)
+        build_typescript(ROOT)
     except BuildError as error:
         sys.exit(str(error))
 

@@ -15,7 +15,7 @@ from releases import FORMAT_4, RELEASES
 from scenario import ask, serve, wait_for_event, write_definitions
 
 # These run until they are stopped, and print no answer.
-SERVERS = {'dev', 'run', 'connect'}
+SERVERS = {'dev', 'run', 'connect', 'gateway', 'stats', 'traces', 'kafka'}
 # These appear only when the machine is slow.
 UNDER_LOAD = re.compile(r'\.unfitToLead|\.problems\[')
 NO_WORKFLOW = "--query 'definition = none'"
@@ -27,10 +27,10 @@ class Session:
     def __init__(self, test):
         self.test, self.facts, self.lines = test, set(), []
 
-    def run(self, line, *values, code=0, at=None):
+    def run(self, line, *values, code=0, at=None, namespace='shop'):
         """`values` replace the braces of `line`, and may differ between two sessions."""
         words = shlex.split(line.format(*values) if values else line)
-        outcome = self.test.pawl('-o', 'json', *words, namespace='shop', at=at)
+        outcome = self.test.pawl('-o', 'json', *words, namespace=namespace, at=at)
         assert outcome.code == code, str(outcome)
         self.lines.append(line)
         answers = []
@@ -208,7 +208,19 @@ def _files(session, test, node):
     shutil.rmtree(test.path('restored'))
 
 
-def _play(test, nodes, client):
+def _added_in_0_2(session, test):
+    session.run_all("""
+        auth token
+        cluster unblock
+        event publish kept --data 7 --ttl 1h
+        event usage""")
+    session.run('cluster prepare n1=127.0.0.1:1 --out {}', test.path('prepared'), namespace=None)
+    shutil.rmtree(test.path('prepared'))
+    session.run('health http://{}', test.unused_address(), code=1)
+    session.run('offline import {0}.pawl --data {0}', test.path('missing'), code=3)
+
+
+def _play(test, release, nodes, client):
     nodes.use(test)
     cluster = test.cluster(2)
     client.use(test)
@@ -217,6 +229,8 @@ def _play(test, nodes, client):
     cluster.enter(cluster.nodes[0])
     for part in (_definitions, _workflows, _batches, _rules):
         part(session, test)
+    if release.has_gateway:
+        _added_in_0_2(session, test)
     _nodes(session, test, cluster)
     nodes.use(test)  # a release cannot read the files of a later one
     _files(session, test, cluster.nodes[0])
@@ -227,15 +241,15 @@ def _play(test, nodes, client):
 @pytest.mark.parametrize('release', RELEASES, ids=str)
 def test_answers_remain(test, today, release):
     old = release.programs()
-    released = _play(test, old, old)
+    released = _play(test, release, old, old)
     untried = {
         command
         for command in command_line.commands(test)
         if not any(f'{line} '.startswith(f'{command} ') for line in released.lines)
     }
-    assert untried == SERVERS
-    assert sorted(released.facts - _play(test, today, today).facts) == []
-    assert sorted(released.facts - _play(test, today, old).facts) == []
+    assert untried <= SERVERS
+    assert sorted(released.facts - _play(test, release, today, today).facts) == []
+    assert sorted(released.facts - _play(test, release, today, old).facts) == []
 
 
 def _first_answers(test, node):

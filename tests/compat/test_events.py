@@ -1,4 +1,4 @@
-"""Kept events through a rolling upgrade. The release with store format 4 had no events."""
+"""Kept events through a rolling upgrade to cluster version 9, which gives them a budget."""
 
 import json
 import shlex
@@ -52,7 +52,7 @@ def lead(test, cluster, node):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize('release', dict.fromkeys((*RELEASES, VERSION_8)), ids=str)
+@pytest.mark.parametrize('release', [RELEASES[0], VERSION_8], ids=str)
 def test_kept_events_survive_a_rolling_upgrade(test, release, today):
     release.programs().use(test)
     cluster = test.cluster(3, **SHIPPED).form()

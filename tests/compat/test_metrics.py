@@ -1,21 +1,10 @@
 """Every metric of a release still has its name, its type and its labels."""
 
-import re
-
 import pytest
+from answers import metric_series, metric_types
 from cluster import Failed, wait_until
 from releases import RELEASES
 from scenario import ask, serve, write_definitions
-
-
-def _series(text):
-    """Returns the name and the label names of every sample."""
-    samples = re.findall(r'(?m)^(\w+)(?:\{(.*)\})? ', text)
-    return {(name, *sorted(re.findall(r'(\w+)="', labels))) for name, labels in samples}
-
-
-def _types(text):
-    return set(re.findall(r'(?m)^# TYPE (\w+) (\w+)', text))
 
 
 def _busy_node(test, programs):
@@ -29,6 +18,7 @@ def _busy_node(test, programs):
     test.pawl_ok('def', 'deploy', *write_definitions(test, 'shop.yaml'))
     for line in ('quota set open=1000', 'limit pause later', 'wf start hold'):
         ask(test, line)
+    ask(test, 'event publish kept --ttl 1h')
     serve(test, 'echo', 'cat')
     ask(test, 'wf start quick --wait')
     assert test.pawl('wf', 'start', 'missing').code == 3
@@ -40,8 +30,9 @@ def _complete_scrape(node):
 
     def look():
         text = node.metrics()
-        sampled = {name for name, *_ in _series(text)}
-        missing = [name for name, _ in _types(text) if not {name, f'{name}_count'} & sampled]
+        sampled = {name for name, *_ in metric_series(text)}
+        types = metric_types(text)
+        missing = [name for name, _ in types if not {name, f'{name}_count'} & sampled]
         if missing:
             raise Failed(f'no samples of {missing}')
         return text
@@ -54,12 +45,20 @@ def test_metrics_remain(test, today, release):
     old_node = _busy_node(test, release.programs())
     new_node = _busy_node(test, today)
     released = _complete_scrape(old_node)
-    assert _types(released)
-    assert _types(released) - _types(new_node.metrics()) == set()
+    assert metric_types(released)
+    assert metric_types(released) - metric_types(new_node.metrics()) == set()
 
     def has_every_series():
-        if missing := _series(released) - _series(new_node.metrics()):
+        if missing := metric_series(released) - metric_series(new_node.metrics()):
             raise Failed(f'missing: {sorted(missing)}')
         return True
 
     wait_until('every series of the release', has_every_series, every_s=0.2)
+
+
+def test_check_detects_a_changed_metric():
+    old = '# TYPE runs counter\nruns{namespace="a"} 1\n'
+    for changed in (old.replace('runs', 'starts'), old.replace('counter', 'gauge')):
+        assert metric_types(old) - metric_types(changed)
+    assert metric_series(old) - metric_series(old.replace('namespace', 'tenant'))
+    assert metric_series(old) == metric_series(old.replace('"a"} 1', '"b"} 2'))

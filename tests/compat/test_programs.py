@@ -53,7 +53,10 @@ def test_todays_library_talks_to_a_released_cluster(test, today, release, tmp_pa
     test.pawl_path = test.options.pawl
     test.pawl_ok('def', 'deploy', Path(SUPPORT, 'hold.yaml'))
     source = test.pawl('def', 'show', 'hold', '--source', namespace='shop')
-    assert (source.out, 'did not store' in source.err) == ('', True)
+    if release == RELEASES[0]:
+        assert (source.out, 'did not store' in source.err) == ('', True)
+    else:
+        assert source.out == Path(SUPPORT, 'hold.yaml').read_text()
 
     def awaited(wait_ms):
         done = _run(test, program, today, 'one', str(wait_ms))

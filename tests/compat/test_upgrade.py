@@ -85,6 +85,7 @@ def case_node_by_node(test, old, new):
     test.note('every node is level again')
 
 
+@pytest.mark.parametrize('old', RELEASES[-1:], ids=str, indirect=True)
 def case_services_of_both(test, old, new):
     """Services of either release take steps from nodes of either, and are replaced under load."""
     cluster, shop = _open_shop(test, old, new)

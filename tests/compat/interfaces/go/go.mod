@@ -1,0 +1,3 @@
+module pawl.example/names
+
+go 1.19

@@ -1,0 +1,78 @@
+"""Today's SDKs have the public names and signatures of every release."""
+
+import re
+import shutil
+
+import pytest
+from interfaces import names
+from releases import ROOT, WITH_GATEWAY, build_typescript
+
+# A file of the oldest SDK, a pattern, its replacement, and the break that must be reported.
+CHANGES = {
+    'python': [
+        ('pawl/__init__.py', r'    "FeedGap",\n', '', 'no longer has pawl.FeedGap'),
+        ('pawl/_client.py', r'def count\(', 'def total(', 'no longer has pawl.Client.count'),
+        ('pawl/_client.py', r'id: str, \*, run', '*, id: str, run',
+         'no longer has pawl.Client.workflow(id): position 1'),
+        ('pawl/_worker.py', r'self, type: str\) ->', 'self, type: str, added: int) ->',
+         'now needs pawl.Worker.step: added'),
+        ('pawl/_errors.py', r'self\.title = ', 'self.name = ',
+         'no longer has pawl.StepError.title'),
+        ('pawl/testing.py', r'attempt: int = 1', 'attempt: int = 0',
+         'no longer has pawl.testing.make_step(attempt): default 1'),
+        ('pawl/types.py', r'    before: Any\n', '', 'no longer has pawl.types.ValueChange.before'),
+        ('pawl/_client.py', r'def why\(self', 'def why(self, added: int = 0', None),
+        ('pawl/types.py', r'WorkflowStatus = Literal\[', r'\g<0>"added",', None),
+    ],
+    'typescript': [
+        ('index.d.ts', r'parse as parseJson, ', '', 'no longer has index.parseJson'),
+        ('client.d.ts', r'close\(\)', 'end()', 'no longer has index.Client.close'),
+        ('client.d.ts', r'deploy\(source: string', 'deploy(source: number',
+         'no longer has index.Client.deploy(0): string'),
+        ('worker.d.ts', r'stop\(\)', 'stop(added: number)',
+         'now needs index.Worker.stop: argument 0'),
+        ('feed.d.ts', r'interface FeedOptions .*\{', r'\g<0> added: number;',
+         'now needs index.Client.events(0): added'),
+        ('errors.d.ts', r'readonly code: string', r'\g<0> | undefined',
+         'now needs index.PawlError.code: a check for undefined'),
+        ('client.d.ts', r'interface ClientOptions .*\{', r'\g<0> added?: number;', None),
+        ('testing.d.ts', r'program\?: string', r'\g<0> | URL, added?: number', None),
+    ],
+    'go': [
+        ('client.go', r'\) Close\(\)', ') End()', 'no longer has pawl.Client.Close'),
+        ('client.go', r'Workflow\(id string', 'Workflow(id string, added ...int',
+         'no longer has pawl.Client.Workflow: func(string) *Workflow'),
+        ('api/types.go', r'(type ChildWorkflow struct \{\s+Namespace +)string', r'\1*string',
+         'no longer has pawl/api.ChildWorkflow.Namespace: string'),
+        ('errors.go', r'= "none"', '= "nothing"', 'no longer has pawl.OutcomeNone: = "none"'),
+        ('pawltest/pawltest.go', r'func Start', 'func start', 'no longer has pawl/pawltest.Start'),
+        ('client.go', r'type ClientOptions struct \{', r'\g<0>\nAdded int', None),
+        ('client.go', r'NewClient\(options ', 'NewClient(renamed ', None),
+    ],
+}  # fmt: skip
+
+pytestmark = pytest.mark.parametrize('language', CHANGES)
+
+
+@pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+def test_names_remain(language, release):
+    if language == 'typescript':
+        build_typescript(ROOT)
+    old, new = (names.read(language, names.folder(language, it)) for it in (release.build(), ROOT))
+    assert names.breaks(old, new) == []
+
+
+def test_check_detects_a_changed_interface(language, tmp_path):
+    copy = shutil.copytree(names.folder(language, WITH_GATEWAY[0].build()), tmp_path / 'sdk')
+    old = names.read(language, copy)
+
+    def apply(changes):
+        for path, pattern, replacement, _ in changes:
+            text, count = re.subn(pattern, replacement, (copy / path).read_text(), count=1)
+            assert count == 1, pattern
+            (copy / path).write_text(text)
+        return names.breaks(old, names.read(language, copy))
+
+    assert apply(change for change in CHANGES[language] if not change[3]) == []
+    breaking = [change for change in CHANGES[language] if change[3]]
+    assert {change[3] for change in breaking} - set(apply(breaking)) == set()

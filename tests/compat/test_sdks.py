@@ -1,0 +1,96 @@
+"""The SDKs of every release work with today's gateway, through their own conformance drivers."""
+
+import sys
+
+import drivers
+import pytest
+from gateway import Gateway
+from releases import GO_DRIVER, WITH_GATEWAY
+
+DECLINED = {'type': 'https://example.com/declined', 'status': 402, 'title': 'No', 'detail': '0 €'}
+
+
+def _released_sdk(test, monkeypatch, tree, language):
+    commands = {
+        'python': [sys.executable, '-B', f'{tree}/tests/sdk/drivers/python/driver.py'],
+        'typescript': ['node', f'{tree}/tests/sdk/drivers/typescript/driver.mjs'],
+        'go': [f'{tree}/{GO_DRIVER}'],
+    }
+    monkeypatch.setitem(drivers.COMMANDS, language, commands[language])
+    test.cluster(1).form()
+    gateway = Gateway(test).start()
+    sdk = drivers.Sdk(test, language, gateway.url, gateway.token)
+    sdk.environment['PYTHONPATH'] = f'{tree}/sdk/python/src'
+    return sdk
+
+
+def _use_client(client):
+    name, large = 'a/b c?d%2F+é', 2**63 - 1
+    start = {'definition': 'listen', 'workflowId': name, 'idempotencyKey': 'once'}
+    started = client.call('start', **start)
+    assert client.call('start', **start) == started
+    assert client.call('show', workflowId=name)['run'] == started['run']
+    assert client.call('why', workflowId=name)['waits'][0]['reason'] == 'event'
+    client.call('pause', workflowId=name)
+    assert client.call('show', workflowId=name)['status'] == 'paused'
+    client.call('resume', workflowId=name)
+    client.call('signal', workflowId=name, type='signalled', dataJson=str(large))
+    client.call('publish', type='published', dataJson='"text"')
+    assert client.result(name) == {'signal': large, 'event': 'text'}
+    history = [row['event'] for row in client.call('history', workflowId=name)]
+    assert (history[0], history[-1]) == ('workflow-started', 'workflow-completed')
+    (event,) = client.call('events', types=['workflow-completed'], count=1)['events']
+    assert event['workflowId'] == name
+
+    for op, status in (('cancel', 'cancelled'), ('terminate', 'terminated')):
+        client.start('listen', op)
+        assert client.error('start', definition='listen', workflowId=op).code == 'EXISTS'
+        client.call(op, workflowId=op)
+        assert client.error('result', workflowId=op).code == 'WORKFLOW_FAILED'
+        assert client.call('show', workflowId=op)['status'] == status
+    found = client.call('search', query='definition = listen', pageSize=2)
+    assert found == ['terminate', 'cancel', name]
+    for error, code in (
+        (client.error('show', workflowId='missing'), 'NOT_FOUND'),
+        (client.error('deploy', source='do: 3'), 'INVALID'),
+    ):
+        assert (error.code, error.outcome) == (code, 'none')
+
+
+def _use_worker(test, sdk, client):
+    worker, value = sdk.worker(), {'text': 'é "\\ \0', 'list': [None, True, 0.5, -(2**63)]}
+    for name in ('echo', 'throw', 'hold'):
+        client.deploy_task(name)
+    client.start('echo', 'echo', value)
+    assert client.result('echo') == value
+
+    client.start('caught', 'declined', {**DECLINED, 'retryable': True})
+    assert DECLINED.items() <= client.result('declined').items()
+    assert [line['attempt'] for line in sdk.begins('declined')] == [1, 2, 3]
+    client.start('throw', 'thrown', {'message': 'no luck'})
+    assert 'no luck' in client.error('result', workflowId='thrown').problem['detail']
+    client.call('retry', workflowId='thrown')
+    sdk.wait_begin('thrown', 2)
+
+    for name in ('revoked', 'drained'):
+        client.start('hold', name, {'until': test.path('go')})
+    revoked, drained = sdk.wait_begin('revoked'), sdk.wait_begin('drained')
+    client.call('terminate', workflowId='revoked')
+    sdk.wait_cancelled(revoked['fence'])
+    worker.terminate()
+    test.write('go', '')
+    assert worker.wait() == 0
+    assert client.result('drained') == {'fence': drained['fence']}
+
+
+@pytest.mark.parametrize('language', ['python', 'typescript', 'go'])
+@pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+def test_released_sdk_works_with_todays_gateway(test, monkeypatch, release, language):
+    tree = release.build()
+    sdk = _released_sdk(test, monkeypatch, tree, language)
+    client = sdk.client()
+    for name in ('listen', 'caught'):
+        client.call('deploy', source=(tree / f'tests/sdk/definitions/{name}.yaml').read_text())
+    _use_client(client)
+    _use_worker(test, sdk, client)
+    assert sdk.client(PAWL_TOKEN='wrong').error('show', workflowId='any').code == 'UNAUTHENTICATED'
