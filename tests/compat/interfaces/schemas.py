@@ -40,7 +40,7 @@ def _stricter(old, new):
                 yield f'{key} is stricter'
     for key in {'type', 'enum'} & (new.keys() - old.keys()):
         yield f'{key} is stricter'
-    if old.get('nullable') and not new.get('nullable'):
+    if old.get('nullable') and 'type' in new and not new.get('nullable'):
         yield 'null is no longer accepted'
     if new.get('additionalProperties') is False and old.get('additionalProperties') is not False:
         yield 'other members are no longer accepted'
