@@ -1,7 +1,7 @@
 #include "runtime/tcp.h"
 
+#include <assert.h>
 #include <errno.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,6 +34,25 @@ enum pawl_error tcp_resolve(const char *address, struct addrinfo **addresses_out
     return result == 0 ? PAWL_OK : PAWL_E_INVALID;
 }
 
+int tcp_connect(struct addrinfo *addresses_take, uint32_t timeout_ms, int *fd_out)
+{
+    const struct timeval timeout = {timeout_ms / 1000, (long)(timeout_ms % 1000) * 1000};
+    int failure = EINVAL;
+    for (const struct addrinfo *at = addresses_take; at != NULL && failure != 0; at = at->ai_next) {
+        const int fd = socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+        const bool is_connected =
+            fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout) == 0 &&
+            connect(fd, at->ai_addr, at->ai_addrlen) == 0;
+        failure = is_connected ? 0 : errno == EINPROGRESS ? ETIMEDOUT : errno;
+        if (is_connected)
+            *fd_out = fd;
+        else if (fd >= 0)
+            close(fd);
+    }
+    freeaddrinfo(addresses_take);
+    return failure;
+}
+
 enum pawl_error tcp_bind(const char *address, const struct addrinfo *resolved,
                          struct tcp_listener *listener_out, struct pawl_diag *diag)
 {
@@ -62,6 +81,7 @@ enum pawl_error tcp_listen(const char *address, struct tcp_listener *listener_ou
 {
     struct addrinfo *addresses = NULL;
     TRY(tcp_resolve(address, &addresses, diag));
+    assert(addresses != NULL);
     const enum pawl_error error = tcp_bind(address, addresses, listener_out, diag);
     freeaddrinfo(addresses);
     return error;

@@ -1,20 +1,23 @@
-/* TCP addresses and listening sockets. An address is HOST:PORT, with an IPv6 host in brackets. */
+/* TCP addresses and blocking sockets. An address is HOST:PORT, with an IPv6 host in brackets. */
 #ifndef PAWL_RUNTIME_TCP_H
 #define PAWL_RUNTIME_TCP_H
 
 #include <netdb.h>
+#include <stdint.h>
 
 #include "proto/base/error.h"
 #include "proto/base/limits.h"
 
 struct tcp_listener {
-    int fd;                            /* blocking */
+    int fd;
     char address[NAME_BYTES_MAX + 16]; /* HOST:PORT, with the port that was bound */
 };
 
 /* May block. The caller frees the result with freeaddrinfo. Returns PAWL_E_INVALID. */
 MUST_USE enum pawl_error tcp_resolve(const char *address, struct addrinfo **addresses_out,
                                      struct pawl_diag *diag);
+/* Tries each address for timeout_ms (0: no limit), and frees them. Returns 0 or an errno value. */
+int tcp_connect(struct addrinfo *addresses_take, uint32_t timeout_ms, int *fd_out);
 /* Port 0 is any free port. Fails as tcp_resolve does, and with PAWL_E_IO. */
 MUST_USE enum pawl_error tcp_listen(const char *address, struct tcp_listener *listener_out,
                                     struct pawl_diag *diag);

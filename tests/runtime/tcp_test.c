@@ -1,3 +1,4 @@
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -22,14 +23,15 @@ static void host_check(const char *host)
     assert_int_equal(tcp_listen(text, &listener, &diag), PAWL_OK);
     assert_memory_equal(listener.address, text, strlen(host) + 1);
     assert_int_equal(tcp_resolve(listener.address, &addresses, &diag), PAWL_OK);
-    const int fd = socket(addresses->ai_family, SOCK_STREAM, 0);
-    assert_int_equal(connect(fd, addresses->ai_addr, addresses->ai_addrlen), 0);
+    int fd = -1;
+    assert_int_equal(tcp_connect(addresses, 60000, &fd), 0);
     assert_int_equal(tcp_listen(listener.address, &second, &diag), PAWL_E_IO);
     snprintf(text, sizeof text, "cannot listen on %s: Address already in use", listener.address);
     assert_string_equal(diag.text, text);
-    freeaddrinfo(addresses);
     close(fd);
     close(listener.fd);
+    assert_int_equal(tcp_resolve(listener.address, &addresses, &diag), PAWL_OK);
+    assert_int_equal(tcp_connect(addresses, 60000, &fd), ECONNREFUSED);
 }
 
 static void test_tcp_listens_on_ipv4(void **state)

@@ -94,18 +94,8 @@ static void deadline_start(uint32_t ms)
 static enum pawl_error address_connect(const char *address, int *fd_out, struct pawl_diag *diag)
 {
     struct addrinfo *addresses = NULL;
-    int failure = 0;
     TRY(tcp_resolve(address, &addresses, diag));
-    for (const struct addrinfo *at = addresses; at != NULL && *fd_out < 0; at = at->ai_next) {
-        const int fd = socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        if (fd >= 0 && connect(fd, at->ai_addr, at->ai_addrlen) == 0) {
-            *fd_out = fd;
-        } else {
-            failure = errno;
-            close(fd);
-        }
-    }
-    freeaddrinfo(addresses);
+    const int failure = tcp_connect(addresses, 0, fd_out);
     return *fd_out >= 0 ? PAWL_OK
                         : diag_fail(diag, PAWL_E_NETWORK, "cannot connect to %s: %s", address,
                                     strerror(failure));

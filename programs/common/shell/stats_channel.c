@@ -66,23 +66,17 @@ struct bytes stats_cluster_key(const char *connection)
     return bytes_string(strrchr(connection, '=') + 1);
 }
 
-static bool ready_wait(int fd, short events, int64_t deadline_ms)
-{
-    for (int64_t left_ms; (left_ms = deadline_ms - (int64_t)clock_monotonic_ms()) > 0;)
-        if (poll(&(struct pollfd){fd, events, 0}, 1, (int)left_ms) > 0)
-            return true;
-    return false;
-}
-
 static enum pawl_error transfer(int fd, short direction, uint8_t *data, size_t size,
                                 int64_t deadline_ms)
 {
     for (size_t done = 0; done < size;) {
-        if (!ready_wait(fd, direction, deadline_ms))
+        const int64_t left_ms = deadline_ms - (int64_t)clock_monotonic_ms();
+        if (left_ms <= 0)
             return PAWL_E_TIMEOUT;
+        (void)poll(&(struct pollfd){fd, direction, 0}, 1, (int)left_ms);
         const ssize_t count = direction == POLLIN
-                                  ? recv(fd, data + done, size - done, 0)
-                                  : send(fd, data + done, size - done, MSG_NOSIGNAL);
+                                  ? recv(fd, data + done, size - done, MSG_DONTWAIT)
+                                  : send(fd, data + done, size - done, MSG_DONTWAIT | MSG_NOSIGNAL);
         if (count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR))
             return PAWL_E_NETWORK;
         done += count > 0 ? (size_t)count : 0;
@@ -133,27 +127,6 @@ enum pawl_error stats_receive(struct stats_channel *channel, size_t size_max, ui
     return value_check(bytes_of(content, size), &limits, NULL);
 }
 
-/* Returns 0 or an errno value. */
-static int connect_to(const struct addrinfo *address, int *fd_out)
-{
-    const int fd = socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    int failure = 0;
-    socklen_t size = sizeof failure;
-    if (fd < 0)
-        return errno;
-    if (connect(fd, address->ai_addr, address->ai_addrlen) != 0)
-        failure = errno;
-    if (failure == EINPROGRESS &&
-        (!ready_wait(fd, POLLOUT, (int64_t)clock_monotonic_ms() + CONNECT_MS) ||
-         getsockopt(fd, SOL_SOCKET, SO_ERROR, &failure, &size) != 0))
-        failure = ETIMEDOUT;
-    if (failure == 0)
-        *fd_out = fd;
-    else
-        close(fd);
-    return failure;
-}
-
 enum pawl_error stats_ask(const char *address, const uint8_t key[STATS_KEY_BYTES],
                           const struct buffer *query, uint32_t timeout_ms, struct buffer *reply_out,
                           struct pawl_diag *diag)
@@ -161,14 +134,11 @@ enum pawl_error stats_ask(const char *address, const uint8_t key[STATS_KEY_BYTES
     struct stats_channel channel = {.fd = -1, .key = key};
     struct addrinfo *addresses = NULL;
     struct pawl_diag why = {0};
-    int failure = 0;
     if (tcp_resolve(address, &addresses, &why) != PAWL_OK)
         return diag_fail(diag, PAWL_E_NOT_READY, "cannot reach the statistics reader: %s",
                          why.text);
-    for (const struct addrinfo *at = addresses; at != NULL && channel.fd < 0; at = at->ai_next)
-        failure = connect_to(at, &channel.fd);
-    freeaddrinfo(addresses);
-    if (channel.fd < 0)
+    const int failure = tcp_connect(addresses, CONNECT_MS, &channel.fd);
+    if (failure != 0)
         return diag_fail(diag, PAWL_E_NOT_READY,
                          "cannot reach the statistics reader at %s: %s; start it with pawl stats",
                          address, strerror(failure));

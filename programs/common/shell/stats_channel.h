@@ -14,7 +14,7 @@
 enum { STATS_KEY_BYTES = 32, STATS_NONCE_BYTES = 24, STATS_QUERY_BYTES_MAX = 16 << 10 };
 
 struct stats_channel {
-    int fd; /* non-blocking */
+    int fd;
     const uint8_t *key;
     uint8_t last_nonce[STATS_NONCE_BYTES]; /* zero before the first message */
 };

@@ -14,6 +14,11 @@ static inline bool text_is(struct bytes text, const char *other)
     return bytes_equal(text, bytes_string(other));
 }
 
+static inline void text_append(struct buffer *out, const char *text)
+{
+    buffer_append(out, text, strlen(text));
+}
+
 /* Returns the text before the first separator and advances `rest` past it. After the last part,
  * rest->data is NULL. */
 struct bytes text_split(struct bytes *rest, char separator);

@@ -6,6 +6,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "programs/gateway/base/fields.h"
+
 enum { LINGER_MS = 5000, STREAM_BLOCK_BYTES = 256 };
 
 void connection_suspend(struct connection *connection)
@@ -40,11 +42,6 @@ void connection_drop(struct connection *connection)
         exchange_finish(connection->exchange);
     (void)shutdown(connection->hang_up.fd, SHUT_RDWR);
     connection_resume(connection);
-}
-
-static void text_append(struct buffer *out, const char *text)
-{
-    buffer_append(out, text, strlen(text));
 }
 
 /* libmicrohttpd cannot respond while it reads a request, and closing a socket with unread input

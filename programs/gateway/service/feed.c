@@ -30,11 +30,6 @@ static const struct shape *property_shape(const struct shape *shape, const char 
     return property->shape;
 }
 
-static void text_append(struct buffer *out, const char *text)
-{
-    buffer_append(out, text, strlen(text));
-}
-
 static void types_translate(struct request *request, struct feed *feed)
 {
     const struct shape *shape = property_shape(feed->event_shape, "event");
