@@ -1,5 +1,6 @@
 """HTTPS, client certificates, and their reload."""
 import os
+import pathlib
 import shutil
 import signal
 import ssl
@@ -9,14 +10,14 @@ import pytest
 
 from cluster import wait_until
 from gateway import Gateway
-from serving import SHOP, EventStream, check_problem, open_shop, start
+from serving import SHOP, EventStream, check_problem, is_closed, open_shop, start
 
 VERSIONS = {'tls1': False, 'tls1_1': False, 'tls1_2': True, 'tls1_3': True}
 
 
-def certify(test, name, issuer=None, purpose=None):
+def certify(test, name, issuer=None, purpose=None, key='ec -pkeyopt ec_paramgen_curve:P-256'):
     """Writes NAME.pem and NAME.key."""
-    words = ['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256',
+    words = ['openssl', 'req', '-x509', '-newkey', *key.split(),
              '-nodes', '-subj', f'/CN={name}', '-out', f'{name}.pem', '-keyout', f'{name}.key']
     if issuer:
         words += ['-CA', f'{issuer}.pem', '-CAkey', f'{issuer}.key',
@@ -111,3 +112,48 @@ def test_certificates(test):
     mutual.tls = client(test, 'new', 'old-client')
     assert mutual.get('/livez').status == 200
     assert (mutual.stop(), gateway.stop()) == (0, 0)
+
+
+def begin_handshake(gateway):
+    """Returns a socket whose handshake waits for the client's second message."""
+    connection, hello = gateway.socket(), ssl.MemoryBIO()
+    with pytest.raises(ssl.SSLWantReadError):
+        gateway.tls.wrap_bio(ssl.MemoryBIO(), hello, server_hostname='127.0.0.1').do_handshake()
+    connection.sendall(hello.read())
+    assert connection.recv(1)
+    return connection
+
+
+def is_asleep(gateway):
+    """A process that polls without pause is always runnable, however loaded the machine is."""
+    stat = pathlib.Path(f'/proc/{gateway.process.pid}/stat').read_text()
+    return stat.rpartition(') ')[2][0] == 'S'
+
+
+def test_handshakes(test):
+    certify(test, 'authority')
+    certify(test, 'server', 'authority', 'serverAuth', key='rsa:2048')
+    files = mount(test, 'server')
+    gateway = open_shop(test, *files, '--read-timeout', '1h', tls=client(test, 'authority'))
+    silent, partial, abandoned = gateway.socket(), gateway.socket(), begin_handshake(gateway)
+    partial.sendall(b'\x16\x03')
+    begin_handshake(gateway)
+    wait_until('the gateway to sleep', lambda: all(is_asleep(gateway) for _ in range(100)))
+    abandoned.close()
+    wait_until('the abandoned handshake to end', lambda: gateway.metric('connections') == 4)
+    assert gateway.tls.wrap_socket(silent, server_hostname='127.0.0.1').version() == 'TLSv1.3'
+
+    gateway.tls.maximum_version = ssl.TLSVersion.TLSv1_2
+    for cipher in ('AES128-GCM-SHA256', 'AES256-GCM-SHA384', 'CHACHA20-POLY1305'):
+        gateway.tls.set_ciphers(f'ECDHE-RSA-{cipher}')
+        assert gateway.get('/v1/whoami').status == 200
+    gateway.tls.set_ciphers('ALL:!ECDHE+AESGCM:!ECDHE+CHACHA20:@SECLEVEL=0')
+    with pytest.raises(OSError):
+        gateway.get('/livez')
+    assert gateway.stop() == 0, 'waiting handshakes do not keep the gateway from stopping'
+
+    strict = Gateway(test, *files, '--read-timeout', '1s').start()
+    stalled = strict.socket()
+    stalled.sendall(b'\x16\x03')
+    assert is_closed(stalled)
+    assert strict.stop() == 0

@@ -20,7 +20,7 @@ void connection_suspend(struct connection *connection)
     MHD_suspend_connection(connection->handle);
 }
 
-static void connection_resume(struct connection *connection)
+void connection_resume(struct connection *connection)
 {
     connection->gateway->needs_run = true;
     if (connection->is_suspended)

@@ -5,8 +5,9 @@
 #include "programs/gateway/http/exchange.h"
 
 /* Parks the connection until there is something to send, or drops it if the client has hung up.
- * Only in a callback of libmicrohttpd. */
+ * Only in a callback of libmicrohttpd, or between its runs. */
 void connection_suspend(struct connection *connection);
+void connection_resume(struct connection *connection);
 /* Abandons the current exchange, and closes the connection. */
 void connection_drop(struct connection *connection);
 

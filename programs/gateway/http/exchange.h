@@ -16,6 +16,8 @@ struct connection {
     struct watch hang_up;      /* libmicrohttpd does not watch a suspended connection */
     struct timer deadline;     /* runs whenever the client has to act */
     struct tls *tls;
+    LIST_LINK(struct connection) link; /* in gateway->handshakes */
+    bool is_in_handshake;
     char address[INET6_ADDRSTRLEN];
     bool is_suspended;
     bool is_dead;    /* the client has gone, or the gateway has given up on it */

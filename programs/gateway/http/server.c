@@ -10,6 +10,7 @@
 #include "programs/gateway/http/call.h"
 #include "programs/gateway/http/connection.h"
 #include "programs/gateway/http/dispatch.h"
+#include "programs/gateway/http/handshake.h"
 #include "programs/gateway/http/listener.h"
 #include "programs/gateway/http/tls.h"
 
@@ -17,6 +18,11 @@ enum {
     CONNECTION_BYTES = 16 << 10, /* the head of a request, a copy of its cookies, and buffers */
     SURPLUS_MS = 1000,
 };
+
+/* Only forward-secret key exchanges and AEAD ciphers. */
+static const char tls_priorities[] =
+    "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:-KX-ALL:+ECDHE-ECDSA:+ECDHE-RSA:-MAC-ALL:+AEAD:"
+    "-CIPHER-ALL:+AES-256-GCM:+CHACHA20-POLY1305:+AES-128-GCM";
 
 static void deadline_fired(struct timer *timer)
 {
@@ -31,10 +37,13 @@ static void deadline_fired(struct timer *timer)
         connection_drop(connection);
 }
 
-static void hung_up(struct watch *watch, uint32_t events)
+static void socket_ready(struct watch *watch, uint32_t events)
 {
     struct connection *connection = watch->user;
-    (void)events;
+    if ((events & ~(uint32_t)(EPOLLIN | EPOLLOUT)) == 0) {
+        handshake_continue(connection);
+        return;
+    }
     loop_unwatch(&connection->gateway->loop, watch);
     /* Otherwise the library notices by itself, or connection_suspend does. */
     if (connection->is_suspended)
@@ -60,7 +69,7 @@ static struct connection *connection_new(struct gateway *gateway, struct MHD_Con
     *connection =
         (struct connection){.gateway = gateway,
                             .handle = handle,
-                            .hang_up = {.fd = fd, .ready = hung_up, .user = connection},
+                            .hang_up = {.fd = fd, .ready = socket_ready, .user = connection},
                             .deadline = {.fired = deadline_fired, .user = connection},
                             .is_surplus = ++gateway->connection_count > config->connections_max};
     address_write(MHD_get_connection_info(handle, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr,
@@ -70,6 +79,8 @@ static struct connection *connection_new(struct gateway *gateway, struct MHD_Con
             gateway->tls,
             MHD_get_connection_info(handle, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session);
     connection->is_dead = loop_watch(&gateway->loop, &connection->hang_up, EPOLLRDHUP) != PAWL_OK;
+    if (gateway->tls != NULL)
+        handshake_continue(connection);
     loop_timer_start(&gateway->loop, &connection->deadline,
                      connection->is_surplus ? SURPLUS_MS : config->read_timeout_ms);
     return connection;
@@ -85,6 +96,7 @@ static void connection_changed(void *user, struct MHD_Connection *handle, void *
     } else if (connection != NULL) {
         loop_unwatch(&gateway->loop, &connection->hang_up);
         loop_timer_stop(&gateway->loop, &connection->deadline);
+        handshake_end(connection);
         tls_release(connection->tls);
         gateway->connection_count--;
         free(connection);
@@ -200,7 +212,7 @@ enum pawl_error server_open(struct gateway *gateway, struct pawl_diag *diag)
         MHD_OPTION_CONNECTION_LIMIT, config->connections_max + SURPLUS_CONNECTIONS,
         MHD_OPTION_CONNECTION_TIMEOUT, silence_s,
         has_tls ? MHD_OPTION_HTTPS_CERT_CALLBACK : MHD_OPTION_END, certificate_refuse,
-        MHD_OPTION_HTTPS_PRIORITIES, "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2",
+        MHD_OPTION_HTTPS_PRIORITIES, tls_priorities,
         MHD_OPTION_END);
     /* clang-format on */
     if (gateway->daemon == NULL)
@@ -227,6 +239,7 @@ void server_run(struct gateway *gateway)
         return;
     gateway->needs_run = false;
     (void)MHD_run(gateway->daemon);
+    handshakes_suspend(gateway);
 }
 
 void server_drain(struct gateway *gateway)
@@ -247,6 +260,8 @@ void server_close(struct gateway *gateway)
     /* The library cannot stop while a connection is suspended. */
     for (struct exchange *at = gateway->exchanges.first; at != NULL; at = at->link.next)
         connection_drop(at->connection);
+    for (struct connection *at = gateway->handshakes.first; at != NULL; at = at->link.next)
+        connection_drop(at);
     (void)MHD_run(gateway->daemon);
     loop_unwatch(&gateway->loop, &gateway->daemon_watch);
     MHD_stop_daemon(gateway->daemon);

@@ -49,6 +49,7 @@ struct gateway {
     struct watch daemon_watch;
     bool needs_run; /* the daemon has work that its descriptor does not show */
     struct tls *tls;
+    LIST_OF(struct connection) handshakes; /* those that the library has yet to run come first */
     char url[NAME_BYTES_MAX + 32];
     bool is_loopback;
     uint32_t connection_count;
