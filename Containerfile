@@ -37,7 +37,7 @@ RUN --mount=type=cache,target=/ccache export CCACHE_DIR=/ccache \
     && cmake -G Ninja -B /build -DCMAKE_BUILD_TYPE=Release -DCMAKE_INSTALL_PREFIX=/usr \
         -DBUILD_TESTING=OFF \
     && cmake --build /build --target programs
-COPY README.md ./
+COPY README.md CONTRIBUTING.md SECURITY.md ./
 COPY docs docs
 COPY --from=console /src/console/dist console/dist
 RUN for component in node kafka; do \

@@ -94,7 +94,7 @@ install(DIRECTORY packaging/prometheus packaging/grafana DESTINATION share/pawl 
 install(DIRECTORY docs examples DESTINATION share/doc/pawl USE_SOURCE_PERMISSIONS COMPONENT node
   PATTERN CMakeLists.txt EXCLUDE PATTERN node_modules EXCLUDE PATTERN dist EXCLUDE
   PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)
-install(FILES README.md DESTINATION share/doc/pawl COMPONENT node)
+install(FILES README.md CONTRIBUTING.md SECURITY.md DESTINATION share/doc/pawl COMPONENT node)
 install(FILES client/pawl.h DESTINATION share/doc/pawl/client COMPONENT node)
 string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
 file(WRITE ${PROJECT_BINARY_DIR}/debian/changelog
