@@ -1,4 +1,4 @@
-"""Run clang-tidy, ruff, shellcheck and mypy on every file added after EXEMPT_COMMIT.
+"""Run clang-tidy, ruff, shellcheck, mypy and actionlint on every file added after EXEMPT_COMMIT.
 
 A file that existed at that commit is exempt, also after a move. mypy skips tests. Each tool must
 also reject a deliberately wrong file, so a broken configuration cannot pass unnoticed.
@@ -38,6 +38,10 @@ TOOLS = {
         "wrong.py", "def untyped(value):\n    return value\n", "no-untyped-def"),
     "shellcheck": Tool(
         ["shellcheck", "--external-sources"], "wrong.sh", "#!/bin/sh\nrm $1\n", "SC2086"),
+    "actionlint": Tool(
+        [ROOT / "build" / "tools" / "actionlint", "-pyflakes="], "wrong.yaml",
+        "on: push\njobs:\n  wrong:\n    steps:\n      - run: exit\n",
+        '"runs-on" section is missing'),
 }
 
 
@@ -76,6 +80,8 @@ def new_files():
 def tools_for(path):
     first_line = (ROOT / path).read_bytes().partition(b"\n")[0]
     interpreter = first_line if first_line.startswith(b"#!") else b""
+    if path.startswith(".github/workflows/"):
+        return ["actionlint"]
     if path.endswith((".c", ".h")):
         return ["clang-tidy"]
     if path.endswith(".py") or b"python" in interpreter:
