@@ -86,9 +86,18 @@ static void definition_praise(const char *path, const struct definition *definit
            (int)version.size, (const char *)version.data);
 }
 
+static bool fails(const struct arguments *arguments, const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->count; i++)
+        if (arguments->values[OPTION_PEDANTIC] ||
+            (arguments->values[OPTION_STRICT] && !findings->finding[i].is_pedantic))
+            return true;
+    return findings->error_count > 0;
+}
+
 enum exit_code lint_run(const struct arguments *arguments)
 {
-    const bool is_json = wants_json(arguments), is_strict = arguments->values[OPTION_STRICT];
+    const bool is_json = wants_json(arguments);
     enum exit_code code = EXIT_OK;
     struct buffer all = {0}, list = {0};
     uint32_t count = 0;
@@ -105,7 +114,7 @@ enum exit_code lint_run(const struct arguments *arguments)
                 finding_print(path, &findings.finding[k]);
         if (document.definition != NULL && !is_json)
             definition_praise(path, document.definition);
-        if (findings.error_count > 0 || (is_strict && findings.count > 0))
+        if (fails(arguments, &findings))
             code = EXIT_FAILED;
         definition_free(document.definition);
         arena_done(&arena);

@@ -63,6 +63,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_COMPACT] = {"compact", 'c', KIND_FLAG, 0, NULL},
     [OPTION_FROM] = {"from", 0, KIND_TEXT, 0, "STEP"},
     [OPTION_STRICT] = {"strict", 0, KIND_FLAG, 0, NULL},
+    [OPTION_PEDANTIC] = {"pedantic", 0, KIND_FLAG, 0, NULL},
     [OPTION_JUNIT] = {"junit", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_SECRETS] = {"secrets", 0, KIND_TEXT, 0, "DIR"},
     [OPTION_ALLOW] = {"allow", 0, KIND_TEXT, 0, "DESTINATION,..."},

@@ -13,6 +13,7 @@
 struct finding {
     enum pawl_error error; /* PAWL_OK: a warning, of what is allowed and probably not meant */
     struct pawl_diag diag;
+    bool is_pedantic; /* a warning that fails a strict linter only on request */
 };
 
 struct findings {

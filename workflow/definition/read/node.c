@@ -108,6 +108,12 @@ enum pawl_error compile_warn(struct compile *compile, struct bytes node, const c
     return PAWL_OK;
 }
 
+void compile_mark_pedantic(struct compile *compile)
+{
+    if (compile->findings != NULL)
+        compile->findings->finding[compile->findings->count - 1].is_pedantic = true;
+}
+
 struct node_pairs node_pairs_of(struct bytes map)
 {
     struct node_pairs pairs = {.cursor = value_cursor_of(map)};

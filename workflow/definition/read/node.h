@@ -34,6 +34,9 @@ void compile_need_level(const struct compile *compile, uint32_t level);
 MUST_USE enum pawl_error compile_warn(struct compile *compile, struct bytes node,
                                       const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Marks the warning that was just noted as one that `--strict` accepts. Every warning added after
+ * 0.2.0 needs this, so that a definition that passed keeps passing. */
+void compile_mark_pedantic(struct compile *compile);
 
 /* The pairs of a map, one after the other. */
 struct node_pairs {
