@@ -285,6 +285,7 @@ static void check_token(struct check *check, const struct token_row *token)
                (frames[i].timeout_timer == 0 && frames[i].attempt_timer == 0));
     }
     assert(has_value(check, token->value));
+    assert(!token->is_settled || (token->state == TOKEN_STOPPED && token->incident != 0));
     check_undoing(check, &token->undoing);
     assert((token->awaited.state != 0) == (token->state == TOKEN_STEP));
     switch ((enum token_state)token->state) {

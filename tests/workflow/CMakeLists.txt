@@ -23,6 +23,8 @@ pawl_test(workflow_handout_test SOURCES run/handout_test.c ROOMS workflow LIBRAR
 pawl_test(workflow_credential_test SOURCES run/credential_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_fork_test SOURCES run/fork_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_compensation_limit_test SOURCES run/compensation_limit_test.c ROOMS workflow
+  LIBRARIES support_workflow TIMEOUT 300)
 pawl_test(workflow_forget_test SOURCES run/forget_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_quota_test SOURCES run/quota_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_tokens_test SOURCES run/tokens_test.c ROOMS workflow LIBRARIES support_workflow)
@@ -111,6 +113,6 @@ pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.
 set_tests_properties(workflow_repair_test PROPERTIES LABELS random TIMEOUT 600)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried)
 foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
-             4000027998) # these found defects
+             4000027998 1866224326 3200001232 3200013048 3200033066) # these found defects
   add_test(NAME workflow_repair_seed_${seed} COMMAND workflow_repair_test --seed ${seed})
 endforeach()

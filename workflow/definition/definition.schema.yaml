@@ -321,7 +321,10 @@ $defs:
       metadata: { type: object }
       do: { description: Tasks one after the other., $ref: '#/$defs/taskList' }
       call:
-        description: A type of steps that workers serve, one of use.functions, or a connector.
+        description: >-
+          A type of steps that workers serve, one of use.functions, a connector, or the built-in
+          pawl.compensate or pawl.commit.
+        examples: [pawl.compensate, pawl.commit]
         type: string
         minLength: 1
       with: { description: What it is called with., type: object }

@@ -256,6 +256,7 @@ static const struct field undo_row_fields[] = {
     FIELD(struct undo_row, captured_us, 6, FIELD_U64),
     TASK_NAME(struct undo_row, 7),
     FIELD(struct undo_row, child, 9, FIELD_ID),
+    FIELD(struct undo_row, error, 10, FIELD_STRING),
 };
 const struct schema schema_undo_row = SCHEMA("undo-row", struct undo_row, undo_row_fields);
 

@@ -50,8 +50,11 @@ struct task_frame {
                        workflow: its corrections (run/state/correction.h) */
     uint32_t round; /* that runs now, from 0; of a try: of its catch */
     uint32_t at;    /* where its item begins in that value */
-    /* of a task with branches, in each token its own: */
-    uint32_t branch;        /* from 0 */
+    union {
+        uint32_t round_mark; /* undos with higher numbers were captured in this round; 0: all */
+        /* of a task with branches, in each token its own, like the next: */
+        uint32_t branch; /* from 0 */
+    };
     uint32_t context;       /* value: $context there; 0: {}. `items` is what it was before them */
     struct bytes listening; /* of a listen: struct listening, encoded */
 };
@@ -146,7 +149,7 @@ struct token_row {
     /* TOKEN_LEAVE: enum flow_kind, and its task; both: how to undo the task is noted already */
     uint8_t flow;
     uint32_t flow_task;
-    bool is_settled;
+    bool is_settled; /* TOKEN_STOPPED: see token_row_lacks_arguments */
     uint32_t step;
     uint64_t due_us;   /* of its timer: wait, retry or going on; TOKEN_JOINED: since when */
     uint32_t timer;    /* 0: it has fired while the run was paused, and counts when that goes on */
@@ -159,6 +162,13 @@ struct token_row {
 static inline bool token_row_is_waiting(const struct token_row *token)
 {
     return token->state == TOKEN_WAIT || token->state == TOKEN_RETRY;
+}
+
+/* The innermost task has completed with `value`, and its compensation is stored without arguments.
+ */
+static inline bool token_row_lacks_arguments(const struct token_row *token)
+{
+    return token->state == TOKEN_STOPPED && token->is_settled;
 }
 
 /* The innermost task. */
@@ -253,6 +263,7 @@ struct undo_row {
     struct task_name name;
     struct id128 child; /* workflow id of the run that is to undo what it has done; none: a worker
                            undoes it */
+    struct bytes error; /* why `arguments` could not be computed; empty: they are valid */
 };
 
 enum timer_kind {
@@ -381,7 +392,7 @@ struct request_row {
 };
 
 struct incident_row {
-    struct bytes kind; /* "compensation-exhausted", "instance-too-large", "fault" */
+    struct bytes kind; /* such as "compensation-exhausted", "instance-too-large" or "fault" */
     struct bytes pointer;
     struct bytes detail;
     uint64_t raised_us;

@@ -8,6 +8,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/output_filter.h"
 #include "workflow/run/eval/priority.h"
+#include "workflow/run/execute/capture.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/kinds.h"
@@ -18,6 +19,10 @@ static enum pawl_error call_read(struct compile *compile, struct bytes node, str
     TRY(node_want_string(compile, node, "'call'", &name));
     if (bytes_equal(name, BYTES_LITERAL("pawl.compensate"))) {
         task->kind = &task_compensate;
+        return task->kind->read(compile, node, task);
+    }
+    if (bytes_equal(name, BYTES_LITERAL("pawl.commit"))) {
+        task->kind = &task_commit;
         return task->kind->read(compile, node, task);
     }
     struct function_call call = {.with = NULL};
@@ -128,6 +133,12 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
     struct step_row step = {.type = task->call_type, .is_at_most_once = task->is_at_most_once};
     struct bytes arguments;
     TRY(arguments_make(decide, run, token, task, &arguments));
+    if (task->compensation != NULL) {
+        bool is_stopped;
+        TRY(wf_capture_prepare(decide, run, token, &is_stopped));
+        if (is_stopped)
+            return PAWL_OK;
+    }
     if (task->output_as != NULL)
         TRY(wf_output_filter_offer(decide, task, &arguments));
     if (task->priority != NULL)
@@ -140,6 +151,8 @@ static void call_check(const struct task *task, const struct token_row *token,
                        const struct task_frame *frame)
 {
     assert(token_row_top(token) == frame);
+    if (token_row_lacks_arguments(token))
+        return;
     assert(token->state == TOKEN_STEP);
     assert(token->awaited.task == task->index && !token->awaited.is_undo);
 }
@@ -163,6 +176,11 @@ static enum pawl_error function_run(struct decide *decide, struct run *run, stru
     uint32_t input = wf_token_top(token)->input;
     struct bytes arguments;
     TRY(arguments_make(decide, run, token, task, &arguments));
+    bool is_stopped = false;
+    if (task->compensation != NULL)
+        TRY(wf_capture_prepare(decide, run, token, &is_stopped));
+    if (is_stopped)
+        return PAWL_OK;
     if (task->spec != NULL)
         TRY(wf_value_add(decide, run, arguments, &input));
     wf_token_enter(token, task->first, input);

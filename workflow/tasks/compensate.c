@@ -5,13 +5,14 @@
 #include "workflow/definition/read/compile.h"
 #include "workflow/tasks/kinds.h"
 
-/* The task of that name which this one stands in. */
-static enum pawl_error scope_find(struct compile *compile, struct bytes node, struct task *task)
+enum pawl_error task_scope_read(struct compile *compile, struct bytes node, struct task *task)
 {
     struct bytes name;
     struct suggestion suggestion;
     suggestion_begin(&suggestion);
-    TRY(node_want_string(compile, node, "the scope of a compensation", &name));
+    TRY(node_want_string(compile, node,
+                         task->is_commit ? "the scope of a commit" : "the scope of a compensation",
+                         &name));
     for (uint32_t i = task->owner; i != 0; i = compile->tasks[i]->owner) {
         if (bytes_equal(compile->tasks[i]->name, name)) {
             task->has_scope = true;
@@ -52,7 +53,7 @@ static enum pawl_error compensate_read(struct compile *compile, struct bytes nod
                                 "pawl compensates in reverse order of completion only");
     }
     if (node_get(with, "scope", &part))
-        return scope_find(compile, part, task);
+        return task_scope_read(compile, part, task);
     return PAWL_OK;
 }
 

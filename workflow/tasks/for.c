@@ -117,6 +117,7 @@ static enum pawl_error for_resume(struct decide *decide, struct run *run, struct
     TRY(wf_value_element(decide, run, frame->items, frame->at, &item));
     frame->at += (uint32_t)item.size;
     frame->round++;
+    frame->round_mark = run->row.undo_last;
     frame->loops = 0;
     const enum pawl_error error = round_begin(decide, run, token, value);
     if (error != PAWL_OK) /* who has it tried again, has this round begin */
@@ -142,6 +143,7 @@ static enum pawl_error for_variable(struct decide *decide, struct run *run,
 const struct task_kind task_for = {
     .key = "for",
     .parts = {"while", "do"},
+    .has_rounds = true,
     .read = for_read,
     .run = for_run,
     .resume = for_resume,

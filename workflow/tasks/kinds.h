@@ -9,6 +9,11 @@ extern const struct task_kind *const task_kinds[];
 
 /* What a call of pawl.compensate is. */
 extern const struct task_kind task_compensate;
+/* What a call of pawl.commit is. */
+extern const struct task_kind task_commit;
+/* Reads `with.scope` of either call: the name of an enclosing task. */
+MUST_USE enum pawl_error task_scope_read(struct compile *compile, struct bytes node,
+                                         struct task *task);
 /* What `run: workflow` is. */
 extern const struct task_kind task_subflow;
 /* What `call: asyncapi` is that waits for messages. */

@@ -181,6 +181,7 @@ static enum pawl_error go_on(struct decide *decide, struct run *run, struct toke
     struct task_frame *frame = wf_token_top(token);
     bool is_last;
     frame->round++;
+    frame->round_mark = run->row.undo_last;
     frame->loops = 0;
     TRY(is_over(decide, run, token, &is_last));
     frame->phase = PHASE_BODY;
@@ -234,6 +235,7 @@ static void listen_check(const struct task *task, const struct token_row *token,
 const struct task_kind task_listen = {
     .key = "listen",
     .parts = {"foreach"},
+    .has_rounds = true,
     .read = listen_read,
     .run = listen_run,
     .resume = listen_resume,

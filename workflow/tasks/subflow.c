@@ -7,6 +7,7 @@
 #include "workflow/definition/read/version.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/execute/capture.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/fault.h"
@@ -85,6 +86,7 @@ static enum pawl_error subflow_read(struct compile *compile, struct bytes node, 
     if (node_get(node, "return", &part))
         TRY(return_read(compile, part, subflow));
     task->keeps_input |= !subflow->is_awaited;
+    task->awaits_child = subflow->is_awaited;
     task->spec = subflow;
     return PAWL_OK;
 }
@@ -118,6 +120,11 @@ static enum pawl_error subflow_run(struct decide *decide, struct run *run, struc
     struct step_row step = {.is_child = true};
     struct place place;
     struct bytes input;
+    bool is_stopped = false;
+    if (subflow->is_awaited)
+        TRY(wf_capture_prepare(decide, run, token, &is_stopped));
+    if (is_stopped)
+        return PAWL_OK;
     TRY(wf_child_choose(decide, run, task->pointer, subflow->child, &step.type));
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
     input = place.dot;

@@ -283,6 +283,7 @@ static enum pawl_error round_end(struct decide *decide, struct run *run, struct 
     if (spec->each.round != NULL)
         TRY(foreach_end(decide, run, token, &spec->each, value));
     frame->round++;
+    frame->round_mark = run->row.undo_last;
     frame->loops = 0;
     return go_on(decide, run, token);
 }
@@ -311,6 +312,7 @@ static enum pawl_error subscription_catch(struct decide *decide, struct run *run
 
 const struct task_kind task_subscription = {
     .key = "call",
+    .has_rounds = true,
     .read = subscription_read,
     .run = subscription_run,
     .follow = subscription_follow,

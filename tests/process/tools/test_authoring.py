@@ -32,6 +32,12 @@ def case_lint(test):
             r':4:5: warning: .*timeout')
     expect(test, 'lint fails at a warning when asked to', 1, ['def', 'lint', '--strict', path], '',
             r':4:5: warning: .*timeout')
+    path = flow(test, 'uncommitted',
+                "{ timeout: { after: PT1H }, for: { in: .orders }, do: [ { pay: { call: charge, "
+                "metadata: { pawl: { compensate: { call: refund } } } } } ] }")
+    for flag, code in (('--strict', 0), ('--pedantic', 1)):
+        expect(test, f'a pedantic warning under {flag}', code, ['def', 'lint', flag, path], '',
+                r'warning: .*pawl\.commit')
     path = flow(test, 'foreign',
                 "{ run: { workflow: { namespace: a, name: b, version: latest }, return: all } }")
     expect(test, 'lint of what pawl does not run', 1, ['def', 'lint', path], '',

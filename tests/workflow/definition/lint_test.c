@@ -14,6 +14,7 @@
 #define HEAD "document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0' }\n"
 /* A document without a trap of its own. */
 #define PATIENT HEAD "timeout: { after: PT1H }\n"
+#define SAGA    "{ call: x, metadata: { pawl: { compensate: { call: y } } } }"
 
 enum { EXPECTED_MAX = 12 };
 
@@ -210,6 +211,10 @@ static void test_trap_is_warned_of(void **state)
         {HEAD "use: { extensions: [ { e: { extend: call, after: [] } } ] }\n"
               "do: [ { end: { wait: PT1S } } ]\n",
          {{2, 24, "'e' extends no task"}, {3, 9, "a task named 'end'"}}},
+        {PATIENT "do:\n- a: { for: { in: .x }, do: [ { b: " SAGA " }, { c: " SAGA " } ] }\n"
+                 "- d: { call: pawl.commit }\n",
+         {{4, 33, "'b' stores a compensation in each iteration"}}},
+        {PATIENT "do:\n- a: " SAGA "\n- b: { wait: PT1S, then: a }\n", {{4, 3, "pawl.commit"}}},
     };
     CHECK_ALL(examples, true);
 }
@@ -228,6 +233,10 @@ static void test_what_is_meant_is_no_trap(void **state)
                  "- a: { if: .x, raise: { error: { type: 'a://b', status: 1 } } }\n"
                  "- again: { switch: [ { yes: { when: .y, then: a } } ] }\n"
                  "- last: { wait: PT1S, then: end }\n",
+         {{0}}},
+        {PATIENT "do:\n- a: { for: { in: .x }, do: [ { b: { for: { in: .y }, do: [ { c: " SAGA
+                 " } ] } }, { d: { call: pawl.commit } } ] }\n"
+                 "- e: { for: { in: [ 1, 2 ] }, do: [ { f: " SAGA " } ] }\n",
          {{0}}},
         /* branches do not replace what others export */
         {PATIENT

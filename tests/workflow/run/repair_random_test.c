@@ -32,6 +32,7 @@ struct scenario {
     uint64_t outcome_count; /* of a step; five of them are failures */
     bool is_shown;
     bool has_defects; /* in every fifth seed */
+    bool is_fragile;  /* see shapes.h; in every 13th seed */
     uint64_t accepted[CONTROL_FORK + 1], compensated_count, quarantined_count;
 };
 
@@ -254,6 +255,65 @@ static void operator_act(struct scenario *scenario)
     }
 }
 
+static struct incident_row incident_of(struct scenario *scenario, struct id128 run, uint32_t number)
+{
+    struct arena *arena = &scenario->world.lasting;
+    const struct view view = world_view(&scenario->world);
+    const struct changes rows = {.view = &view, .arena = arena};
+    struct incident_row row;
+    const enum pawl_error error = changes_get_row(
+        &rows, TABLE_INCIDENT, key_run_number(arena, run, number), &schema_incident_row, &row);
+    assert(error == PAWL_OK);
+    row.pointer = arena_copy(arena, row.pointer);
+    row.detail = arena_copy(arena, row.detail);
+    return row;
+}
+
+/* If the incident quotes an effect whose compensation has no arguments, sets them. */
+static void arguments_set(struct scenario *scenario, struct id128 run, struct incident_row incident)
+{
+    enum { RUN_BYTES = 36 };
+    const char *quoted = strchr(arena_string(&scenario->world.lasting, incident.detail), '<');
+    struct buffer input = {0};
+    if (quoted == NULL)
+        return;
+    const size_t size = strcspn(++quoted, ">");
+    pack_map(&input, 2);
+    pack_pair_string(&input, "effect", bytes_of(quoted, size > RUN_BYTES ? size : 0));
+    pack_pair_string(&input, "run", bytes_of(quoted, RUN_BYTES));
+    (void)control_send(scenario, (struct msg_control){.run = run,
+                                                      .act = CONTROL_SET,
+                                                      .task = incident.pointer,
+                                                      .input = buffer_bytes(&input)});
+    buffer_done(&input);
+}
+
+/* Sets the arguments or the variables for a random incident, and retries it. */
+static void arguments_repair(struct scenario *scenario)
+{
+    const struct id128 run = scenario->runs[draw(scenario, scenario->run_count)];
+    const struct run_row row = header_of(scenario, run);
+    const struct token_row *tokens = row.tokens.elements;
+    const uint32_t incident =
+        row.tokens.count > 0 ? tokens[draw(scenario, row.tokens.count)].incident : 0;
+    struct buffer variables = {0};
+    if (incident == 0 || row.is_quarantined)
+        return;
+    if (draw(scenario, 2) == 0)
+        arguments_set(scenario, run, incident_of(scenario, run, incident));
+    pack_map(&variables, 2);
+    pack_text(&variables, "ready");
+    pack_bool(&variables, true);
+    pack_text(&variables, "fixed");
+    pack_bool(&variables, draw(scenario, 3) == 0);
+    (void)control_send(scenario, (struct msg_control){.run = run,
+                                                      .act = CONTROL_SET,
+                                                      .variables = buffer_bytes(&variables)});
+    (void)control_send(
+        scenario, (struct msg_control){.run = run, .act = CONTROL_RETRY, .incident = incident});
+    buffer_done(&variables);
+}
+
 static void signal_send(struct scenario *scenario)
 {
     struct buffer event = {0};
@@ -372,14 +432,9 @@ static void advice_check(struct scenario *scenario)
 /* A child cannot be compensated after it was terminated, or after a fork took over from it. */
 static bool incident_resolve(struct scenario *scenario, struct id128 run, uint32_t incident)
 {
-    struct arena *arena = &scenario->world.lasting;
-    const struct view view = world_view(&scenario->world);
-    const struct changes rows = {.view = &view, .arena = arena};
-    struct incident_row row;
-    const enum pawl_error error = changes_get_row(
-        &rows, TABLE_INCIDENT, key_run_number(arena, run, incident), &schema_incident_row, &row);
-    assert(error == PAWL_OK);
-    const char *detail = arena_string(arena, row.detail);
+    const struct incident_row row = incident_of(scenario, run, incident);
+    const char *detail = arena_string(&scenario->world.lasting, row.detail);
+    arguments_set(scenario, run, row);
     const bool is_hopeless =
         strstr(detail, "was terminated") != NULL || strstr(detail, "goes on with what") != NULL;
     return control_send(scenario,
@@ -433,6 +488,7 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     scenario->ledger = (struct effects){.effects = NULL};
     scenario->run_count = 0;
     scenario->has_defects = seed % 5 == 0;
+    scenario->is_fragile = seed % 13 == 6;
     scenario->outcome_count = 10 + draw(scenario, 20);
     const struct bytes types[] = {world_type(&world->lasting, "test", EFFECT_APPLY),
                                   world_type(&world->lasting, "test", EFFECT_REVERT)};
@@ -441,7 +497,8 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     assert(error == PAWL_OK);
     for (unsigned level = 0; level < SHAPE_LEVELS; level++) {
         struct buffer text = {0};
-        shape_write(level, seed % 7 == 1, &world->random, &text);
+        shape_write(level, (struct shape_options){seed % 7 == 1, scenario->is_fragile},
+                    &world->random, &text);
         if (scenario->is_shown)
             (void)fwrite(text.data, 1, text.size, stdout);
         (void)decide(scenario, (struct command){.kind = CMD_DEPLOY,
@@ -466,6 +523,8 @@ static void action_take(struct scenario *scenario)
     scenario->world.now_us += 1000;
     if (scenario->has_defects && draw(scenario, 10) == 0)
         run_quarantine(scenario);
+    if (scenario->is_fragile && draw(scenario, 3) == 0)
+        arguments_repair(scenario);
     if (kind < 10)
         (void)step_finish(scenario, true);
     else if (kind < 13)

@@ -12,6 +12,7 @@ struct duty {
     struct effect_run *owner; /* NULL: the run is no child */
     struct effect_run *heir;  /* a fork whose replayed history contains it */
     struct bytes task;        /* pointer */
+    uint32_t step;            /* of a child: the step that it does; any other compensates it */
     bool is_waived;
 };
 
@@ -232,6 +233,9 @@ static struct effect *revert_follow(struct effects *ledger, const struct msg_han
         return NULL;
     if (effect->is_reverted)
         violation_note(ledger, effect, "is compensated twice");
+    if (!bytes_equal(value_map_string(handout->input, BYTES_LITERAL("run")),
+                     bytes_of(effect->key.data, RUN_TEXT_BYTES)))
+        violation_note(ledger, effect, "is compensated with other arguments than were captured");
     if (effect->revert_key.size > 0 && !bytes_equal(effect->revert_key, key))
         violation_note(ledger, effect, "is compensated under two keys");
     for (const struct effect *other = ledger->effects; other != NULL; other = other->next)
@@ -252,8 +256,9 @@ static void assignment_follow(struct effects *ledger, const struct view *view,
     if (contains(event->type, ":")) {
         assignment.duty = &run_add(ledger, event->session)->duty;
         if (assignment.duty->owner == NULL)
-            *assignment.duty =
-                (struct duty){.owner = run, .task = arena_copy(&ledger->arena, event->task)};
+            *assignment.duty = (struct duty){
+                .owner = run, .task = arena_copy(&ledger->arena, event->task), .step = event->step};
+        assignment.is_revert = event->step != assignment.duty->step;
     } else if ((assignment.is_revert || bytes_equal(event->type, BYTES_LITERAL(EFFECT_APPLY))) &&
                wf_handout(view, event->session, &event->fence, &ledger->arena, &handout) ==
                    PAWL_OK) {
@@ -336,6 +341,18 @@ static void skip_follow(struct effects *ledger, const struct effect_run *run, st
             each->duty->is_waived = true;
 }
 
+/* A commit ends the list of a loop, so it covers no task outside that list. */
+static void commit_follow(struct effects *ledger, const struct effect_run *run,
+                          const struct journal_event *event)
+{
+    if (event->kind != EV_TASK_COMPLETED || !contains(event->task, "/" EFFECT_COMMIT_TASK))
+        return;
+    for (struct effect_assignment *each = ledger->assignments; each != NULL; each = each->next)
+        if ((each->duty->owner == run || each->duty->heir == run) &&
+            is_inside(each->duty->task, parent_of(parent_of(event->task))))
+            each->duty->is_waived = true;
+}
+
 /* A child that an operator continues after its family has finished for good is on its own. */
 static void command_follow(struct effect_run *run)
 {
@@ -368,7 +385,8 @@ static void replay_follow(struct effects *ledger, struct effect_run *run,
         assignment->replayed_by = run;
     if (event->kind == EV_COMPENSATION_CAPTURED)
         for (assignment = ledger->assignments; assignment != NULL; assignment = assignment->next)
-            if (assignment->replayed_by == run && bytes_equal(assignment->duty->task, event->task))
+            if (assignment->replayed_by == run && !assignment->is_revert &&
+                bytes_equal(assignment->duty->task, event->task))
                 break;
     const bool is_inherited =
         event->kind == EV_COMPENSATION_CAPTURED ||
@@ -403,6 +421,7 @@ bool effects_follow(struct effects *ledger, const struct view *view,
     const struct journal_event *events = record->events.elements;
     struct effect_run *run = id128_is_none(record->run) ? NULL : run_get(ledger, view, record->run);
     for (size_t i = 0; run != NULL && i < record->events.count; i++) {
+        commit_follow(ledger, run, &events[i]);
         if (is_command(&events[i], "fork"))
             fork_follow(ledger, run, &events[i], record->is_past);
         else if (record->is_past)

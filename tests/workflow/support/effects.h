@@ -3,9 +3,11 @@
  *
  * An effect is an idempotency key of a step of type EFFECT_APPLY. The checker requires:
  *
- * 1. An effect is compensated at most once, under a key that no other compensation has.
+ * 1. An effect is compensated at most once, under a key that no other compensation has, and with
+ *    the arguments that were first captured.
  * 2. A cancelled run leaves no completed effect, and neither do its children. A fork that takes
- *    over compensations takes over that obligation. `skip` and `terminate` waive it.
+ *    over compensations takes over that obligation. `skip`, `terminate` and `pawl.commit`
+ *    waive it; arguments that cannot be computed do not.
  * 3. An attempt keeps its key: a task gets a new key only after a move or a compensation. A
  *    compensation in another branch only counts once it has reached that task.
  * 4. Redone work gets a new key: a completed key recurs only when a `try` runs again, and a key
@@ -29,6 +31,8 @@
  * Then its scope is the whole definition. */
 #define EFFECT_WIDE_TASK       "wide"       /* outside any branch */
 #define EFFECT_CONCURRENT_TASK "concurrent" /* other branches may be running */
+/* The prefix of the name of a `pawl.commit`, which is the last task of a loop. */
+#define EFFECT_COMMIT_TASK "commit"
 
 /* Zero is an empty ledger. The lists have the newest element first. */
 struct effects {

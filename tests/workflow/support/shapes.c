@@ -12,7 +12,7 @@ struct writer {
     uint64_t *random;
     struct buffer *text;
     unsigned level, task_count, depth, loop_count, fork_count;
-    bool compensates_widely;
+    bool compensates_widely, is_fragile;
 };
 
 static void list_write(struct writer *writer, unsigned count_min, unsigned count_max);
@@ -35,12 +35,25 @@ static void put(struct writer *writer, const char *format, ...)
     buffer_append(writer->text, part, (size_t)size);
 }
 
+static const char *compensation_choose(struct writer *writer)
+{
+    static const char *const fragile[] = {
+        "compensate: { call: " EFFECT_REVERT ", with: { effect: '${ $output.effect }', "
+        "run: '${ ($output.effect // $workflow.id) | if $context.fixed then .[:36] "
+        "else error(\"<\" + . + \">\") end }' } }",
+        "compensate: { call: " EFFECT_REVERT ", with: { effect: null, "
+        "run: '${ if $context.ready then $workflow.id else "
+        "error(\"<\" + $workflow.id + \">\") end }' } }"};
+    const unsigned kind = writer->is_fragile ? draw(writer, 12) : 12;
+    return kind < 5 ? fragile[kind / 4] : EFFECT_COMPENSATION;
+}
+
 static void step_write(struct writer *writer)
 {
     put(writer, "call: " EFFECT_APPLY ", with: { item: '${ [0");
     for (unsigned i = 0; i < writer->loop_count; i++)
         put(writer, ", $i%u", i);
-    put(writer, "] }' }, metadata: { pawl: { " EFFECT_COMPENSATION);
+    put(writer, "] }' }, metadata: { pawl: { %s", compensation_choose(writer));
     if (draw(writer, 4) == 0)
         put(writer, ", compensateOn: [completed, unknown]");
     put(writer, "%s } }", draw(writer, 12) == 0 ? ", atMostOnce: true" : "");
@@ -84,6 +97,11 @@ static void container_write(struct writer *writer)
         put(writer, "for: { each: i%u, in: '[1, 2]' }, do: ", writer->loop_count++);
         list_write(writer, 1, 2);
         writer->loop_count--;
+        if (writer->is_fragile && draw(writer, 2) == 0) {
+            writer->text->size--; /* reopens the list */
+            put(writer, ", { " EFFECT_COMMIT_TASK "%u: { call: pawl.commit } } ]",
+                writer->task_count++);
+        }
     }
     writer->depth--;
 }
@@ -128,10 +146,14 @@ static void list_write(struct writer *writer, unsigned count_min, unsigned count
     }
 }
 
-void shape_write(unsigned level, bool compensates_widely, uint64_t *random, struct buffer *text)
+void shape_write(unsigned level, struct shape_options options, uint64_t *random,
+                 struct buffer *text)
 {
-    struct writer writer = {
-        .random = random, .text = text, .level = level, .compensates_widely = compensates_widely};
+    struct writer writer = {.random = random,
+                            .text = text,
+                            .level = level,
+                            .compensates_widely = options.compensates_widely,
+                            .is_fragile = options.is_fragile};
     put(&writer, "document: { dsl: '1.0.3', namespace: test, name: level%u, version: '1.0.0'%s }\n",
         level, draw(&writer, 8) == 0 ? ", metadata: { pawl: { onFault: compensate } }" : "");
     put(&writer, "do:\n- all:\n    do: ");

@@ -7,8 +7,16 @@
 
 enum { SHAPE_LEVELS = 3 };
 
-/* Appends the definition `level<level>` of namespace `test`. It may run those of higher levels.
- * With `compensates_widely`, tasks in branches also compensate the work of other branches. */
-void shape_write(unsigned level, bool compensates_widely, uint64_t *random, struct buffer *text);
+struct shape_options {
+    bool compensates_widely; /* tasks in branches also compensate the work of other branches */
+    /* Some loops commit, and the arguments of some compensations fail: after the step unless
+     * $context.fixed is set, or before it unless $context.ready is. The error quotes, between < and
+     * >, the key of the effect, or the run if the outcome is unknown. */
+    bool is_fragile;
+};
+
+/* Appends the definition `level<level>` of namespace `test`. It may run those of higher levels. */
+void shape_write(unsigned level, struct shape_options options, uint64_t *random,
+                 struct buffer *text);
 
 #endif

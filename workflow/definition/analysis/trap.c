@@ -180,6 +180,58 @@ static bool has_time_limit(const struct compile *compile, const struct task *tas
     }
 }
 
+/* ---- Compensations in loops. ---- */
+
+static bool is_committed(const struct compile *compile, uint32_t task, uint32_t first,
+                         uint32_t last)
+{
+    for (uint32_t i = first; i <= last; i++) {
+        const struct task *commit = compile->tasks[i];
+        if (commit->is_commit && commit->scope <= task &&
+            (!commit->has_scope || task <= compile->tasks[commit->scope]->last))
+            return true;
+    }
+    return false;
+}
+
+/* Returns the last task of the loop that starts with this one, or 0 if none does. A `for` over a
+ * list that is written out has few iterations, and does not count. */
+static uint32_t loop_end(const struct compile *compile, const struct task *start)
+{
+    const struct bytes items =
+        value_map_part(value_map_part(start->source, BYTES_LITERAL("for")), BYTES_LITERAL("in"));
+    const bool is_short = items.size > 0 && value_kind_of(items) == VALUE_ARRAY;
+    uint32_t last = start->kind->has_rounds && !is_short ? start->last : 0;
+    for (const struct task *task = start; task->index != 0; task = compile->tasks[task->next]) {
+        struct way_on way;
+        for (uint32_t i = 0; task_way(task, i, &way); i++)
+            if (way.flow->kind == FLOW_TASK && way.flow->task == start->index)
+                last = task->last;
+    }
+    return last;
+}
+
+/* Warns once for each outermost loop. */
+static enum pawl_error uncommitted_find(struct compile *compile)
+{
+    for (uint32_t first = 1; first < compile->task_count; first++) {
+        const uint32_t last = loop_end(compile, compile->tasks[first]);
+        for (uint32_t i = first; i <= last; i++) {
+            const struct task *task = compile->tasks[i];
+            if (task->compensation == NULL || is_committed(compile, i, first, last))
+                continue;
+            TRY(compile_warn(compile, task->name,
+                             "'%.*s' stores a compensation in each iteration, and the run pauses "
+                             "at %d; end the iteration with 'call: pawl.commit'",
+                             TEXT_OF(task->name), UNDOS_PENDING_MAX));
+            compile_mark_pedantic(compile);
+            break;
+        }
+        first = last > first ? last : first;
+    }
+    return PAWL_OK;
+}
+
 /* ---- Names. ---- */
 
 static enum pawl_error name_find(struct compile *compile, const struct task *task)
@@ -218,6 +270,7 @@ enum pawl_error traps_find(struct compile *compile)
 {
     TRY(unreachable_find(compile));
     TRY(idle_find(compile));
+    TRY(uncommitted_find(compile));
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];
         TRY(name_find(compile, task));

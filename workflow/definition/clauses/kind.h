@@ -25,6 +25,7 @@ struct task_kind {
     const char *key;      /* what a task of the kind has and no other; NULL: the workflow itself */
     const char *parts[4]; /* the other keys that it takes; NULL: no more */
     bool has_branches;    /* what stands in it runs side by side, each with a $context of its own */
+    bool has_rounds;      /* it runs its list once for each item, event or message */
     const char *refusal;  /* not NULL: the language has it and pawl does not run it; why */
     /* Fill what is the kind's own; node: what stands under its key, task->source: the whole task. A
      * kind may choose another for the task. */

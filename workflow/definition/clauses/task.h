@@ -66,11 +66,14 @@ struct task {
     bool fails_fast;                              /* likewise: while its type's breaker is open */
     const struct template *priority;              /* of a call; NULL: that of its run */
     const struct compensation_spec *compensation; /* NULL: none */
+    bool awaits_child;                            /* of a `run`: the child may be compensated */
     struct catch_spec *catch_spec;                /* of a try */
     bool asks_person;                             /* of a try: before an error leaves it */
     const struct event_filter *filters;           /* of a listen: the events that it waits for */
     uint32_t filter_count;
-    bool has_scope; /* of a compensation: only what was done inside task `scope` */
+    bool has_scope; /* of a compensation or a commit: only what was done inside task `scope` */
+    bool is_scope_a_round; /* and only in its current round */
+    bool is_commit;
     uint32_t scope;
     const struct extension_spec *extension; /* NULL: it is a task of the document itself */
 };

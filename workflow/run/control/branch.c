@@ -12,15 +12,34 @@
 
 /* ---- as a value ---- */
 
+static void source_pack(struct buffer *out, const struct branch_source *source)
+{
+    pack_pair_id(out, "from", source->run);
+    pack_pair_string(out, "workflowId", source->workflow_id);
+}
+
+static struct branch_source source_read(struct bytes value)
+{
+    struct branch_source source = {.workflow_id =
+                                       value_map_string(value, BYTES_LITERAL("workflowId"))};
+    (void)id128_parse(value_map_string(value, BYTES_LITERAL("from")), &source.run);
+    return source;
+}
+
 static enum pawl_error branch_pack(struct decide *decide, const struct branch *branch,
                                    struct bytes *value_out)
 {
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
-    pack_map(out,
-             3u + (branch->version.size > 0) + (branch->map.size > 0) + (branch->input.size > 0));
-    pack_pair_id(out, "from", branch->run);
-    pack_pair_string(out, "workflowId", branch->workflow_id);
+    const bool has_origin = !id128_equal(branch->origin.run, branch->from.run);
+    pack_map(out, 3u + has_origin + (branch->version.size > 0) + (branch->map.size > 0) +
+                      (branch->input.size > 0));
+    source_pack(out, &branch->from);
+    if (has_origin) {
+        pack_text(out, "origin");
+        pack_map(out, 2);
+        source_pack(out, &branch->origin);
+    }
     pack_text(out, "undoes");
     pack_bool(out, branch->undoes);
     if (branch->version.size > 0)
@@ -38,13 +57,21 @@ static enum pawl_error branch_pack(struct decide *decide, const struct branch *b
 
 void wf_branch_read(struct bytes value, struct branch *branch_out)
 {
-    *branch_out =
-        (struct branch){.workflow_id = value_map_string(value, BYTES_LITERAL("workflowId")),
-                        .version = value_map_string(value, BYTES_LITERAL("to")),
-                        .map = value_map_part(value, BYTES_LITERAL("map")),
-                        .input = value_map_part(value, BYTES_LITERAL("input")),
-                        .undoes = value_map_is_true(value, BYTES_LITERAL("undoes"))};
-    (void)id128_parse(value_map_string(value, BYTES_LITERAL("from")), &branch_out->run);
+    const struct bytes origin = value_map_part(value, BYTES_LITERAL("origin"));
+    *branch_out = (struct branch){.from = source_read(value),
+                                  .origin = source_read(origin.size > 0 ? origin : value),
+                                  .version = value_map_string(value, BYTES_LITERAL("to")),
+                                  .map = value_map_part(value, BYTES_LITERAL("map")),
+                                  .input = value_map_part(value, BYTES_LITERAL("input")),
+                                  .undoes = value_map_is_true(value, BYTES_LITERAL("undoes"))};
+}
+
+struct branch_source wf_branch_origin(const struct past *past, const struct run_row *old)
+{
+    struct branch dropped = {.origin = {past->run, old->workflow_id}};
+    if (past->origin.size > 0)
+        wf_branch_read(past->origin, &dropped);
+    return dropped.origin;
 }
 
 /* ---- going on ---- */

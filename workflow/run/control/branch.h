@@ -2,14 +2,20 @@
 #ifndef PAWL_WORKFLOW_RUN_BRANCH_H
 #define PAWL_WORKFLOW_RUN_BRANCH_H
 
+#include "workflow/rows/past.h"
 #include "workflow/run/eval/run.h"
 
-struct branch {
-    struct id128 run; /* whose past it is */
+struct branch_source {
+    struct id128 run;
     struct bytes workflow_id;
-    struct bytes version, map; /* under which it goes on, as in struct msg_control; or empty */
-    struct bytes input;        /* what the task there begins with; empty: what it had then */
-    bool undoes;               /* what was done in that past is this run's to undo */
+};
+
+struct branch {
+    struct branch_source from;   /* whose past it is */
+    struct branch_source origin; /* in which its last part happened: `from`, or an ancestor of it */
+    struct bytes version, map;   /* under which it goes on, as in struct msg_control; or empty */
+    struct bytes input;          /* what the task there begins with; empty: what it had then */
+    bool undoes;                 /* what was done in that past is this run's to undo */
 };
 
 /* The task with that pointer; 0: there is none. */
@@ -21,5 +27,7 @@ MUST_USE enum pawl_error wf_branch(struct decide *decide, struct run *run,
                                    const struct branch *branch, struct journal_event *event);
 /* The same back, of the value of such an event. */
 void wf_branch_read(struct bytes value, struct branch *branch_out);
+/* Returns the run in which the last part of a past happened. `old` is the header of past->run. */
+struct branch_source wf_branch_origin(const struct past *past, const struct run_row *old);
 
 #endif

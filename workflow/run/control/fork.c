@@ -142,9 +142,9 @@ static enum pawl_error inherited_mark(struct decide *decide, const struct run *r
         struct pending_undo *same = undo_find(run, &run->undos[i], old);
         if (same == NULL)
             return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                             "a step before '%.*s' was skipped later, or repeated under another "
-                             "version, so the two runs cannot divide its compensation; no workflow "
-                             "was started; choose an earlier step, or use retry or move",
+                             "a step before '%.*s' was later skipped, committed or repeated under "
+                             "another version, so the two runs cannot divide its compensation; no "
+                             "workflow was started; choose an earlier step, or use retry or move",
                              TEXT_OF(past->task));
         same->is_inherited = true;
     }
@@ -243,8 +243,8 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
                                             .priority = old->priority,
                                             .attributes = past->attributes}};
     struct branch branch = {
-        .run = past->run,
-        .workflow_id = old->workflow_id,
+        .from = {past->run, old->workflow_id},
+        .origin = wf_branch_origin(past, old),
         .version = control->version.size > 0 ? control->version : old->version,
         .map = control->map,
         .input = control->input,

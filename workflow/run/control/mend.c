@@ -1,10 +1,12 @@
 /* Helping a run on that waits: for a person, for its next attempt, or for a step that nobody will
  * do. */
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/capture.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/fire.h"
@@ -112,6 +114,8 @@ static enum pawl_error token_retry(struct decide *decide, struct run *run, struc
     TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
     if (token->row.undoing.is_on)
         return undo_retry(decide, run, token);
+    if (token_row_lacks_arguments(&token->row))
+        return wf_leave_retry(decide, run, token);
     if (was_asking)
         TRY(try_retry(decide, run, token));
     else if (is_stopped) /* before a task */
@@ -201,6 +205,16 @@ static enum pawl_error output_take(struct decide *decide, struct run *run,
     return output.size > 0 ? wf_value_add(decide, run, output, number_out) : PAWL_OK;
 }
 
+/* An incident keeps a task from starting that could store a compensation (capture.h). */
+static bool is_kept_back(const struct decide *decide, const struct run *run,
+                         const struct token *token)
+{
+    const struct task *task = run->definition->tasks[token->row.task];
+    return token->row.state == TOKEN_STOPPED &&
+           decide->context->level >= LEVEL_COMPENSATION_INCIDENTS &&
+           (task->compensation != NULL || task->awaits_child);
+}
+
 static enum pawl_error token_skip(struct decide *decide, struct run *run, struct token *token)
 {
     struct id128 child;
@@ -218,6 +232,16 @@ static enum pawl_error token_skip(struct decide *decide, struct run *run, struct
     TRY(step_drop(decide, run, token, child));
     if (token->row.undoing.is_on)
         return wf_undo_skip(decide, run, token);
+    if (token_row_lacks_arguments(&token->row)) {
+        if (event.value.size > 0)
+            TRY(output_take(decide, run, token, &token->row.value));
+        return wf_capture_skip(decide, run, token);
+    }
+    if (is_kept_back(decide, run, token)) {
+        TRY(wf_frame_push(decide, run, token, token->row.task, token->row.value));
+        token->row.task = token->row.value = 0;
+        token->row.state = 0;
+    }
     TRY(output_take(decide, run, token, &output));
     if (was_asking)
         wf_token_top(token)->phase = PHASE_BODY;
@@ -230,7 +254,8 @@ static enum pawl_error token_skip(struct decide *decide, struct run *run, struct
 static bool can_skip(const struct token *token)
 {
     return token->row.undoing.is_on || token->row.state == TOKEN_STEP ||
-           token->row.state == TOKEN_WAIT || token->row.state == TOKEN_LISTEN || is_asking(token);
+           token->row.state == TOKEN_WAIT || token->row.state == TOKEN_LISTEN || is_asking(token) ||
+           token_row_lacks_arguments(&token->row);
 }
 
 enum pawl_error wf_skip(struct decide *decide, struct run *run)
@@ -238,7 +263,7 @@ enum pawl_error wf_skip(struct decide *decide, struct run *run)
     struct token *found = NULL;
     size_t count = 0;
     for (struct token *token = run->tokens; token != NULL; token = token->next)
-        if (can_skip(token) && is_meant(decide, run, token)) {
+        if ((can_skip(token) || is_kept_back(decide, run, token)) && is_meant(decide, run, token)) {
             found = token;
             count++;
         }

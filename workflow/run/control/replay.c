@@ -388,7 +388,7 @@ static bool is_led_last(const struct replay *replay, size_t at)
 static void self_find(struct replay *replay, size_t at, const struct past *past,
                       const struct run_row *old)
 {
-    struct branch branch = {.run = past->run, .workflow_id = old->workflow_id};
+    struct branch branch = {.origin = wf_branch_origin(past, old)};
     struct bytes task = past->task;
     while (replay->branch <= at ||
            (replay->branch < replay->count && !is_branch(replay->lived[replay->branch].event)))
@@ -396,14 +396,12 @@ static void self_find(struct replay *replay, size_t at, const struct past *past,
     if (replay->branch < replay->count) {
         wf_branch_read(replay->lived[replay->branch].event->value, &branch);
         task = replay->lived[replay->branch].event->task;
-    } else if (past->origin.size > 0) {
-        wf_branch_read(past->origin, &branch);
     }
     const bool is_last = is_led_last(replay, at);
     const struct journal_record *records = past->records.elements;
-    replay->reliving = (struct reliving){.run = branch.run,
-                                         .workflow_id = branch.workflow_id,
-                                         .started_us = run_id_started_us(branch.run),
+    replay->reliving = (struct reliving){.run = branch.origin.run,
+                                         .workflow_id = branch.origin.workflow_id,
+                                         .started_us = run_id_started_us(branch.origin.run),
                                          .last_task = is_last ? task : bytes_of(NULL, 0),
                                          .retried = retried_by(&replay->lived[at]),
                                          .record = replay->lived[at].record,

@@ -39,6 +39,7 @@ struct data {
     struct step_row *step;   /* the arguments of this step; NULL too: */
     struct undo_row undo;    /* those of this compensation, */
     struct step_row *undone; /* and of its step, if that waits for a worker */
+    uint32_t undo_number;
 };
 
 static enum pawl_error data_find(struct decide *decide, struct run *run, struct token *token,
@@ -50,8 +51,10 @@ static enum pawl_error data_find(struct decide *decide, struct run *run, struct 
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "a worker already has the step with the old input; wait for its report, "
                          "or change only the variables");
-    if (row->undoing.undo != 0) {
-        TRY(wf_undo_get(decide, run, row->undoing.undo, &data.undo));
+    data.undo_number =
+        token_row_lacks_arguments(row) ? wf_undo_of_call(run, token) : row->undoing.undo;
+    if (data.undo_number != 0) {
+        TRY(wf_undo_get(decide, run, data.undo_number, &data.undo));
         data.undone = step;
     } else if (step != NULL) {
         data.step = step;
@@ -87,9 +90,10 @@ static enum pawl_error data_put(struct decide *decide, struct run *run, struct d
     if (data->step != NULL)
         return wf_step_give(decide, run, value, data->step);
     data->undo.arguments = value;
+    data->undo.error = bytes_of(NULL, 0);
     if (data->undone != NULL)
         TRY(wf_step_give(decide, run, value, data->undone));
-    return wf_undo_put(decide, run, data->row->undoing.undo, &data->undo);
+    return wf_undo_put(decide, run, data->undo_number, &data->undo);
 }
 
 static enum pawl_error data_choose(struct decide *decide, struct run *run, struct token *first,
@@ -160,7 +164,7 @@ static enum pawl_error data_spread(struct decide *decide, struct run *run, const
     struct task_at at = {token->frames, token->frame_count, row->task};
     enum corrected what = CORRECTED_GIVEN;
     bool is_whole = true;
-    if (row->undoing.undo != 0 || row->state == TOKEN_LEAVE || row->state == TOKEN_RESUME)
+    if (data->undo_number != 0 || row->state == TOKEN_LEAVE || row->state == TOKEN_RESUME)
         return PAWL_OK;                /* it is no input of a task */
     if (data->number != &row->value) { /* it has begun */
         const struct task *task = wf_run_task(run, wf_token_top(token));

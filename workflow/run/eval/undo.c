@@ -79,10 +79,49 @@ static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, s
     return PAWL_OK;
 }
 
-/* It is the newest of all. */
+/* Searches the record that is being replayed, and the later ones if its decision was continued.
+ * `task` is NULL for any task. */
+static bool is_in_history(const struct reliving *past, enum event_kind kind,
+                          const struct task *task, bool needs_detail)
+{
+    bool is_continued = false;
+    for (const struct journal_record *record = past->record;
+         record < past->records_end && (is_continued || record == past->record); record++) {
+        const struct journal_event *event = record->events.elements;
+        for (size_t left = record->events.count; left > 0; left--, event++) {
+            if (event->kind == kind && event->step == 0 &&
+                (task == NULL || bytes_equal(event->task, task->pointer)) &&
+                (!needs_detail || event->detail.size > 0))
+                return true;
+            is_continued |= event->kind == EV_DECISION_CONTINUED;
+        }
+    }
+    return false;
+}
+
+bool wf_undo_rule_applies(const struct decide *decide, const struct run *run,
+                          const struct task *task, enum event_kind kind)
+{
+    return decide->context->level >= LEVEL_COMPENSATION_INCIDENTS &&
+           (run->reliving == NULL || is_in_history(run->reliving, kind, task, false));
+}
+
+/* Earlier releases raised a fault instead of storing a compensation that has an error or exceeds
+ * the limit. The nodes of a mixed cluster and the replays of such histories must do the same. */
+static bool is_dropped(const struct decide *decide, const struct run *run,
+                       const struct undo_row *undo)
+{
+    const struct reliving *past = run->reliving;
+    return decide->context->level < LEVEL_COMPENSATION_INCIDENTS ||
+           (past != NULL && is_in_history(past, EV_TASK_FAULTED, NULL, false) &&
+            !is_in_history(past, EV_COMPENSATION_CAPTURED, run->definition->tasks[undo->task],
+                           undo->error.size > 0));
+}
+
+/* It is the newest of all. The limit is enforced before the dispatch (execute/capture.h). */
 static enum pawl_error undo_add(struct decide *decide, struct run *run, const struct undo_row *undo)
 {
-    if (run->undo_count >= UNDOS_PENDING_MAX)
+    if (run->undo_count >= UNDOS_PENDING_MAX && is_dropped(decide, run, undo))
         return wf_fault(decide, PROBLEM_RUNTIME, "a run can keep at most %d compensations ready",
                         UNDOS_PENDING_MAX);
     if (!ARENA_RESERVE(decide->arena, &run->undos, &run->undo_capacity, run->undo_count + 1))
@@ -93,35 +132,97 @@ static enum pawl_error undo_add(struct decide *decide, struct run *run, const st
     TRY(changes_put_row(&decide->changes, TABLE_COMPENSATION,
                         key_run_number(decide->arena, run->id, number), &schema_undo_row, undo,
                         true));
-    const struct journal_event event = {
-        .kind = EV_COMPENSATION_CAPTURED, .task = undo->pointer, .type = undo->type};
+    const struct journal_event event = {.kind = EV_COMPENSATION_CAPTURED,
+                                        .task = undo->pointer,
+                                        .type = undo->type,
+                                        .detail = undo->error};
     return wf_journal(decide, run, &event);
+}
+
+bool wf_undo_reads_output(const struct compensation_spec *spec)
+{
+    const uint64_t slots = (uint64_t)1 << SLOT_OUTPUT | (uint64_t)1 << SLOT_TASK;
+    return spec->with != NULL && (spec->with->slots & slots) != 0;
+}
+
+static enum pawl_error arguments_render(struct decide *decide, struct run *run,
+                                        const struct token *token, struct bytes output,
+                                        struct bytes *arguments_out)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    const struct compensation_spec *spec = wf_run_task(run, frame)->compensation;
+    struct place place;
+    if (output.size == 0 && wf_undo_reads_output(spec))
+        return wf_fault(decide, PROBLEM_RUNTIME, "the result was too large to store");
+    TRY(wf_place_of_input(decide, run, token, frame, &place));
+    place.output = output;
+    return spec->with != NULL ? wf_render(decide, run, &place, spec->with, arguments_out) : PAWL_OK;
+}
+
+enum pawl_error wf_undo_compute(struct decide *decide, struct run *run, const struct token *token,
+                                struct bytes output, struct undo_row *undo)
+{
+    undo->type = wf_run_task(run, wf_token_top(token))->compensation->type;
+    undo->arguments = value_empty_map;
+    undo->error = bytes_of(NULL, 0);
+    const enum pawl_error error = arguments_render(decide, run, token, output, &undo->arguments);
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+    undo->arguments = value_empty_map;
+    undo->error = problem_reason(&decide->fault.problem);
+    return PAWL_OK;
+}
+
+static enum pawl_error visit_find(struct decide *decide, const struct run *run,
+                                  const struct token *token, struct undo_row *undo)
+{
+    undo->visit = token->ended_visit;
+    if (token->ended_task == undo->task) /* another branch may have renewed its keys since */
+        return PAWL_OK;
+    const enum pawl_error error = wf_visit(decide, run, token, &undo->visit);
+    if (error != PAWL_E_EXPRESSION || is_dropped(decide, run, undo))
+        return error;
+    undo->visit = wf_text(decide, "0@%u", run->row.undo_last + 1); /* short, and unique */
+    return undo->visit.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
 enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct token *token,
                                 struct bytes output)
 {
-    struct task_frame *frame = wf_token_top(token);
-    const struct task *task = wf_run_task(run, frame);
-    const struct compensation_spec *spec = task->compensation;
-    struct undo_row undo = {.task = task->index,
-                            .pointer = task->pointer,
-                            .type = spec->type,
-                            .arguments = value_empty_map,
-                            .captured_us = decide->context->now_us};
-    struct place place;
-    TRY(wf_place_of_input(decide, run, token, frame, &place));
-    place.output = output;
-    if (spec->with != NULL)
-        TRY(wf_render(decide, run, &place, spec->with, &undo.arguments));
-    if (token->ended_task == task->index) /* another branch may have renewed its keys since */
-        undo.visit = token->ended_visit;
-    else
-        TRY(wf_visit(decide, run, token, &undo.visit));
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    const struct fault fault = decide->fault;
+    struct undo_row undo = {
+        .task = task->index, .pointer = task->pointer, .captured_us = decide->context->now_us};
+    TRY(wf_undo_compute(decide, run, token, output, &undo));
+    if (undo.error.size > 0 && is_dropped(decide, run, &undo))
+        return PAWL_E_EXPRESSION;
+    TRY(visit_find(decide, run, token, &undo));
+    decide->fault = fault;
     token->ended_task = 0;
     TRY(wf_name_get(decide, run, task, &undo.name));
     TRY(same_visit_drop(decide, run, token, &undo));
     return undo_add(decide, run, &undo);
+}
+
+enum pawl_error wf_undo_is_stored(struct decide *decide, const struct run *run,
+                                  const struct token *token, bool *is_stored_out)
+{
+    struct bytes visit;
+    *is_stored_out = false;
+    TRY(wf_visit(decide, run, token, &visit));
+    for (size_t i = 0; i < run->undo_count; i++)
+        *is_stored_out |= run->undos[i].task == wf_token_top(token)->task &&
+                          bytes_equal(run->undos[i].visit, visit);
+    return PAWL_OK;
+}
+
+uint32_t wf_undo_of_call(const struct run *run, const struct token *token)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > frame->undo_mark;)
+        if (run->undos[i].task == frame->task)
+            return run->undos[i].number;
+    return 0;
 }
 
 uint32_t wf_undo_of_child(const struct run *run, struct id128 child)
@@ -135,9 +236,8 @@ uint32_t wf_undo_of_child(const struct run *run, struct id128 child)
     return number;
 }
 
-enum pawl_error wf_undo_drop_child(struct decide *decide, struct run *run, struct id128 child)
+enum pawl_error wf_undo_drop(struct decide *decide, struct run *run, uint32_t number)
 {
-    const uint32_t number = wf_undo_of_child(run, child);
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         if (token->row.undoing.undo == number)
             return PAWL_OK;
@@ -162,7 +262,7 @@ enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
         return PAWL_E_NO_MEMORY;
     TRY(wf_name_get(decide, run, task, &undo.name));
     if (step->attempt > 1)
-        TRY(wf_undo_drop_child(decide, run, step->session));
+        TRY(wf_undo_drop(decide, run, wf_undo_of_child(run, step->session)));
     return undo_add(decide, run, &undo);
 }
 

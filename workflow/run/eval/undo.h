@@ -5,9 +5,29 @@
 
 #include "workflow/run/eval/run.h"
 
-/* Note how to undo what the innermost frame's call did. */
+/* Stores the compensation of the innermost frame's call. `output` is empty if the result was lost.
+ * If the arguments cannot be computed, it is stored with the error instead.
+ *
+ * This and the other captures return PAWL_E_EXPRESSION only below LEVEL_COMPENSATION_INCIDENTS, or
+ * in the replay of a history from that time. */
 MUST_USE enum pawl_error wf_undo_capture(struct decide *decide, struct run *run,
                                          struct token *token, struct bytes output);
+/* Fills the type and the arguments, or else the error, from the innermost frame's call. */
+MUST_USE enum pawl_error wf_undo_compute(struct decide *decide, struct run *run,
+                                         const struct token *token, struct bytes output,
+                                         struct undo_row *undo);
+/* Whether the arguments of a compensation can depend on the result of its call. */
+bool wf_undo_reads_output(const struct compensation_spec *spec);
+/* Whether an earlier attempt of the innermost frame's call has stored a compensation, which this
+ * one would replace. */
+MUST_USE enum pawl_error wf_undo_is_stored(struct decide *decide, const struct run *run,
+                                           const struct token *token, bool *is_stored_out);
+/* Returns the number of the compensation that the innermost frame's call has stored, or 0. */
+uint32_t wf_undo_of_call(const struct run *run, const struct token *token);
+/* Whether a rule of LEVEL_COMPENSATION_INCIDENTS applies that records an event of this kind for the
+ * task. A replay follows the history, which may be older than the rule. */
+bool wf_undo_rule_applies(const struct decide *decide, const struct run *run,
+                          const struct task *task, enum event_kind kind);
 /* What a child has done that did this step of the innermost frame can be undone, by itself.
  * PAWL_E_EXPRESSION: there are too many. */
 MUST_USE enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
@@ -15,9 +35,8 @@ MUST_USE enum pawl_error wf_undo_capture_child(struct decide *decide, struct run
                                                const struct step_row *step);
 /* The number under which that is noted; 0: it is not. */
 uint32_t wf_undo_of_child(const struct run *run, struct id128 child);
-/* That is not noted any more, unless it is being undone. */
-MUST_USE enum pawl_error wf_undo_drop_child(struct decide *decide, struct run *run,
-                                            struct id128 child);
+/* Discards a compensation, unless it is running or `number` is 0. */
+MUST_USE enum pawl_error wf_undo_drop(struct decide *decide, struct run *run, uint32_t number);
 /* Like wf_undo_capture, for a call that has failed with decide->fault, if its definition wants it
  * undone when its outcome is unknown. If that cannot be noted, a fault that says so takes the place
  * of the other. */

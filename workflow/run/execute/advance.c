@@ -15,6 +15,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/output_filter.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/capture.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/raise.h"
@@ -48,6 +49,20 @@ void wf_list_begin(struct token *token, uint32_t first, uint32_t value)
         wf_token_enter(token, first, value);
 }
 
+/* `then: end` completes the functions around it without leaving them. */
+static enum pawl_error function_end(struct decide *decide, struct run *run, struct token *token,
+                                    uint32_t value)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    struct bytes output;
+    if (task->compensation != NULL && task->compensation->on_completed &&
+        wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED)) {
+        TRY(wf_value_get(decide, run, value, &output));
+        TRY(wf_undo_capture(decide, run, token, output));
+    }
+    return wf_frame_pop(decide, run, token);
+}
+
 /* After a task of the list that the innermost frame runs. */
 static enum pawl_error flow_follow(struct decide *decide, struct run *run, struct token *token,
                                    const struct task *task, struct flow flow, uint32_t value)
@@ -69,7 +84,7 @@ static enum pawl_error flow_follow(struct decide *decide, struct run *run, struc
         return PAWL_OK;
     case FLOW_END:
         while (token->frame_count > 1)
-            TRY(wf_frame_pop(decide, run, token));
+            TRY(function_end(decide, run, token, value));
         wf_token_leave(token, value, flow_continue);
         return PAWL_OK;
     case FLOW_TASK:
@@ -200,14 +215,15 @@ static enum pawl_error context_export(struct decide *decide, struct run *run, st
     return wf_value_add(decide, run, value, wf_token_context(run, token, place.frame));
 }
 
+/* Stores the compensation of a task that has one. After an incident, the token has no move. */
 static enum pawl_error undo_note(struct decide *decide, struct run *run, struct token *token,
                                  struct bytes output)
 {
     const struct task *task = wf_run_task(run, wf_token_top(token));
-    if (task->compensation != NULL && task->compensation->on_completed && !token->move.is_settled)
-        TRY(wf_undo_capture(decide, run, token, output));
-    token->move.is_settled = true;
-    return PAWL_OK;
+    if (!task->compensation->on_completed || token->move.is_settled)
+        return PAWL_OK;
+    TRY(wf_undo_capture(decide, run, token, output));
+    return wf_capture_confirm(decide, run, token);
 }
 
 /* What it has returned cannot be handed on, but it is done, and may have to be undone. */
@@ -216,9 +232,29 @@ static enum pawl_error output_fail(struct decide *decide, struct run *run, struc
     const struct fault fault = decide->fault;
     struct bytes returned;
     TRY(wf_value_get(decide, run, token->move.value, &returned));
-    const enum pawl_error error = undo_note(decide, run, token, returned);
+    const enum pawl_error error = wf_run_task(run, wf_token_top(token))->compensation != NULL
+                                      ? undo_note(decide, run, token, returned)
+                                      : PAWL_OK;
     decide->fault = fault;
-    return error != PAWL_OK ? error : PAWL_E_EXPRESSION;
+    if (error != PAWL_OK || token->move.kind == MOVE_NONE)
+        return error;
+    token->move.is_settled = true;
+    return PAWL_E_EXPRESSION;
+}
+
+enum pawl_error wf_leave_retry(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    const uint32_t raw = token->row.value;
+    struct bytes output;
+    uint32_t number;
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    const enum pawl_error error = output_make(decide, run, token, task, raw, &number);
+    if (error != PAWL_E_EXPRESSION) /* that one is raised when the task is left */
+        TRY(error);
+    TRY(wf_value_get(decide, run, error == PAWL_OK ? number : raw, &output));
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    return wf_capture_retry(decide, run, token, output);
 }
 
 static enum pawl_error task_leave(struct decide *decide, struct run *run, struct token *token)
@@ -235,7 +271,12 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
     if (run->series == NULL || task->compensation != NULL || task->output_schema.size > 0 ||
         task->export_as != NULL)
         TRY(wf_value_get(decide, run, number, &output));
-    TRY(undo_note(decide, run, token, output));
+    if (task->compensation != NULL) {
+        TRY(undo_note(decide, run, token, output));
+        if (token->move.kind == MOVE_NONE)
+            return PAWL_OK;
+    }
+    token->move.is_settled = true;
     TRY(wf_schema_hold(decide, run, task->output_schema, output, "output"));
     TRY(context_export(decide, run, token, task, output));
     if (task->index == 0)

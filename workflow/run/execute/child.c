@@ -439,7 +439,7 @@ enum pawl_error wf_child_skip(struct decide *decide, struct run *run, const stru
     struct errand errand = errand_of(run, ERRAND_TERMINATE, step->session);
     struct run_row child;
     struct id128 id;
-    TRY(wf_undo_drop_child(decide, run, step->session));
+    TRY(wf_undo_drop(decide, run, wf_undo_of_child(run, step->session)));
     if (run->reliving != NULL)
         return PAWL_OK;
     const enum pawl_error error = find_child(&decide->changes, run->id, step->session, &id, &child);

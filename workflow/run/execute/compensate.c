@@ -14,6 +14,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/retry.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/capture.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/fault.h"
@@ -32,16 +33,22 @@ static bool is_inside(const struct run *run, const struct undoing *undoing,
     return pending->task >= scope->index && pending->task <= scope->last;
 }
 
-/* A replay learns only afterwards that a resumed step got a new child. */
-static bool was_scheduled(const struct run *run, struct bytes pointer)
+/* A replay learns only afterwards that a resumed step got a new child. Returns whether the record
+ * shows that, and also the compensation of the child that the step still names. */
+static bool was_replaced(const struct run *run, const struct token *token)
 {
+    const struct step_row *step = &token->row.awaited;
     const struct list *list = &run->reliving->record->events;
     const struct journal_event *events = list->elements;
-    for (size_t i = 0; i < list->count; i++)
-        if (events[i].kind == EV_STEP_SCHEDULED && bytes_equal(events[i].task, pointer) &&
-            bytes_equal(events[i].detail, BYTES_LITERAL("undo")))
-            return true;
-    return false;
+    bool has_successor = false, is_compensated = false;
+    for (size_t i = 0; i < list->count; i++) {
+        if (events[i].kind != EV_STEP_HANDED_OUT)
+            continue;
+        const bool is_same_child = id128_equal(events[i].session, step->session);
+        has_successor |= events[i].step == token->row.step && !is_same_child;
+        is_compensated |= events[i].step != token->row.step && is_same_child;
+    }
+    return step->is_child && has_successor && is_compensated;
 }
 
 static bool is_repeating(const struct run *run, const struct token *token,
@@ -49,10 +56,17 @@ static bool is_repeating(const struct run *run, const struct token *token,
 {
     const struct step_row *step = &token->row.awaited;
     if (!step_is_awaited(step) || step->is_undo || step->task != pending->task ||
-        (run->reliving != NULL && was_scheduled(run, step->pointer)))
+        (run->reliving != NULL && was_replaced(run, token)))
         return false;
     return step->is_child ? wf_undo_of_child(run, step->session) == pending->number
                           : bytes_equal(step->visit, pending->visit);
+}
+
+/* Its task has not been left yet, and counts as running. */
+static bool awaits_arguments(const struct run *run, const struct token *token,
+                             const struct pending_undo *pending)
+{
+    return token_row_lacks_arguments(&token->row) && wf_undo_of_call(run, token) == pending->number;
 }
 
 /* Another token undoes it already, or is running its step again with the same key or child. */
@@ -60,7 +74,7 @@ static bool is_begun(const struct run *run, const struct pending_undo *pending)
 {
     const struct token *token = run->tokens;
     while (token != NULL && token->row.undoing.undo != pending->number &&
-           !is_repeating(run, token, pending))
+           !is_repeating(run, token, pending) && !awaits_arguments(run, token, pending))
         token = token->next;
     return token != NULL;
 }
@@ -82,6 +96,9 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
 {
     struct undo_row undo;
     TRY(wf_undo_get(decide, run, pending->number, &undo));
+    token->row.undoing.undo = pending->number;
+    if (undo.error.size > 0)
+        return wf_capture_demand(decide, run, token, &undo);
     TRY(wf_undo_key_renew(decide, run, token, pending));
     run->undos[pending - run->undos].was_started = true;
     struct step_row step = {.task = undo.task,
@@ -94,7 +111,6 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
                             .attempt = 1,
                             .name = undo.name};
     TRY(wf_step_give(decide, run, undo.arguments, &step));
-    token->row.undoing.undo = pending->number;
     token->row.undoing.retries = 0;
     token->row.undoing.began_us = decide->context->now_us;
     token->row.step = ++run->row.step_last;
@@ -137,10 +153,36 @@ static enum pawl_error undo_next(struct decide *decide, struct run *run, struct 
  * whole run. */
 static uint32_t mark_of(const struct token *token, const struct task *task)
 {
-    for (uint32_t i = 0; task->has_scope && i < token->frame_count; i++)
-        if (token->frames[i].task == task->scope)
-            return token->frames[i].undo_mark;
+    for (uint32_t i = 0; task->has_scope && i < token->frame_count; i++) {
+        const struct task_frame *frame = &token->frames[i];
+        if (frame->task == task->scope)
+            return task->is_scope_a_round && frame->round_mark != 0 ? frame->round_mark
+                                                                    : frame->undo_mark;
+    }
     return 0;
+}
+
+static bool is_in_use(const struct run *run, const struct pending_undo *pending)
+{
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token->row.undoing.undo == pending->number || awaits_arguments(run, token, pending) ||
+            (token->row.undoing.is_on && is_inside(run, &token->row.undoing, pending)))
+            return true;
+    return false;
+}
+
+enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *token,
+                          const struct task *task)
+{
+    const struct undoing scope = {
+        .has_scope = task->has_scope, .scope = task->scope, .mark = mark_of(token, task)};
+    const size_t count_before = run->undo_count;
+    for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > scope.mark;)
+        if (is_inside(run, &scope, &run->undos[i]) && !is_in_use(run, &run->undos[i]))
+            TRY(wf_undo_delete(decide, run, run->undos[i].number));
+    wf_token_leave(token, wf_token_top(token)->input, task->flow);
+    return wf_journal_task(decide, run, EV_TASK_COMPLETED, task,
+                           wf_text(decide, "%zu committed", count_before - run->undo_count));
 }
 
 enum pawl_error wf_compensate_begin(struct decide *decide, struct run *run, struct token *token,
@@ -254,6 +296,9 @@ enum pawl_error wf_undo_again(struct decide *decide, struct run *run, struct tok
 {
     struct undo_row undo;
     struct step_row step;
+    for (size_t i = 0; i < run->undo_count && token->row.step == 0; i++)
+        if (run->undos[i].number == token->row.undoing.undo) /* it had no arguments */
+            return undo_schedule(decide, run, token, &run->undos[i]);
     TRY(wf_undo_get(decide, run, token->row.undoing.undo, &undo));
     TRY(wf_step_get(decide, run, token->row.step, &step));
     TRY(wf_attempt_keep(decide, run, token->row.step, &step));

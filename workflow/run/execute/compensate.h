@@ -10,6 +10,9 @@
 MUST_USE enum pawl_error wf_compensate_begin(struct decide *decide, struct run *run,
                                              struct token *token, const struct task *task,
                                              enum run_status ends_as);
+/* Runs `pawl.commit`. It spares the compensations that another branch has started to run. */
+MUST_USE enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *token,
+                                   const struct task *task);
 /* The undo at hand is not awaited any more, and the next one comes. */
 MUST_USE enum pawl_error wf_undo_skip(struct decide *decide, struct run *run, struct token *token);
 /* What became of the undo that is the token's step; with decide->fault if it failed. */

@@ -158,6 +158,18 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
     return error == PAWL_E_EXPRESSION ? wf_fault_raise(decide, run, token) : error;
 }
 
+/* The step has taken effect, and fails only because its result is too large. */
+static enum pawl_error lost_undo_keep(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    if (task->compensation == NULL || task->compensation->on_unknown ||
+        !task->compensation->on_completed ||
+        decide->fault.problem.status != pawl_error_http(PAWL_E_QUOTA_PAYLOAD) ||
+        !wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED))
+        return PAWL_OK;
+    return wf_undo_capture(decide, run, token, bytes_of(NULL, 0));
+}
+
 static enum pawl_error report_failed(struct decide *decide, struct run *run, struct token *token,
                                      struct step_row *step)
 {
@@ -174,6 +186,8 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
         problem_is(decide->fault.problem.type, PROBLEM_QUOTA) && !step->is_child;
     if (is_outcome_unknown(&decide->fault.problem) || is_result_lost)
         TRY(wf_undo_capture_unknown(decide, run, token));
+    if (is_result_lost)
+        TRY(lost_undo_keep(decide, run, token));
     const struct fault fault = decide->fault;
     const enum pawl_error error = child_undo_keep(decide, run, token, step);
     if (error == PAWL_E_EXPRESSION)

@@ -40,6 +40,8 @@ static void place_keep(const struct decide *decide, const struct token *token, b
         step_keep(place, decide->fault.step, token->over);
     else if (token->row.state == TOKEN_STEP)
         step_keep(place, token->row.step, &token->row.awaited);
+    else if (token_row_lacks_arguments(&token->row))
+        place->state = TOKEN_RESUME;
     else if (token->row.state == TOKEN_STOPPED)
         place->state = token->row.task == 0 ? TOKEN_RETRY : TOKEN_ENTER;
 }

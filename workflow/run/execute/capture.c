@@ -1,0 +1,206 @@
+#include "workflow/run/execute/capture.h"
+
+#include <assert.h>
+
+#include "workflow/definition/read/node.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/undo.h"
+
+#define INCIDENT_LIMIT     "compensation-limit"
+#define INCIDENT_ARGUMENTS "compensation-arguments"
+
+/* A run at the limit must be able to continue under a version that commits. */
+enum { UNDOS_MIGRATED_EXTRA = 256 };
+
+static bool was_resolved(const struct run *run, struct bytes pointer)
+{
+    for (size_t i = 0; i < run->event_count; i++)
+        if (run->events[i].kind == EV_INCIDENT_RESOLVED &&
+            bytes_equal(run->events[i].task, pointer))
+            return true;
+    return false;
+}
+
+/* A retry is rejected if it sets `stopped_by`, but one that reaches another task is progress. */
+static enum pawl_error incident_raise(struct decide *decide, struct run *run, struct token *token,
+                                      const char *kind, struct bytes pointer, struct bytes detail)
+{
+    const struct bytes stopped_by = was_resolved(run, pointer) ? detail : run->stopped_by;
+    if (detail.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    token->row.step = 0;
+    TRY(wf_run_pause(decide, run, token, kind, pointer, detail));
+    run->stopped_by = stopped_by;
+    return PAWL_OK;
+}
+
+static enum pawl_error arguments_describe(struct decide *decide, const struct task *task,
+                                          const char *state, const struct undo_row *undo,
+                                          const char *remedy, struct bytes *detail_out)
+{
+    const struct bytes parts[] = {
+        BYTES_LITERAL("'"),
+        task->name,
+        bytes_string(state),
+        BYTES_LITERAL(" the arguments of its compensation cannot be computed: "),
+        undo->error,
+        bytes_string(remedy)};
+    return wf_text_join(decide, parts, sizeof parts / sizeof parts[0], detail_out);
+}
+
+/* ---- before the task ---- */
+
+/* Counts the running calls and children that may store a compensation, except the token's own. */
+static size_t reserved_count(const struct run *run, const struct token *own)
+{
+    size_t count = 0;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const struct step_row *step = &token->row.awaited;
+        const bool is_top_excluded = token == own || token_row_lacks_arguments(&token->row);
+        count += step->is_child && !step->is_undo;
+        for (uint32_t i = 0; i + is_top_excluded < token->frame_count; i++)
+            count += wf_run_task(run, &token->frames[i])->compensation != NULL &&
+                     wf_frame_shared(run, token, i) == NULL;
+    }
+    return count;
+}
+
+/* `detail_out` stays empty if there is room. */
+static enum pawl_error room_check(struct decide *decide, struct run *run, const struct token *token,
+                                  struct bytes *detail_out)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    const size_t limit =
+        UNDOS_PENDING_MAX + (run->row.past_versions.count > 0 ? UNDOS_MIGRATED_EXTRA : 0u);
+    bool is_replacing = false;
+    if (run->undo_count + reserved_count(run, token) < limit)
+        return PAWL_OK;
+    if (task->compensation != NULL)
+        TRY(wf_undo_is_stored(decide, run, token, &is_replacing));
+    if (is_replacing)
+        return PAWL_OK;
+    *detail_out = wf_text(decide,
+                          "'%.*s' has not started, because the run has reached the limit of %zu "
+                          "pending compensations; migrate it to a version that calls pawl.commit "
+                          "and retry, or cancel it",
+                          TEXT_OF(task->name), limit);
+    return detail_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+/* Only a step is checked, because the tasks of a function can still change $context. */
+static enum pawl_error arguments_check(struct decide *decide, struct run *run,
+                                       const struct token *token, struct bytes *detail_out)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    const struct compensation_spec *spec = task->compensation;
+    const uint64_t fuel_before = decide->fuel_spent;
+    struct undo_row undo;
+    if (spec == NULL || !spec->on_completed || task->first != 0 || wf_undo_reads_output(spec))
+        return PAWL_OK;
+    TRY(wf_undo_compute(decide, run, token, value_null, &undo));
+    decide->fuel_end += decide->fuel_spent - fuel_before; /* the task keeps its own budget */
+    if (undo.error.size == 0)
+        return PAWL_OK;
+    return arguments_describe(decide, task, "' has not started, because", &undo,
+                              "; correct the data with set or the definition with migrate, then "
+                              "retry",
+                              detail_out);
+}
+
+enum pawl_error wf_capture_prepare(struct decide *decide, struct run *run, struct token *token,
+                                   bool *is_stopped_out)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    const char *kind = INCIDENT_LIMIT;
+    struct bytes detail = {NULL, 0};
+    assert(token->move.kind == MOVE_ENTER && token->move.task == task->index);
+    *is_stopped_out = false;
+    if (!wf_undo_rule_applies(decide, run, task, EV_INCIDENT_RAISED))
+        return PAWL_OK;
+    TRY(room_check(decide, run, token, &detail));
+    if (detail.size == 0) {
+        kind = INCIDENT_ARGUMENTS;
+        TRY(arguments_check(decide, run, token, &detail));
+    }
+    if (detail.size == 0)
+        return PAWL_OK;
+    *is_stopped_out = true;
+    token->row.task = task->index;
+    token->row.value = token->move.value;
+    TRY(wf_frame_pop(decide, run, token));
+    return incident_raise(decide, run, token, kind, task->pointer, detail);
+}
+
+/* ---- after the task ---- */
+
+/* `number_out` is 0 if the compensation has arguments, or a fork has left it to the original. */
+static enum pawl_error incomplete_find(struct decide *decide, const struct run *run,
+                                       const struct token *token, uint32_t *number_out,
+                                       struct undo_row *undo_out)
+{
+    *number_out = wf_undo_of_call(run, token);
+    if (*number_out == 0)
+        return PAWL_OK;
+    TRY(wf_undo_get(decide, run, *number_out, undo_out));
+    if (undo_out->error.size == 0)
+        *number_out = 0;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_capture_confirm(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    struct undo_row undo;
+    struct bytes detail;
+    uint32_t number;
+    TRY(incomplete_find(decide, run, token, &number, &undo));
+    if (number == 0)
+        return PAWL_OK;
+    TRY(arguments_describe(decide, task, "' has completed, but", &undo,
+                           "; set them as the input or migrate, then retry; skip continues "
+                           "without the compensation",
+                           &detail));
+    token->row.value = token->move.value;
+    token->row.is_settled = true;
+    return incident_raise(decide, run, token, INCIDENT_ARGUMENTS, task->pointer, detail);
+}
+
+static void result_resume(struct token *token)
+{
+    assert(token_row_lacks_arguments(&token->row));
+    wf_token_resume(token, token->row.value);
+    token->move.is_settled = true;
+    token->row.state = 0;
+    token->row.value = 0;
+    token->row.is_settled = false;
+}
+
+enum pawl_error wf_capture_retry(struct decide *decide, struct run *run, struct token *token,
+                                 struct bytes output)
+{
+    struct undo_row undo;
+    uint32_t number;
+    result_resume(token);
+    TRY(incomplete_find(decide, run, token, &number, &undo));
+    if (number != 0 && wf_run_task(run, wf_token_top(token))->compensation != NULL) {
+        TRY(wf_undo_compute(decide, run, token, output, &undo));
+        TRY(wf_undo_put(decide, run, number, &undo));
+    }
+    return wf_capture_confirm(decide, run, token);
+}
+
+enum pawl_error wf_capture_skip(struct decide *decide, struct run *run, struct token *token)
+{
+    result_resume(token);
+    return wf_undo_drop(decide, run, wf_undo_of_call(run, token));
+}
+
+enum pawl_error wf_capture_demand(struct decide *decide, struct run *run, struct token *token,
+                                  const struct undo_row *undo)
+{
+    struct bytes detail;
+    TRY(arguments_describe(decide, wf_undo_task(run, token->row.undoing.undo),
+                           "' must be compensated, but", undo,
+                           "; set them as the input and retry, or skip the compensation", &detail));
+    return incident_raise(decide, run, token, INCIDENT_ARGUMENTS, undo->pointer, detail);
+}
