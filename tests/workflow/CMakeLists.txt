@@ -108,8 +108,8 @@ pawl_mutants(workflow workflow_random_test
   paused-run-goes-on cancel-forgets-to-undo failure-uncounted event-repeated)
 
 math(EXPR repair_seeds "${random_seeds} * 10")
-pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.c support/shapes.c
-  ROOMS workflow LIBRARIES support_workflow ARGS --seeds ${repair_seeds})
+pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.c support/inspect.c
+  support/shapes.c ROOMS workflow LIBRARIES support_workflow ARGS --seeds ${repair_seeds})
 set_tests_properties(workflow_repair_test PROPERTIES LABELS random TIMEOUT 600)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried)
 foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324

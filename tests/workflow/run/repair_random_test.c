@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "tests/workflow/support/effects.h"
+#include "tests/workflow/support/inspect.h"
 #include "tests/workflow/support/shapes.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/definition/clauses/task.h"
@@ -51,16 +52,6 @@ static void fail(struct scenario *scenario, const char *what, const char *detail
         (void)snprintf(violation, sizeof scenario->ledger.violation, "%s: %.300s", what, detail);
 }
 
-static void record_show(const struct journal_record *record)
-{
-    const struct journal_event *events = record->events.elements;
-    char run[37];
-    id128_format(record->run, run);
-    for (size_t i = 0; i < record->events.count && !record->is_past; i++)
-        printf("    %s %s %.*s %.*s %.*s\n", run + 32, event_name(events[i].kind),
-               TEXT_OF(events[i].task), TEXT_OF(events[i].type), TEXT_OF(events[i].detail));
-}
-
 static void record_follow(struct scenario *scenario, struct bytes value)
 {
     const struct view view = world_view(&scenario->world);
@@ -71,7 +62,7 @@ static void record_follow(struct scenario *scenario, struct bytes value)
     if (first->kind == EV_WORKFLOW_STARTED && scenario->run_count < RUNS_MAX)
         scenario->runs[scenario->run_count++] = record.run;
     if (scenario->is_shown)
-        record_show(&record);
+        inspect_print(&record);
     (void)effects_follow(&scenario->ledger, &view, &record);
 }
 
@@ -94,16 +85,6 @@ static const struct decision *decide(struct scenario *scenario, struct command c
     if (scenario->is_shown && rejection != PAWL_OK && !command.control.is_dry_run)
         printf("    rejected: %s\n", decision->diag.text);
     return decision;
-}
-
-static struct run_row header_of(struct scenario *scenario, struct id128 run)
-{
-    const struct view view = world_view(&scenario->world);
-    const struct changes rows = {.view = &view, .arena = &scenario->world.lasting};
-    struct run_row row;
-    const enum pawl_error error = find_run(&rows, run, &row);
-    assert(error == PAWL_OK);
-    return row;
 }
 
 /* ---- workers and timers ---- */
@@ -175,7 +156,7 @@ static void run_quarantine(struct scenario *scenario)
     const struct defect defect = {.run = scenario->runs[draw(scenario, scenario->run_count)],
                                   .at_us = world->now_us,
                                   .cause = "test"};
-    const struct run_row row = header_of(scenario, defect.run);
+    const struct run_row row = inspect_run(&scenario->world, defect.run);
     if (!run_status_is_open(row.status) || row.is_quarantined)
         return;
     world->defect = &defect;
@@ -242,7 +223,7 @@ static void operator_act(struct scenario *scenario)
     (void)snprintf(id, sizeof id, "fork-%" PRIu64, scenario->world.index);
     for (int tries = needs_task || control.act == CONTROL_RETRY ? 4 : 1; tries > 0; tries--) {
         control.run = scenario->runs[draw(scenario, scenario->run_count)];
-        const struct run_row row = header_of(scenario, control.run);
+        const struct run_row row = inspect_run(&scenario->world, control.run);
         control.task =
             needs_task || draw(scenario, 4) == 0 ? task_choose(scenario, &row) : bytes_of(NULL, 0);
         if (control.act == CONTROL_MOVE)
@@ -253,20 +234,6 @@ static void operator_act(struct scenario *scenario)
         if (control_send(scenario, control))
             return;
     }
-}
-
-static struct incident_row incident_of(struct scenario *scenario, struct id128 run, uint32_t number)
-{
-    struct arena *arena = &scenario->world.lasting;
-    const struct view view = world_view(&scenario->world);
-    const struct changes rows = {.view = &view, .arena = arena};
-    struct incident_row row;
-    const enum pawl_error error = changes_get_row(
-        &rows, TABLE_INCIDENT, key_run_number(arena, run, number), &schema_incident_row, &row);
-    assert(error == PAWL_OK);
-    row.pointer = arena_copy(arena, row.pointer);
-    row.detail = arena_copy(arena, row.detail);
-    return row;
 }
 
 /* If the incident quotes an effect whose compensation has no arguments, sets them. */
@@ -292,7 +259,7 @@ static void arguments_set(struct scenario *scenario, struct id128 run, struct in
 static void arguments_repair(struct scenario *scenario)
 {
     const struct id128 run = scenario->runs[draw(scenario, scenario->run_count)];
-    const struct run_row row = header_of(scenario, run);
+    const struct run_row row = inspect_run(&scenario->world, run);
     const struct token_row *tokens = row.tokens.elements;
     const uint32_t incident =
         row.tokens.count > 0 ? tokens[draw(scenario, row.tokens.count)].incident : 0;
@@ -300,7 +267,7 @@ static void arguments_repair(struct scenario *scenario)
     if (incident == 0 || row.is_quarantined)
         return;
     if (draw(scenario, 2) == 0)
-        arguments_set(scenario, run, incident_of(scenario, run, incident));
+        arguments_set(scenario, run, inspect_incident(&scenario->world, run, incident));
     pack_map(&variables, 2);
     pack_text(&variables, "ready");
     pack_bool(&variables, true);
@@ -358,7 +325,7 @@ static const char *message_of(struct scenario *scenario, struct bytes wait)
 /* The data is the operator's to choose, so a run that would fail again with {} counts too. */
 static bool can_move(struct scenario *scenario, struct id128 run)
 {
-    const struct run_row row = header_of(scenario, run);
+    const struct run_row row = inspect_run(&scenario->world, run);
     const struct definition *definition = definition_of(scenario, &row);
     const uint32_t task_count = definition->task_count;
     struct msg_control move = {
@@ -411,7 +378,7 @@ static void advice_check(struct scenario *scenario)
     const uint64_t random = scenario->world.random;
     waits_check(scenario, run);
     scenario->world.random = random;
-    if (header_of(scenario, run).status != RUN_FAULTED)
+    if (inspect_run(&scenario->world, run).status != RUN_FAULTED)
         return;
     const char *says = message_of(scenario, why_ask(scenario, run, 0));
     for (size_t i = 0; i < sizeof advice / sizeof advice[0]; i++) {
@@ -432,7 +399,7 @@ static void advice_check(struct scenario *scenario)
 /* A child cannot be compensated after it was terminated, or after a fork took over from it. */
 static bool incident_resolve(struct scenario *scenario, struct id128 run, uint32_t incident)
 {
-    const struct incident_row row = incident_of(scenario, run, incident);
+    const struct incident_row row = inspect_incident(&scenario->world, run, incident);
     const char *detail = arena_string(&scenario->world.lasting, row.detail);
     arguments_set(scenario, run, row);
     const bool is_hopeless =
@@ -446,7 +413,7 @@ static bool incident_resolve(struct scenario *scenario, struct id128 run, uint32
 /* Returns whether a command was accepted. */
 static bool run_cancel(struct scenario *scenario, struct id128 run)
 {
-    const struct run_row row = header_of(scenario, run);
+    const struct run_row row = inspect_run(&scenario->world, run);
     const struct token_row *token = row.tokens.elements;
     if (row.tokens.count == 0)
         return false;
