@@ -64,7 +64,9 @@ components:
   schemas:
     IncidentKind:
       type: string
-      description: Such as `fault`, `compensation-exhausted`, `run-too-large` or `quarantine`.
+      description: >-
+        Such as `fault`, `compensation-exhausted`, `compensation-limit`, `compensation-arguments`,
+        `run-too-large` or `quarantine`.
       x-values: {instance-too-large: run-too-large}
     Incident:
       type: object
