@@ -67,6 +67,7 @@ use:
 do:
   - x: { call: send, metadata: { pawl: { compensate: { call: cancel } } } }
   - y: { run: { shell: { command: ls } } }
+  - c: { call: pawl.commit }
   - z: { call: pawl.compensate }`);
   expect(mockableTypes(value)).toEqual(['book', 'send', 'cancel', 'shell']);
 });

@@ -57,6 +57,9 @@ const builtIn = (namespace: string): TemplateGroups => ({
     template('Compensate', 'compensate', 'compensate', 'Reverse the completed steps', {
       call: 'pawl.compensate',
     }),
+    template('Commit', 'call', 'commit', 'Discard the compensations of final work', {
+      call: 'pawl.commit',
+    }),
   ],
   Events: [
     template('Listen', 'listen', 'event', 'Wait for an event or a signal', {

@@ -166,8 +166,8 @@ export function renameTask(task: Task, name: string): Action {
     throw new EditError(`"${name}" is a flow directive. Choose another name.`);
   const scopes = (list: TaskList): Change[] =>
     list.tasks.flatMap((inner) => {
-      const isScope =
-        inner.kind === 'compensate' && valueAt(inner.body, ['with', 'scope']) === task.name;
+      const hasScope = inner.kind === 'compensate' || inner.body.call === 'pawl.commit';
+      const isScope = hasScope && valueAt(inner.body, ['with', 'scope']) === task.name;
       if (isScope) return { op: 'set', path: [...inner.path, 'with', 'scope'], value: name };
       return inner.name === task.name ? [] : inner.lists.flatMap(scopes);
     });

@@ -82,6 +82,12 @@ describe('a task', () => {
   });
 });
 
+test.each(['pawl.compensate', 'pawl.commit'])('the scope of %s follows a new name', (call) => {
+  const text = (name: string) =>
+    `do:\n- ${name}:\n    do:\n    - c: { call: ${call}, with: { scope: ${name} } }\n`;
+  expect(edit(text('a'), (task) => renameTask(task('a'), 'z'))).toBe(text('z'));
+});
+
 describe('flow directives', () => {
   const text = `do:
 - s: { switch: [{ x: { when: .x, then: b } }, { y: { then: a } }] }
