@@ -321,7 +321,7 @@ const (
 )
 
 // IncidentKind is a schema of the HTTP API. Such as "fault", "compensation-exhausted",
-// "run-too-large" or "quarantine".
+// "compensation-limit", "compensation-arguments", "run-too-large" or "quarantine".
 type IncidentKind string
 
 // MigrateRequest is a schema of the HTTP API.
