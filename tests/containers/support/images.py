@@ -17,6 +17,10 @@ STORE = CACHE / 'images'
 TOOLS = pathlib.Path(ROOT, 'build', 'tools')
 BASE = 'localhost/debian:bookworm-slim'
 LOCAL_AUTHORITIES = '/usr/local/share/ca-certificates'
+STORE_OPTIONS = [f'--root={STORE}/root', f'--runroot={STORE}/run']
+BUILD_OPTIONS = ['--isolation=chroot', '--pull-never', '--layers', '--force-rm']
+if os.path.isdir(LOCAL_AUTHORITIES):  # a mirror may need them
+    BUILD_OPTIONS.append(f'--volume={LOCAL_AUTHORITIES}:{LOCAL_AUTHORITIES}:ro')
 # What Debian's slim image leaves out.
 SLIM = ('usr/share/doc', 'usr/share/info', 'usr/share/locale', 'usr/share/man')
 
@@ -43,10 +47,13 @@ def run(*words, **named):
     return ended.stdout
 
 
-def buildah(*words):
+def environment():
     # TMPDIR holds the compiler cache of RUN --mount=type=cache.
-    return run('buildah', '--root', STORE / 'root', '--runroot', STORE / 'run', *words,
-               env={**os.environ, 'TMPDIR': str(STORE)}).strip()
+    return {**os.environ, 'TMPDIR': str(STORE)}
+
+
+def buildah(*words):
+    return run('buildah', *STORE_OPTIONS, *words, env=environment()).strip()
 
 
 def _import_base(root):
@@ -76,17 +83,21 @@ def _ensure_base():
         _import_base(root)
 
 
-def build(name, containerfile, context=ROOT):
-    """Keeps the layers of the latest build of each image, and deletes all others."""
-    file = pathlib.Path(context, containerfile)
-    options = ['--isolation=chroot', '--pull-never', '--layers', '--force-rm', f'--file={file}',
-               f'--build-arg=BASE={BASE}']
-    if os.path.isdir(LOCAL_AUTHORITIES):  # a mirror may need them
-        options.append(f'--volume={LOCAL_AUTHORITIES}:{LOCAL_AUTHORITIES}:ro')
+@contextlib.contextmanager
+def locked_store():
+    """Gives one case at a time the store, with the base image in it."""
     STORE.mkdir(parents=True, exist_ok=True)
     with open(STORE / 'lock', 'w') as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # a concurrent case then finds the layers
         _ensure_base()
+        yield
+
+
+def build(name, containerfile, context=ROOT):
+    """Keeps the layers of the latest build of each image, and deletes all others."""
+    file = pathlib.Path(context, containerfile)
+    options = [*BUILD_OPTIONS, f'--file={file}', f'--build-arg=BASE={BASE}']
+    with locked_store():
         # Only a tag protects the layers of a stage from pruning.
         for stage in re.findall(r'^FROM \S+ AS (\S+)', file.read_text(), re.M):
             buildah('build', *options, f'--target={stage}', f'--tag={name}-{stage}', context)

@@ -1,5 +1,6 @@
 """The Debian packages: lintian, and their life in a fresh root. systemd does not run there, so a
 mock records the calls of the maintainer scripts, and package_steps.sh runs the units' commands."""
+import fcntl
 import glob
 import os
 import pathlib
@@ -31,6 +32,9 @@ def _apart(*words):
 
 
 def _packages(test):
+    lock = os.open(os.path.join(BUILD, 'packages.lock'), os.O_CREAT | os.O_WRONLY, 0o644)
+    test.defer(os.close, lock)
+    fcntl.flock(lock, fcntl.LOCK_EX)  # test_release.py also replaces build/packages
     _run(os.path.join(ROOT, 'scripts', 'package'), deadline_s=1800)
     packages = {os.path.basename(path).split('_')[0]: path
                 for path in glob.glob(os.path.join(BUILD, 'packages', '*.deb'))}
