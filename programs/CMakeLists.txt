@@ -2,6 +2,7 @@ find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 
+add_subdirectory(common/vocabulary)
 add_subdirectory(common/shell)
 add_subdirectory(common/exec)
 add_subdirectory(common/admin)

@@ -13,9 +13,9 @@ static void check_running(struct report *report, const struct replica_status *st
     report_add(report, "member", status->stopped);
     report_add(report, "leader", problem_if(status->leader == 0, "no leader is known"));
     report_add(report, "data_corruption", status->quarantined);
-    report_add(report, "drain",
-               problem_if(status->is_drained,
-                          "this node is drained; run pawl node resume to return it to service"));
+    report_add(
+        report, "drain",
+        problem_if(status->is_drained, "this node is drained; resume it to return it to service"));
 }
 
 struct report *health_report(const struct health_source *source)
@@ -33,9 +33,8 @@ struct report *health_report(const struct health_source *source)
         const struct replica_status status = replica_status(source->replica);
         check_running(report, &status);
     } else {
-        report_add(
-            report, "member",
-            BYTES_LITERAL("this node has no cluster yet; run pawl node status for the next step"));
+        report_add(report, "member",
+                   BYTES_LITERAL("this node has no cluster yet; its status shows the next step"));
     }
     const char *lag = source->replica != NULL ? replica_lag(source->replica) : "no leader is known";
     report_add_optional(report, "caught_up", bytes_string(lag));

@@ -247,7 +247,7 @@ static void answer_unformed(struct replica *replica, struct origin origin)
     const enum pawl_error error =
         diag_fail(&diag, PAWL_E_NOT_BOOTSTRAPPED,
                   "the cluster has %zu of %u voters and rejects work until all have joined; join "
-                  "more nodes, or lower the number with pawl cluster voters 1",
+                  "more nodes, or lower the number of voters",
                   configuration_voter_count(now), (unsigned)now->voters_wanted);
     connection_respond(replica, origin, error, bytes_string(diag.text), (struct bytes){NULL, 0}, 0);
 }

@@ -56,6 +56,12 @@ static void log_path(const struct dev *dev, uint32_t number, char out[DEV_PATH_B
     snprintf(out, DEV_PATH_BYTES + 32, "%s/n%u.log", dev->place.directory, number + 1);
 }
 
+static const char *pid_path(const struct dev *dev, uint32_t number, char out[DEV_PATH_BYTES + 32])
+{
+    snprintf(out, DEV_PATH_BYTES + 32, "%s/n%u.pid", dev->place.directory, number + 1);
+    return out;
+}
+
 static _Noreturn void node_become(const struct dev *dev, uint32_t number)
 {
     char data[DEV_PATH_BYTES + 16], log[DEV_PATH_BYTES + 32], name[16], peer[32], client[32];
@@ -103,9 +109,17 @@ static enum pawl_error child_start(struct dev *dev, uint32_t number,
     return PAWL_OK;
 }
 
+/* nK.pid lets a user kill a node to see what happens. The cluster works without it. */
 static enum pawl_error node_start(struct dev *dev, uint32_t number)
 {
-    return child_start(dev, number, node_become, &dev->nodes[number]);
+    char path[DEV_PATH_BYTES + 32];
+    TRY(child_start(dev, number, node_become, &dev->nodes[number]));
+    FILE *file = fopen(pid_path(dev, number, path), "we");
+    if (file != NULL) {
+        fprintf(file, "%ld\n", (long)dev->nodes[number]);
+        fclose(file);
+    }
+    return PAWL_OK;
 }
 
 /* With what it has said last. */
@@ -385,6 +399,7 @@ static void context_begin(struct dev *dev)
 /* Whoever comes first ends it, and the process; nobody else gets past the lock. */
 static void dev_end(struct dev *dev)
 {
+    char path[DEV_PATH_BYTES + 32];
     pthread_mutex_lock(&dev->mutex);
     if (dev->context[0] != '\0' &&
         context_remove(dev->context, dev->place.connection, &dev->diag) != PAWL_OK)
@@ -395,8 +410,10 @@ static void dev_end(struct dev *dev)
     if (dev->connector > 0)
         (void)kill(dev->connector, SIGKILL);
     for (uint32_t i = 0; i < dev->place.node_count; i++)
-        if (dev->nodes[i] > 0)
+        if (dev->nodes[i] > 0) {
+            (void)unlink(pid_path(dev, i, path));
             (void)waitpid(dev->nodes[i], NULL, 0);
+        }
     if (dev->connector > 0)
         (void)waitpid(dev->connector, NULL, 0);
     dev_gateway_kill(&dev->gateway);

@@ -8,6 +8,7 @@
 #include "programs/cli/help.h"
 #include "programs/cli/manual.h"
 #include "programs/cli/table.h"
+#include "programs/common/shell/environment.h"
 #include "programs/common/shell/print.h"
 #include "runtime/init_process.h"
 
@@ -36,6 +37,8 @@ static enum exit_code run(int count, char **texts, char **given)
         help_write(stdout, &arguments);
         return arguments.values[OPTION_HELP] != NULL ? EXIT_OK : EXIT_USAGE;
     }
+    if (names_variable_take(&arguments, &diag) != PAWL_OK)
+        return usage_fail(&arguments, diag.text);
     if (arguments.overridden != NULL && !wants_json(&arguments))
         fprintf(stderr, "warning: --%s is repeated; only its last value is used\n",
                 arguments.overridden);

@@ -222,6 +222,7 @@ static enum pawl_error program_run(struct arguments *arguments, struct pawl_diag
     if (sodium_init() < 0)
         return diag_fail(diag, PAWL_E_IO, "cannot initialize libsodium");
     TRY(mapping_read(path, &program.bridge.mapping, diag));
+    program.bridge.mapping.has_standard_names = wants_standard_names(arguments);
     if (arguments->values[OPTION_CHECK] == NULL)
         return bridge_run(&program, arguments, diag);
     summary_print(arguments, &program.bridge.mapping);

@@ -17,9 +17,9 @@ import subprocess
 import sys
 import tempfile
 
-SHELL, EXEC, ADMIN, AUTHORING, EXPORT, MONITOR = (
+SHELL, EXEC, ADMIN, AUTHORING, EXPORT, MONITOR, VOCABULARY = (
     f"programs/common/{name}"
-    for name in ("shell", "exec", "admin", "authoring", "export", "monitor"))
+    for name in ("shell", "exec", "admin", "authoring", "export", "monitor", "vocabulary"))
 
 # room: (rooms it may use, libraries it may use), each below what it uses
 ARROWS = {
@@ -64,7 +64,8 @@ ARROWS = {
     "node": (["proto", "workflow", "wire", "node/log", "node/store", "node/replica", "node/host",
               "node/cluster", "node/backup", "node/http", "workflow/time", "runtime"], ["sodium"]),
     "client": (["proto", "wire"], ["sodium"]),
-    SHELL: (["proto", "runtime", "wire", "client", "workflow/time"], ["sodium"]),
+    VOCABULARY: (["proto"], []),
+    SHELL: (["proto", "runtime", "wire", "client", "workflow/time", VOCABULARY], ["sodium"]),
     EXEC: (["proto", "client", SHELL], []),
     ADMIN: (["proto", "client"], ["sodium"]),
     AUTHORING: (["proto", "workflow/time", "workflow/definition", "workflow/expression",
@@ -84,7 +85,8 @@ ARROWS = {
                          MONITOR],
                         ["curl", "zlib"]),
     "programs/kafka": (["proto", "runtime", "client", SHELL, EXEC, EXPORT, "workflow/definition",
-                        "workflow/expression", "workflow/rows", MONITOR], ["rdkafka", "sodium"]),
+                        "workflow/expression", "workflow/rows", MONITOR, VOCABULARY],
+                       ["rdkafka", "sodium"]),
     "programs/stats": (["proto", "client", SHELL, ADMIN, "workflow/time", EXPORT, MONITOR],
                        ["lmdb", "sodium"]),
 }

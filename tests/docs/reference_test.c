@@ -101,23 +101,24 @@ static void test_reference_errors_page_is_current(void **state)
 {
     struct page page;
     (void)state;
-    page_open(&page,
-              "# Error codes\n\n"
-              "libpawl returns these codes as `PAWL_E_NAME`, and `pawl` prints them as "
-              "`PAWL_NAME`. If the outcome\nis unknown, the request may have taken effect; repeat "
-              "it with the same request ID. A retryable\nrequest may succeed later without "
-              "changes.\n\n"
-              "See [troubleshooting](../operating/troubleshooting.md) for remedies, and\n"
-              "[error handling](language/error-handling.md) for errors inside a workflow. This "
-              "page is generated\nfrom `proto/base/errors.def` by `scripts/generate`.\n\n"
-              "| Name | Number | Exit code | Outcome | Retryable | Message |\n"
-              "|---|---|---|---|---|---|\n");
+    page_open(
+        &page,
+        "# Error codes\n\n"
+        "The HTTP API and the SDKs report these codes, and `pawl` prints them with the prefix "
+        "`PAWL_`. If the\noutcome is unknown, the request may have taken effect; repeat "
+        "it with the same request ID. A\nretryable request may succeed later without "
+        "changes.\n\n"
+        "See [troubleshooting](../operating/troubleshooting.md) for remedies, and\n"
+        "[error handling](language/error-handling.md) for errors inside a workflow. This "
+        "page is generated\nfrom `proto/base/errors.def` by `scripts/generate`.\n\n"
+        "| Code | In libpawl | Number | Exit code | Outcome | Retryable | Message |\n"
+        "|---|---|---|---|---|---|---|\n");
 #define OUTCOME_TEXT_NONE    "no effect"
 #define OUTCOME_TEXT_UNKNOWN "unknown"
 #define PAWL_ERROR(name, number, http, outcome, retryable, text)                                   \
-    fprintf(page.stream, "| `%s` | %d | %d | %s | %s | %s |\n", #name, number,                     \
-            (int)exit_code_of(PAWL_E_##name), OUTCOME_TEXT_##outcome, (retryable) ? "yes" : "no",  \
-            text);
+    fprintf(page.stream, "| `%s` | `PAWL_E_%s` | %d | %d | %s | %s | %s |\n",                      \
+            names_error_code(PAWL_E_##name), #name, number, (int)exit_code_of(PAWL_E_##name),      \
+            OUTCOME_TEXT_##outcome, (retryable) ? "yes" : "no", text);
 #include "proto/base/errors.def"
 #undef PAWL_ERROR
     page_compare(&page, "docs/reference/errors.md");

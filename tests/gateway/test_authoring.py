@@ -145,7 +145,7 @@ def check_nothing_is_fetched(test, gateway):
         url = f'http://127.0.0.1:{server.getsockname()[1]}/function.yaml'
         source = definition(f"- a: {{call: '{url}'}}")
         finding = ask(gateway, 'lint', {'source': source})['findings'][0]
-        assert 'pawl def deploy' in finding['message']
+        assert 'with the command line' in finding['message']
         assert ask(gateway, 'test', {'source': source}, 422)['code'] == 'UNSUPPORTED'
         assert select.select([server], [], [], 0)[0] == []
     scenarios = f'definition: {ORDER_FILE}\nruns: [missing.yaml]\nscenarios: {{only: {{}}}}'

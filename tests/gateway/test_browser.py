@@ -55,7 +55,7 @@ def test_sessions(test):
     same = Gateway(test, '--cookie-key', test.write('copy', '\ufeff' + 'k' * 32 + '\r\n')).start()
     assert whoami(same).status == 200
     rebound = {'Host': f'other.example.com:{same.port}'}
-    check_problem(whoami(same, **rebound), 403, 'FORBIDDEN', '--hosts')
+    check_problem(whoami(same, **rebound), 403, 'FORBIDDEN', "setting 'hosts'")
     for path, status in (('/', 403), ('/metrics', 403), ('/livez', 200), ('/v1/whoami', 200)):
         assert same.get(path, headers=rebound).status == status
     assert whoami(Gateway(test).start()).status == 401

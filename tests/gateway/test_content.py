@@ -38,7 +38,7 @@ def test_deploying(api):
         assert 400 <= api.request('deployDefinition', body=text.encode(),
                                   headers={'Content-Type': 'application/yaml'}).status < 500
 
-    assert '--data-binary' in api.deploy(ECHO.replace('\n', ''), status=400)['detail']
+    assert 'data-binary' in api.deploy(ECHO.replace('\n', ''), status=400)['detail']
     assert '/v1/namespaces/shop/definitions' in api.deploy(ECHO, namespace='other',
                                                            status=400)['detail']
     assert 'application/yaml' in api.deployDefinition(body=ECHO.encode(), headers=FORM,
@@ -47,7 +47,7 @@ def test_deploying(api):
         url = f'https://127.0.0.1:{catalog.getsockname()[1]}/function.yaml'
         remote = api.request('deployDefinition', headers={'Content-Type': 'application/yaml'},
                              body=(HEAD % 'remote' + f'do: [a: {{ call: "{url}" }}]').encode())
-        assert remote.json['code'] == 'UNSUPPORTED' and 'pawl def deploy' in remote.json['detail']
+        assert remote.json['code'] == 'UNSUPPORTED' and 'the command line' in remote.json['detail']
         catalog.setblocking(False)
         with pytest.raises(BlockingIOError):
             catalog.accept()

@@ -139,7 +139,7 @@ def test_authentication_and_rate_limits(test):
                            headers={'X-Forwarded-For': f'forged, {address}'})
 
     missing = whoami(None)
-    check_problem(missing, 401, 'UNAUTHENTICATED', 'pawl auth token')
+    check_problem(missing, 401, 'UNAUTHENTICATED', 'Bearer TOKEN')
     assert missing.headers['WWW-Authenticate'].startswith('Bearer')
     assert [whoami(busy).status for _ in range(3)] == [200] * 3
     limited = whoami(busy)

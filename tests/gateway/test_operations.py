@@ -44,11 +44,12 @@ do:
 # A user's payload keeps names that the gateway would rename in its own fields.
 PAYLOAD = {'says': 'asked-for', 'areMore': None, 'fault': {'because': 2**63 + 1}}
 TRACEPARENT = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
-# Fields that only oversized data or a damaged node produces.
+# Fields that only oversized data or a damaged node produces, or a disk that fills up.
 UNSEEN_FIELDS = {
     'Workflow.variablesOmitted', 'Workflow.omitted', 'WorkflowStep.inputOmitted',
     'Compensation.inputOmitted', 'FeedEvent.valueOmitted', 'NodeStatus.waitingFor',
     'NodeStatus.stoppedReason', 'NodeStatus.quarantineReason', 'NodeStatus.divergence',
+    'NodeStatus.daysUntilFull', 'ClusterNode.daysUntilFull',
 }
 
 
@@ -109,7 +110,7 @@ def deploy_definitions(api):
     api.deploy(ECHO)
     assert api.startWorkflow({'definition': 'echo', 'input': PAYLOAD},
                              headers={'Prefer': 'wait=60'}, status=200)['output'] == PAYLOAD
-    assert 'pawl connect' in api.deploy(REPORT)['warnings'][0]['message']
+    assert 'start a connector' in api.deploy(REPORT)['warnings'][0]['message']
     first = api.listDefinitions(name='trip', limit=1)
     second = api.listDefinitions(name='trip', after=first['next'])
     assert [page['definitions'][0]['version'] for page in (first, second)] == ['1.0.0', '1.1.0']

@@ -156,8 +156,8 @@ def test_sums_are_exact_across_kills_and_repairs(test):
 def test_access_and_configuration(test):
     _, reader, api = open_shop(test)
     api.start('quick', 'one')
-    assert 'start it with pawl stats' in api.getNamespaceStatistics(status=503)['detail']
-    assert '--stats-key' in Api(Gateway(test).start()).getNamespaceStatistics(status=422)['detail']
+    assert 'start the reader' in api.getNamespaceStatistics(status=503)['detail']
+    assert 'stats-key' in Api(Gateway(test).start()).getNamespaceStatistics(status=422)['detail']
     reader.start()
     assert current(api, 'quick')['runs']['completed'] == 1
     api.getDefinitionStatistics(name='quik', status=404)

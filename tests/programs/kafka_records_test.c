@@ -24,8 +24,8 @@ static int mapping_load(void **state)
     dprintf(fd, "name: shop\n"
                 "kafka: { bootstrap.servers: localhost }\n"
                 "in: [ { topic: orders, start: { definition: a, input: '${ \"x\" * .n }' } } ]\n"
-                "out: [ { topic: a, emitted: all }, { topic: a, history: [ timer-fired ] },\n"
-                "       { topic: b, emitted: [ other ] } ]\n");
+                "out: [ { topic: a, emitted: all }, { topic: a, history: [ asked-for ] },\n"
+                "       { topic: b, emitted: [ other ], history: [ operator-request ] } ]\n");
     close(fd);
     const enum pawl_error error = mapping_read(path, &mapping, &(struct pawl_diag){0});
     unlink(path);
@@ -134,12 +134,34 @@ static void an_event_that_an_earlier_release_emitted_is_marked(void **state)
         "\"type\":\"paid\",\"time\":\"T\"}\n");
 }
 
+#define REQUEST(type, data)                                                                        \
+    " w {\"specversion\":\"1.0\",\"id\":\"7\",\"source\":\"/shop\",\"type\":\"pawl.history." type  \
+    "\",\"subject\":\"w\",\"time\":\"T\",\"data\":{\"id\":\"7\",\"event\":\"" type                 \
+    "\",\"time\":\"T\",\"workflowId\":\"w\"," data ",\"value\":{\"by\":\"asked-for\"}}}\n"
+#define LEGACY   REQUEST("asked-for", "\"by\":\"ada\"")
+#define STANDARD REQUEST("operator-request", "\"actor\":\"ada\"")
+
+static void either_name_selects_a_type_and_the_option_selects_the_output(void **state)
+{
+    const char *page = "{\"events\":[{\"id\":\"7\",\"event\":\"asked-for\",\"time\":\"T\","
+                       "\"workflowId\":\"w\",\"by\":\"ada\",\"value\":{\"by\":\"asked-for\"}}]}";
+    (void)state;
+    assert_string_equal(mapping.feed_types, "asked-for,event-emitted");
+    assert_string_equal(exports_of(page, 0), "a" LEGACY "b" LEGACY);
+    mapping.has_standard_names = true;
+    assert_string_equal(exports_of(page, 0), "a" STANDARD "b" STANDARD);
+    assert_non_null(
+        strstr(exports_of("{\"next\":\"9-c1\",\"missingUpTo\":90}", 0), "\"missingUpToIndex\":90"));
+    mapping.has_standard_names = false;
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_id_is_stable_and_differs_in_a_recreated_topic),
         cmocka_unit_test(an_expensive_record_is_only_unusable),
         cmocka_unit_test(each_topic_gets_a_gap_once),
+        cmocka_unit_test(either_name_selects_a_type_and_the_option_selects_the_output),
         cmocka_unit_test(an_event_that_an_earlier_release_emitted_is_marked)};
     return cmocka_run_group_tests(tests, mapping_load, NULL);
 }

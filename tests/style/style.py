@@ -32,6 +32,7 @@ FILE_LINES = 600
 SUITE = "small tests over one fixture"
 LONG_FILES = {
     "client/pawl.h": "all that a program can do, in the one header that it includes",
+    "programs/common/vocabulary/names.def": "generated: a line for each field of the API",
     "tests/programs/cli_test.c": SUITE,
     "tests/sim/world/node.c": "one machine, with the real node on it",
     "tests/client/core_random_test.c": "one imagined cluster with its checks",

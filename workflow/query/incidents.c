@@ -117,7 +117,7 @@ static enum pawl_error page_open(struct query *query, const struct msg_incidents
     page->limit = page->limit > PAGE_MAX ? PAGE_MAX : page->limit;
     if (wanted->cause.size > 0 && digits_read(wanted->cause, cause, sizeof cause) != 8)
         return diag_fail(query->diag, PAWL_E_INVALID,
-                         "\"%.*s\" is not an incident cause; list the causes with pawl incident ls",
+                         "\"%.*s\" is not an incident cause; use one from the list of incidents",
                          (int)wanted->cause.size, (const char *)wanted->cause.data);
     if (wanted->cause.size > 0)
         page->cause = arena_copy(query->arena, bytes_of(cause, sizeof cause));

@@ -49,7 +49,7 @@ static void hold_say(struct buffer *out, const struct gate_rule *rule, const str
     case GATE_FREE:
         return;
     case GATE_PAUSED:
-        say(out, "it is paused, until 'pawl limit resume'");
+        say(out, "it is paused until the limit is resumed");
         return;
     case GATE_FULL:
         say(out, "its concurrency limit is %u, with %u running", rule->running, gate->running);

@@ -208,8 +208,7 @@ static enum pawl_error control_query(struct query *query, struct bytes body,
         return run_missed(query, &target);
     TRY(error);
     if (control.task.size == 0)
-        return diag_fail(query->diag, PAWL_E_INVALID,
-                         "missing the step to fork from; pass --from STEP");
+        return diag_fail(query->diag, PAWL_E_INVALID, "missing the step to fork from");
     return query_past(query, &run, control.task, answer_out);
 }
 

@@ -156,8 +156,7 @@ static void nobody_tell(struct teller *teller, const struct wait *wait)
         say(teller, " since this leader was elected)");
     }
     if (connector_is_served(wait->type))
-        say(teller, "; run 'pawl connect %.*s -n %.*s'", (int)wait->type.size,
-            (const char *)wait->type.data, (int)space.size, (const char *)space.data);
+        say(teller, "; start a connector");
 }
 
 static void worker_tell(struct teller *teller, const struct wait *wait)
@@ -256,7 +255,7 @@ static void child_tell(struct teller *teller, const struct wait *wait)
         say_bytes(teller, wait->detail);
         return;
     }
-    say(teller, "; see `pawl wf why %s`", id);
+    say(teller, "; explain that run for details");
     const uint8_t *slash =
         wait->type.size > 0 ? memchr(wait->type.data, '/', wait->type.size) : NULL;
     if (slash != NULL)
@@ -280,7 +279,8 @@ static void time_tell(struct teller *teller, const struct wait *wait)
 static void event_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = "event";
-    say(teller, "it waits for an event of ");
+    say(teller, "it waits for an event of %s",
+        bytes_have_prefix(wait->detail, BYTES_LITERAL("'")) ? "type " : "");
     say_bytes(teller, wait->detail);
     say(teller, ", ");
     say_time(teller, since(teller, wait->since_us));
@@ -294,7 +294,7 @@ static void event_tell(struct teller *teller, const struct wait *wait)
 static void say_place(struct teller *teller, const struct wait *wait)
 {
     if (wait->place.size > 0)
-        say(teller, " (--task %.*s)", (int)wait->place.size, (const char *)wait->place.data);
+        say(teller, " (task %.*s)", (int)wait->place.size, (const char *)wait->place.data);
 }
 
 static void retry_tell(struct teller *teller, const struct wait *wait)
@@ -319,7 +319,8 @@ static void retry_tell(struct teller *teller, const struct wait *wait)
         say(teller, " continues without it");
     }
     if ((wait->accepted & ACCEPTS_MOVE) != 0)
-        say(teller, "%s move --input continues at another task", can_retry ? ", and" : ";");
+        say(teller, "%s a move with a new input continues at another task",
+            can_retry ? ", and" : ";");
 }
 
 static void person_tell(struct teller *teller, const struct wait *wait)
@@ -408,23 +409,23 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
     case HELP_NAMED:
         say(teller, "; it is an at-most-once step and may have run: if it did, skip");
         say_place(teller, wait);
-        say(teller, " continues without it, otherwise retry --task %.*s runs it again",
+        say(teller, " continues without it, otherwise retry (task %.*s) runs it again",
             (int)wait->task.size, (const char *)wait->task.data);
         break;
     case HELP_MOVE:
         say(teller, "; retry continues from there%s",
-            can_move ? ", move --input at another task" : "");
+            can_move ? ", a move with a new input at another task" : "");
         break;
     case HELP_SET:
         say(teller, "; correct its data with set, then retry");
         break;
     case HELP_DATA:
         say(teller, "; correct its data with set, then retry%s",
-            can_move ? ", or continue at another task with move --input" : "");
+            can_move ? ", or continue at another task by a move with a new input" : "");
         break;
     case HELP_RAISE:
         say(teller, "; %scancel runs its compensations",
-            can_move ? "move --input continues at another task, and " : "");
+            can_move ? "a move with a new input continues at another task, and " : "");
         return;
     }
     say(teller, ", and cancel runs its compensations");
@@ -433,7 +434,7 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
 static void failure_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = "failed";
-    say(teller, "it has failed, ");
+    say(teller, "it faulted ");
     say_time(teller, since(teller, wait->since_us));
     say(teller, " ago: ");
     say_bytes(teller, wait->detail);

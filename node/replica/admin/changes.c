@@ -169,8 +169,7 @@ static enum pawl_error token_check(struct partition *partition, const struct msg
                          (const char *)join->name.data);
     if (is_for_one(by) && !id128_is_none(by->joined) && !id128_equal(by->joined, join->data))
         return diag_fail(diag, PAWL_E_FORBIDDEN,
-                         "this token was already used by another node; create one token per node "
-                         "with pawl cluster token create");
+                         "this token was already used by another node; create one token per node");
     return PAWL_OK;
 }
 

@@ -115,7 +115,7 @@ static const char *withheld_because(const struct partition *partition)
     if (partition->consensus.is_elsewhere)
         return "; this node is non-voting until all other voters reach it at its new address";
     return partition->consensus.is_vote_withheld
-               ? "; this node is non-voting until it has caught up with a leader; pawl cluster "
+               ? "; this node is non-voting until it has caught up with a leader; the cluster "
                  "status shows whether one can be elected"
                : "";
 }

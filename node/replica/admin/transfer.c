@@ -150,9 +150,8 @@ static enum pawl_error give_to(struct partition *partition, struct bytes name, s
     const struct members *members = &partition->members;
     const size_t place = configuration_find(&members->latest.is, name);
     if (place == members->count)
-        return diag_fail(diag, PAWL_E_NOT_FOUND,
-                         "there is no member %.*s; pawl cluster status lists the members",
-                         (int)name.size, (const char *)name.data);
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "there is no member %.*s", (int)name.size,
+                         (const char *)name.data);
     const struct member *member = &members->at[place];
     if (member->who.node == partition->replica->options.node) {
         if (raft_transferee(partition->raft) != 0)

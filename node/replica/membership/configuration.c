@@ -361,8 +361,7 @@ enum pawl_error configuration_join(struct configuration *configuration, const st
         drop(configuration, old->votes == 0 ? bit_of(replaced) : 0);
     }
     if (configuration->member_count == MEMBERS_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT,
-                         "the cluster already has %d members; remove one with pawl cluster remove",
+        return diag_fail(diag, PAWL_E_LIMIT, "the cluster already has %d members; remove one first",
                          MEMBERS_MAX);
     *node_out = configuration->last_node = newcomer.node;
     configuration->members[configuration->member_count++] = newcomer;
@@ -395,8 +394,7 @@ static enum pawl_error find_named(const struct configuration *configuration,
             if (is_named(&configuration->members[k], name[i]))
                 named |= bit_of(k);
         if (named == before && !has_left(configuration, name[i]))
-            return diag_fail(diag, PAWL_E_NOT_FOUND,
-                             "no other member is named %.*s; pawl cluster status lists the members",
+            return diag_fail(diag, PAWL_E_NOT_FOUND, "no other member is named %.*s",
                              (int)name[i].size, (const char *)name[i].data);
     }
     *named_out = named;
@@ -421,7 +419,7 @@ static enum pawl_error refuse_plan(const struct configuration *configuration, me
                                      (const char *)configuration->members[i].name.data);
     return diag_fail(diag, PAWL_E_CONFLICT,
                      "removing %s: %zu -> %zu voters, which tolerates %s. Join another node first, "
-                     "or %slower the number of voters with --voters %zu",
+                     "or %slower the number of voters to %zu",
                      size > 0 ? names : "voters", before, after,
                      survivable(after) == 0   ? "no failures"
                      : survivable(after) == 1 ? "only one failure"
@@ -466,8 +464,7 @@ enum pawl_error configuration_change(struct configuration *configuration,
     voters = voters_of(&next) & ~leaving;
     if (count_of(voters) > next.voters_wanted)
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "the cluster has %zu voters. Specify which to remove: pawl cluster remove "
-                         "NODE... --voters %u",
+                         "the cluster has %zu voters. Specify which nodes to remove, to leave %u",
                          count_of(voters), (unsigned)next.voters_wanted);
     voters = fill_up(voters, ready_of(&next, seen) & ~leaving, next.voters_wanted);
     TRY(check_plan(&next, voters, leaving, seen, diag));

@@ -130,7 +130,7 @@ static void quarantine_conclude(const struct engine_call *call, const struct sus
     decision->rejection =
         diag_fail(&decision->diag, PAWL_E_INTERNAL,
                   "the request hit a defect in pawl (%s); it was not applied, and run %s is "
-                  "quarantined; pawl wf retry lifts the quarantine, pawl wf terminate ends the run",
+                  "quarantined; retry the run to lift the quarantine, or terminate it",
                   suspect->cause, run);
     if (call->command->kind == CMD_TIMER_FIRE && timer_key_is_runless(call->command->timer_key))
         timers_pass_over(call->partition, call->command->timer_key); /* it was not parked */

@@ -191,15 +191,15 @@ enum pawl_error defects_explain(const struct partition *partition, const struct 
         at < defects->count ? expiry_us(defects, &defects->known[at]) : now_us;
     if (until_us == UINT64_MAX)
         return diag_fail(diag, PAWL_E_INTERNAL,
-                         "background work hit a defect in pawl (%s); it is blocked until pawl "
-                         "cluster unblock; please report the defect",
+                         "background work hit a defect in pawl (%s); it is blocked until an "
+                         "operator unblocks the cluster; please report the defect",
                          suspect->cause);
-    return diag_fail(diag, PAWL_E_INTERNAL,
-                     "the request hit a defect in pawl (%s); it was not applied, and identical "
-                     "requests are rejected for %llu s or until pawl cluster unblock; please "
-                     "report the defect",
-                     suspect->cause,
-                     (unsigned long long)(until_us > now_us ? until_us - now_us : 0) / 1000000);
+    return diag_fail(
+        diag, PAWL_E_INTERNAL,
+        "the request hit a defect in pawl (%s); it was not applied, and identical "
+        "requests are rejected for %llu s or until an operator unblocks the cluster; please "
+        "report the defect",
+        suspect->cause, (unsigned long long)(until_us > now_us ? until_us - now_us : 0) / 1000000);
 }
 
 /* ---- queries and scans ---- */

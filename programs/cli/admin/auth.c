@@ -18,7 +18,7 @@ static const char *const kinds[] = {"person", "service", "worker"};
 /* Who is to be handed steps is a worker, unless it is said otherwise. */
 static enum pawl_credential_kind kind_of(const struct arguments *arguments)
 {
-    const unsigned chosen = option_choice(arguments, OPTION_KIND);
+    const unsigned chosen = option_choice(arguments, OPTION_KIND) % 3; /* person is user */
     if (arguments->values[OPTION_KIND] != NULL)
         return (enum pawl_credential_kind)(PAWL_CREDENTIAL_PERSON + chosen);
     return credential_default_kind(arguments->values[OPTION_CAN]);
@@ -173,10 +173,15 @@ enum exit_code auth_token(const struct arguments *arguments)
 
 /* ---- whoami, can-i ---- */
 
+static void whoami_print(struct bytes answer)
+{
+    answer_map_print(API_Credential, answer);
+}
+
 static enum exit_code whoami(struct session *session)
 {
     return session_answered(session, pawl_whoami(session->pawl, &session->answer, &session->diag),
-                            map_print);
+                            whoami_print);
 }
 
 enum exit_code auth_whoami(const struct arguments *arguments)
@@ -216,7 +221,7 @@ enum exit_code auth_can_i(const struct arguments *arguments)
 static void acts_print(struct bytes answer)
 {
     static const struct column columns[] = {
-        {"TIME", "at"}, {"BY", "by"}, {"OPERATION", "act"}, {"DETAIL", "detail"}, {0},
+        {"TIME", "at"}, {"ACTOR", "by"}, {"OPERATION", "act"}, {"DETAIL", "detail"}, {0},
     };
     struct bytes acts;
     if (value_map_get(answer, BYTES_LITERAL("acts"), &acts))

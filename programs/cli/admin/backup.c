@@ -146,6 +146,13 @@ static enum pawl_error copy_all(struct copy *copy, const char *path)
     return error;
 }
 
+static void created_print(const char *path, const struct copy *copy)
+{
+    char size[SIZE_TEXT_BYTES];
+    size_write(copy->bytes, size);
+    printf("%s: %s, up to log index %lld\n", path, size, (long long)copy->index);
+}
+
 enum exit_code backup_create(const struct arguments *arguments)
 {
     struct copy copy = {.fd = -1};
@@ -160,8 +167,7 @@ enum exit_code backup_create(const struct arguments *arguments)
     else if (error != PAWL_OK)
         code = session_fail(&copy.session, error, NULL);
     else
-        printf("%s: %llu bytes, up to log index %lld\n", arguments->words[0],
-               (unsigned long long)copy.bytes, (long long)copy.index);
+        created_print(arguments->words[0], &copy);
     buffer_done(&copy.place);
     session_close(&copy.session);
     return code;

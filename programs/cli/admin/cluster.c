@@ -23,7 +23,7 @@ static void members_print(struct bytes answer)
         {"PEER", "peerAddress"},
         {"CLIENT", "clientAddress"},
         {"MATCH", "matchIndex"},
-        {"LAST SEEN (MS)", "lastHeardMs"},
+        {"LAST CONTACT (MS)", "lastHeardMs"},
         {0},
     };
     struct bytes members;
@@ -37,9 +37,14 @@ static void status_print(struct bytes answer)
     static const char *const apart[] = {"members", NULL};
     struct buffer map = {0};
     map_without(answer, apart, &map);
-    map_print(buffer_bytes(&map));
+    answer_map_print(API_NodeStatus, buffer_bytes(&map));
     buffer_done(&map);
     members_print(answer);
+}
+
+static void leadership_print(struct bytes answer)
+{
+    answer_map_print(API_Leadership, answer);
 }
 
 enum exit_code node_status(const struct arguments *arguments)
@@ -135,9 +140,9 @@ static void nodes_print(struct bytes report)
         {"NAME", "name"},
         {"ROLE", "role"},
         {"UP", "up"},
-        {"BEHIND", "behind"},
+        {"LAG", "behind"},
         {"VERSION", "version"},
-        {"FREE", "freeBytes"},
+        {"DISK FREE", "freeBytes"},
         {"PEER", "peerAddress"},
         {"CLIENT", "clientAddress"},
         {"DAYS LEFT", "daysUntilFull"},
@@ -151,12 +156,14 @@ static void nodes_print(struct bytes report)
 static void report_print(struct bytes report)
 {
     static const char *const apart[] = {"problems", "nodes", NULL};
-    struct buffer map = {0};
+    struct buffer map = {0}, converted = {0};
     map_without(report, apart, &map);
-    map_print(buffer_bytes(&map));
-    buffer_done(&map);
+    answer_map_print(API_Cluster, buffer_bytes(&map));
     problems_print(stdout, report);
-    nodes_print(report);
+    names_convert_values(API_Cluster, report, &converted);
+    nodes_print(buffer_bytes(&converted));
+    buffer_done(&converted);
+    buffer_done(&map);
 }
 
 static void report_make(const struct arguments *arguments, struct statuses *statuses,
@@ -224,6 +231,8 @@ enum exit_code cluster_status(const struct arguments *arguments)
     const enum pawl_error error = cluster_look(&session, &report);
     if (report.size == 0)
         code = session_answered(&session, error, status_print);
+    else if (wants_json(arguments) && wants_standard_names(arguments))
+        answer_json_print(arguments, API_Cluster, buffer_bytes(&report));
     else if (wants_json(arguments))
         report_json_print(buffer_bytes(&report), session_value(&session));
     else
@@ -251,7 +260,8 @@ static enum exit_code ask(const struct arguments *arguments,
     else if (pawl_error_is_retryable(error))
         code = session_fail(&session, error, "repeat the command; it continues where it stopped");
     else
-        code = session_answered(&session, error, status_print);
+        code = session_answered(&session, error,
+                                session.schema == API_Leadership ? leadership_print : status_print);
     session_close(&session);
     return code;
 }

@@ -69,7 +69,7 @@ void credentials_print(struct bytes answer)
         {"PERMISSIONS", "can"},
         {"EXPIRES", "expiresAt"},
         {"CREATED BY", "createdBy"},
-        {"KEY", "key"},
+        {"KEY PREFIX", "key"},
         {0},
     };
     struct bytes credentials;

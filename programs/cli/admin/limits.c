@@ -38,10 +38,10 @@ static void line_pack(struct bytes limit, struct buffer *out)
 
 static void limits_print(struct bytes answer)
 {
-    static const struct column columns[] = {{"NAMESPACE", "namespace"}, {"STEPS", "type"},
-                                            {"OUT", "running"},         {"WAITING", "waiting"},
-                                            {"HELD BY", "heldBy"},      {"UNTIL", "until"},
-                                            {"LIMITS", "limits"},       {0}};
+    static const struct column columns[] = {{"NAMESPACE", "namespace"}, {"TYPE", "type"},
+                                            {"RUNNING", "running"},     {"WAITING", "waiting"},
+                                            {"BLOCKED BY", "heldBy"},   {"UNTIL", "until"},
+                                            {"SETTINGS", "limits"},     {0}};
     struct node_elements limits = elements_at(answer, "limits");
     struct buffer lines = {0};
     struct bytes limit;
@@ -87,15 +87,16 @@ static void state_print(struct bytes limit)
 
 static void limit_print(struct bytes answer)
 {
-    static const struct column columns[] = {
-        {"KEY", "key"},        {"WEIGHT", "weight"}, {"OUT", "running"},     {"WAITING", "waiting"},
-        {"HELD BY", "heldBy"}, {"UNTIL", "until"},   {"BREAKER", "breaker"}, {0}};
-    static const struct column whole[] = {{"OUT", "running"},
+    static const struct column columns[] = {{"KEY", "key"},           {"WEIGHT", "weight"},
+                                            {"RUNNING", "running"},   {"WAITING", "waiting"},
+                                            {"BLOCKED BY", "heldBy"}, {"UNTIL", "until"},
+                                            {"BREAKER", "breaker"},   {0}};
+    static const struct column whole[] = {{"RUNNING", "running"},
                                           {"WAITING", "waiting"},
-                                          {"HELD BY", "heldBy"},
+                                          {"BLOCKED BY", "heldBy"},
                                           {"UNTIL", "until"},
                                           {"BREAKER", "breaker"},
-                                          {"WHY", "says"},
+                                          {"MESSAGE", "says"},
                                           {0}};
     struct node_elements limits = elements_at(answer, "limits");
     struct bytes limit, keys;

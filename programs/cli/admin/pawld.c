@@ -92,16 +92,18 @@ static void members_print(struct bytes answer)
 static void answer_print(const struct arguments *arguments, struct bytes answer)
 {
     static const char *const apart[] = {"members", "problems", NULL};
-    struct buffer map = {0};
+    struct buffer map = {0}, converted = {0};
     if (wants_json(arguments)) {
-        json_print(answer);
+        answer_json_print(arguments, API_NodeStatus, answer);
         return;
     }
     map_without(answer, apart, &map);
-    map_print(buffer_bytes(&map));
+    answer_map_print(API_NodeStatus, buffer_bytes(&map));
     buffer_done(&map);
     problems_print(stdout, answer);
-    members_print(answer);
+    names_convert_values(API_NodeStatus, answer, &converted);
+    members_print(buffer_bytes(&converted));
+    buffer_done(&converted);
 }
 
 static enum exit_code failure_print(const struct arguments *arguments, struct bytes failure)

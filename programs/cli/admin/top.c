@@ -127,13 +127,6 @@ static void line_write(FILE *file, struct bytes glance, const char *text)
         }
 }
 
-static void size_pack(uint64_t bytes, struct buffer *out)
-{
-    char text[SIZE_TEXT_BYTES];
-    size_write(bytes, text);
-    pack_text(out, text);
-}
-
 static void age_pack(uint64_t seconds, struct buffer *out)
 {
     char text[32];
@@ -146,7 +139,7 @@ static void age_pack(uint64_t seconds, struct buffer *out)
     pack_text(out, text);
 }
 
-/* The array, with sizes and times as people say them. */
+/* The array, with times as people say them. */
 static void rows_tell(struct bytes array, struct buffer *out)
 {
     struct value_cursor cursor = value_cursor_of(array);
@@ -163,9 +156,7 @@ static void rows_tell(struct bytes array, struct buffer *out)
              k++) {
             const bool is_number = value_integer(value, &number) && number >= 0;
             pack_string(out, key.bytes);
-            if (is_number && bytes_equal(key.bytes, BYTES_LITERAL("freeBytes")))
-                size_pack((uint64_t)number, out);
-            else if (is_number && bytes_equal(key.bytes, BYTES_LITERAL("waitingSeconds")))
+            if (is_number && bytes_equal(key.bytes, BYTES_LITERAL("waitingSeconds")))
                 age_pack((uint64_t)number, out);
             else
                 pack_value(out, value);
@@ -174,13 +165,15 @@ static void rows_tell(struct bytes array, struct buffer *out)
 }
 
 /* An empty table says nothing. */
-static void table_tell(FILE *file, struct bytes glance, const char *key,
+static void table_tell(FILE *file, struct bytes glance, const char *key, enum api_schema schema,
                        const struct column *columns)
 {
     struct bytes array;
-    struct buffer rows = {0};
+    struct buffer converted = {0}, rows = {0};
     if (value_map_get(glance, bytes_string(key), &array))
-        rows_tell(array, &rows);
+        names_convert_values(schema, array, &converted);
+    rows_tell(buffer_bytes(&converted), &rows);
+    buffer_done(&converted);
     if (rows.size > 1) {
         fputc('\n', file);
         table_write(file, buffer_bytes(&rows), columns);
@@ -191,15 +184,15 @@ static void table_tell(FILE *file, struct bytes glance, const char *key,
 static void glance_tell(FILE *file, struct bytes glance)
 {
     static const struct column nodes[] = {
-        {"NODE", "name"},           {"ROLE", "role"},       {"UP", "up"}, {"BEHIND", "behind"},
+        {"NODE", "name"},           {"ROLE", "role"},       {"UP", "up"}, {"LAG", "behind"},
         {"DISK FREE", "freeBytes"}, {"VERSION", "version"}, {0}};
     static const struct column steps[] = {{"STEPS", "type"},
                                           {"WAITING", "waiting"},
                                           {"LONGEST", "waitingSeconds"},
-                                          {"TAKEN", "taken"},
-                                          {"FREE", "free"},
+                                          {"BUSY SLOTS", "taken"},
+                                          {"FREE SLOTS", "free"},
                                           {"WORKERS", "workers"},
-                                          {"HELD BY", "heldBy"},
+                                          {"BLOCKED BY", "heldBy"},
                                           {0}};
     static const struct column incidents[] = {{"INCIDENTS", "count"}, {"DEFINITION", "definition"},
                                               {"TASK", "task"},       {"CAUSE", "cause"},
@@ -208,8 +201,8 @@ static void glance_tell(FILE *file, struct bytes glance)
                                             {"HOST", "host"},
                                             {"PID", "pid"},
                                             {"STATE", "state"},
-                                            {"TAKEN", "taken"},
-                                            {"FREE", "free"},
+                                            {"BUSY SLOTS", "taken"},
+                                            {"FREE SLOTS", "free"},
                                             {0}};
     const bool are_more = value_map_is_true(glance, BYTES_LITERAL("areMoreOpen"));
     const bool is_led = value_map_string(glance, BYTES_LITERAL("leader")).size > 0;
@@ -224,13 +217,46 @@ static void glance_tell(FILE *file, struct bytes glance)
                "steps: {stepsPerSecond} per second, {stepsOut} running, {stepsWaiting} waiting; "
                "incidents: {incidentsWaiting}\n");
     problems_print(file, glance);
-    table_tell(file, glance, "nodes", nodes);
-    table_tell(file, glance, "steps", steps);
-    table_tell(file, glance, "incidents", incidents);
-    table_tell(file, glance, "workers", workers);
+    table_tell(file, glance, "nodes", API_ClusterNode, nodes);
+    table_tell(file, glance, "steps", API_LimitStatus, steps);
+    table_tell(file, glance, "incidents", API_IncidentCause, incidents);
+    table_tell(file, glance, "workers", API_Worker, workers);
 }
 
 /* ---- the command ---- */
+
+static void convert_in_place(enum api_schema schema, struct buffer *value)
+{
+    struct buffer converted = {0};
+    names_convert(schema, buffer_bytes(value), &converted);
+    buffer_done(value);
+    *value = converted;
+}
+
+/* The API has no such answer, but each field comes from one that it has. */
+static void standard_json_print(struct bytes glance)
+{
+    static const char *const apart[] = {"steps", NULL};
+    struct buffer rest = {0}, steps = {0}, whole = {0};
+    struct value_head head;
+    map_without(glance, apart, &rest);
+    convert_in_place(API_Cluster, &rest);
+    convert_in_place(API_WorkerList, &rest);
+    convert_in_place(API_IncidentCauseList, &rest);
+    names_convert(API_LimitStatus, value_map_part(glance, BYTES_LITERAL("steps")), &steps);
+    convert_in_place(API_Worker, &steps);
+    struct value_cursor pairs = value_cursor_of(buffer_bytes(&rest));
+    if (value_next(&pairs, &head) == PAWL_OK) {
+        pack_map(&whole, head.count + 1);
+        buffer_append(&whole, pairs.at, (size_t)(pairs.end - pairs.at));
+        pack_text(&whole, "steps");
+        pack_value(&whole, buffer_bytes(&steps));
+    }
+    json_print(buffer_bytes(&whole));
+    buffer_done(&whole);
+    buffer_done(&steps);
+    buffer_done(&rest);
+}
 
 static uint32_t every_ms(const struct top *top)
 {
@@ -249,7 +275,9 @@ static enum exit_code once(struct top *top)
     error = glance(top, error);
     if (error != PAWL_OK)
         return session_fail(&top->session, error, NULL);
-    if (wants_json(top->session.arguments))
+    if (wants_json(top->session.arguments) && wants_standard_names(top->session.arguments))
+        standard_json_print(buffer_bytes(&top->glance));
+    else if (wants_json(top->session.arguments))
         json_print(buffer_bytes(&top->glance));
     else
         glance_tell(stdout, buffer_bytes(&top->glance));

@@ -11,9 +11,9 @@ static void workers_print(struct bytes answer)
 {
     static const struct column columns[] = {
         {"PROGRAM", "program"}, {"VERSION", "version"},     {"HOST", "host"},
-        {"PID", "pid"},         {"STATE", "state"},         {"TAKEN", "taken"},
-        {"FREE", "free"},       {"NAMESPACE", "namespace"}, {"TYPES", "types"},
-        {"SINCE", "since"},     {"WORKER", "worker"},       {0},
+        {"PID", "pid"},         {"STATE", "state"},         {"BUSY SLOTS", "taken"},
+        {"FREE SLOTS", "free"}, {"NAMESPACE", "namespace"}, {"TYPES", "types"},
+        {"CONNECTED", "since"}, {"SESSION", "worker"},      {0},
     };
     struct bytes workers;
     if (value_map_get(answer, BYTES_LITERAL("workers"), &workers))
@@ -33,7 +33,7 @@ static void workers_show(struct bytes answer)
     for (uint32_t i = 0; i < head.count && value_take(&cursor, &worker) == PAWL_OK; i++) {
         if (i > 0)
             putchar('\n');
-        map_print(worker);
+        answer_map_print(API_Worker, worker);
     }
 }
 
@@ -52,9 +52,9 @@ static struct bytes held_by(struct bytes queue, struct bytes limits)
 
 static void queues_print(struct bytes queues, struct bytes limits)
 {
-    static const struct column columns[] = {{"NAMESPACE", "namespace"}, {"STEPS", "type"},
+    static const struct column columns[] = {{"NAMESPACE", "namespace"}, {"TYPE", "type"},
                                             {"WAITING", "count"},       {"OLDEST (S)", "seconds"},
-                                            {"HELD BY", "heldBy"},      {0}};
+                                            {"BLOCKED BY", "heldBy"},   {0}};
     struct node_elements elements = node_elements_of(queues);
     struct buffer lines = {0};
     struct bytes queue;
@@ -72,7 +72,7 @@ static void queues_print(struct bytes queues, struct bytes limits)
         buffer_append(&lines, pairs.cursor.at, (size_t)(pairs.cursor.end - pairs.cursor.at));
         pack_pair_string(&lines, "count", bytes_string(count));
         pack_text(&lines, "heldBy");
-        pack_value(&lines, held_by(queue, limits));
+        names_convert_values(API_LimitBlocker, held_by(queue, limits), &lines);
     }
     putchar('\n');
     table_print(buffer_bytes(&lines), columns);
@@ -164,6 +164,7 @@ static void why_print(struct bytes answer)
         }
         text_print(stdout, value_map_string(wait, BYTES_LITERAL("says")));
         putchar('\n');
+        hint_print(value_map_string(wait, BYTES_LITERAL("says")));
     }
 }
 

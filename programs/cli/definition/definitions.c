@@ -45,6 +45,7 @@ static void warnings_print(const char *path, struct bytes answer)
                                  .column = place_of(warning, "column")};
         (void)diag_fail(&diag, PAWL_OK, "%.*s", (int)text.size, (const char *)text.data);
         place_print(path, &diag, "warning");
+        hint_print(text);
     }
 }
 
@@ -52,7 +53,7 @@ static void deployed_print(struct session *session, const char *path)
 {
     struct bytes answer = session_value(session);
     if (wants_json(session->arguments)) {
-        json_print(answer);
+        answer_json_print(session->arguments, API_Deployment, answer);
         return;
     }
     warnings_print(path, answer);

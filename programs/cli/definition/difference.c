@@ -33,6 +33,7 @@ static void difference_print(struct bytes difference, const struct definition *t
            (int)version.size, (const char *)version.data);
     if (!is_empty(refused))
         table_print(refused, refusals);
+    hint_print(refused);
 }
 
 enum exit_code difference_run(const struct arguments *arguments)
@@ -47,7 +48,7 @@ enum exit_code difference_run(const struct arguments *arguments)
         code = error == PAWL_OK ? EXIT_OK : error_print(arguments, error, NULL, NULL);
     }
     if (code == EXIT_OK && wants_json(arguments))
-        json_print(buffer_bytes(&difference));
+        answer_json_print(arguments, API_DefinitionDiff, buffer_bytes(&difference));
     else if (code == EXIT_OK)
         difference_print(buffer_bytes(&difference), to);
     buffer_done(&difference);

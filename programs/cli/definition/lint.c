@@ -122,7 +122,7 @@ enum exit_code lint_run(const struct arguments *arguments)
     pack_array(&list, count);
     pack_value(&list, buffer_bytes(&all));
     if (is_json)
-        json_print(buffer_bytes(&list));
+        answer_json_print(arguments, API_DefinitionFinding, buffer_bytes(&list));
     buffer_done(&all);
     buffer_done(&list);
     return code;

@@ -122,12 +122,24 @@ static enum pawl_error put(struct hand *hand, const char *text)
     return hand->line.size > LINE_BYTES_KEPT ? line_flush(hand) : PAWL_OK;
 }
 
+static void answer_write(const struct hand *hand, enum api_schema schema, struct bytes answer,
+                         struct buffer *json_out)
+{
+    struct buffer scratch = {0};
+    answer = answer_named(hand->session.arguments, schema, answer, &scratch);
+    if (scratch.is_failed)
+        json_out->is_failed = true;
+    else
+        json_write(answer, JSON_COMPACT, json_out);
+    buffer_done(&scratch);
+}
+
 /* The events of a page, the comma between two pages with them. */
 static void page_put(struct history_pages *pages, const struct pawl_answer *page)
 {
     struct hand *hand = pages->user;
     struct buffer text = {0};
-    json_write(history_events(page), JSON_COMPACT, &text);
+    answer_write(hand, API_HistoryEvent, history_events(page), &text);
     if (text.is_failed)
         hand->error = PAWL_E_NO_MEMORY;
     if (text.size > 2 && hand->error == PAWL_OK) {
@@ -152,7 +164,7 @@ static enum pawl_error workflow_put(struct hand *hand, const struct pawl_target 
     if (error == PAWL_E_NOT_FOUND)
         return put(hand, "null");
     TRY(error);
-    json_write(session_value(session), JSON_COMPACT, &hand->line);
+    answer_write(hand, API_Workflow, session_value(session), &hand->line);
     return PAWL_OK;
 }
 

@@ -26,7 +26,7 @@ static void batches_print(struct bytes answer)
 {
     static const struct column columns[] = {
         {"BATCH", "batch"},     {"NAMESPACE", "namespace"}, {"OPERATION", "verb"},
-        {"STATE", "state"},     {"DONE", "done"},           {"REJECTED", "refused"},
+        {"STATE", "state"},     {"APPLIED", "done"},        {"REJECTED", "refused"},
         {"STARTED", "begunAt"}, {"QUERY", "query"},         {0}};
     struct bytes batches;
     if (value_map_get(answer, BYTES_LITERAL("batches"), &batches))
@@ -49,7 +49,7 @@ static void title_print(struct bytes batch)
 static void refusals_print(struct bytes batch)
 {
     static const struct column columns[] = {
-        {"REJECTED", "count"}, {"WHY", "reason"}, {"FIRST RUN", "run"}, {0}};
+        {"REJECTED", "count"}, {"REASON", "reason"}, {"FIRST RUN", "run"}, {0}};
     struct bytes refusals;
     if (number_of(batch, "refused") > 0 &&
         value_map_get(batch, BYTES_LITERAL("refusals"), &refusals))
@@ -68,7 +68,7 @@ static void batch_print(struct bytes answer)
         return;
     const bool are_more = value_map_is_true(batch, BYTES_LITERAL("leftAreMore"));
     title_print(batch);
-    printf("done %llu, rejected %llu, remaining %s%llu\n",
+    printf("applied %llu, rejected %llu, remaining %s%llu\n",
            (unsigned long long)number_of(batch, "done"),
            (unsigned long long)number_of(batch, "refused"), are_more ? "more than " : "",
            (unsigned long long)number_of(batch, "left"));

@@ -80,6 +80,18 @@ static void told(struct bytes answer)
     children_print(answer);
 }
 
+/* A change of data leaves the status as it is. */
+static void set_print(struct bytes answer)
+{
+    const struct bytes status = value_map_string(answer, BYTES_LITERAL("status"));
+    fputs("changed the data of ", stdout);
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
+    if (bytes_equal(status, BYTES_LITERAL("faulted")))
+        puts("; pawl wf retry continues it");
+    else
+        printf(", which is %.*s\n", (int)status.size, (const char *)status.data);
+}
+
 static void told_change(struct bytes answer, const char *key)
 {
     struct bytes change, value;
@@ -97,7 +109,7 @@ static void told_change(struct bytes answer, const char *key)
     }
 }
 
-/* "/do/1/pay goes on as /do/2/pay" */
+/* "/do/1/pay continues as /do/2/pay" */
 static void told_tasks(struct bytes answer)
 {
     struct bytes tasks, task;
@@ -110,12 +122,13 @@ static void told_tasks(struct bytes answer)
     for (uint32_t i = 0; i < head.count && value_take(&cursor, &task) == PAWL_OK; i++) {
         const struct bytes how = value_map_string(task, BYTES_LITERAL("how"));
         const struct bytes before = value_map_string(task, BYTES_LITERAL("before"));
+        const char *verb = bytes_equal(how, BYTES_LITERAL("compensable")) ? "is " : "";
         if (before.size == 0) { /* the document itself, which has no name and no other place */
-            printf("the workflow itself %.*s\n", (int)how.size, (const char *)how.data);
+            printf("the workflow itself %s%.*s\n", verb, (int)how.size, (const char *)how.data);
             continue;
         }
         text_print(stdout, before);
-        printf(" %.*s as ", (int)how.size, (const char *)how.data);
+        printf(" %s%.*s as ", verb, (int)how.size, (const char *)how.data);
         text_print(stdout, value_map_string(task, BYTES_LITERAL("after")));
         putchar('\n');
     }
@@ -260,8 +273,10 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
         return session_fail(session, error,
                             "pawl wf why explains what the workflow is waiting for");
     if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN) {
-        const enum exit_code code =
-            session_answered(session, error, control.is_dry_run ? told_dry : told);
+        const enum exit_code code = session_answered(session, error,
+                                                     control.is_dry_run    ? told_dry
+                                                     : act == PAWL_ACT_SET ? set_print
+                                                                           : told);
         if (error == PAWL_OK && act_that_moves(act) != NULL && !control.is_dry_run &&
             !wants_json(arguments))
             places_tell(session, act_that_moves(act));

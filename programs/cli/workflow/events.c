@@ -18,14 +18,17 @@ static void rows_tell(struct bytes events, bool is_first)
 {
     /* As wide as any page needs them. */
     static const struct column columns[] = {{"TIME                    ", "time"},
-                                            {"EVENT                 ", "event"},
+                                            {"EVENT                      ", "event"},
                                             {"WORKFLOW            ", "workflowId"},
                                             {"DETAILS", NULL},
                                             {0}};
-    (is_first ? table_print : rows_print)(events, columns);
+    struct buffer converted = {0};
+    names_convert(API_FeedEvent, events, &converted);
+    (is_first ? table_print : rows_print)(buffer_bytes(&converted), columns);
+    buffer_done(&converted);
 }
 
-static void lines_tell(struct bytes page, struct bytes events)
+static void lines_tell(const struct arguments *arguments, struct bytes page, struct bytes events)
 {
     static const char *const apart[] = {"events", "areMore", NULL};
     struct buffer rest = {0};
@@ -35,9 +38,9 @@ static void lines_tell(struct bytes page, struct bytes events)
     if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY)
         return;
     for (uint32_t i = 0; i < head.count && value_take(&cursor, &event) == PAWL_OK; i++)
-        json_print(event);
+        answer_json_print(arguments, API_FeedEvent, event);
     map_without(page, apart, &rest);
-    json_print(buffer_bytes(&rest));
+    answer_json_print(arguments, API_FeedPage, buffer_bytes(&rest));
     buffer_done(&rest);
 }
 
@@ -55,7 +58,7 @@ static void page_tell(const struct session *session, bool is_first)
     int64_t index;
     (void)value_map_get(page, BYTES_LITERAL("events"), &events);
     if (wants_json(session->arguments)) {
-        lines_tell(page, events);
+        lines_tell(session->arguments, page, events);
         return;
     }
     if (index_get(page, "setBackTo", &index))
@@ -91,18 +94,37 @@ static enum pawl_error follow(struct session *session, struct follower *follower
     return PAWL_OK;
 }
 
+/* Appends the cluster's names for the types of --type, and a NUL. */
+static enum pawl_error types_read(const char *types, struct buffer *out, struct pawl_diag *diag)
+{
+    while (types != NULL && *types != '\0') {
+        const size_t size = strcspn(types, ",");
+        const char *legacy = NULL;
+        TRY(names_history_type(bytes_of(types, size), &legacy, diag));
+        buffer_append(out, ",", out->size > 0);
+        buffer_append(out, legacy, strlen(legacy));
+        types += size + (types[size] == ',');
+    }
+    buffer_append(out, "", out->size > 0);
+    return out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
 enum exit_code events_ls(const struct arguments *arguments)
 {
     struct session session;
     struct follower follower = {.wanted = {.size = sizeof follower.wanted,
                                            .after = arguments->values[OPTION_AFTER],
-                                           .types = arguments->values[OPTION_TYPE],
                                            .definition = arguments->values[OPTION_DEFINITION],
                                            .waits = arguments->values[OPTION_FOLLOW] != NULL}};
     enum exit_code code = session_open(&session, arguments);
     if (code != EXIT_OK)
         return code;
-    const enum pawl_error error = follow(&session, &follower);
+    struct buffer types = {0};
+    enum pawl_error error = types_read(arguments->values[OPTION_TYPE], &types, &session.diag);
+    follower.wanted.types = (const char *)types.data;
+    if (error == PAWL_OK)
+        error = follow(&session, &follower);
+    buffer_done(&types);
     if (error != PAWL_OK)
         code = session_fail(&session, error, NULL);
     else if (!wants_json(arguments))

@@ -130,7 +130,7 @@ static void list_print(const struct finding *finding)
         {"NAMESPACE", "namespace"}, {"WORKFLOW", "workflowId"},
         {"STATUS", "status"},       {"DEFINITION", "definition"},
         {"VERSION", "version"},     {"STARTED", "startedAt"},
-        {"ENDED", "endedAt"},       {0},
+        {"FINISHED", "endedAt"},    {0},
     };
     const bool is_json = wants_json(finding->session.arguments);
     struct buffer out = {0};
@@ -147,7 +147,7 @@ static void list_print(const struct finding *finding)
         else
             pack_null(&out);
         indices_pack(finding, &out);
-        json_print(buffer_bytes(&out));
+        answer_json_print(finding->session.arguments, API_WorkflowList, buffer_bytes(&out));
     } else {
         table_print(buffer_bytes(&out), columns);
         if (finding->next[0] != '\0')

@@ -9,6 +9,7 @@
 
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/history.h"
+#include "programs/cli/workflow/history_table.h"
 #include "programs/common/shell/target.h"
 #include "proto/text/json.h"
 
@@ -62,18 +63,16 @@ struct bytes history_events(const struct pawl_answer *answer)
 
 static void rows_begin(struct history_pages *pages, const struct pawl_answer *page)
 {
-    /* As wide as any page needs them. */
-    static const struct column columns[] = {{"TIME                    ", "time"},
-                                            {"EVENT                 ", "event"},
-                                            {"DETAILS", NULL},
-                                            {0}};
-    (pages->has_begun ? rows_print : table_print)(history_events(page), columns);
+    const struct session *session = pages->user;
+    history_table_print(history_events(page), !pages->has_begun,
+                        session->arguments->values[OPTION_WIDE] != NULL);
 }
 
 static void json_begin(struct history_pages *pages, const struct pawl_answer *page)
 {
     static const char *const apart[] = {"events", "previous", "next", NULL};
-    struct buffer head = {0}, json = {0};
+    const struct session *session = pages->user;
+    struct buffer head = {0}, json = {0}, events = {0};
     size_t size;
     const void *data = pawl_answer_msgpack(page, &size);
     if (!pages->has_begun) {
@@ -83,11 +82,13 @@ static void json_begin(struct history_pages *pages, const struct pawl_answer *pa
         printf("%s\"events\":[", json.size > 2 ? "," : "");
         buffer_reset(&json);
     }
-    json_write(history_events(page), JSON_COMPACT, &json);
+    json_write(answer_named(session->arguments, API_HistoryEvent, history_events(page), &events),
+               JSON_COMPACT, &json);
     if (pages->has_begun && json.size > 2)
         putchar(',');
     if (json.size > 2)
         json_text_print(stdout, bytes_of(json.data + 1, json.size - 2));
+    buffer_done(&events);
     buffer_done(&head);
     buffer_done(&json);
 }
@@ -98,11 +99,11 @@ static void lines_print(struct history_pages *pages, const struct pawl_answer *p
     struct bytes event;
     struct value_head head;
     struct value_cursor cursor = value_cursor_of(history_events(page));
-    (void)pages;
+    const struct session *session = pages->user;
     if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY)
         return;
     for (uint32_t i = 0; i < head.count && value_take(&cursor, &event) == PAWL_OK; i++)
-        json_print(event);
+        answer_json_print(session->arguments, API_HistoryEvent, event);
 }
 
 static void page_tell(struct history_pages *pages, struct pawl_answer *page)
@@ -160,7 +161,8 @@ void history_done(struct history_pages *pages)
 static enum exit_code history_show(struct session *session, const struct pawl_target *target)
 {
     const bool is_json = wants_json(session->arguments);
-    struct history_pages pages = {.run = *target, .tell = is_json ? json_begin : rows_begin};
+    struct history_pages pages = {
+        .run = *target, .tell = is_json ? json_begin : rows_begin, .user = session};
     const enum pawl_error error = history_tell(session, &pages);
     if (error == PAWL_OK && is_json)
         fputs("]}\n", stdout);
@@ -197,8 +199,9 @@ static enum pawl_error follow_on(struct session *session, struct history_pages *
 
 static enum exit_code history_follow(struct session *session, const struct pawl_target *target)
 {
-    struct history_pages pages = {
-        .run = *target, .tell = wants_json(session->arguments) ? lines_print : rows_begin};
+    struct history_pages pages = {.run = *target,
+                                  .tell = wants_json(session->arguments) ? lines_print : rows_begin,
+                                  .user = session};
     enum pawl_error error = history_tell(session, &pages);
     while (fflush(stdout) == 0 && (error != PAWL_OK || !has_ended(&pages))) {
         error = follow_on(session, &pages, error);

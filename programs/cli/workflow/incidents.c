@@ -301,7 +301,9 @@ static void refusal_tell(const struct session *session, const struct incident *i
     pack_map(out, 4);
     pack_pair_string(out, "workflowId", bytes_string(incident->workflow_id));
     pack_pair_unsigned(out, "incident", incident->number);
-    pack_pair_string(out, "error", bytes_string(pawl_error_name(incident->error)));
+    pack_text(out, "error");
+    pack_text(out, wants_standard_names(session->arguments) ? names_error_code(incident->error)
+                                                            : pawl_error_name(incident->error));
     pack_pair_string(out, "detail", detail);
     if (wants_json(session->arguments))
         return;
@@ -354,7 +356,7 @@ static enum exit_code crowd_tell(const struct session *session, struct crowd *cr
             refusal_tell(session, &crowd->at[i], &out);
         }
     if (wants_json(session->arguments))
-        json_print(buffer_bytes(&out));
+        answer_json_print(session->arguments, API_ResolveResult, buffer_bytes(&out));
     if (!is_settled)
         rest_tell(crowd, request);
     pthread_mutex_unlock(&crowd->mutex);

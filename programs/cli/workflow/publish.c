@@ -14,14 +14,15 @@ static void told(struct bytes answer)
 {
     const struct bytes id = value_map_string(answer, BYTES_LITERAL("id"));
     const struct bytes workflow = value_map_string(answer, BYTES_LITERAL("workflowId"));
-    text_print(stdout, id);
-    if (value_map_is_true(answer, BYTES_LITERAL("known")))
-        fputs(" is a duplicate and was ignored", stdout);
-    else
-        fputs(workflow.size > 0 ? " is delivered to " : " is published", stdout);
-    if (workflow.size > 0 && !value_map_is_true(answer, BYTES_LITERAL("known")))
+    if (value_map_is_true(answer, BYTES_LITERAL("known"))) {
+        fputs("the event is a duplicate and was ignored", stdout);
+    } else {
+        fputs(workflow.size > 0 ? "delivered the event to " : "published the event", stdout);
         text_print(stdout, workflow);
-    putchar('\n');
+    }
+    fputs(" (event ID ", stdout);
+    text_print(stdout, id);
+    puts(")");
 }
 
 static enum exit_code publish(struct session *session, struct pawl_publish *event)

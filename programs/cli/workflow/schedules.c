@@ -11,7 +11,7 @@ static void schedules_print(struct bytes answer)
 {
     static const struct column columns[] = {
         {"NAMESPACE", "namespace"}, {"DEFINITION", "definition"},
-        {"KIND", "kind"},           {"WHEN", "when"},
+        {"KIND", "kind"},           {"EXPRESSION", "when"},
         {"TIME ZONE", "timeZone"},  {"NEXT", "nextAt"},
         {"PAUSED", "isPaused"},     {"STARTED", "started"},
         {"MISSED", "missed"},       {0}};

@@ -123,8 +123,28 @@ static void look(struct session *session, const struct pawl_target *target, stru
     fputs("waiting: ", stderr);
     text_print(stderr, bytes_string(now.says.text));
     fputc('\n', stderr);
+    hint_print(bytes_string(now.says.text));
 }
 
+static bool is_listening(struct session *session, const struct pawl_target *run)
+{
+    struct pawl_answer *answer;
+    struct bytes wait;
+    size_t size;
+    bool is_found = false;
+    if (pawl_why(session->pawl, run, &answer, NULL) == PAWL_OK) {
+        const void *data = pawl_answer_msgpack(answer, &size);
+        struct node_elements waits =
+            node_elements_of(value_map_part(bytes_of(data, size), BYTES_LITERAL("waits")));
+        while (node_element_next(&waits, &wait))
+            is_found |= bytes_equal(value_map_string(wait, BYTES_LITERAL("because")),
+                                    BYTES_LITERAL("event"));
+    }
+    pawl_answer_free(answer);
+    return is_found;
+}
+
+/* An event is suspicious only if it is still buffered after the run was seen listening. */
 void pending_events_print(struct session *session, const struct pawl_target *target, FILE *file)
 {
     struct pawl_answer *answer;
@@ -132,6 +152,10 @@ void pending_events_print(struct session *session, const struct pawl_target *tar
     struct bytes event;
     size_t size;
     run.timeout_ms = LOOK_TIMEOUT_MS;
+    const char *reason =
+        is_listening(session, &run)
+            ? "because the current listen task does not match it; check its type and data"
+            : "until the workflow reaches a listen task that matches it";
     if (pawl_show(session->pawl, &run, &answer, NULL) == PAWL_OK) {
         const void *data = pawl_answer_msgpack(answer, &size);
         struct node_elements events =
@@ -139,7 +163,7 @@ void pending_events_print(struct session *session, const struct pawl_target *tar
         while (node_element_next(&events, &event)) {
             fputs("note: the event \"", file);
             text_print(file, value_map_string(event, BYTES_LITERAL("type")));
-            fputs("\" is buffered until a listen task matches it; check its type\n", file);
+            fprintf(file, "\" is buffered %s\n", reason);
         }
     }
     pawl_answer_free(answer);

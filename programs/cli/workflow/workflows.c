@@ -45,7 +45,7 @@ static enum exit_code started(struct session *session)
                                        .timeout_ms = session->timeout_ms};
     bool waits = session->arguments->values[OPTION_WAIT] != NULL;
     if (!waits && wants_json(session->arguments))
-        json_print(session_value(session));
+        answer_json_print(session->arguments, session->schema, session_value(session));
     else if (!wants_json(session->arguments))
         started_print(session, waits ? stderr : stdout);
     if (!waits && !wants_json(session->arguments))
@@ -152,12 +152,14 @@ static void show_print(struct bytes answer)
                                             {"DETAILS", NULL},  {0}};
     static const char *const apart[] = {"steps", NULL};
     struct bytes steps, omitted;
-    struct buffer rest = {0};
-    map_without(answer, apart, &rest);
+    struct buffer converted = {0}, rest = {0};
+    names_convert(API_Workflow, answer, &converted);
+    map_without(buffer_bytes(&converted), apart, &rest);
     map_print(buffer_bytes(&rest));
     buffer_done(&rest);
-    if (value_map_get(answer, BYTES_LITERAL("steps"), &steps) && steps.size > 1)
+    if (value_map_get(buffer_bytes(&converted), BYTES_LITERAL("steps"), &steps) && steps.size > 1)
         table_print(steps, columns);
+    buffer_done(&converted);
     if (value_map_get(answer, BYTES_LITERAL("omitted"), &omitted))
         fprintf(stderr, "only the newest entries are shown; pawl wf history lists all of them\n");
 }

@@ -245,9 +245,8 @@ static void node_problems(struct scene *scene, const struct node *node)
         problem(scene, "%.*s has data that differs from another node: %.*s", TEXT(node->name),
                 TEXT(text_of(node->status, "rowsDisputed")));
     if (flag_of(node->status, "drained"))
-        problem(scene,
-                "%.*s is drained and cannot be the leader; to undo this, run pawl node resume %.*s",
-                TEXT(node->name), TEXT(node->name));
+        problem(scene, "%.*s is drained and cannot be the leader until the node is resumed",
+                TEXT(node->name));
     else if (unfit.size > 0 && quarantined.size == 0)
         problem(scene, "%.*s is unfit to be the leader: %.*s", TEXT(node->name), TEXT(unfit));
     if (flag_of(node->status, "clockOff"))
@@ -261,7 +260,7 @@ static void space_problem(struct scene *scene, const struct node *node)
         days < SPACE_LOW_DAYS && text_of(node->status, "unfitToLead").size == 0)
         problem(scene,
                 "the disk of %.*s will be full within %d day%s; enlarge it, or shorten the "
-                "retention period with pawl retention set",
+                "retention period",
                 TEXT(node->name), (int)days + 1, days == 0 ? "" : "s");
 }
 
@@ -280,7 +279,7 @@ static void votes_problem(struct scene *scene, bool of_before)
         problem(scene,
                 "%zu of %zu voters are permanently lost, so no leader can be elected; stop all "
                 "nodes, then restore copies of their data directories, or recover from a remaining "
-                "node: pawl offline check, pawl offline recover",
+                "node",
                 lost, voters);
 }
 
@@ -302,17 +301,18 @@ static void find_problems(struct scene *scene)
         votes_problem(scene, true);
     if (wanted > 0 && !flag_of(scene->best, "formed"))
         problem(scene,
-                "%zu of %llu voters; the cluster accepts no work until all have joined: pawl "
-                "cluster join TOKEN",
+                "%zu of %llu voters; the cluster accepts no work until all have joined; join more "
+                "nodes",
                 voters, (unsigned long long)wanted);
     else if (voters < wanted)
-        problem(scene, "%zu voters, but %llu are configured; add nodes with pawl cluster join",
-                voters, (unsigned long long)wanted);
+        problem(scene, "%zu voters, but %llu are configured; join more nodes", voters,
+                (unsigned long long)wanted);
     else if (voters < intended)
-        problem(scene,
-                "%zu of %llu intended voters; run pawl cluster voters %llu once the nodes have "
-                "joined",
-                voters, (unsigned long long)intended, (unsigned long long)intended);
+        problem(
+            scene,
+            "%zu of %llu intended voters; raise the number of voters to %llu once the nodes have "
+            "joined",
+            voters, (unsigned long long)intended, (unsigned long long)intended);
     if (scene->is_joint)
         problem(scene,
                 "a membership change is in progress; do not restart a node until it completes");

@@ -82,7 +82,7 @@ enum pawl_error authoring_expect_scenarios(struct bytes text, struct pawl_diag *
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_INVALID,
                      "this file is a definition; pass a file of scenarios (usually "
-                     "NAME.test.yaml), or check the definition with pawl def lint");
+                     "NAME.test.yaml), or lint the definition");
 }
 
 enum pawl_error authoring_run_scenario(const struct scenarios *scenarios, size_t number,

@@ -1,4 +1,4 @@
 pawl_room(shell
-  ROOMS client runtime time proto
+  ROOMS vocabulary client runtime time proto
   LIBRARIES Threads::Threads)
 target_compile_definitions(pawl_shell PRIVATE PAWL_VERSION="${PROJECT_VERSION}")

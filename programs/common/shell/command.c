@@ -10,6 +10,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_NODES] = {"nodes", 's', KIND_TEXT, 0, "HOST:PORT,..."},
     [OPTION_NAMESPACE] = {"namespace", 'n', KIND_TEXT, 0, "NAME"},
     [OPTION_OUTPUT] = {"output", 'o', KIND_CHOICE, 0, "table|json"},
+    [OPTION_NAMES] = {"names", 0, KIND_CHOICE, 0, "legacy|standard"},
     [OPTION_TIMEOUT] = {"timeout", 0, KIND_DURATION, 0, "DURATION"},
     [OPTION_HELP] = {"help", 'h', KIND_FLAG, 0, NULL},
     [OPTION_INPUT] = {"input", 'i', KIND_TEXT, 0, "JSON|@FILE|-"},
@@ -41,7 +42,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_BOOT] = {"boot", 0, KIND_FLAG, 0, NULL},
     [OPTION_NEW_KEY] = {"new-key", 0, KIND_FLAG, 0, NULL},
     [OPTION_CAN] = {"can", 0, KIND_TEXT, 0, "PERMISSION,..."},
-    [OPTION_KIND] = {"kind", 0, KIND_CHOICE, 0, "person|service|worker"},
+    [OPTION_KIND] = {"kind", 0, KIND_CHOICE, 0, "user|service|worker|person"},
     [OPTION_TTL] = {"ttl", 0, KIND_DURATION, 0, "DURATION"},
     [OPTION_CREDENTIAL] = {"credential", 0, KIND_PAIR, 0, "NAME=PERMISSION,..."},
     [OPTION_KUBERNETES_SECRET] = {"kubernetes-secret", 0, KIND_TEXT, 0, "NAME"},
@@ -54,6 +55,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_EVERY] = {"every", 0, KIND_DURATION, 0, "DURATION"},
     [OPTION_ONCE] = {"once", 0, KIND_FLAG, 0, NULL},
     [OPTION_FOLLOW] = {"follow", 'f', KIND_FLAG, 0, NULL},
+    [OPTION_WIDE] = {"wide", 0, KIND_FLAG, 0, NULL},
     [OPTION_OLDER_THAN] = {"older-than", 0, KIND_TEXT, 0, "DURATION"},
     [OPTION_MAP] = {"map", 0, KIND_PAIR, 0, "TASK=TASK"},
     [OPTION_ARG] = {"arg", 0, KIND_NAMED, 0, "NAME VALUE"},
@@ -110,6 +112,8 @@ const struct command_option global_options[] = {
     OPT(NAMESPACE, "Namespace (default: the connection's; otherwise \"default\", or all namespaces "
                    "for lists)"),
     OPT(OUTPUT, "Output format (default: table)"),
+    OPT(NAMES, "Names in JSON output and archives; standard selects those of the HTTP API "
+               "(default: legacy; or set PAWL_NAMES)"),
     OPT(TIMEOUT,
         "Time limit, such as 500ms, 10s or 2m (default: 30s; unlimited when waiting for a result)"),
     OPT(HELP, "Show help"),

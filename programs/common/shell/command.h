@@ -3,6 +3,7 @@
 #define PAWL_CLI_COMMAND_H
 
 #include "programs/common/shell/arguments.h"
+#include "programs/common/vocabulary/names.h"
 
 /* What a run of the command ends with. */
 enum exit_code {
@@ -37,6 +38,7 @@ struct command {
     enum exit_code (*run)(const struct arguments *arguments);
     const struct command_option *options; /* in addition to global_options; may be NULL */
     const char *details;                  /* further lines of help; may be NULL */
+    enum api_schema answer;               /* the schema of the answer that it prints */
     const char *words_setting; /* the setting whose variable can replace the words; may be NULL */
 };
 

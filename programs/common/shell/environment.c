@@ -24,6 +24,11 @@ static enum pawl_error variable_take(struct arguments *arguments, const char *pr
     return PAWL_OK;
 }
 
+enum pawl_error names_variable_take(struct arguments *arguments, struct pawl_diag *diag)
+{
+    return variable_take(arguments, "PAWL", OPTION_NAMES, diag);
+}
+
 enum pawl_error service_begin(struct arguments *arguments, const char *prefix,
                               struct pawl_diag *diag)
 {
@@ -41,5 +46,5 @@ enum pawl_error service_begin(struct arguments *arguments, const char *prefix,
         settings[count++] = option_rows[option].name;
     }
     variables_warn_unknown(prefix, settings);
-    return PAWL_OK;
+    return names_variable_take(arguments, diag);
 }

@@ -9,5 +9,7 @@
  * the duties of process 1. Returns PAWL_E_INVALID for a malformed value. */
 MUST_USE enum pawl_error service_begin(struct arguments *arguments, const char *prefix,
                                        struct pawl_diag *diag);
+/* Sets --names from PAWL_NAMES unless it has a value. Returns PAWL_E_INVALID if it is malformed. */
+MUST_USE enum pawl_error names_variable_take(struct arguments *arguments, struct pawl_diag *diag);
 
 #endif

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "programs/common/vocabulary/hints.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/redact.h"
 #include "proto/text/json.h"
@@ -13,6 +14,21 @@ bool wants_json(const struct arguments *arguments)
 {
     const char *output = arguments->values[OPTION_OUTPUT];
     return output != NULL && strcmp(output, "json") == 0;
+}
+
+bool wants_standard_names(const struct arguments *arguments)
+{
+    const char *names = arguments->values[OPTION_NAMES];
+    return names != NULL && strcmp(names, "standard") == 0;
+}
+
+struct bytes answer_named(const struct arguments *arguments, enum api_schema schema,
+                          struct bytes answer, struct buffer *scratch)
+{
+    if (!wants_standard_names(arguments))
+        return answer;
+    names_convert(schema, answer, scratch);
+    return scratch->is_failed ? bytes_of(NULL, 0) : buffer_bytes(scratch);
 }
 
 enum exit_code exit_code_of(enum pawl_error error)
@@ -74,8 +90,8 @@ static void pair_pack(struct buffer *out, const char *key, const char *text)
     buffer_done(&words);
 }
 
-static void problem_print(enum pawl_error error, const char *text, const char *hint,
-                          const char *outcome)
+static void problem_print(const struct arguments *arguments, enum pawl_error error,
+                          const char *text, const char *hint, const char *outcome)
 {
     struct buffer problem = {0}, json = {0};
     char code[64];
@@ -86,7 +102,7 @@ static void problem_print(enum pawl_error error, const char *text, const char *h
     pack_text(&problem, "status");
     pack_integer(&problem, pawl_error_http(error));
     pair_pack(&problem, "detail", text);
-    pair_pack(&problem, "code", code);
+    pair_pack(&problem, "code", wants_standard_names(arguments) ? names_error_code(error) : code);
     pack_text(&problem, "retryable");
     pack_bool(&problem, pawl_error_is_retryable(error));
     pair_pack(&problem, "outcome", outcome);
@@ -141,6 +157,9 @@ static const char *advice_of(enum pawl_error error)
 {
     if (error == PAWL_E_INVALID)
         return NULL;
+    const char *hint = hint_for(bytes_string(pawl_error_text(error)));
+    if (hint != NULL)
+        return hint;
     const char *advice = strstr(pawl_error_text(error), "; ");
     return advice != NULL ? advice + 2 : NULL;
 }
@@ -150,20 +169,27 @@ enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_
 {
     const bool is_own =
         text != NULL && text[0] != '\0' && strcmp(text, pawl_error_text(error)) != 0;
-    const char *advice = hint == NULL && is_own ? advice_of(error) : hint;
     char redacted[1024];
     snprintf(redacted, sizeof redacted, "%s", is_own ? text : pawl_error_text(error));
     secrets_redact(redacted);
     text = redacted;
+    char both[1024];
+    const char *advice = hint_for(bytes_string(text));
+    if (advice != NULL && hint != NULL) {
+        snprintf(both, sizeof both, "%s; %s", advice, hint);
+        advice = both;
+    } else if (advice == NULL) {
+        advice = hint == NULL && is_own ? advice_of(error) : hint;
+    }
     if (wants_json(arguments)) {
-        problem_print(error, text, advice, outcome);
+        problem_print(arguments, error, text, advice, outcome);
         return exit_code_of(error);
     }
     if (log_is_json()) {
         log_failure(error, text, advice);
         return exit_code_of(error);
     }
-    fprintf(stderr, "error[PAWL_%s]: ", pawl_error_name(error));
+    fprintf(stderr, "error[PAWL_%s]: ", names_error_code(error));
     text_print(stderr, bytes_string(text));
     fputc('\n', stderr);
     if (advice != NULL)
@@ -188,10 +214,49 @@ void json_print(struct bytes value)
     buffer_done(&json);
 }
 
-/* A string as it is, anything else as JSON. */
-static void cell_write(struct bytes value, struct buffer *out)
+void answer_json_print(const struct arguments *arguments, enum api_schema schema,
+                       struct bytes answer)
+{
+    struct buffer scratch = {0};
+    json_print(answer_named(arguments, schema, answer, &scratch));
+    buffer_done(&scratch);
+}
+
+void answer_map_print(enum api_schema schema, struct bytes answer)
+{
+    struct buffer converted = {0};
+    names_convert(schema, answer, &converted);
+    map_print(buffer_bytes(&converted));
+    buffer_done(&converted);
+}
+
+void hint_print(struct bytes message)
+{
+    const char *hint = hint_for(message);
+    if (hint == NULL)
+        return;
+    (void)fflush(stdout);
+    fprintf(stderr, "hint: %s\n", hint);
+}
+
+/* "bytes", "freeBytes" and so on. */
+static bool is_size(struct bytes key)
+{
+    return bytes_equal(key, BYTES_LITERAL("bytes")) ||
+           (key.size > 5 && memcmp(key.data + key.size - 5, "Bytes", 5) == 0);
+}
+
+/* A string as it is, a size with its unit, anything else as JSON. */
+static void cell_write(struct bytes key, struct bytes value, struct buffer *out)
 {
     struct bytes text;
+    int64_t number;
+    char size[SIZE_TEXT_BYTES];
+    if (is_size(key) && value_integer(value, &number) && number >= 0) {
+        size_write((uint64_t)number, size);
+        buffer_append(out, size, strlen(size));
+        return;
+    }
     if (value_kind_of(value) == VALUE_NULL)
         buffer_append(out, "-", 1);
     else if (value_string(value, &text))
@@ -214,7 +279,7 @@ void map_print(struct bytes value)
         if (value_next(&cursor, &key) != PAWL_OK || value_take(&cursor, &at) != PAWL_OK)
             break;
         buffer_reset(&cell);
-        cell_write(at, &cell);
+        cell_write(key.bytes, at, &cell);
         text_print(stdout, key.bytes);
         fputs(": ", stdout);
         text_print(stdout, buffer_bytes(&cell));
@@ -258,7 +323,8 @@ void field_print(FILE *file, struct bytes map, const char *key)
 {
     struct buffer cell = {0};
     struct bytes value;
-    cell_write(value_map_get(map, bytes_string(key), &value) ? value : value_null, &cell);
+    cell_write(bytes_string(key),
+               value_map_get(map, bytes_string(key), &value) ? value : value_null, &cell);
     text_print(file, buffer_bytes(&cell));
     buffer_done(&cell);
 }
@@ -292,7 +358,7 @@ static void rest_write(struct bytes row, const struct column *columns, struct bu
         is_first = false;
         buffer_append(out, key.bytes.data, key.bytes.size);
         buffer_append(out, "=", 1);
-        cell_write(value, out);
+        cell_write(key.bytes, value, out);
     }
 }
 
@@ -303,7 +369,7 @@ static void cell_of(struct bytes row, const struct column *columns, size_t at, s
     if (columns[at].key == NULL)
         rest_write(row, columns, out);
     else if (value_map_get(row, bytes_string(columns[at].key), &value))
-        cell_write(value, out);
+        cell_write(bytes_string(columns[at].key), value, out);
     else
         buffer_append(out, "-", 1);
 }
@@ -404,5 +470,7 @@ void problems_print(FILE *file, struct bytes report)
             fputs("problem: ", file);
             text_print(file, text);
             fputc('\n', file);
+            if (hint_for(text) != NULL)
+                fprintf(file, "hint: %s\n", hint_for(text));
         }
 }

@@ -9,6 +9,11 @@
 #include "proto/base/bytes.h"
 
 bool wants_json(const struct arguments *arguments);
+bool wants_standard_names(const struct arguments *arguments);
+/* Returns an answer with the names that --names selects. The result may point into `scratch`, which
+ * must be empty, and is empty if scratch->is_failed. */
+struct bytes answer_named(const struct arguments *arguments, enum api_schema schema,
+                          struct bytes answer, struct buffer *scratch);
 
 /* An error on standard error; with -o json a problem object (RFC 9457). text NULL or "": that of
  * the list of errors; hint NULL: what the list advises. The exit code that goes with it. */
@@ -24,6 +29,13 @@ enum exit_code exit_code_of(enum pawl_error error);
 void json_print(struct bytes value);
 /* A map as "key: value" lines; another value as JSON. */
 void map_print(struct bytes value);
+/* Prints an answer as one line of JSON, with the names that --names selects. */
+void answer_json_print(const struct arguments *arguments, enum api_schema schema,
+                       struct bytes answer);
+/* Prints an answer as "key: value" lines, with standard names. */
+void answer_map_print(enum api_schema schema, struct bytes answer);
+/* Prints the hint for a message of the cluster on standard error, if it has one. */
+void hint_print(struct bytes message);
 
 /* A map without some of its pairs, appended to out; keys end with NULL. */
 void map_without(struct bytes map, const char *const *keys, struct buffer *out);

@@ -71,6 +71,7 @@ static void probe_start(const struct session *session)
 enum exit_code session_open(struct session *session, const struct arguments *arguments)
 {
     *session = (struct session){.arguments = arguments,
+                                .schema = arguments->command->answer,
                                 .timeout_ms = option_number(arguments, OPTION_TIMEOUT)};
     enum pawl_error error =
         handle_open(arguments, session->timeout_ms, &session->pawl, &session->diag);
@@ -148,10 +149,14 @@ enum exit_code session_answered(struct session *session, enum pawl_error error,
 {
     if (error != PAWL_OK)
         return session_fail(session, error, NULL);
-    if (wants_json(session->arguments))
-        json_print(session_value(session));
-    else
-        print(session_value(session));
+    if (wants_json(session->arguments)) {
+        answer_json_print(session->arguments, session->schema, session_value(session));
+        return EXIT_OK;
+    }
+    struct buffer converted = {0};
+    names_convert_values(session->schema, session_value(session), &converted);
+    print(buffer_bytes(&converted));
+    buffer_done(&converted);
     return EXIT_OK;
 }
 

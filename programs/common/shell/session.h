@@ -11,6 +11,7 @@ struct session {
     struct pawl *pawl;
     uint32_t timeout_ms; /* 0: none was given */
     struct pawl_answer *answer;
+    enum api_schema schema; /* of the answer; initially the command's */
     struct pawl_diag diag;
 };
 
@@ -44,7 +45,7 @@ struct bytes session_value(const struct session *session);
 void pause_ms(uint32_t ms);
 
 /* Say what the last call came to: its error, or its answer, as JSON when that is wanted and through
- * print otherwise. */
+ * print otherwise. print receives legacy field names with standard values. */
 enum exit_code session_answered(struct session *session, enum pawl_error error,
                                 void (*print)(struct bytes answer));
 

@@ -140,8 +140,8 @@ enum pawl_error stats_ask(const char *address, const uint8_t key[STATS_KEY_BYTES
     const int failure = tcp_connect(addresses, CONNECT_MS, &channel.fd);
     if (failure != 0)
         return diag_fail(diag, PAWL_E_NOT_READY,
-                         "cannot reach the statistics reader at %s: %s; start it with pawl stats",
-                         address, strerror(failure));
+                         "cannot reach the statistics reader at %s: %s; start the reader", address,
+                         strerror(failure));
     enum pawl_error error = stats_send(&channel, query, timeout_ms);
     if (error == PAWL_OK)
         error = stats_receive(&channel, REPLY_BYTES_MAX, timeout_ms, reply_out);

@@ -236,7 +236,10 @@ components:
       required: [changes, migrationBlockers]
       properties:
         changes: { type: array, items: { $ref: '#/components/schemas/TaskChange' } }
-        migrationBlockers: { type: array, items: { $ref: '#/components/schemas/MigrationBlocker' } }
+        migrationBlockers:
+          type: array
+          items: { $ref: '#/components/schemas/MigrationBlocker' }
+          x-legacy: refusals
       example: { changes: [{ change: added, task: /do/1/ship }], migrationBlockers: [] }
     TaskChange:
       type: object
@@ -254,7 +257,7 @@ components:
       required: [task, reason]
       properties:
         task: { type: string, description: A run at this task of `from` cannot migrate. }
-        reason: { type: string }
+        reason: { type: string, x-legacy: because }
     DefinitionGraph:
       type: object
       required: [mermaid]

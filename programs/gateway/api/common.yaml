@@ -124,6 +124,7 @@ components:
           description: >-
             The error code, such as `INVALID`, `NOT_FOUND`, `EXISTS`, `CONFLICT`, `FORBIDDEN`,
             `QUOTA`, `NO_LEADER`, `TIMEOUT`, `WORKFLOW_FAILED` or `INCIDENT_OPEN`.
+          x-values: {WAITS_FOR_PERSON: INCIDENT_OPEN}
         outcome:
           type: string
           enum: [none, unknown, accepted]

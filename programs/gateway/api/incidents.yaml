@@ -139,7 +139,10 @@ components:
       required: [resolved, rejections, next]
       properties:
         resolved: {type: integer, description: The number of resolved incidents.}
-        rejections: {type: array, items: {$ref: '#/components/schemas/IncidentRejection'}}
+        rejections:
+          type: array
+          items: {$ref: '#/components/schemas/IncidentRejection'}
+          x-legacy: refused
         next: *next
       example: {resolved: 12, rejections: [], next: null}
     IncidentRejection:
@@ -149,5 +152,5 @@ components:
         workflowId: {type: string}
         run: {type: string}
         incident: {type: integer}
-        code: {type: string, description: 'The error code, as in a problem.'}
+        code: {type: string, description: 'The error code, as in a problem.', x-legacy: error}
         detail: {type: string}

@@ -118,7 +118,8 @@ static void result_relay(struct request *request, int status, int output_fd)
     const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
     if (signal == SIGXCPU) {
         request_fail(request, PAWL_E_LIMIT,
-                     "the request needs more than %d seconds of CPU time; run it with pawl def",
+                     "the request needs more than %d seconds of CPU time; use the command line, "
+                     "which has no such limit",
                      CHILD_CPU_S_MAX);
     } else if (signal == SIGALRM) {
         request_fail(request, PAWL_E_BUSY, "the request did not finish within %d seconds",

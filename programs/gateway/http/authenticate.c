@@ -62,8 +62,8 @@ void authenticate_token(struct exchange *exchange, struct bytes token, request_h
     if (key_parse(token, secret))
         acquire(exchange, secret, next);
     else
-        failure_reply(exchange, "the token is malformed; expected the 43 characters that "
-                                "pawl auth token prints");
+        failure_reply(exchange,
+                      "the token is malformed; expected the 43 characters of a credential's token");
 }
 
 /* Returns false without a cookie, and for one that is forged or expired. */
@@ -85,7 +85,7 @@ void authenticate(struct exchange *exchange, request_handler next)
     else if (!session_read(request, &ticket))
         request_fail(request, PAWL_E_UNAUTHENTICATED,
                      "the request has no token and no valid session; send the header "
-                     "'Authorization: Bearer TOKEN' with the token that pawl auth token prints");
+                     "'Authorization: Bearer TOKEN' with the token of a credential");
     else if (browser_admit(exchange))
         acquire(exchange, ticket.secret, next);
 }

@@ -85,7 +85,8 @@ bool browser_admit(struct exchange *exchange)
     const char *host = request_header(request, "Host");
     if (!is_host_known(request->gateway, host)) {
         request_fail(request, PAWL_E_FORBIDDEN,
-                     "the gateway does not serve the host %.*s; add that name to --hosts",
+                     "the gateway does not serve the host %.*s; add that name to the gateway's "
+                     "setting 'hosts'",
                      SHOWN(field_host_name(host)));
         return false;
     }

@@ -27,11 +27,12 @@ static enum pawl_error describe_findings(const struct findings *findings, enum p
                                          struct pawl_diag *diag)
 {
     if (findings->wanted_count > 0)
-        return diag_fail(diag, PAWL_E_UNSUPPORTED,
-                         "the definition calls the remote function '%.*s', and the gateway does "
-                         "not fetch URLs; nothing was deployed; deploy it with pawl def deploy, or "
-                         "define the function under use.functions",
-                         TEXT_OF(findings->wanted[0].name));
+        return diag_fail(
+            diag, PAWL_E_UNSUPPORTED,
+            "the definition calls the remote function '%.*s', and the gateway does "
+            "not fetch URLs; nothing was deployed; deploy it with the command line, or "
+            "define the function under use.functions",
+            TEXT_OF(findings->wanted[0].name));
     for (size_t i = 0; i < findings->count; i++) {
         const struct finding *finding = &findings->finding[i];
         if (finding->error != PAWL_OK && finding->diag.line == 0)
@@ -65,8 +66,8 @@ static void reject(struct request *request, enum pawl_error error, const char *d
     }
     if (error == PAWL_E_INVALID && has_lost_line_breaks(request))
         (void)diag_fail(&request->diag, error,
-                        "the definition is invalid and has no line breaks; with curl, send a file "
-                        "with --data-binary instead of -d");
+                        "the definition is invalid and has no line breaks; send the file "
+                        "unchanged, as curl's option data-binary does");
     const struct problem problem = {.error = error,
                                     .detail = request->diag.text,
                                     .members = members.is_failed ? bytes_of(NULL, 0)

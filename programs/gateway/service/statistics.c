@@ -129,8 +129,8 @@ static void permission_checked(struct request *request, struct pawl_answer *answ
         return;
     if (request->gateway->config->stats_address == NULL)
         request_fail(request, PAWL_E_UNSUPPORTED,
-                     "this gateway has no statistics reader; start one with pawl stats, and start "
-                     "the gateway with --stats HOST:PORT and --stats-key FILE");
+                     "this gateway has no statistics reader; start one, and give the gateway the "
+                     "settings 'stats' and 'stats-key'");
     else if (name != NULL && members_of(member_of(answer_value(answer), "definitions")).count == 0)
         request_fail(request, PAWL_E_NOT_FOUND, "there is no definition '%s' in the namespace '%s'",
                      name, request->namespace_name);

@@ -225,15 +225,11 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
 static enum pawl_error history_type_check(const struct document *document, struct bytes node,
                                           const char *type)
 {
-    struct suggestion suggestion;
-    suggestion_begin(&suggestion);
-    for (unsigned kind = 1; kind < EV_COUNT; kind++) {
-        if (strcmp(type, event_name((uint8_t)kind)) == 0)
-            return PAWL_OK;
-        suggestion_offer(&suggestion, bytes_string(type), bytes_string(event_name((uint8_t)kind)));
-    }
-    return document_fail(document, node, "there is no history event type '%.100s'%s", type,
-                         suggestion.text);
+    struct pawl_diag why;
+    const char *legacy;
+    return names_history_type(bytes_string(type), &legacy, &why) == PAWL_OK
+               ? PAWL_OK
+               : document_fail(document, node, "%s", why.text);
 }
 
 static enum pawl_error selection_read(const struct document *document, struct bytes entry,
@@ -286,6 +282,12 @@ bool selection_has(struct bytes selection, struct bytes type)
     return value_kind_of(selection) == VALUE_STRING;
 }
 
+bool rule_has_history(const struct out_rule *rule, struct bytes type)
+{
+    return selection_has(rule->history, type) ||
+           selection_has(rule->history, names_standard(API_HistoryEventType, type));
+}
+
 /* An older leader would reject the name of a type that it does not know, so `all` names none. */
 static enum pawl_error feed_types_find(struct mapping *mapping)
 {
@@ -298,7 +300,7 @@ static enum pawl_error feed_types_find(struct mapping *mapping)
             const struct out_rule *rule = &mapping->outs[i];
             if (value_kind_of(rule->history) == VALUE_STRING)
                 return PAWL_OK;
-            is_needed |= selection_has(rule->history, bytes_string(name)) ||
+            is_needed |= rule_has_history(rule, bytes_string(name)) ||
                          (kind == EV_EVENT_EMITTED && rule->emitted.size > 0);
         }
         if (is_needed)

@@ -3,6 +3,7 @@
 #define PAWL_KAFKA_MAPPING_H
 
 #include "client/pawl.h"
+#include "programs/common/vocabulary/names.h"
 #include "programs/kafka/config/asyncapi.h"
 #include "programs/kafka/config/settings.h"
 #include "workflow/expression/expression.h"
@@ -46,6 +47,7 @@ struct mapping {
     size_t out_count;
     const char *feed_types; /* that `outs` need, as in struct pawl_events */
     struct asyncapi asyncapi;
+    bool has_standard_names; /* in exported history events; the caller sets it from --names */
 };
 
 /* Returns PAWL_E_INVALID, with FILE:LINE:COLUMN in diag. Free the arena whatever the result. */
@@ -55,5 +57,7 @@ MUST_USE enum pawl_error mapping_read(const char *path, struct mapping *mapping_
 struct in_topic *mapping_topic(const struct mapping *mapping, const char *name);
 /* Returns true if `emitted` or `history` of an out_rule includes the type. */
 bool selection_has(struct bytes selection, struct bytes type);
+/* Returns true if `history` includes the type, which has its legacy name, by either name. */
+bool rule_has_history(const struct out_rule *rule, struct bytes type);
 
 #endif

@@ -85,6 +85,8 @@ static enum pawl_error gap_export(struct exporting *exporting, struct bytes page
 static enum pawl_error gaps_export(struct exporting *exporting, struct bytes page,
                                    uint64_t reported_index)
 {
+    const char *member =
+        exporting->mapping->has_standard_names ? "missingUpToIndex" : "missingUpTo";
     int64_t index;
     if (value_integer(member_of(page, "setBackTo"), &index)) {
         TRY(gap_export(exporting, page, "restored", "restoredToIndex", index));
@@ -95,7 +97,7 @@ static enum pawl_error gaps_export(struct exporting *exporting, struct bytes pag
     exporting->exports->missing_index = (uint64_t)index;
     return (uint64_t)index == reported_index
                ? PAWL_OK
-               : gap_export(exporting, page, "deleted", "missingUpTo", index);
+               : gap_export(exporting, page, "deleted", member, index);
 }
 
 /* ---- events ---- */
@@ -120,12 +122,17 @@ static enum pawl_error history_export(struct exporting *exporting, const char *t
                                       struct bytes history)
 {
     const struct bytes workflow_id = text_of(history, "workflowId");
+    const enum api_schema schema =
+        exporting->mapping->has_standard_names ? API_FeedEvent : API_NONE;
+    struct bytes type = text_of(history, "event");
+    if (schema != API_NONE)
+        type = names_standard(API_HistoryEventType, type);
     event_begin(exporting, text_of(history, "id"), text_of(history, "definition"), "pawl.history.",
-                text_of(history, "event"), 3);
+                type, 3);
     pack_pair_string(&exporting->event, "subject", workflow_id);
     pack_pair_string(&exporting->event, "time", text_of(history, "time"));
     pack_text(&exporting->event, "data");
-    pack_value(&exporting->event, history);
+    names_convert(schema, history, &exporting->event);
     return export_add(exporting, (struct export){topic, workflow_id, event_end(exporting), false});
 }
 
@@ -140,7 +147,7 @@ static enum pawl_error rules_apply(struct exporting *exporting, struct bytes his
         if (bytes_equal(kind, BYTES_LITERAL("event-emitted")) &&
             selection_has(rule->emitted, text_of(history, "type")))
             TRY(emitted_export(exporting, rule->topic, history));
-        if (selection_has(rule->history, kind))
+        if (rule_has_history(rule, kind))
             TRY(history_export(exporting, rule->topic, history));
     }
     return PAWL_OK;

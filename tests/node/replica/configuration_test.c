@@ -168,7 +168,7 @@ static const struct change_row {
      NULL,
      PAWL_E_CONFLICT,
      "removing n2: 3 -> 2 voters, which tolerates no failures. Join another node first, or "
-     "remove one more node and lower the number of voters with --voters 1"},
+     "remove one more node and lower the number of voters to 1"},
     {3, 1, 3, 0, {"n2"}, 0, "1b 2o 3b 4n", "1v 3v 4v", PAWL_OK, NULL},
     {3, 1, 3, 2, {"n2"}, 0, "1b 2o 3b 4n", "1v 3v 4v", PAWL_OK, NULL},
     {3, 1, 3, 0, {"n4"}, 0, "1v 2v 3v", NULL, PAWL_OK, NULL},
@@ -183,7 +183,7 @@ static const struct change_row {
      "1v 2v 3v",
      NULL,
      PAWL_E_CONFLICT,
-     "the cluster has 3 voters. Specify which to remove: pawl cluster remove NODE... --voters 1"},
+     "the cluster has 3 voters. Specify which nodes to remove, to leave 1"},
     {3, 0, 3, 0, {"n2", "n3"}, 1, "1b 2o 3o", "1v", PAWL_OK, NULL},
     {3, 0, 3, 0, {NULL}, 4, "1v 2v 3v", NULL, PAWL_E_INVALID, "1, 3, 5, 7 or 9 voters"},
     {3, 2, 3, 0, {NULL}, 5, "1b 2b 3b 4n 5n", "1v 2v 3v 4v 5v", PAWL_OK, NULL},

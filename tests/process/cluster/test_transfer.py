@@ -114,7 +114,7 @@ def case_drain(test):
     test.check('nor is it given the leadership', refused.code == 4 and 'drained' in refused.err,
                refused)
     test.check_soon('the status says so', lambda: leader.status()['drained'] and
-                    f'pawl node resume {leader.name}' in test.pawl_ok('cluster', 'status').out)
+                    'hint: pawl node resume' in test.pawl_ok('cluster', 'status').out)
     resumed = test.pawl('-o', 'json', 'node', 'resume', leader.name)
     test.check('until it is resumed', resumed.code == 0 and not resumed.json['drained']
                and not leader.status()['drained'], resumed)

@@ -474,7 +474,7 @@ def case_nobody_connects(test):
         test.check('it is deployed, with a warning', deployed.err.count('warning:') == 1
                    and f"no worker serves '{kind}'" in deployed.err, deployed)
         test.pawl_ok('wf', 'start', kind, '--id', kind)
-        test.check_soon('and says what it waits for', lambda: f"'pawl connect {kind} -n default'"
+        test.check_soon('and says what it waits for', lambda: '; start a connector'
                         in test.pawl_ok('wf', 'why', kind).out)
 
 

@@ -34,8 +34,9 @@ def case_what_the_commands_say(test):
     test.pawl_ok('wf', 'start', 'hear', '--id', 'ear', '-i', '{"order":7}', namespace='shop')
     whole = test.write('event.json', '{"type":"order.paid","id":"e1","data":{"order":7}}')
     publish, signal = ['-n', 'shop', 'event', 'publish'], ['-n', 'shop', 'wf', 'signal']
-    _expect(test, 'a whole event', 0, publish + [f'@{whole}'], '^e1 is published$', '^$')
-    _expect(test, 'once is enough', 0, publish + [f'@{whole}'], '^e1 is a duplicate', '^$')
+    _expect(test, 'a whole event', 0, publish + [f'@{whole}'],
+            r'^published the event \(event ID e1\)$', '^$')
+    _expect(test, 'once is enough', 0, publish + [f'@{whole}'], 'is a duplicate.* e1', '^$')
     empty = test.write('empty.json', '{}')
     _expect(test, 'an event without a type', 1, publish + [f'@{empty}'], '^$', 'has no type')
     _expect(test, 'data that is no JSON', 1, publish + ['a', '--data', '{a'], '^$', 'single quotes')
@@ -46,7 +47,7 @@ def case_what_the_commands_say(test):
     result = test.pawl_ok('-o', 'json', 'wf', 'result', 'ear', namespace='shop').json
     test.check('both have come', result == {'by': None, 'as': 'a1'}, result)
     _expect(test, 'a signal that has come to one that has ended', 0,
-            signal + ['ear', 'approved', '--id', 'a1'], '^a1 is a duplicate', '^$')
+            signal + ['ear', 'approved', '--id', 'a1'], 'is a duplicate.* a1', '^$')
     _expect(test, 'a signal that is too late', 4, signal + ['ear', 'approved'], '^$', 'completed')
 
 

@@ -65,7 +65,7 @@ def case_each_reason(test):
                text == 'trip is not waiting: it is terminated\n', text)
     _worker(test, 'till', 'payment.charge', 'exit 65')
     _start(test, 'spoilt', 'step')
-    _soon(test, 'spoilt', 'failed', r'^it has failed, .* ago: .*; retry continues from there')
+    _soon(test, 'spoilt', 'failed', r'^it faulted .* ago: .*; retry continues from there')
 
 
 def case_workers(test):
@@ -114,7 +114,7 @@ def case_limits(test):
     _soon(test, 'second', 'limit', "^a limit holds back 'payment.charge': its concurrency limit "
           'is 1, with 1 running$')
     test.pawl_ok('limit', 'pause', 'payment.charge', namespace='shop')
-    test.check('a pause counts more', "it is paused, until 'pawl limit resume'"
+    test.check('a pause counts more', "it is paused until the limit is resumed"
                in _why(test, 'second')[0]['says'], _why(test, 'second'))
     test.pawl_ok('limit', 'rm', 'payment.charge', namespace='shop')
     _soon(test, 'second', 'limit', 'it is paused')

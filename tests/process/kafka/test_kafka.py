@@ -174,7 +174,7 @@ def test_backpressure_pauses_one_topic_and_a_redelivery_changes_nothing(test, is
 @both_brokers
 def test_the_feed_reaches_topics_through_a_crash_and_reports_a_gap(test, is_real):
     test.cluster(1).form()
-    kafka = kafka_start(test, is_real, {'results': 3, 'audit': 1, 'shop.cursor': 1})
+    kafka = kafka_start(test, is_real, {'results': 3, 'audit': 1, 'named': 1, 'shop.cursor': 1})
     deploy(test, 'plain', PLAIN)
     deploy(test, 'tell', '''
 do:
@@ -229,6 +229,17 @@ out:
     assert data['reason'] == 'deleted' and data['missingUpTo'] > 0
     wait_records(kafka, 'results', lambda records: gap['key'] in [r['key'] for r in records])
     wait_until('the lag', lambda: 'pawl_feed_lag_seconds' in replica.get('/metrics')[1])
+
+    assert replica.stop() == 0
+    replica.rules = 'out: [ { topic: named, history: [ operator-request ] } ]\n'
+    replica.start('--names', 'standard')
+    deploy(test, 'rest', 'do: [ rest: { wait: PT1H } ]')
+    test.pawl_ok('wf', 'start', 'rest', '--id', 'resting', namespace='shop')
+    test.pawl_ok('wf', 'cancel', 'resting', namespace='shop')
+    named = wait_records(kafka, 'named', lambda records: 'resting' in [r['key'] for r in records])
+    request = json.loads(named[-1]['payload'])
+    assert named[-1]['headers']['ce_type'] == 'pawl.history.operator-request'
+    assert request['event'] == 'operator-request' and 'actor' in request and 'by' not in request
 
 
 @both_brokers

@@ -193,7 +193,7 @@ def case_votes_lost(test):
         return [problem for problem in status['problems']
                 if '2 of 3 voters are permanently lost' in problem]
     problems = wait_until('the status to say that no leader can be elected', told)
-    test.check('it says what helps', 'pawl offline recover' in problems[0], problems)
+    test.check('it says what helps', 'recover from a remaining' in problems[0], problems)
     for node in cluster.nodes:
         node.stop()
     reports = [(_check(test, node.data).json, node) for node in cluster.nodes]

@@ -198,7 +198,7 @@ def case_definitions_and_workflows(test):
             'has no member n9')
     wait_until('all nodes to answer one survey',
                lambda: _expect(test, 'cluster status for people', 0, ['cluster', 'status'],
-                               r'survives: 1\n.*NAME +ROLE +UP .*\nn3 +\w+ +true '))
+                               r'failureTolerance: 1\n.*NAME +ROLE +UP .*\nn3 +\w+ +true '))
 
     test.pawl_ok('def', 'deploy', _flow(test, 'take', '{ set: { taken: true } }'))
     page = _expect(test, 'def ls in pages says so too', 0, ['def', 'ls', '--limit', 1], 'give',

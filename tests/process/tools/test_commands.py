@@ -57,10 +57,10 @@ def _nodes(story, cluster):
     cluster.enter(first)
     _join(story, second)
     _join(story, third)
-    story('cluster voters 3', 'votersWanted: 3')
-    story.until('cluster status', 'survives: 1')
+    story('cluster voters 3', 'targetVoters: 3')
+    story.until('cluster status', 'failureTolerance: 1')
     _join(story, spare)
-    story(f'cluster remove {spare.name}', 'votersWanted: 3')
+    story(f'cluster remove {spare.name}', 'targetVoters: 3')
     story('node status', 'commitIndex', at=first)
     story('cluster transfer n2', 'leader')
     story('cluster unblock', 'unblocked: 0')
@@ -110,10 +110,10 @@ def _definitions_and_workflows(story):
 def _events(story):
     story(f'def deploy {os.path.join(SUPPORT, "hear.yaml")}', 'hear')
     story('wf start hear --id ear --input \'{"order":7}\'')
-    story('wf why ear', "an event of 'order.paid' with .data.order 7")
-    story('event publish order.paid --data \'{"order":7}\'', 'is published')
+    story('wf why ear', "an event of type 'order.paid' with .data.order 7")
+    story('event publish order.paid --data \'{"order":7}\'', 'published the event')
     story('event usage', r'USED +BUDGET\n\S+ +\d+ .* 1.0 GiB')
-    story('wf signal ear approved --id a1 --subject ada', 'a1 is delivered to ear')
+    story('wf signal ear approved --id a1 --subject ada', 'delivered the event to ear .*a1')
     story('wf result ear', '"by":"ada","as":"a1"')
 
 
@@ -143,7 +143,7 @@ def _limits(story):
           'charge is limited: each.running=1 key=.customer running=2\n')
     story('limit pause charge acme', 'paused key: acme')
     story('limit ls', 'charge .*running=2')
-    story('limit show charge', 'OUT +WAITING')
+    story('limit show charge', 'RUNNING +WAITING')
     story('limit rm charge', 'charge has no limits\npaused key: acme\n.*limit resume')
     story('limit resume charge acme', 'charge has no limits\n$')
     story('quota set open=1000 stored=1GiB', r'\d of 1000 .* of 1.0 GiB')
@@ -225,7 +225,7 @@ do: [ { doze: { wait: PT1H } } ]
     test.check('a batch counts where it would act', elsewhere.out.startswith('0 '), elsewhere)
     batch = story(f'batch pause {sleepers} --yes', 'pause').out.split()[0]
     story.until('wf show asleep', 'paused')
-    story.until(f'batch show {batch}', 'is done.*\ndone 1, rejected 0, remaining 0')
+    story.until(f'batch show {batch}', 'is completed.*\napplied 1, rejected 0, remaining 0')
     for line in (f'resume {sleepers}', f'retry {sleepers}', f'signal wake {sleepers}',
                  f'migrate {sleepers} --to 1.0.0', f'terminate {sleepers}', f'cancel {sleepers}',
                  f'delete {sleepers}'):

@@ -1,4 +1,4 @@
-"""scripts/cluster, which the tutorial uses."""
+"""scripts/cluster, which the demo and the benchmarks use."""
 import os
 import subprocess
 

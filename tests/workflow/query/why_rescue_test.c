@@ -114,7 +114,7 @@ static void check(const char *definition, const char *task)
     for (size_t i = 0; i < ACTS; i++) {
         const bool is_advised = strstr(says, acts[i].word) != NULL;
         const bool is_later = acts[i].act == CONTROL_RETRY && strstr(says, "with set") != NULL;
-        const bool is_told = acts[i].is_told && strstr(says, "it has failed") != NULL;
+        const bool is_told = acts[i].is_told && strstr(says, "it faulted") != NULL;
         if (is_later || (!is_advised && !is_told))
             continue;
         if (is_taken(&world, acts[i].act, task) != is_advised)

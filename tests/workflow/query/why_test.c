@@ -157,7 +157,7 @@ static void test_everything_else_has_its_sentence(void **state)
                          .detail = error,
                          .help = HELP_SKIP},
            &nobody, "failed",
-           "it has failed, 3 minutes ago: no route; retry continues from there, skip without that "
+           "it faulted 3 minutes ago: no route; retry continues from there, skip without that "
            "task, and cancel runs its compensations");
 }
 

@@ -347,12 +347,12 @@ static void waits_check(struct scenario *scenario, struct id128 run)
     struct bytes wait;
     for (size_t i = 0; (wait = why_ask(scenario, run, i)).size > 0; i++) {
         const char *says = message_of(scenario, wait);
-        const char *option = strstr(says, "skip (--task ");
+        const char *option = strstr(says, "skip (task ");
         struct msg_control retry = {.run = run, .act = CONTROL_RETRY, .is_dry_run = true};
         struct msg_control skip = {.run = run, .act = CONTROL_SKIP, .is_dry_run = true};
         if (option != NULL)
             skip.task = bytes_of(strchr(option, '/'), strcspn(strchr(option, '/'), ")"));
-        if ((strstr(says, "move --input") != NULL && !can_move(scenario, run)) ||
+        if ((strstr(says, "move with a new input") != NULL && !can_move(scenario, run)) ||
             (strstr(says, "retry starts it now") != NULL && !control_send(scenario, retry)) ||
             (strstr(says, "continues without it") != NULL && !control_send(scenario, skip)))
             fail(scenario, "a recommended command is rejected", says);
@@ -367,8 +367,8 @@ static void advice_check(struct scenario *scenario)
         const char *words;
         uint8_t act;
     } advice[] = {{"; retry continues from there, ", CONTROL_RETRY},
-                  {"otherwise retry --task ", CONTROL_RETRY},
-                  {" skip (--task ", CONTROL_SKIP},
+                  {"otherwise retry (task ", CONTROL_RETRY},
+                  {" skip (task ", CONTROL_SKIP},
                   {"; skip continues", CONTROL_SKIP},
                   {"; retry continues from there;", CONTROL_RETRY},
                   {", skip without", CONTROL_SKIP},
@@ -387,7 +387,7 @@ static void advice_check(struct scenario *scenario)
         if (found == NULL)
             continue;
         const char *task = found + strlen(advice[i].words);
-        if (strstr(advice[i].words, "--task") != NULL)
+        if (strstr(advice[i].words, "(task") != NULL)
             control.task = bytes_of(task, strcspn(task, " )"));
         if (!control_send(scenario, control))
             fail(scenario, "a recommended command is rejected", says);

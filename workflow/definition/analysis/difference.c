@@ -202,7 +202,7 @@ static bool around_check(struct difference *difference, const struct task *task,
     const uint32_t there = tasks->there[around->index];
     const char *because = NULL;
     if (there == 0)
-        because = "is missing in the new version; map it to its replacement with --map";
+        because = "is missing in the new version; map it to its replacement";
     else if (counterpart_entry(tasks, around) != there)
         because = "is inside another task in the new version";
     else if (tasks->to->tasks[there]->kind != around->kind)

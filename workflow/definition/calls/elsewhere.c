@@ -92,9 +92,9 @@ static bool static_pack(const struct template *template, struct buffer *out)
         return true;
     }
     if (template->kind == TEMPLATE_MAP)
-        pack_map(out, (uint32_t) template->count);
+        pack_map(out, (uint32_t)template->count);
     else if (template->kind == TEMPLATE_ARRAY)
-        pack_array(out, (uint32_t) template->count);
+        pack_array(out, (uint32_t)template->count);
     else
         return false;
     for (size_t i = 0; i < template->count && is_static; i++) {
@@ -176,7 +176,7 @@ enum pawl_error compile_elsewhere(struct compile *compile, struct bytes node, st
     const enum pawl_error error =
         compile_fail(compile, node, PAWL_E_UNSUPPORTED,
                      "the function '%.*s' is not in the document, and nodes do not fetch "
-                     "functions; deploy with 'pawl def deploy', which embeds it",
+                     "functions; deploy with the command line, which embeds it",
                      TEXT_OF(*name));
     if (compile->findings != NULL)
         TRY(want(compile, node, *name, entry));

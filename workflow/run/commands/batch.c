@@ -127,10 +127,9 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
     if (batch_verb(asked) == NULL)
         return diag_fail(diag, PAWL_E_INVALID, "a batch does not support this command");
     if (asked->query.size == 0)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "missing query; pass --query to select the workflows");
+        return diag_fail(diag, PAWL_E_INVALID, "missing the query that selects the workflows");
     if (asked->control.act == CONTROL_MIGRATE && asked->control.version.size == 0)
-        return diag_fail(diag, PAWL_E_INVALID, "missing target version; pass --to VERSION");
+        return diag_fail(diag, PAWL_E_INVALID, "missing target version");
     if (asked->rate_s > RATE_S_MAX || batch_interval_us(asked) < INTERVAL_US_MIN)
         return diag_fail(
             diag, PAWL_E_INVALID,

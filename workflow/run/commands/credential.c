@@ -85,9 +85,9 @@ static enum pawl_error credential_check(struct decide *decide)
     TRY(rights_check(&credential->rights, diag));
     if (is_token != has_join(&credential->rights) || (is_token && credential->rights.count > 1) ||
         (!is_token && credential->nodes.count > 0))
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "the join permission belongs only to join tokens; create one with pawl "
-                         "cluster token create");
+        return diag_fail(
+            diag, PAWL_E_INVALID,
+            "the join permission belongs only to join tokens; create a join token instead");
     return PAWL_OK;
 }
 

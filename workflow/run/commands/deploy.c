@@ -51,7 +51,7 @@ static uint32_t unserved_pack(struct decide *decide, const struct definition *de
         (void)diag_fail(&diag, PAWL_OK, "no worker serves '%.*s' in namespace %.*s yet%s",
                         (int)type.size, (const char *)type.data, (int)space.size,
                         (const char *)space.data,
-                        connector_is_served(type) ? "; start pawl connect" : "");
+                        connector_is_served(type) ? "; start a connector" : "");
         warning_pack(buffer, &diag);
         count++;
     }

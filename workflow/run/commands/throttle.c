@@ -27,15 +27,14 @@ static enum pawl_error limit_remove(struct decide *decide, struct limit *limit)
                          "the definition '%.*s' declares the limits of '%.*s', so they remain; "
                          "deploy a version without them, or set other limits%s",
                          TEXT_OF(limit->by), TEXT_OF(type),
-                         is_paused ? "; 'pawl limit resume' ends a pause" : "");
+                         is_paused ? "; to end the pause, resume the limit" : "");
     if (limit->paused.count > 0 && !limit->whole.is_paused)
         return diag_fail(diag, PAWL_E_CONFLICT,
-                         "'%.*s' has no limits, but its key '%.*s' remains paused; run 'pawl limit "
-                         "resume' with the type and the key",
+                         "'%.*s' has no limits, but its key '%.*s' remains paused; resume the "
+                         "limit for that key",
                          TEXT_OF(type), TEXT_OF(paused[0]));
     return diag_fail(diag, PAWL_E_CONFLICT,
-                     "'%.*s' has no limits, but remains paused; run 'pawl limit resume'",
-                     TEXT_OF(type));
+                     "'%.*s' has no limits, but remains paused; resume the limit", TEXT_OF(type));
 }
 
 static enum pawl_error key_pause(struct decide *decide, struct limit *limit, bool is_paused)

@@ -48,7 +48,7 @@ static enum pawl_error control_check(struct decide *decide)
     if (id128_is_none(control->run) && control->workflow_id.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "missing run id or workflow id");
     if (control->act == CONTROL_MIGRATE && control->version.size == 0)
-        return diag_fail(diag, PAWL_E_INVALID, "missing target version; pass --to VERSION");
+        return diag_fail(diag, PAWL_E_INVALID, "missing target version");
     return PAWL_OK;
 }
 

@@ -210,7 +210,7 @@ static enum pawl_error run_new(struct decide *decide, const struct command *star
         return error;
     decide->decision->answer = value_null;
     return diag_fail(diag, error,
-                     "the workflow '%.*s' is running; give the fork its own id with --id, or end "
+                     "the workflow '%.*s' is running; give the fork its own workflow ID, or end "
                      "that workflow first",
                      (int)start->start.workflow_id.size,
                      (const char *)start->start.workflow_id.data);

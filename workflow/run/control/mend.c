@@ -271,7 +271,7 @@ enum pawl_error wf_skip(struct decide *decide, struct run *run)
         return token_skip(decide, run, found);
     return refuse_nothing(
         decide, count == 0 ? "the run is not waiting for anything there that can be skipped"
-                           : "the run is waiting at several tasks; select one with --task");
+                           : "the run is waiting at several tasks; specify one");
 }
 
 /* ---- giving up ---- */

@@ -41,9 +41,11 @@ enum obstacle {
     OBSTACLES,
 };
 static const char *const obstacle_texts[OBSTACLES] = {
-    [IS_MISSING] = "missing in that version: name its replacement with --map, or keep it",
-    [IS_ELSEWHERE] = "in a task that the run has not entered: use --map, or let it finish",
-    [IS_OTHERWISE] = "another kind of task in that version: use --map, or let it finish",
+    [IS_MISSING] = "missing in that version: map it to its replacement, or keep it",
+    [IS_ELSEWHERE] =
+        "in a task that the run has not entered: map it to another task, or let it finish",
+    [IS_OTHERWISE] =
+        "another kind of task in that version: map it to another task, or let it finish",
     [HAS_OTHER_BRANCHES] = "its branches differ, and have started: let it finish",
     [COMES_AGAIN] = "may be complete, but comes later in that version: rename it to run it again",
     [IS_PASSED] = "has not run, but comes earlier in that version: rename it to omit it",
@@ -51,8 +53,9 @@ static const char *const obstacle_texts[OBSTACLES] = {
     [HAS_CHILD] = "its child differs, and has started: migrate the child and retry, or cancel it",
     [HAS_EVENTS] = "its filters differ, and it has events already: let it finish, or skip it",
     [HAS_CHOSEN] = "its chosen case is ambiguous in that version: keep its cases, or move the run",
-    [LACKS_INPUT] = "its input is needed but no longer stored: pass --input",
-    [HAS_OLD_INPUT] = "its compensation needs an input with the values that were set: pass --input",
+    [LACKS_INPUT] = "its input is needed but no longer stored: specify the input",
+    [HAS_OLD_INPUT] =
+        "its compensation needs an input with the values that were set: specify the input",
 };
 
 /* Where the run is: a token, or where it has failed. */
@@ -76,7 +79,7 @@ struct migration {
     struct met { /* what is in the way */
         enum obstacle obstacle;
         uint32_t task;
-    } * met;
+    } *met;
     size_t met_count, met_capacity;
     bool is_input_taken;
 };
@@ -379,7 +382,7 @@ static enum pawl_error all_check(struct migration *migration)
     if (migration->decide->command->control.input.size == 0 || migration->is_input_taken)
         return PAWL_OK;
     return diag_fail(&migration->decide->decision->diag, PAWL_E_CONFLICT,
-                     "no task of the run restarts, so --input has no effect");
+                     "no task of the run restarts, so the input has no effect");
 }
 
 /* ---- what would be ---- */

@@ -62,9 +62,8 @@ static enum pawl_error input_choose(struct decide *decide, struct run *run,
     *number_out = token->row.value != 0 ? token->row.value : wf_token_top(token)->input;
     if (*number_out != 0)
         return PAWL_OK;
-    return diag_fail(
-        &decide->decision->diag, PAWL_E_CONFLICT,
-        "the current step has consumed its input; pass the input to continue with (--input)");
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the current step has consumed its input; specify the input to continue with");
 }
 
 /* Returns the depth of the outermost `try` around the goal that can run again, or 0. */

@@ -49,11 +49,10 @@ static enum pawl_error step_hold(struct decide *decide, struct run *run, struct 
 static enum pawl_error run_quarantine(struct decide *decide, struct run *run)
 {
     struct token whole_run = {.frame_count = 0}; /* the incident belongs to no single token */
-    const struct bytes detail =
-        wf_text(decide,
-                "the run is quarantined because of a defect in pawl (%s); pawl wf retry lifts the "
-                "quarantine, pawl wf terminate ends the run",
-                decide->context->defect->cause);
+    const struct bytes detail = wf_text(decide,
+                                        "the run is quarantined because of a defect in pawl (%s); "
+                                        "retry the run to lift the quarantine, or terminate it",
+                                        decide->context->defect->cause);
     if (detail.data == NULL)
         return PAWL_E_NO_MEMORY;
     for (struct token *token = run->tokens; token != NULL; token = token->next)
@@ -132,8 +131,8 @@ enum pawl_error wf_quarantine_defer(struct decide *decide)
     }
     id128_format(decide->quarantined, id);
     return diag_fail(&decide->decision->diag, PAWL_E_WAITS_FOR_PERSON,
-                     "run %s is quarantined; nothing was changed; lift the quarantine with pawl wf "
-                     "retry, or end the run with pawl wf terminate",
+                     "run %s is quarantined; nothing was changed; retry the run to lift the "
+                     "quarantine, or terminate it",
                      id);
 }
 

@@ -300,7 +300,7 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
     if (bytes_equal(event->type, BYTES_LITERAL(QUARANTINE_LIFT_NAME)))
         return diag_fail(&replay->decide->decision->diag, PAWL_E_CONFLICT,
                          "cannot fork from a step after a quarantine of the run; nothing was "
-                         "changed; choose an earlier step, or use pawl wf move");
+                         "changed; choose an earlier step, or move the run");
     if (control.act == 0)
         return otherwise(replay, event);
     control.version = value_map_string(event->value, BYTES_LITERAL("to"));

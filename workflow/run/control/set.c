@@ -111,7 +111,7 @@ static enum pawl_error data_choose(struct decide *decide, struct run *run, struc
         return PAWL_OK;
     return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                      count == 0 ? "the run is not at that task"
-                                : "the run is at several tasks; select one with --task");
+                                : "the run is at several tasks; specify one");
 }
 
 /* ---- what else is made of the same data ---- */
@@ -149,7 +149,7 @@ static enum pawl_error undos_check(struct decide *decide, struct run *run,
         if (reads)
             return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                              "the compensation of '%.*s' would still use the old input; move the "
-                             "run to that task with the correct --input",
+                             "run to that task with the correct input",
                              (int)name.size, (const char *)name.data);
     }
     return PAWL_OK;
@@ -284,7 +284,7 @@ enum pawl_error wf_set(struct decide *decide, struct run *run)
     struct token *first;
     if (control->variables.size == 0 && control->input.size == 0)
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
-                         "nothing to set; pass --variables or --input");
+                         "nothing to set; specify variables or an input");
     TRY(tokens_find(decide, run, &first));
     TRY(expecting_find(decide, run, first, &expecting));
     if (control->variables.size > 0)

@@ -99,7 +99,7 @@ enum pawl_error wf_limits_dissent(struct decide *decide, const struct definition
     if (wf_rules_are_of_person(&queues.limit))
         return diag_fail(
             dissent_out, PAWL_OK,
-            "an operator has set the limits of '%.*s'; those apply until 'pawl limit rm'",
+            "an operator has set the limits of '%.*s'; those apply until they are removed",
             TEXT_OF(type));
     for (size_t i = 0; i < queues.limit.declared.count; i++)
         if (!bytes_equal(declared[i].definition, definition->name) &&

@@ -1,0 +1,99 @@
+#include "programs/cli/workflow/history_table.h"
+
+#include "programs/common/shell/print.h"
+#include "proto/text/json.h"
+#include "workflow/definition/read/node.h"
+
+/* The titles are padded to their longest value, so that all pages align. */
+#define TIME_TITLE  "TIME                    "
+#define EVENT_TITLE "EVENT                      "
+
+enum { DETAILS_WIDTH = 120 - (sizeof TIME_TITLE + 1) - (sizeof EVENT_TITLE + 1) };
+
+static void part_append(struct buffer *out, const char *label, struct bytes value)
+{
+    struct bytes text;
+    if (value.size == 0 || value_kind_of(value) == VALUE_NULL)
+        return;
+    buffer_append(out, " ", out->size > 0);
+    buffer_append(out, label, strlen(label));
+    if (value_string(value, &text))
+        buffer_append(out, text.data, text.size);
+    else
+        json_write(value, JSON_COMPACT, out);
+}
+
+/* The type of an error would fill the line, so its message stands for it. */
+static struct bytes error_message(struct bytes event)
+{
+    static const char *const types[] = {"step-failed", "compensation-step-failed", "task-faulted",
+                                        "fault-caught", "workflow-faulted"};
+    const struct bytes error = value_map_part(event, BYTES_LITERAL("value"));
+    const struct bytes detail = value_map_part(error, BYTES_LITERAL("detail"));
+    for (size_t i = 0; i < sizeof types / sizeof types[0]; i++)
+        if (bytes_equal(value_map_string(event, BYTES_LITERAL("event")), bytes_string(types[i])))
+            return detail.size > 0 ? detail : value_map_part(error, BYTES_LITERAL("title"));
+    return bytes_of(NULL, 0);
+}
+
+static void summary_write(struct bytes event, struct buffer *out)
+{
+    const struct bytes attempt = value_map_part(event, BYTES_LITERAL("attempt"));
+    const struct bytes message = error_message(event);
+    int64_t number;
+    part_append(out, "", value_map_part(event, BYTES_LITERAL("task")));
+    part_append(out, "type=", value_map_part(event, BYTES_LITERAL("type")));
+    if (attempt.size > 0 && value_integer(attempt, &number) && number > 1)
+        part_append(out, "attempt=", attempt);
+    part_append(out, "dueAt=", value_map_part(event, BYTES_LITERAL("dueAt")));
+    part_append(out, "detail=", value_map_part(event, BYTES_LITERAL("detail")));
+    part_append(out, "actor=", value_map_part(event, BYTES_LITERAL("actor")));
+    if (message.size > 0)
+        part_append(out, "error=", message);
+    else
+        part_append(out, "value=", value_map_part(event, BYTES_LITERAL("value")));
+}
+
+/* Returns the size of the longest prefix that fits. A character of three or more bytes counts as
+ * two columns, which many of them take. */
+static size_t prefix_size(struct bytes text, size_t width_max)
+{
+    size_t width = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        width += text.data[i] >= 0xe0 ? 2 : (text.data[i] & 0xc0) != 0x80;
+        if (width > width_max)
+            return i;
+    }
+    return text.size;
+}
+
+static void row_pack(struct bytes event, struct buffer *out)
+{
+    struct buffer summary = {0};
+    summary_write(event, &summary);
+    if (prefix_size(buffer_bytes(&summary), DETAILS_WIDTH) < summary.size) {
+        summary.size = prefix_size(buffer_bytes(&summary), DETAILS_WIDTH - 3);
+        buffer_append(&summary, "...", 3);
+    }
+    pack_map(out, 3);
+    pack_pair_string(out, "time", value_map_string(event, BYTES_LITERAL("time")));
+    pack_pair_string(out, "event", value_map_string(event, BYTES_LITERAL("event")));
+    pack_pair_string(out, "summary", buffer_bytes(&summary));
+    buffer_done(&summary);
+}
+
+void history_table_print(struct bytes events, bool has_titles, bool is_wide)
+{
+    const struct column columns[] = {
+        {TIME_TITLE, "time"}, {EVENT_TITLE, "event"}, {"DETAILS", is_wide ? NULL : "summary"}, {0}};
+    struct buffer converted = {0}, rows = {0};
+    struct bytes event;
+    names_convert(API_HistoryEvent, events, &converted);
+    struct node_elements elements = node_elements_of(buffer_bytes(&converted));
+    pack_array(&rows, elements.left);
+    while (!is_wide && node_element_next(&elements, &event))
+        row_pack(event, &rows);
+    (has_titles ? table_print : rows_print)(buffer_bytes(is_wide ? &converted : &rows), columns);
+    buffer_done(&rows);
+    buffer_done(&converted);
+}

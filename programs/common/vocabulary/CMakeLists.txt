@@ -1,0 +1,2 @@
+pawl_room(vocabulary
+  ROOMS proto)

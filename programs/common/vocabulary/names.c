@@ -1,0 +1,183 @@
+#include "programs/common/vocabulary/names.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "proto/base/suggestion.h"
+#include "proto/messages/fence_text.h"
+#include "proto/value/value.h"
+
+enum name_flag {
+    OMIT_NULL = 1,
+    STRING = 2,  /* an integer becomes a string */
+    SECONDS = 4, /* become milliseconds */
+    FENCE = 8,   /* term, index and ordinal become one string */
+};
+
+/* A field of an object, or a value of an enumeration. The field "." is the enclosing object. */
+struct name {
+    const char *legacy, *standard; /* NULL ends a list */
+    enum api_schema schema;        /* of the field's value */
+    unsigned flags;
+};
+
+static const struct name *const schemas[API_COUNT] = {
+#define NAMES_FIELD(legacy, standard, schema, flags) {legacy, standard, API_##schema, flags}
+#define NAMES_VALUE(legacy, standard)                {legacy, standard, API_NONE, 0}
+
+#define NAMES_SCHEMA(schema, ...) [API_##schema] = (const struct name[]){__VA_ARGS__, {0}},
+#include "programs/common/vocabulary/names.def"
+};
+
+static const struct name *name_find(enum api_schema schema, struct bytes legacy)
+{
+    for (const struct name *at = schemas[schema]; at != NULL && at->legacy != NULL; at++)
+        if (bytes_equal(bytes_string(at->legacy), legacy))
+            return at;
+    return NULL;
+}
+
+struct bytes names_standard(enum api_schema schema, struct bytes name)
+{
+    const struct name *found = name_find(schema, name);
+    return found != NULL ? bytes_string(found->standard) : name;
+}
+
+const char *names_error_code(enum pawl_error error)
+{
+    const struct name *found = name_find(API_Problem_code, bytes_string(pawl_error_name(error)));
+    return found != NULL ? found->standard : pawl_error_name(error);
+}
+
+enum pawl_error names_history_type(struct bytes name, const char **legacy_out,
+                                   struct pawl_diag *diag)
+{
+    struct suggestion suggestion;
+    suggestion_begin(&suggestion);
+    for (const struct name *at = schemas[API_HistoryEventType]; at->legacy != NULL; at++) {
+        if (bytes_equal(name, bytes_string(at->standard)) ||
+            bytes_equal(name, bytes_string(at->legacy))) {
+            *legacy_out = at->legacy;
+            return PAWL_OK;
+        }
+        suggestion_offer(&suggestion, name, bytes_string(at->standard));
+    }
+    return diag_fail(diag, PAWL_E_INVALID, "there is no history event type '%.*s'%s",
+                     (int)(name.size < 100 ? name.size : 100), (const char *)name.data,
+                     suggestion.text);
+}
+
+/* ---- values ---- */
+
+static void convert(enum api_schema schema, struct bytes value, bool renames_fields,
+                    struct buffer *out);
+
+static uint64_t number_of(struct bytes map, const char *key)
+{
+    int64_t number = 0;
+    (void)value_integer(value_map_part(map, bytes_string(key)), &number);
+    return (uint64_t)number;
+}
+
+static bool is_fence_part(struct bytes key)
+{
+    return bytes_equal(key, BYTES_LITERAL("term")) || bytes_equal(key, BYTES_LITERAL("index")) ||
+           bytes_equal(key, BYTES_LITERAL("ordinal"));
+}
+
+static void fence_pack(struct bytes parts, struct buffer *out)
+{
+    const struct msg_fence fence = {.partition = (uint32_t)number_of(parts, "partition"),
+                                    .term = number_of(parts, "term"),
+                                    .index = number_of(parts, "index"),
+                                    .ordinal = (uint32_t)number_of(parts, "ordinal")};
+    char text[FENCE_TEXT_BYTES];
+    fence_format(&fence, text);
+    pack_text(out, text);
+}
+
+/* Returns the number of pairs that it has appended. */
+static uint32_t field_convert(const struct name *field, struct bytes value, struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(value);
+    struct value_head head;
+    char digits[24];
+    if (value_next(&cursor, &head) != PAWL_OK ||
+        ((field->flags & OMIT_NULL) != 0 && head.kind == VALUE_NULL) ||
+        ((field->flags & FENCE) != 0 && number_of(value, "index") == 0))
+        return 0;
+    pack_text(out, field->standard);
+    if ((field->flags & FENCE) != 0) {
+        fence_pack(value, out);
+    } else if ((field->flags & SECONDS) != 0 && head.kind == VALUE_INTEGER) {
+        pack_unsigned(out, (uint64_t)head.integer * 1000);
+    } else if ((field->flags & STRING) != 0 && head.kind == VALUE_INTEGER) {
+        snprintf(digits, sizeof digits, "%" PRId64, head.integer);
+        pack_text(out, digits);
+    } else if ((field->flags & STRING) != 0 && head.kind == VALUE_UNSIGNED) {
+        snprintf(digits, sizeof digits, "%" PRIu64, head.unsigned_integer);
+        pack_text(out, digits);
+    } else {
+        convert(field->schema, value, true, out);
+    }
+    return 1;
+}
+
+static void map_convert(enum api_schema schema, struct bytes map, bool renames_fields,
+                        struct buffer *out)
+{
+    const struct name *fence = renames_fields ? name_find(schema, BYTES_LITERAL(".")) : NULL;
+    struct value_cursor cursor = value_cursor_of(map);
+    struct value_head key;
+    struct buffer pairs = {0};
+    struct bytes value;
+    uint32_t count = 0;
+    out->is_failed |= value_next(&cursor, &key) != PAWL_OK;
+    while (value_next(&cursor, &key) == PAWL_OK && value_take(&cursor, &value) == PAWL_OK) {
+        const struct name *field = name_find(schema, key.bytes);
+        if (field != NULL && renames_fields) {
+            count += field_convert(field, value, &pairs);
+        } else if (fence == NULL || !is_fence_part(key.bytes)) {
+            pack_string(&pairs, key.bytes);
+            convert(field != NULL ? field->schema : API_NONE, value, renames_fields, &pairs);
+            count++;
+        }
+    }
+    if (fence != NULL)
+        count += field_convert(fence, map, &pairs);
+    pack_map(out, count);
+    buffer_append(out, pairs.data, pairs.size);
+    out->is_failed |= pairs.is_failed;
+    buffer_done(&pairs);
+}
+
+static void convert(enum api_schema schema, struct bytes value, bool renames_fields,
+                    struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(value);
+    struct value_head head;
+    struct bytes element;
+    if (schema == API_NONE || value.size == 0 || value_next(&cursor, &head) != PAWL_OK)
+        head.kind = VALUE_NULL;
+    if (head.kind == VALUE_STRING) {
+        pack_string(out, names_standard(schema, head.bytes));
+    } else if (head.kind == VALUE_MAP) {
+        map_convert(schema, value, renames_fields, out);
+    } else if (head.kind == VALUE_ARRAY) {
+        pack_array(out, head.count);
+        for (uint32_t i = 0; i < head.count && value_take(&cursor, &element) == PAWL_OK; i++)
+            convert(schema, element, renames_fields, out);
+    } else {
+        buffer_append(out, value.data, value.size);
+    }
+}
+
+void names_convert(enum api_schema schema, struct bytes value, struct buffer *out)
+{
+    convert(schema, value, true, out);
+}
+
+void names_convert_values(enum api_schema schema, struct bytes value, struct buffer *out)
+{
+    convert(schema, value, false, out);
+}

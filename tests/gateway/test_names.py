@@ -1,0 +1,224 @@
+"""`pawl` has the names of the HTTP API, and the API's messages name no command of `pawl`."""
+import json
+import os
+import pathlib
+import re
+import subprocess
+
+import names
+from cluster import SUPPORT, wait_until
+from gateway import Gateway
+
+# A user's data that looks like the cluster's own.
+DATA = {'says': 'asked-for', 'endedAt': None, 'by': 7, 'event': 'undo-failed', 'freeBytes': 2048,
+        'fault': {'because': 'free', 'index': 3}, 'wide': '語' * 200}
+SAGA = '''document: { dsl: '1.0.3', namespace: shop, name: saga, version: '1.0.0' }
+do:
+  - book: { call: book, metadata: { pawl: { compensate: { call: release } } } }
+  - pay: { call: pay }
+'''
+YEARLY = '''document: { dsl: '1.0.3', namespace: shop, name: yearly, version: '1.0.0' }
+schedule: { cron: '0 6 1 1 *' }
+do: [rest: { wait: PT1S }]
+'''
+SHOP = '/v1/namespaces/shop/'
+ROUTES = {
+    'wf show done': SHOP + 'workflows/done',
+    'wf show open': SHOP + 'workflows/open',
+    'wf history done': SHOP + 'workflows/done/history',
+    'wf why open': SHOP + 'workflows/open/why',
+    'wf ls': SHOP + 'workflows',
+    'incident ls': SHOP + 'incidents',
+    'batch ls': SHOP + 'batches',
+    'schedule ls': SHOP + 'schedules',
+    'limit ls': SHOP + 'limits',
+    'quota ls': '/v1/quotas',
+    'retention ls': SHOP + 'retention',
+    'worker ls': SHOP + 'workers',
+    'auth ls': '/v1/credentials',
+    'auth whoami': '/v1/whoami',
+    'audit': '/v1/audit',
+    'cluster status': '/v1/cluster',
+}
+CHANGING = {'message', 'freeBytes', 'storedBytes', 'lag'}  # between two requests
+ONLY_IN_THE_API = {'fullScan', 'previous', 'next'}  # the command reads all pages
+# The code whose messages can reach an HTTP response, and the files in it whose messages cannot.
+REACHING_HTTP = ('workflow', 'node/replica', 'node/daemon/health.c', 'proto/base', 'client/core',
+                 'client/lib', 'programs/common/admin', 'programs/common/authoring',
+                 'programs/common/shell/stats_channel.c', 'programs/stats/serve.c',
+                 *(f'programs/gateway/{folder}' for folder in
+                   ('http', 'routes', 'service', 'workers', 'authoring', 'openapi', 'base')))
+NOT_RESPONSES = ('client/lib/access.c', 'programs/gateway/http/listener.c',
+                 'programs/gateway/authoring/child.h')
+NOT_MESSAGES = ('"pawl cluster prepare"', '"pawl gateway"', '<code>--console')
+
+
+def keep(value, like):
+    """Returns `value` with only the fields of `like`, and without those that keep changing."""
+    if isinstance(value, dict) and isinstance(like, dict):
+        return {key: type(item) if key in CHANGING else keep(item, like[key])
+                for key, item in value.items() if key in like and key not in ONLY_IN_THE_API}
+    if isinstance(value, list) and isinstance(like, list) and len(value) == len(like):
+        return [keep(*pair) for pair in zip(value, like)]
+    return value
+
+
+def fill(test, pawl):
+    pawl('def', 'deploy', test.write('saga.yaml', SAGA), test.write('yearly.yaml', YEARLY),
+         os.path.join(SUPPORT, 'ask.yaml'))
+    test.spawn('worker', test.words('run', '--type', 'book,release', '--', 'cat', namespace='shop'))
+    failing = test.spawn('failing', test.words('run', '--type', 'bank.charge', '--', 'false',
+                                               namespace='shop'))
+    pawl('limit', 'set', 'pay', 'running=1')
+    pawl('quota', 'set', 'open=10')
+    pawl('retention', 'set', '1d')
+    pawl('wf', 'start', 'ask', '--id', 'stuck')
+    for name in ('done', 'open'):
+        pawl('wf', 'start', 'saga', '--id', name, '-i', json.dumps(DATA))
+        wait_until('the second step', lambda name=name: "'pay'" in pawl('wf', 'why', name).out)
+    pawl('batch', 'cancel', '--query', 'id = done', '--yes')
+    assert test.pawl('wf', 'result', 'done', namespace='shop').code == 7
+    wait_until('the batch', lambda: 'completed' in pawl('batch', 'ls').out)
+    stuck = test.pawl('wf', 'result', 'stuck', namespace='shop')
+    assert (stuck.code, stuck.err.split(':')[0]) == (8, 'error[PAWL_INCIDENT_OPEN]')
+    failing.terminate()
+    failing.wait()
+    wait_until('the worker to leave', lambda: 'bank.charge' not in pawl('worker', 'ls').out)
+
+
+def check_json(test, pawl):
+    gateway = Gateway(test).start()
+    for command, route in ROUTES.items():
+        printed = pawl(*command.split(), '-o', 'json', '--names', 'standard').json
+        response = gateway.get(route)
+        assert response.status == 200, response
+        assert keep(printed, response.json) == keep(response.json, response.json), command
+        default = pawl(*command.split(), '-o', 'json').json
+        assert keep(default, printed) != keep(printed, printed), command
+    feed = gateway.get(SHOP + 'events').json
+    *events, page = map(json.loads,
+                        pawl('events', '-o', 'json', '--names', 'standard').out.splitlines())
+    assert events == feed['events']
+    assert set(page) == {'next', 'missingUpToIndex', 'restoredToIndex'}
+    top = pawl('top', '--every', '1ms', '-o', 'json', '--names', 'standard').json
+    assert (top['openIncidents'], top['causes'][0]['countCapped']) == (1, False)
+    assert {'waitingCapped', 'busySlots'} <= set(top['steps'][0])
+    for option, code in (('legacy', 'PAWL_WAITS_FOR_PERSON'), ('standard', 'INCIDENT_OPEN')):
+        stuck = test.pawl('wf', 'result', 'stuck', '-o', 'json', '--names', option,
+                          namespace='shop')
+        assert json.loads(stuck.err)['code'] == code
+
+
+def check_tables(pawl):
+    pattern = names.legacy_pattern(names.read_table())
+    for command in (*ROUTES, 'node status', 'events', 'wf history done --wide', 'top --every 1ms'):
+        text = pawl(*command.split()).out.replace(compact(DATA), '')
+        if command != 'wf history done':  # it has a part of DATA
+            assert not pattern.findall(text), command
+        assert not re.search(r'Bytes: \d+$', text, re.MULTILINE), command
+    assert re.search(r'DISK FREE.*\n.* [\d.]+ [MGT]iB ', pawl('cluster', 'status').out)
+    assert compact(DATA) in pawl('wf', 'show', 'done').out
+    history = pawl('wf', 'history', 'done').out
+    assert max(len(line) + line.count('語') for line in history.splitlines()) in (119, 120)
+    assert {'step-dispatched', 'operator-request', 'compensation-step-completed'} <= {
+        line.split()[1] for line in history.splitlines()}
+    wide = pawl('wf', 'history', 'done', '--wide').out
+    assert all(part in wide for part in (compact(DATA), ' fence=', ' assignee='))
+
+
+def compact(value):
+    return json.dumps(value, separators=(',', ':'), ensure_ascii=False)
+
+
+def check_input(test, pawl):
+    for name in ('operator-request', 'asked-for'):
+        event = json.loads(pawl('events', '--type', name, '-o', 'json').out.splitlines()[0])
+        assert event['event'] == 'asked-for'
+    typo = test.pawl('events', '--type', 'step-completed,operator-requests')
+    assert (typo.code, "did you mean 'operator-request'" in typo.err) == (1, True)
+    for kind in ('user', 'person'):
+        pawl('auth', 'create', kind, '--kind', kind, '--can', 'serve:a', '--out', test.path(kind))
+        assert 'kind: user' in pawl('auth', 'whoami', '--connection', test.path(kind)).out
+    nothing = test.pawl('wf', 'set', 'open', namespace='shop')
+    assert 'hint: pass --variables or --input' in nothing.err
+
+
+def check_variable_and_archive(test, pawl):
+    test.environment['PAWL_NAMES'] = 'new'
+    wrong = test.pawl('wf', 'ls')
+    assert (wrong.code, 'PAWL_NAMES' in wrong.err) == (2, True)
+    test.environment['PAWL_NAMES'] = 'standard'
+    assert 'instances' in pawl('wf', 'ls', '-o', 'json', '--names', 'legacy').json
+    expected = {'events': pawl('wf', 'history', 'done', '-o', 'json').json['events'],
+                'workflow': pawl('wf', 'show', 'done', '-o', 'json').json, 'isWhole': True}
+    assert 'finishedAt' in expected['workflow']
+    assert expected['workflow']['input'] == expected['events'][0]['value'] == DATA
+    wait_until('the archive', lambda: pawl('archive', test.path('old'), '--older-than', '1s').out)
+    [file] = pathlib.Path(test.path('old')).iterdir()
+    assert json.loads(subprocess.check_output(['zstdcat', file])) == expected
+
+
+def test_the_command_line_has_the_names_of_the_api(test):
+    def pawl(*words):
+        return test.pawl_ok(*words, namespace='shop')
+    test.cluster(1).form()
+    fill(test, pawl)
+    check_json(test, pawl)
+    check_tables(pawl)
+    check_input(test, pawl)
+    check_variable_and_archive(test, pawl)
+
+
+def test_the_generated_names_are_current():
+    for path, text in names.generated_files().items():
+        is_current = path.read_text() == text
+        assert is_current, f'{path} is outdated; run scripts/generate'
+
+
+def strings(source):
+    """Returns the string literals of C source, with adjacent ones joined."""
+    tokens = re.findall(r'''/\*.*?\*/|'(?:\\.|[^'\\])'|((?:"(?:\\.|[^"\\])*"\s*)+)''', source, re.S)
+    return [re.sub(r'(?<!\\)"\s+"', '', token).strip() for token in tokens if token]
+
+
+def strings_reaching_http():
+    paths = [path for top in REACHING_HTTP
+             for path in (names.ROOT / top, *(names.ROOT / top).rglob('*'))
+             if path.suffix in ('.c', '.h', '.def')]
+    assert len(paths) > 300
+    return [text for path in paths if str(path.relative_to(names.ROOT)) not in NOT_RESPONSES
+            for text in strings(path.read_text())]
+
+
+def test_messages_that_reach_http_name_no_option_or_command():
+    reference = (names.ROOT / 'docs/reference/cli.md').read_text()
+    nouns = '|'.join(re.findall(r'^## pawl (\w+)$', reference, re.MULTILINE))
+    pattern = re.compile(rf'(?<![\w-])--[a-z]|\bpawl ({nouns})\b')
+    planted = strings('f("run pawl "\n  "wf ls"); /* "--a" */ g(\'"\', "pass --to", "pawl runs")')
+    assert len(list(filter(pattern.search, planted))) == 2
+    assert [text for text in strings_reaching_http()
+            if pattern.search(text) and not any(part in text for part in NOT_MESSAGES)] == []
+
+
+def test_every_hint_belongs_to_a_message():
+    source = (names.ROOT / 'programs/common/vocabulary/hints.c').read_text()
+    fragments = re.findall(r'^    \{"(.+?)",', source, re.MULTILINE)
+    messages = '\n'.join(strings_reaching_http())
+    assert len(fragments) > 20
+    assert [fragment for fragment in fragments if fragment not in messages] == []
+
+
+def test_the_manual_teaches_only_standard_names():
+    pattern = names.legacy_pattern(names.read_table())
+    assert pattern.findall('`asked-for` or "setBackTo", not missingUpToIndex') == [
+        'asked-for', 'setBackTo']
+    pages = [page for page in (names.ROOT / 'README.md', *(names.ROOT / 'docs').rglob('*.md'))
+             if page.name != 'legacy-names.md' and page.parent.name != 'internals']
+    assert [(page.name, name) for page in pages for name in
+            pattern.findall(re.sub(r'PAWL_E_\w+', '', page.read_text()))] == []
+
+
+def test_every_history_event_type_is_explained():
+    page = (names.ROOT / 'docs/reference/history-events.md').read_text()
+    assert (re.findall(r'^\| `(.+?)` \| \w', page, re.MULTILINE)
+            == names.read_schemas()['HistoryEventType']['enum'])
