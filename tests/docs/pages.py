@@ -54,6 +54,8 @@ def unlisted_guarantees(page, code):
 def unknown_messages(page, code):
     """The first cell of each row quotes an error code or a fragment of a message in the code."""
     code = re.sub(r'"\s*\n\s*"', "", code)
+    for legacy, standard in re.findall(r'NAMES_VALUE\("([A-Z_]+)", "([A-Z_]+)"\)', code):
+        code = code.replace(f"PAWL_ERROR({legacy},", f"PAWL_ERROR({standard},")
     cells = re.findall(r"^\| (`.*?`) \|", page, re.M)
     quoted = [text for cell in cells for text in re.findall(r"`(.+?)`", cell)]
     return [f"no program prints '{text}'" for text in quoted

@@ -1,5 +1,6 @@
 """The README, the tutorial and the guides show the files as they are, and their commands work."""
 import contextlib
+import http.client
 import os
 import pathlib
 import re
@@ -9,6 +10,7 @@ import subprocess
 import pytest
 
 from cluster import ROOT, wait_until
+from gateway import Response
 
 pytestmark = pytest.mark.release
 
@@ -71,12 +73,74 @@ def test_the_worker_of_the_library_guide(test):
     assert '{"said":"hello"}' in run_shell(test, 'library', path + blocks(page, 'sh')[0])
 
 
-@pytest.mark.timeout(1500)
+def normalised(text):
+    """Masks what differs between two runs. A signal may or may not overtake the first steps."""
+    for pattern, mask in ((r'^note: .* until the workflow reaches .*\n', ''),
+                          (r'[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}', 'ID'),
+                          (r'\d{4}-\d\d-\d\dT[\d:.]+Z', 'TIME'),
+                          (r'\d+ (s|minutes|hours|days)\b', 'DURATION'),
+                          (r'leader: n\d', 'leader: NODE'), (r' +$', ''), (r' +', ' ')):
+        text = re.sub(pattern, mask, text, flags=re.M)
+    return text
+
+
+def matches(output, shown):
+    """Three dots stand for any lines, or for the rest of one. An indented line is a wrapped one."""
+    parts = re.split(r'^\.\.\.\n', normalised(shown.replace('\n    ', ' ')), flags=re.M)
+    patterns = ['.*\n'.join(map(re.escape, part.split('...\n'))) for part in parts]
+    return re.fullmatch(r'(?:.*\n)*?'.join(patterns), normalised(output)) is not None
+
+
+def test_the_check_of_shown_output_can_fail():
+    assert matches('a 1 s\nb\nc\n', 'a 2 s\n...\nc\n')
+    assert matches('a b c\n', 'a\n    b ...\n')
+    assert not matches('a b\nc\n', 'a ...\n')
+    assert not matches('a\nb\nc\n', 'a\nc\n')
+    assert not matches('a\nb\nc\n', 'c\n...\na\n')
+
+
+def check_console(dev_log):
+    """The link logs in, and the console's session sees the four orders."""
+    address, link = re.search(r'http://(\S+)(/v1/login\S+)', dev_log).groups()
+    with contextlib.closing(http.client.HTTPConnection(address)) as browser:
+        browser.request('GET', link)
+        login = Response(browser.getresponse())
+        assert login.headers['Location'] == '/'
+        browser.request('GET', '/v1/namespaces/default/workflows',
+                        headers={'Cookie': login.headers['Set-Cookie'].partition(';')[0]})
+        assert len(Response(browser.getresponse()).json['workflows']) == 4
+
+
 def test_the_tutorial(test):
     assert blocks('docs/start.md', 'yaml') == [example('tutorial/order.yaml')]
-    test.defer(lambda: subprocess.run(['scripts/cluster', 'down', test.path('pawl-tutorial')],
-                                      cwd=ROOT, capture_output=True, check=False))
-    output = run_shell(test, 'tutorial', ''.join(blocks('docs/start.md', 'sh')))
+    page = pathlib.Path(ROOT, 'docs/start.md').read_text()
+    (path, _), *commands, (clean_up, _) = re.findall(
+        r'^```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```$)?', page, re.S | re.M)
+    terminals = {}
+
+    def log(name):
+        return pathlib.Path(test.path(f'{name}.log')).read_text()
+
+    for number, (script, text) in enumerate(commands):
+        shown, name = text.replace('/tmp/', test.path('')), script.split()[1]
+        if name in ('dev', 'run'):
+            terminals[name] = start_shell(test, name, f'{path}exec {script}')
+            wait_until(script, lambda name=name, shown=shown: matches(log(name), shown))
+        elif script.startswith(('pawl wf why', 'pawl cluster status')):  # a reader takes longer
+            wait_until(script, lambda script=script, shown=shown:
+                       matches(run_shell(test, 'look', path + script), shown))
+        else:
+            output = run_shell(test, f'step-{number}', path + script)
+            assert matches(output, shown), output
+            assert 'history' not in script or max(map(len, output.splitlines())) <= 120
+    wait_until('the killed node to restart', lambda: 'is being restarted' in log('dev'))
+    check_console(log('dev'))
+    for name in ('run', 'dev'):
+        terminals[name].send_signal(signal.SIGINT)
+        assert terminals[name].wait() == 0
+    run_shell(test, 'clean-up', clean_up)
+    assert 'dev' not in test.pawl_ok('context', 'ls').out
+    output = log('run')
 
     def steps(workflow):
         return re.findall(rf'{workflow}: (reserve|charge|ship|refund|release) {{', output)
