@@ -138,7 +138,7 @@ static enum pawl_error part_add(struct call *call, struct request *request, stru
         if (value_map_string(value, KEY("contentType")).size > 0)
             type = value_map_string(value, KEY("contentType"));
     }
-    TRY(binary_unpack(call, value, type, &part.data));
+    TRY(binary_unpack(call, value, is_marked ? type : KEY(""), &part.data));
     if (part.data.data == NULL)
         TRY(occurrence_encode(call, name, value, options, &part.data));
     if (!is_one_line(name) || !is_one_line(filename) || !is_one_line(type))
@@ -239,7 +239,7 @@ enum pawl_error body_set(struct call *call, struct request *request, struct byte
 {
     struct buffer text = {0};
     const bool is_string = value_kind_of(value) == VALUE_STRING;
-    const bool is_marked = binary_is_marked(value);
+    bool is_marked = binary_is_marked(value);
     if (strcmp(request->method, "HEAD") == 0)
         return call_refuse(call, "configuration", "a HEAD request cannot have a body");
     TRY(request_header(call, request, KEY("Content-Type"),
@@ -250,9 +250,12 @@ enum pawl_error body_set(struct call *call, struct request *request, struct byte
     const char *const header = request_find_header(request, "content-type")->value;
     const struct bytes type = bytes_of(header, strlen(header));
     request->has_body = true;
+    /* JSON and forms can carry the mark as data, and an OpenAPI document can ask for base64. */
+    is_marked = is_marked && !content_is_json(type) && !content_is(type, CONTENT_FORM);
     if (is_marked)
         TRY(marked_check(call, value, false));
-    if (is_marked || request_find_header(request, "content-transfer-encoding") == NULL)
+    if (is_marked || (is_string && fields.size == 0 &&
+                      request_find_header(request, "content-transfer-encoding") == NULL))
         TRY(binary_unpack(call, value, type, &request->body));
     if (request->body.data != NULL)
         return PAWL_OK;

@@ -199,6 +199,10 @@ static void test_bodies(void **state)
         {"content: {multipart/form-data: {encoding: {g: {contentType: text/csv}}, schema: {allOf: "
          "[{properties: {f: {format: binary}, g: {type: array, items: {format: binary}}}}]}}}",
          "{f: x, g: [y]}", "| file f [application/octet-stream] x | file g [text/csv] y"},
+        {"content: {multipart/form-data: {encoding: {f: {contentType: image/png}}}}", "{f: YWJj}",
+         "| part f [image/png] YWJj"},
+        {"content: {image/png: {schema: {format: byte}}}", "{body: YWJj}", "image/png | YWJj"},
+        {"content: {image/png: {}}", "{body: {$base64: YWJj}}", "image/png | abc"},
         {"content: {multipart/form-data: {schema: {$ref: '#/s'}}}", "{a: 1}", "!$ref '#/s'"},
         {"$ref: '#/b'", "{}", "!$ref '#/b'"},
     };
