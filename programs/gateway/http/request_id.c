@@ -60,6 +60,13 @@ static void hash_end(crypto_generichash_state *state, uint64_t time_ms, char tex
     id128_format(id, text_out);
 }
 
+static bool is_default(const struct parameter *parameter, const char *text)
+{
+    if (text == NULL || parameter->fallback != NULL)
+        return text == NULL || strcmp(text, parameter->fallback) == 0;
+    return parameter->shape->type == SHAPE_BOOLEAN && strcmp(text, "false") == 0;
+}
+
 /* Defaults are left out, so that a parameter of a later release does not change the alias. */
 static void meaning_add(struct exchange *exchange, crypto_generichash_state *state)
 {
@@ -70,7 +77,7 @@ static void meaning_add(struct exchange *exchange, crypto_generichash_state *sta
     for (uint32_t i = 0; i < request->operation->parameter_count; i++) {
         const struct parameter *parameter = &request->operation->parameters[i];
         const char *text = exchange->input.parameters[i];
-        if (parameter->location != IN_HEADER && text != NULL && text != parameter->fallback) {
+        if (parameter->location != IN_HEADER && !is_default(parameter, text)) {
             part_add(state, bytes_string(parameter->name));
             part_add(state, bytes_string(text));
         }
