@@ -171,8 +171,10 @@ def test_other_content_under_a_known_key(test):
     for run, value in ((first['run'], 1), (other, 1), (other, 2)):
         send('setRunData', 'k', f'{{"variables": {{"a": {value}}}}}', run=run)
         assert api.getRun(run=run)['variables'] == {'a': value}
-    send('setRunData', 'k', '{"variables": {"a": 1}}', run=other, dryRun=False)  # a default
-    assert api.getRun(run=other)['variables'] == {'a': 2}
+    send('terminateRun', 'k', '{}', run=other)
+    deleted = send('deleteRun', 'k', '', run=other)
+    assert deleted.status == 200
+    assert send('deleteRun', 'k', '', run=other, dryRun=False).json == deleted.json  # a default
     assert len({send('createCredential', key, f'{{"permissions": ["{verb}"]}}').json['token']
                 for key, verb in (('k', 'read'), ('k', 'start'), ('k' * 999, 'read'),
                                   ('', 'read'), ('', 'read'))}) == 5
