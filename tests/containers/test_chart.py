@@ -11,10 +11,11 @@ from images import cluster_tool, run, tool
 
 CHART = os.path.join(ROOT, 'packaging', 'helm', 'pawl')
 ALL_VALUES = os.path.join(ROOT, 'tests', 'containers', 'all-values.yaml')
+KUBERNETES = '--kube-version=1.34.0'  # a Helm from go install assumes 1.20
 
 
 def render(*options, release='pawl', chart=CHART):
-    text = run(tool('helm'), 'template', release, chart, *options)
+    text = run(tool('helm'), 'template', KUBERNETES, release, chart, *options)
     objects = [found for found in yaml.safe_load_all(text) if found]
     named = {(found['kind'], found['metadata']['name']): found for found in objects}
     assert len(named) == len(objects)
@@ -44,8 +45,8 @@ def test_the_packaged_chart_passes_lint_and_contains_the_alerts(tmp_path):
     ('connectors[0].namespace=a,connectors[0].credential.key=a,'
      'connectors[1].namespace=a,connectors[1].credential.key=b', 'twice')])
 def test_a_wrong_value_is_rejected_by_name(setting, named):
-    ended = subprocess.run([tool('helm'), 'template', CHART, '--set', setting], text=True,
-                           capture_output=True, check=False)
+    ended = subprocess.run([tool('helm'), 'template', KUBERNETES, CHART, '--set', setting],
+                           text=True, capture_output=True, check=False)
     assert ended.returncode != 0 and named in ended.stderr, ended.stderr
 
 
