@@ -10,6 +10,7 @@ pawl_test(workflow_shares_test SOURCES run/shares_test.c ROOMS workflow LIBRARIE
 pawl_test(workflow_definition_test SOURCES definition/definition_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_lint_test SOURCES definition/lint_test.c ROOMS workflow)
+pawl_test(workflow_dead_code_test SOURCES definition/dead_code_test.c ROOMS workflow)
 pawl_test(workflow_trial_test SOURCES definition/trial_test.c ROOMS trial)
 pawl_test(workflow_chart_test SOURCES definition/chart_test.c ROOMS workflow)
 pawl_test(workflow_difference_test SOURCES definition/difference_test.c ROOMS workflow LIBRARIES

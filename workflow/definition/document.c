@@ -1,6 +1,8 @@
 #include "workflow/definition/document.h"
 
 #include "proto/messages/peer_messages.h"
+#include "workflow/definition/analysis/connector_check.h"
+#include "workflow/definition/analysis/dead_code.h"
 #include "workflow/definition/analysis/trap.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/function.h"
@@ -332,8 +334,11 @@ enum pawl_error compile_document(struct compile *compile)
     CHECK(compile, compile_limits(compile));
     if (compile_is_new(compile))
         CHECK(compile, compile_depth_check(compile));
-    if (compile->findings != NULL && compile->findings->error_count == 0)
+    if (compile->findings != NULL && compile->findings->error_count == 0) {
         TRY(traps_find(compile));
+        TRY(dead_code_find(compile));
+        TRY(connector_arguments_check(compile));
+    }
     struct definition *definition = compile->definition;
     definition->task_count = compile->task_count;
     definition->tasks = arena_array(compile->arena, compile->task_count, sizeof(struct task *));

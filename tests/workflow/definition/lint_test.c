@@ -205,7 +205,8 @@ static void test_trap_is_warned_of(void **state)
               "       catch: { retry: { limit: { attempt: { count: 1, duration: PT1S } } },\n"
               "                do: [ { g: { call: x } } ] } }\n",
          {{3, 3, "'a' has no timeout"}, {8, 25, "'g' has no timeout"}}},
-        {PATIENT "do:\n- a: { try: [], catch: { retry: {} } }\n", {{4, 33, "retries forever"}}},
+        {PATIENT "do:\n- a: { try: [], catch: { retry: {} } }\n",
+         {{4, 17, "can never run"}, {4, 33, "retries forever"}}},
         {HEAD "do:\n- a: { listen: { to: { one: { with: { type: paid } } } } }\n",
          {{3, 3, "if no event arrives"}}},
         {HEAD "use: { extensions: [ { e: { extend: call, after: [] } } ] }\n"

@@ -1,0 +1,170 @@
+/* The linter reports what can never run, once for each cause, and nothing that can. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "workflow/definition/definition.h"
+#include "workflow/definition/read/finding.h"
+#include "workflow/tasks/kinds.h"
+
+#define WAIT       "{ w: { wait: PT1S } }"
+#define END        "{ e: { wait: PT1S, then: end } }"
+#define RAISE      "{ r: { raise: { error: { type: runtime, status: 500 } } } }"
+#define THEN_B(a)  "do: [ { a: { " a " } }, { b: { wait: PT1S } } ]"
+#define HTTP(with) THEN_B("call: http, with: { " with " }")
+
+struct row {
+    const char *document;
+    const char *warning; /* part of the only pedantic one; NULL: there is none */
+};
+
+static bool is_as_expected(const struct row *row)
+{
+    char text[1000];
+    struct arena arena = {0};
+    struct findings found;
+    struct definition *definition;
+    size_t count = 0;
+    snprintf(text, sizeof text,
+             "document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0' }\n%s\n",
+             row->document);
+    assert_int_equal(definition_lint((struct definition_text){.source = bytes_string(text)},
+                                     task_kinds, &arena, &found, &definition),
+                     PAWL_OK);
+    bool is_right = found.error_count == 0;
+    for (size_t i = 0; i < found.count; i++) {
+        const struct finding *finding = &found.finding[i];
+        count += finding->is_pedantic;
+        if (finding->is_pedantic && row->warning != NULL)
+            is_right &= strstr(finding->diag.text, row->warning) != NULL && finding->diag.line > 1;
+    }
+    is_right &= count == (row->warning != NULL);
+    if (!is_right)
+        print_error("%s\n", row->document);
+    for (size_t i = 0; i < found.count && !is_right; i++)
+        print_error("  %d: %s\n", found.finding[i].diag.line, found.finding[i].diag.text);
+    definition_free(definition);
+    arena_done(&arena);
+    return is_right;
+}
+
+static void rows_check(const struct row *rows, size_t count)
+{
+    size_t failures = 0;
+    for (size_t i = 0; i < count; i++)
+        failures += !is_as_expected(&rows[i]);
+    assert_int_equal(failures, 0);
+}
+
+static void test_constant_conditions(void **state)
+{
+    static const struct row rows[] = {
+        {THEN_B("wait: PT1S, if: 'false'"), "'a' can never run: its 'if' is always false"},
+        {THEN_B("wait: PT1S, if: '${ 1 > 2 or null }'"), "its 'if' is always false"},
+        {THEN_B("wait: PT1S, if: .x"), NULL},
+        {THEN_B("wait: PT1S, if: 'now < 1'"), NULL},
+        {THEN_B("wait: PT1S, if: $context.x == null"), NULL},
+        {THEN_B("wait: PT1S, if: .x = 1"), "'if' is always true, because '=' assigns"},
+        {THEN_B("switch: [ { x: { when: '.s = \"ok\"', then: end } } ]"), "compare with '=='"},
+        {THEN_B("switch: [ { x: { when: 'false', then: b } } ]"), "the case 'x' can never run"},
+        {THEN_B("switch: [ { x: { when: .n, then: b } }, { y: { when: .n, then: end } } ]"),
+         "'y' can never run: an earlier case has the same"},
+        {THEN_B("switch: [ { x: { when: '\"no\"', then: b } }, { y: { when: .n, then: end } } ]"),
+         "'y' can never run: the 'when' of another case is always true"},
+        {THEN_B("switch: [ { x: { then: end } }, { y: { when: 'true', then: b } } ]"),
+         "the case 'x' can never run"},
+        {THEN_B("switch: [ { x: { when: .n, then: end } }, { y: { when: 'true', then: b } } ]"),
+         NULL},
+        {THEN_B("for: { in: [] }, do: [ " WAIT " ]"), "the body of 'a' can never run"},
+        {THEN_B("for: { in: .x }, while: 'false', do: [ " WAIT " ]"), "'while' is always false"},
+        {THEN_B("try: [ " WAIT " ], catch: { when: 'false' }"), "the catch of 'a' can never run"},
+        {THEN_B("try: [ " WAIT " ], catch: { exceptWhen: 'true' }"), "'exceptWhen' is always"},
+    };
+    (void)state;
+    rows_check(rows, sizeof rows / sizeof *rows);
+}
+
+static void test_tasks_after_one_that_never_continues(void **state)
+{
+    static const char blocked[] = "'b' can never run: 'a' never continues to it";
+    static const struct row rows[] = {
+        {THEN_B("do: [ " WAIT ", " END " ]"), blocked},
+        {THEN_B("do: [ { c: { do: [ " RAISE " ] } } ]"), blocked},
+        {THEN_B("do: [ { c: { wait: PT1S, then: c } } ]"), blocked},
+        {THEN_B("do: [ { c: { wait: PT1S, then: exit } } ]"), NULL},
+        {THEN_B("do: [ " END " ], if: .x"), NULL},
+        {THEN_B("wait: PT1S, if: 'true', then: end"), blocked},
+        {THEN_B("switch: [ { x: { when: 'true', then: end } } ]"), blocked},
+        {THEN_B("try: [ " END " ], catch: { do: [ " RAISE " ] }"), blocked},
+        {THEN_B("try: [ " END " ], catch: { then: end }"), blocked},
+        {THEN_B("try: [ " RAISE " ], catch: { retry: { limit: { attempt: { count: 2 } } } }"),
+         blocked},
+        {THEN_B("try: [ " RAISE " ], catch: {}"), NULL},
+        {THEN_B("try: [ " WAIT " ], catch: { do: [ " RAISE " ] }"), NULL},
+        {THEN_B("try: [ " WAIT " ], catch: { do: [ " RAISE " ], then: b }, then: end"), blocked},
+        {THEN_B("fork: { branches: [ " WAIT ", " RAISE " ] }"), blocked},
+        {THEN_B("fork: { compete: true, branches: [ " RAISE ", " WAIT " ] }"), NULL},
+        {THEN_B("fork: { branches: [ " WAIT ", { c: { do: [ " END " ] } } ] }"), NULL},
+        {THEN_B("for: { in: .x }, do: [ " END " ]"), NULL},
+        {THEN_B("listen: { to: { any: [ { with: { type: t } } ], until: 'false' } }"), blocked},
+        {THEN_B("listen: { to: { any: [ { with: { type: t } } ], until: 'length > 1' } }"), NULL},
+        {"do: [ { o: { for: { in: .x }, " THEN_B("do: [ " END " ]") " } } ]", blocked},
+        {THEN_B("wait: PT1S, then: end"), NULL}, /* an ordinary warning reports this one */
+    };
+    (void)state;
+    rows_check(rows, sizeof rows / sizeof *rows);
+}
+
+static void test_functions_that_nothing_calls(void **state)
+{
+    static const struct row rows[] = {
+        {"use: { functions: { f: { call: x } } }\n" THEN_B("call: g"),
+         "the function 'f' can never run"},
+        {"use: { functions: { f: { call: x } } }\n" THEN_B("call: f"), NULL},
+        {"use: { functions: { f: { call: x } } }\n" THEN_B(
+             "call: g, metadata: { pawl: { compensate: { call: f } } }"),
+         NULL},
+    };
+    (void)state;
+    rows_check(rows, sizeof rows / sizeof *rows);
+}
+
+static void test_arguments_that_the_connector_rejects(void **state)
+{
+    static const struct row rows[] = {
+        {HTTP("method: get, endpoint: 'ftp://a.example'"), "must begin with https://"},
+        {HTTP("method: get, endpoint: { uri: 'https://u:p@a.example' }"), "a user and a password"},
+        {HTTP("method: get, endpoint: 'HTTPS://a.example/@me'"), NULL},
+        {HTTP("method: get, endpoint: 'https://${ .host | @uri }/'"), NULL},
+        {HTTP("method: get, endpoint: '${ .base }/items'"), NULL},
+        {HTTP("method: HEAD, endpoint: 'https://a.example', body: 1"), "cannot have a body"},
+        {HTTP("method: put, endpoint: 'https://a.example', headers: { Content-Length: '1' }"),
+         "sets this header itself"},
+        {"use: { authentications: { p: { oidc: { grant: authorization_code } } } }\n" HTTP(
+             "method: get, endpoint: { uri: 'https://a.example', authentication: { use: p } }"),
+         "needs a user who signs in"},
+        {"use: { functions: { f: { call: http, with: { method: get, endpoint: 'ftp://a' } } } }\n"
+         "do: [ { a: { call: f } }, { b: { call: f } } ]",
+         "must begin with https://"},
+        {THEN_B("run: { script: { language: ruby, code: x } }"), "must be in 'js' or 'python'"},
+        {THEN_B("run: { script: { language: python, code: x } }"), NULL},
+        {THEN_B("run: { container: { image: i, lifetime: { cleanup: eventually, after: PT1S } } }"),
+         "'cleanup' must be"},
+    };
+    (void)state;
+    rows_check(rows, sizeof rows / sizeof *rows);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_constant_conditions),
+        cmocka_unit_test(test_tasks_after_one_that_never_continues),
+        cmocka_unit_test(test_functions_that_nothing_calls),
+        cmocka_unit_test(test_arguments_that_the_connector_rejects),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

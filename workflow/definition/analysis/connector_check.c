@@ -1,0 +1,131 @@
+#include "workflow/definition/analysis/connector_check.h"
+
+#include "workflow/definition/clauses/uri.h"
+
+#define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+static struct bytes part_of(struct bytes map, const char *key)
+{
+    return value_map_part(map, bytes_string(key));
+}
+
+/* Returns the string of a node, or an empty one if the node has an expression or is no string. */
+static struct bytes literal_of(struct bytes node)
+{
+    struct bytes text;
+    size_t begin, end;
+    return node.size > 0 && value_string(node, &text) &&
+                   !text_expression_find(text, 0, &begin, &end)
+               ? text
+               : BYTES_LITERAL("");
+}
+
+/* The words are in lower case, and the case of `text` is ignored. */
+static bool is_one_of(struct bytes text, const char *const *words)
+{
+    for (; *words != NULL; words++) {
+        size_t at = 0;
+        while (at < text.size && (*words)[at] != '\0' && (text.data[at] | 0x20) == (*words)[at])
+            at++;
+        if (at == text.size && (*words)[at] == '\0')
+            return true;
+    }
+    return false;
+}
+
+static enum pawl_error reject(struct compile *compile, struct bytes node, const char *cause)
+{
+    TRY(compile_warn(compile, node, "pawl connect can never run this: %s", cause));
+    compile_mark_pedantic(compile);
+    return PAWL_OK;
+}
+
+static enum pawl_error policy_check(struct compile *compile, struct bytes policy)
+{
+    for (const char *const *scheme = WORDS("oauth2", "oidc"); *scheme != NULL; scheme++) {
+        const struct bytes grant = part_of(part_of(policy, *scheme), "grant");
+        if (bytes_equal(literal_of(grant), BYTES_LITERAL("authorization_code")))
+            return reject(compile, grant, "this grant needs a user who signs in");
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error authentication_check(struct compile *compile, struct bytes owner)
+{
+    const struct bytes policy = part_of(owner, "authentication");
+    const struct bytes name = value_map_string(policy, BYTES_LITERAL("use"));
+    return policy_check(compile,
+                        name.size > 0 ? value_map_part(compile->authentications, name) : policy);
+}
+
+static enum pawl_error endpoint_check(struct compile *compile, struct bytes endpoint)
+{
+    const struct bytes node =
+        part_of(endpoint, "uri").size > 0 ? part_of(endpoint, "uri") : endpoint;
+    struct bytes uri;
+    TRY(authentication_check(compile, endpoint));
+    if (node.size == 0 || !value_string(node, &uri) || !uri_has_scheme(uri))
+        return PAWL_OK;
+    size_t at = (size_t)((const uint8_t *)memchr(uri.data, ':', uri.size) - uri.data);
+    if (!is_one_of(bytes_of(uri.data, at), WORDS("http", "https")))
+        return reject(compile, node, "an endpoint must begin with https:// or http://");
+    for (at += strlen("://"); at < uri.size && strchr("/?#{", uri.data[at]) == NULL; at++)
+        if (uri.data[at] == '@')
+            return reject(compile, node, "a user and a password belong under 'authentication'");
+    return PAWL_OK;
+}
+
+static enum pawl_error http_check(struct compile *compile, struct bytes with)
+{
+    const struct bytes body = part_of(with, "body");
+    struct node_pairs headers = node_pairs_of(part_of(with, "headers"));
+    struct node_pair header;
+    if (is_one_of(literal_of(part_of(with, "method")), WORDS("head")) && body.size > 0 &&
+        value_kind_of(body) != VALUE_NULL)
+        TRY(reject(compile, node_key(with, "body"), "a HEAD request cannot have a body"));
+    while (node_pair_next(&headers, &header))
+        if (is_one_of(header.key,
+                      WORDS("connection", "content-length", "transfer-encoding", "te", "upgrade")))
+            TRY(reject(compile, header.key, "the connector sets this header itself"));
+    return endpoint_check(compile, part_of(with, "endpoint"));
+}
+
+static enum pawl_error run_check(struct compile *compile, struct bytes run)
+{
+    const struct bytes language = part_of(part_of(run, "script"), "language");
+    const struct bytes cleanup = part_of(part_of(part_of(run, "container"), "lifetime"), "cleanup");
+    const struct bytes name = literal_of(language);
+    if (name.size > 0 && !bytes_equal(name, BYTES_LITERAL("js")) &&
+        !bytes_equal(name, BYTES_LITERAL("javascript")) &&
+        !bytes_equal(name, BYTES_LITERAL("python")))
+        return reject(compile, language, "a script must be in 'js' or 'python'");
+    if (bytes_equal(literal_of(cleanup), BYTES_LITERAL("eventually")))
+        return reject(compile, cleanup, "'cleanup' must be 'always' or 'never'");
+    return endpoint_check(compile, part_of(part_of(part_of(run, "script"), "source"), "endpoint"));
+}
+
+static enum pawl_error task_check(struct compile *compile, struct bytes source)
+{
+    const struct bytes call = literal_of(part_of(source, "call")), with = part_of(source, "with");
+    if (bytes_equal(call, BYTES_LITERAL("http")))
+        return http_check(compile, with);
+    if (!bytes_equal(call, BYTES_LITERAL("openapi")))
+        return run_check(compile, part_of(source, "run"));
+    TRY(authentication_check(compile, with));
+    return endpoint_check(compile, part_of(part_of(with, "document"), "endpoint"));
+}
+
+enum pawl_error connector_arguments_check(struct compile *compile)
+{
+    struct node_pairs functions = node_pairs_of(compile->functions);
+    struct node_pair function;
+    while (node_pair_next(&functions, &function))
+        TRY(task_check(compile, function.value));
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct bytes source = compile->tasks[i]->source;
+        TRY(task_check(compile, source));
+        TRY(task_check(compile,
+                       part_of(part_of(part_of(source, "metadata"), "pawl"), "compensate")));
+    }
+    return PAWL_OK;
+}
