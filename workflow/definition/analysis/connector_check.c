@@ -35,7 +35,7 @@ static bool is_one_of(struct bytes text, const char *const *words)
 
 static enum pawl_error reject(struct compile *compile, struct bytes node, const char *cause)
 {
-    TRY(compile_warn(compile, node, "pawl connect can never run this: %s", cause));
+    TRY(compile_warn(compile, node, "the connector can never run this: %s", cause));
     compile_mark_pedantic(compile);
     return PAWL_OK;
 }
@@ -86,7 +86,7 @@ static enum pawl_error http_check(struct compile *compile, struct bytes with)
     while (node_pair_next(&headers, &header))
         if (is_one_of(header.key,
                       WORDS("connection", "content-length", "transfer-encoding", "te", "upgrade")))
-            TRY(reject(compile, header.key, "the connector sets this header itself"));
+            TRY(reject(compile, header.key, "it sets this header itself"));
     return endpoint_check(compile, part_of(with, "endpoint"));
 }
 
