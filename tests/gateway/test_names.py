@@ -59,7 +59,7 @@ def keep(value, like):
         return {key: type(item) if key in CHANGING else keep(item, like[key])
                 for key, item in value.items() if key in like and key not in ONLY_IN_THE_API}
     if isinstance(value, list) and isinstance(like, list) and len(value) == len(like):
-        return [keep(*pair) for pair in zip(value, like)]
+        return [keep(*pair) for pair in zip(value, like, strict=True)]
     return value
 
 

@@ -230,8 +230,8 @@ do: [ { doze: { wait: PT1H } } ]
                  f'migrate {sleepers} --to 1.0.0', f'terminate {sleepers}', f'cancel {sleepers}',
                  f'delete {sleepers}'):
         batch = story(f'batch {line} --rate 600/m --yes', line.split()[0]).out.split()[0]
-        story.until(f'batch show {batch}', 'is done')
-    story('batch ls', 'migrate +done +1 +0')
+        story.until(f'batch show {batch}', 'is completed')
+    story('batch ls', 'migrate +completed +1 +0')
     for name in ('late', 'later'):  # an hour between them: the batch is not done before its stop
         story(f'wf start sleep --id {name}')
     batch = story(f'batch cancel {sleepers} --rate 1/h --yes').out.split()[0]
