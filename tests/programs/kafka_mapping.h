@@ -1,10 +1,14 @@
-/* Reads a mapping from a string. Include it after <cmocka.h>. */
+/* Reads a mapping from a string. */
 #ifndef PAWL_TESTS_KAFKA_MAPPING_H
 #define PAWL_TESTS_KAFKA_MAPPING_H
 
+#include <setjmp.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
+
+#include <cmocka.h>
 
 #include "programs/kafka/config/mapping.h"
 

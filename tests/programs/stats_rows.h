@@ -1,9 +1,13 @@
-/* Rows in memory, pages of the feed to fold into them, and queries. Include it after <cmocka.h>. */
+/* Rows in memory, pages of the feed to fold into them, and queries. */
 #ifndef PAWL_TESTS_STATS_ROWS_H
 #define PAWL_TESTS_STATS_ROWS_H
 
+#include <setjmp.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+
+#include <cmocka.h>
 
 #include "programs/stats/fold.h"
 #include "programs/stats/report.h"
