@@ -70,7 +70,7 @@ def case_a_function_that_nobody_serves(test):
     words = ['--map', 'charge=charge', '--input', '{}']
     dry = _goes_on(test, *words, '--dry-run')
     test.check('a dry run shows where it would be', dry.code == 0 and
-               '/do/1/charge begins as /do/2/pay/try/0/charge\n' in dry.out, dry)
+               '/do/1/charge starts as /do/2/pay/try/0/charge\n' in dry.out, dry)
     test.check('and changes nothing', _shown(test, 'o-1')['version'] == '1.0.0', dry)
     cluster.leader().kill()
     words += ['--reason', 'mended', '--request', str(uuid.uuid4())]
@@ -119,4 +119,4 @@ output: {{ as: '${{ error("no") }}' }}
               namespace='shop')
     dry = _goes_on(test, '--dry-run')
     test.check('it is not called by an empty name', dry.code == 0
-               and 'the workflow itself goes on\n' in dry.out and ' as ' not in dry.out, dry)
+               and 'the workflow itself continues\n' in dry.out and ' as ' not in dry.out, dry)
