@@ -389,7 +389,6 @@ struct request_row {
     /* START: `request` is the workflow id of the run in this namespace, and the row stays as long
      * as the run does; empty: it is not */
     struct bytes namespace_name;
-    uint64_t scope; /* a sum of the namespace that was asked, with `content`; 0: none is kept */
 };
 
 struct incident_row {

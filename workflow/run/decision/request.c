@@ -71,15 +71,6 @@ static uint32_t content_of(const struct command *command, bool is_by_meaning)
     return (uint32_t)sum | 1;
 }
 
-/* Returns a sum of the namespace of a command that has a content. */
-static uint64_t scope_of(const struct command *command)
-{
-    const struct bytes name = command->kind == CMD_START     ? command->start.namespace_name
-                              : command->kind == CMD_CONTROL ? command->control.namespace_name
-                                                             : command->publish.namespace_name;
-    return wf_sum(0, or_else(name, BYTES_LITERAL("default"))) | 1;
-}
-
 static enum pawl_error row_get(struct decide *decide, struct id128 id, struct request_row *row_out)
 {
     return changes_get_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, id),
@@ -98,14 +89,40 @@ static enum pawl_error alias_get(struct decide *decide, struct request_row *row_
     return row_out->workflow_id.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
-/* Answers with the first result, and names it, unless it belongs to another namespace. */
+/* Request IDs are shared by all namespaces. Only a stored run shows which one a result is from, so
+ * any other result needs the permission for all of them. */
+static enum pawl_error may_disclose(struct decide *decide, const struct request_row *row,
+                                    bool *may_out)
+{
+    const struct command *command = decide->command;
+    const struct credential_row *by = decide->context->by;
+    const struct bytes all = {0};
+    const struct bytes asked = command->kind == CMD_START     ? command->start.namespace_name
+                               : command->kind == CMD_CONTROL ? command->control.namespace_name
+                                                              : command->publish.namespace_name;
+    struct id128 id = row->run;
+    struct run_row run;
+    enum pawl_error error = PAWL_E_NOT_FOUND;
+    if (row->answer.size == 0 ||
+        id128_parse(value_map_string(row->answer, BYTES_LITERAL("run")), &id))
+        error = changes_get_row(&decide->changes, TABLE_INSTANCE, key_run(decide->arena, id),
+                                &schema_run_row, &run);
+    *may_out = error == PAWL_OK
+                   ? bytes_equal(run.namespace_name, or_else(asked, BYTES_LITERAL("default")))
+                   : by == NULL || rights_allow(&by->rights, command->verb, all, all);
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+/* Answers with the first result, and names it, unless it may be from another namespace. */
 static enum pawl_error conflict_fail(struct decide *decide, const struct request_row *row)
 {
     static const char used[] = "the request id was used for a different request";
     struct decision *decision = decide->decision;
     const size_t begin = decide->scratch->size;
     char request[37];
-    if (row->scope != scope_of(decide->command))
+    bool is_disclosed;
+    TRY(may_disclose(decide, row, &is_disclosed));
+    if (!is_disclosed)
         return diag_fail(&decision->diag, PAWL_E_CONFLICT, "%s; nothing was changed", used);
     id128_format(decide->command->request, request);
     if (row->answer.size > 0) {
@@ -154,7 +171,6 @@ enum pawl_error wf_request_keep(struct decide *decide, struct request_row *row)
 {
     row->kind = (uint8_t)decide->command->kind;
     row->content = content_of(decide->command, decide->context->level >= LEVEL_VALUE_SUMS);
-    row->scope = row->content != 0 ? scope_of(decide->command) : 0;
     return changes_put_row(&decide->changes, TABLE_REQUEST,
                            key_run(decide->arena, decide->command->request), &schema_request_row,
                            row, !WF_MUTANT(REQUEST_FORGOTTEN));
@@ -194,10 +210,8 @@ enum pawl_error wf_request_alias_keep(struct decide *decide)
     error = row_get(decide, command->request, &kept);
     if (error != PAWL_OK) /* a dry run is not remembered */
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-    struct request_row row = {.kind = kept.kind,
-                              .content = kept.content,
-                              .scope = kept.scope,
-                              .answer = decide->decision->answer};
+    struct request_row row = {
+        .kind = kept.kind, .content = kept.content, .answer = decide->decision->answer};
     if (command->kind == CMD_CREDENTIAL)
         TRY(first_request_add(decide, &row.answer));
     TRY(changes_put_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, command->alias),
