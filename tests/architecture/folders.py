@@ -82,15 +82,18 @@ def check_folders(paths, modules):
 
 
 def read_symbols(build, source):
-    symbols = {}
+    paths = {}
     for unit in json.loads((build / "compile_commands.json").read_text()):
         path = os.path.relpath(unit["file"], source)
         output = re.search(r" -o (\S+/pawl\w+\.dir/\S+)", unit["command"])
         if output and os.path.dirname(path) in RANKS:
-            lines = subprocess.check_output(["nm", "--extern-only", build / output[1]], text=True)
-            rows = [line.split()[-2:] for line in lines.splitlines()]
-            symbols[path] = ({name for kind, name in rows if kind in "TDBR"},
-                             {name for kind, name in rows if kind == "U"})
+            paths[output[1]] = path
+    symbols = {path: (set(), set()) for path in paths.values()}
+    # One call for all objects: nm loads the compilers' plugins at each start.
+    lines = subprocess.check_output(["nm", "--extern-only", "--portability", "--print-file-name",
+                                     *paths], cwd=build, text=True)
+    for output, name, kind in re.findall(r"^(.+): (\S+) ([TDBRU]) ", lines, re.M):
+        symbols[paths[output]][kind == "U"].add(name)
     return symbols
 
 
@@ -109,7 +112,7 @@ def main():
         check_folders([f"proto/base/{number}.c" for number in range(FILES_MAX + 1)], set()),
         check_folders(["proto/unlisted/a.c"], set()),
     ]
-    if not all(wrong) or len(symbols) < 300:
+    if not all(wrong) or sum(all(names) for names in symbols.values()) < 300:
         errors.append("a wrong fixture passed, or the objects were not found")
     print(*errors, f"folders: {len(errors)} wrong arrows", sep="\n")
     return 1 if errors else 0
