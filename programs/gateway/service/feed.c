@@ -1,8 +1,13 @@
 /* The event feed: one page, a long poll for a page, or a stream of server-sent events.
  *
  * The cluster's cursors lie between pages. So that a stream can also resume within a page, the ID
- * of each event but the last is "CURSOR~EVENT": the cursor before its page, and the event's own id.
+ * of each event but the last is "CURSOR~EVENT": a cursor before the event's log entry, and the
+ * event's own id. A cursor is "INDEX-CLUSTER", and an id is "INDEX-RECORD-NUMBER[-CLUSTER]".
  */
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
 #include "programs/gateway/http/connection.h"
@@ -13,11 +18,18 @@
 
 enum { CURSOR_BYTES = 260, KEEP_ALIVE_MS = 15 * 1000, RETRY_MS = 1000 };
 
+/* The numbers of an event's id, which order the feed. */
+struct position {
+    uint64_t index, record, number;
+};
+
 struct feed {
     const struct shape *page_shape, *event_shape;
     const char *types;        /* under the cluster's names */
     char after[CURSOR_BYTES]; /* "": from the oldest event */
-    struct bytes seen;        /* the id of the last event of the first page that the client has */
+    struct position seen;     /* of the last event that a resuming client has; index 0: none */
+    struct bytes cluster;     /* whose log has that event; empty: the present one */
+    bool is_probing;          /* the pending call only shows whether a restore has removed it */
     struct buffer empty_page; /* the answer of a long poll that ends without events */
     struct timer wait, keep_alive, retry;
 };
@@ -66,16 +78,43 @@ static void cursor_set(struct feed *feed, struct bytes cursor)
     feed->after[size] = '\0';
 }
 
-/* Returns the page's events after those that the client has. */
-static struct members unseen_events(struct feed *feed, struct bytes page)
+static bool number_take(struct bytes *text, uint64_t *number_out)
 {
-    const struct members all = members_of(member_of(page, "events"));
-    const struct bytes seen = feed->seen;
-    feed->seen = bytes_of(NULL, 0);
-    for (struct members at = all; seen.size > 0 && members_next(&at);)
-        if (bytes_equal(value_map_string(at.value, BYTES_LITERAL("id")), seen))
-            return at;
-    return all;
+    const struct bytes digits = text_split(text, '-');
+    *number_out = 0;
+    for (size_t i = 0; i < digits.size; i++) {
+        if (!isdigit(digits.data[i]))
+            return false;
+        *number_out = *number_out * 10 + (uint64_t)(digits.data[i] - '0');
+    }
+    return digits.size > 0 && digits.size < 20;
+}
+
+/* Leaves the id's cluster, if it has one. */
+static bool position_take(struct bytes *id, struct position *position_out)
+{
+    return number_take(id, &position_out->index) && number_take(id, &position_out->record) &&
+           number_take(id, &position_out->number) && position_out->index > 0;
+}
+
+static struct bytes cluster_of(struct bytes cursor)
+{
+    (void)text_split(&cursor, '-');
+    return cursor;
+}
+
+static void cursor_format(uint64_t index, struct bytes cluster, char out[CURSOR_BYTES])
+{
+    snprintf(out, CURSOR_BYTES, "%" PRIu64 "%s%.*s", index, cluster.size > 0 ? "-" : "",
+             (int)cluster.size, cluster.size > 0 ? (const char *)cluster.data : "");
+}
+
+/* Compares positions, not ids: the client's last event may have been deleted since. */
+static bool is_seen(const struct position *seen, const struct position *event)
+{
+    return event->index == seen->index &&
+           (event->record != seen->record ? event->record < seen->record
+                                          : event->number <= seen->number);
 }
 
 static bool has_index(struct bytes page, const char *key)
@@ -136,30 +175,66 @@ static void page_write(struct request *request, struct bytes page)
     struct feed *feed = request->state;
     struct buffer *out = &exchange_of(request)->out;
     const struct bytes next = value_map_string(page, BYTES_LITERAL("next"));
-    struct members at = unseen_events(feed, page);
+    bool has_cursor = false;
     notice_write(request, "restored", page, "setBackTo", "restoredToIndex");
     notice_write(request, "gap", page, "missingUpTo", "missingUpToIndex");
-    if (at.taken == at.count) {
-        text_append(out, "event: cursor\nid: ");
-        buffer_append(out, next.data, next.size);
-        text_append(out, "\ndata: {}\n\n");
-    }
-    while (members_next(&at)) {
-        const bool is_last = at.taken == at.count;
-        const struct bytes id = is_last ? next : value_map_string(at.value, BYTES_LITERAL("id"));
+    cursor_set(feed, next);
+    for (struct members at = members_of(member_of(page, "events")); members_next(&at);) {
+        const struct bytes id = value_map_string(at.value, BYTES_LITERAL("id"));
+        struct bytes rest = id;
+        struct position position = {0};
+        char before[CURSOR_BYTES];
+        if (position_take(&rest, &position) && is_seen(&feed->seen, &position))
+            continue;
+        has_cursor = at.taken == at.count;
+        cursor_format(position.index - 1, cluster_of(next), before);
         text_append(out, "id: ");
-        text_append(out, is_last ? "" : feed->after);
-        text_append(out, is_last ? "" : "~");
-        buffer_append(out, id.data, id.size);
+        text_append(out, has_cursor ? feed->after : before);
+        text_append(out, has_cursor ? "" : "~");
+        buffer_append(out, id.data, has_cursor ? 0 : id.size);
         text_append(out, "\ndata: ");
         reply_project(request, feed->event_shape, at.value, out);
         text_append(out, "\n\n");
     }
-    cursor_set(feed, next);
+    if (!has_cursor) {
+        text_append(out, "event: cursor\nid: ");
+        text_append(out, feed->after);
+        text_append(out, "\ndata: {}\n\n");
+    }
+}
+
+/* A stream that resumes within a log entry first asks for what follows that entry, because only
+ * then does the cluster report that a restore has removed it. Otherwise it rereads the entry. */
+static void page_take(struct request *request, struct bytes page)
+{
+    struct feed *feed = request->state;
+    const bool is_restored = has_index(page, "setBackTo");
+    if (is_restored)
+        feed->seen = (struct position){0};
+    if (feed->is_probing && !is_restored)
+        cursor_format(feed->seen.index - 1, feed->cluster, feed->after);
+    else
+        page_write(request, page);
+    feed->is_probing = false;
+}
+
+/* Sends the head of the response, once. */
+static void stream_open(struct request *request)
+{
+    struct feed *feed = request->state;
+    struct exchange *exchange = exchange_of(request);
+    if (exchange->phase != PHASE_HANDLING)
+        return;
+    request_add_header(request, "X-Accel-Buffering", "no"); /* for nginx */
+    reply_headers_add(request, "text/event-stream");
+    stream_begin(exchange);
+    text_append(&exchange->out, "retry: 1000\n\n");
+    loop_timer_start(request->loop, &feed->keep_alive, KEEP_ALIVE_MS);
 }
 
 static void stream_finish(struct request *request)
 {
+    stream_open(request);
     stream_end(exchange_of(request), true);
 }
 
@@ -167,8 +242,10 @@ static void stream_answered(struct request *request, struct pawl_answer *answer)
 
 static void stream_continue(struct request *request)
 {
+    const struct feed *feed = request->state;
     request_next_call(request, &(struct call_options){.on_drain = stream_finish});
-    page_ask(request, stream_answered, true);
+    page_ask(request, stream_answered,
+             exchange_of(request)->phase == PHASE_STREAMING && !feed->is_probing);
 }
 
 static void retry_fired(struct timer *timer)
@@ -188,17 +265,23 @@ static void keep_alive_fired(struct timer *timer)
     loop_timer_start(request->loop, timer, KEEP_ALIVE_MS);
 }
 
-/* The stream outlasts an outage of the cluster: a browser would not reconnect after a 503. */
+/* A stream opens and stays open without a leader, because an EventSource never reconnects after an
+ * error status. One that starts `now` has no position yet, and would skip events if it opened. */
 static void stream_answered(struct request *request, struct pawl_answer *answer)
 {
     struct feed *feed = request->state;
     struct exchange *exchange = exchange_of(request);
     const enum pawl_error error = pawl_answer_error(answer);
     if (error == PAWL_OK) {
-        page_write(request, answer_value(answer));
+        stream_open(request);
+        page_take(request, answer_value(answer));
         stream_flush(exchange, stream_continue);
     } else if (pawl_error_is_retryable(error)) {
+        if (strcmp(feed->after, "now") != 0)
+            stream_open(request);
         loop_timer_start(request->loop, &feed->retry, RETRY_MS);
+    } else if (exchange->phase == PHASE_HANDLING) {
+        (void)request_relay_error(request, answer);
     } else {
         text_append(&exchange->out, "event: problem\ndata: ");
         problem_write(request,
@@ -209,19 +292,21 @@ static void stream_answered(struct request *request, struct pawl_answer *answer)
     }
 }
 
-/* The first page decides the status, so a wrong cursor or a missing permission is a problem. */
-static void stream_opened(struct request *request, struct pawl_answer *answer)
+/* The cluster rejects an ID that is left as it is because it has no valid form. */
+static void stream_start(struct request *request, struct bytes last_id)
 {
     struct feed *feed = request->state;
-    struct exchange *exchange = exchange_of(request);
-    if (request_relay_error(request, answer))
-        return;
-    request_add_header(request, "X-Accel-Buffering", "no"); /* for nginx */
-    reply_headers_add(request, "text/event-stream");
-    stream_begin(exchange);
-    text_append(&exchange->out, "retry: 1000\n\n");
-    loop_timer_start(request->loop, &feed->keep_alive, KEEP_ALIVE_MS);
-    stream_answered(request, answer);
+    struct bytes event = last_id;
+    const struct bytes cursor = text_split(&event, '~');
+    struct position seen;
+    cursor_set(feed, last_id);
+    if (position_take(&event, &seen)) {
+        feed->seen = seen;
+        feed->cluster = event.size > 0 ? event : cluster_of(cursor);
+        feed->is_probing = true;
+        cursor_format(seen.index, feed->cluster, feed->after);
+    }
+    stream_continue(request);
 }
 
 static void feed_ended(struct request *request)
@@ -255,8 +340,11 @@ void service_feed(struct request *request)
     request_on_end(request, feed_ended);
     if (position.size == 0)
         position = bytes_string(request_text(request, "after"));
-    cursor_set(feed, text_split(&position, '~'));
-    feed->seen = position;
     types_translate(request, feed);
-    page_ask(request, is_stream ? stream_opened : page_answered, false);
+    if (is_stream) {
+        stream_start(request, position);
+        return;
+    }
+    cursor_set(feed, text_split(&position, '~'));
+    page_ask(request, page_answered, false);
 }
