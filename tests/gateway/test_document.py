@@ -2,6 +2,7 @@
 
 scripts/generate rewrites docs/reference/openapi.json and docs/reference/http-api.md.
 """
+import json
 import os
 import pathlib
 import re
@@ -72,6 +73,15 @@ def test_every_command_has_an_operation(test):
     assert set(test.commands()) - {'help'} == set(COMMANDS)
     named = {name for names in COMMANDS.values() if isinstance(names, list) for name in names}
     assert named - Document().operations.keys() == set()
+
+
+def test_every_nullable_schema_has_a_type():
+    """OpenAPI 3.0.3 ignores `nullable` otherwise."""
+    def check(schema):
+        assert 'type' in schema or 'nullable' not in schema, schema
+        return schema
+
+    json.loads(pathlib.Path(DOCUMENT_PATH).read_text(), object_hook=check)
 
 
 def test_names_are_standard():

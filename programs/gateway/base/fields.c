@@ -16,6 +16,23 @@ struct bytes text_split(struct bytes *rest, char separator)
     return bytes_of(all.data, size);
 }
 
+/* Like text_split, but a separator within a quoted string does not count. */
+static struct bytes element_split(struct bytes *rest, char separator)
+{
+    const struct bytes all = *rest;
+    bool is_quoted = false;
+    for (size_t i = 0; i < all.size; i++) {
+        if (!is_quoted && all.data[i] == (uint8_t)separator) {
+            *rest = bytes_of(all.data + i + 1, all.size - i - 1);
+            return bytes_of(all.data, i);
+        }
+        is_quoted ^= all.data[i] == '"';
+        i += is_quoted && all.data[i] == '\\';
+    }
+    *rest = bytes_of(NULL, 0);
+    return all;
+}
+
 struct bytes text_trim(struct bytes text)
 {
     while (text.size > 0 && isspace(text.data[0]))
@@ -70,6 +87,20 @@ bool field_is_token(const char *text)
     return at != text && *at == '\0';
 }
 
+struct bytes field_unquote(struct bytes text, struct arena *arena)
+{
+    if (text.size < 2 || text.data[0] != '"' || text.data[text.size - 1] != '"')
+        return text;
+    uint8_t *out = arena_room(arena, text.size);
+    size_t size = 0;
+    for (size_t i = 1; out != NULL && i < text.size - 1; i++) {
+        if (text.data[i] == '"' || (text.data[i] == '\\' && ++i == text.size - 1))
+            return text;
+        out[size++] = text.data[i];
+    }
+    return bytes_of(out, size);
+}
+
 const char *field_media_type(const char *content_type, struct arena *arena)
 {
     struct bytes rest = bytes_string(content_type);
@@ -101,7 +132,7 @@ bool media_type_matches(struct bytes range, struct bytes type)
 static unsigned weight_of(struct bytes parameters)
 {
     while (parameters.data != NULL) {
-        struct bytes value = text_split(&parameters, ';');
+        struct bytes value = element_split(&parameters, ';');
         if (!word_is(text_trim(text_split(&value, '=')), "q"))
             continue;
         value = text_trim(value);
@@ -125,7 +156,7 @@ unsigned field_weight(const char *header, const char *value)
     if (rest.size == 0)
         return 1000;
     while (rest.data != NULL) {
-        struct bytes entry = text_split(&rest, ',');
+        struct bytes entry = element_split(&rest, ',');
         const int found = specificity(text_trim(text_split(&entry, ';')), bytes_string(value));
         if (found > best) {
             best = found;
@@ -139,7 +170,7 @@ uint32_t field_wait_s(const char *prefer)
 {
     enum { SECONDS_MAX = 1000000 };
     for (struct bytes rest = bytes_string(prefer); rest.data != NULL;) {
-        struct bytes preference = text_split(&rest, ',');
+        struct bytes preference = element_split(&rest, ',');
         struct bytes value = text_split(&preference, ';');
         if (!word_is(text_trim(text_split(&value, '=')), "wait"))
             continue;

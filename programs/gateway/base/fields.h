@@ -30,6 +30,9 @@ MUST_USE enum pawl_error percent_decode(struct bytes text, bool is_query, struct
                                         const char **text_out);
 
 bool field_is_token(const char *text);
+/* Returns the content of a quoted string, and any other text unchanged. Without memory, data is
+ * NULL. */
+struct bytes field_unquote(struct bytes text, struct arena *arena);
 /* Returns a Content-Type in lower case and without parameters, or NULL without memory. */
 const char *field_media_type(const char *content_type, struct arena *arena);
 /* Returns whether `type` falls under `range`, which may have wildcards. */

@@ -100,8 +100,18 @@ struct head {
     size_t bytes;
     bool is_malformed;
     unsigned framing_count, host_count, authorization_count, key_count;
-    const char *length, *encoding, *forwarded;
+    const char *length, *encoding;
+    struct bytes media_type, last_event_id;
+    bool has_conflict;
 };
+
+/* Returns whether the value differs from that of an earlier line. */
+static bool single_note(struct bytes *first, struct bytes value, char end)
+{
+    const struct bytes earlier = *first;
+    *first = text_trim(text_split(&value, end));
+    return earlier.size > 0 && !bytes_equal(earlier, *first);
+}
 
 static void header_note(void *user, const char *name, const char *value)
 {
@@ -114,8 +124,10 @@ static void header_note(void *user, const char *name, const char *value)
     } else if (strcasecmp(name, "Transfer-Encoding") == 0) {
         head->encoding = value;
         head->framing_count++;
-    } else if (strcasecmp(name, "X-Forwarded-For") == 0) {
-        head->forwarded = value;
+    } else if (strcasecmp(name, "Content-Type") == 0) {
+        head->has_conflict |= single_note(&head->media_type, bytes_string(value), ';');
+    } else if (strcasecmp(name, "Last-Event-ID") == 0) {
+        head->has_conflict |= single_note(&head->last_event_id, bytes_string(value), '\0');
     }
     head->host_count += strcasecmp(name, "Host") == 0;
     head->authorization_count += strcasecmp(name, "Authorization") == 0;
@@ -152,7 +164,8 @@ void exchange_take_head(struct exchange *exchange, const char *method)
     exchange->phase = PHASE_BODY;
     snprintf(exchange->method, sizeof exchange->method, "%s", method);
     request_each_header(&exchange->request, header_note, &head);
-    client_find(exchange, head.forwarded);
+    if (exchange->request.gateway->config->proxy_count > 0)
+        client_find(exchange, request_header(&exchange->request, "X-Forwarded-For"));
     cors_headers_add(exchange);
     if (head.bytes > HEAD_BYTES_MAX)
         reject(exchange, PAWL_E_LIMIT,
@@ -167,6 +180,9 @@ void exchange_take_head(struct exchange *exchange, const char *method)
                "send either one Content-Length or 'Transfer-Encoding: chunked'");
     else if (head.host_count > 1 || head.authorization_count > 1 || head.key_count > 1)
         reject(exchange, PAWL_E_INVALID, 0, "Host, Authorization or Idempotency-Key is repeated");
+    else if (head.has_conflict)
+        reject(exchange, PAWL_E_INVALID, 0,
+               "Content-Type or Last-Event-ID is repeated with another value");
     else if (head.length != NULL && strtoull(head.length, NULL, 10) > BODY_BYTES_MAX)
         body_too_large(exchange);
     else if (exchange->connection->is_surplus)

@@ -1,6 +1,7 @@
 /* The accessors of request.h. */
 #include <microhttpd.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
@@ -27,15 +28,6 @@ bool request_flag(struct request *request, const char *name)
     return text_is(bytes_string(request_text(request, name)), "true");
 }
 
-const char *request_header(struct request *request, const char *name)
-{
-    const char *value = MHD_lookup_connection_value(exchange_of(request)->connection->handle,
-                                                    MHD_HEADER_KIND, name);
-    const struct bytes text = bytes_string(value), trimmed = text_trim(text);
-    const char *copy = trimmed.size < text.size ? arena_string(&request->arena, trimmed) : NULL;
-    return copy != NULL ? copy : value;
-}
-
 struct header_visit {
     void (*each)(void *user, const char *name, const char *value);
     void *user;
@@ -56,6 +48,52 @@ void request_each_header(struct request *request,
     struct header_visit visit = {each, user};
     (void)MHD_get_connection_values(exchange_of(request)->connection->handle, MHD_HEADER_KIND,
                                     header_visit, &visit);
+}
+
+struct header_lookup {
+    const char *name;
+    const char *first;    /* line */
+    struct buffer joined; /* all lines, if the header is a list and has several */
+};
+
+/* Returns what joins the lines of a header (RFC 9110, section 5.3), or NULL if it has one value. */
+static const char *separator_of(const char *name)
+{
+    static const char lists[] = "Accept,Accept-Encoding,Access-Control-Request-Headers,"
+                                "Content-Encoding,Prefer,X-Forwarded-For";
+    if (strcasecmp(name, "Cookie") == 0)
+        return "; ";
+    return list_has(lists, bytes_string(name)) ? ", " : NULL;
+}
+
+static void line_add(void *user, const char *name, const char *value)
+{
+    struct header_lookup *lookup = user;
+    if (strcasecmp(name, lookup->name) != 0)
+        return;
+    if (lookup->first == NULL || lookup->first[0] == '\0') {
+        lookup->first = value;
+    } else if (value[0] != '\0' && separator_of(name) != NULL) {
+        if (lookup->joined.size == 0)
+            text_append(&lookup->joined, lookup->first);
+        text_append(&lookup->joined, separator_of(name));
+        text_append(&lookup->joined, value);
+    }
+}
+
+const char *request_header(struct request *request, const char *name)
+{
+    struct header_lookup lookup = {.name = name};
+    request_each_header(request, line_add, &lookup);
+    const bool is_joined = lookup.joined.size > 0;
+    const struct bytes text = is_joined ? buffer_bytes(&lookup.joined) : bytes_string(lookup.first);
+    const struct bytes trimmed = text_trim(text);
+    const char *value = is_joined || trimmed.size < text.size
+                            ? (const char *)request_keep(request, trimmed).data
+                            : lookup.first;
+    exchange_of(request)->has_no_memory |= lookup.joined.is_failed;
+    buffer_done(&lookup.joined);
+    return value;
 }
 
 uint32_t request_wait_ms(struct request *request)

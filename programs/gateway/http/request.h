@@ -42,7 +42,8 @@ typedef void (*request_handler)(struct request *request);
 const char *request_text(struct request *request, const char *name);
 int64_t request_integer(struct request *request, const char *name, int64_t otherwise);
 bool request_flag(struct request *request, const char *name);
-/* Returns any header by its name, ignoring case; NULL if it is absent. */
+/* Returns any header by its name, ignoring case; NULL if it is absent. The lines of a list are
+ * joined. */
 const char *request_header(struct request *request, const char *name);
 void request_each_header(struct request *request,
                          void (*each)(void *user, const char *name, const char *value), void *user);

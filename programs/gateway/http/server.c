@@ -15,7 +15,7 @@
 #include "programs/gateway/http/tls.h"
 
 enum {
-    CONNECTION_BYTES = 16 << 10, /* the head of a request, a copy of its cookies, and buffers */
+    CONNECTION_BYTES = 16 << 10, /* the head of a request, 64 bytes per line, and buffers */
     SURPLUS_MS = 1000,
 };
 
@@ -103,6 +103,15 @@ static void connection_changed(void *user, struct MHD_Connection *handle, void *
     }
 }
 
+/* The library copies the first Cookie header and makes a record of each cookie, which exhausts the
+ * connection's memory. It gets an empty one instead. That value must lie in the read buffer: from
+ * version 1.0 on, the library reuses the space after the last value. */
+static void cookies_hide(struct MHD_Connection *handle, const char *target)
+{
+    (void)MHD_set_connection_value(handle, MHD_HEADER_KIND, MHD_HTTP_HEADER_COOKIE,
+                                   target + strlen(target));
+}
+
 static void *request_began(void *user, const char *target, struct MHD_Connection *handle)
 {
     struct gateway *gateway = user;
@@ -112,6 +121,7 @@ static void *request_began(void *user, const char *target, struct MHD_Connection
         return NULL;
     if (!connection->is_surplus)
         loop_timer_start(&gateway->loop, &connection->deadline, gateway->config->read_timeout_ms);
+    cookies_hide(handle, target);
     connection->exchange = exchange_new(connection, target);
     return connection->exchange;
 }

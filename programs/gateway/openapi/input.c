@@ -183,7 +183,7 @@ static enum pawl_error body_read(const struct operation *operation, const struct
                    ? PAWL_OK
                    : diag_fail(diag, PAWL_E_INVALID, "this operation takes no body");
     const char *encoding = message->header(message->user, "Content-Encoding");
-    if (encoding != NULL && !word_is(bytes_string(encoding), "identity")) {
+    if (encoding != NULL && encoding[0] != '\0' && !word_is(bytes_string(encoding), "identity")) {
         input->status = UNSUPPORTED_MEDIA_TYPE;
         return diag_fail(diag, PAWL_E_UNSUPPORTED, "send the body without Content-Encoding");
     }
