@@ -8,10 +8,13 @@
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
 
+static const char form_type[] = "application/x-www-form-urlencoded";
+
 struct binary_event {
     struct request *request;
     struct buffer pairs;
     uint32_t pair_count;
+    bool has_version; /* as from an SDK, whose known deviations from the binding are accepted */
     enum pawl_error error;
 };
 
@@ -31,6 +34,55 @@ static enum pawl_error read_json_body(struct request *request, struct buffer *va
                      diag.line, diag.column, diag.text);
 }
 
+static bool has_stray_percent(struct bytes text)
+{
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] == '%' &&
+            (i + 2 >= text.size || !isxdigit(text.data[i + 1]) || !isxdigit(text.data[i + 2])))
+            return true;
+    return false;
+}
+
+static struct bytes latin1_decode(struct bytes text, struct arena *arena)
+{
+    uint8_t *out = arena_room(arena, 2 * text.size);
+    size_t size = 0;
+    for (size_t i = 0; out != NULL && i < text.size; i++) {
+        const uint8_t byte = text.data[i];
+        if (byte >= 0x80)
+            out[size++] = (uint8_t)(0xc0 | byte >> 6);
+        out[size++] = byte >= 0x80 ? byte & 0xbf : byte;
+    }
+    return bytes_of(out, size);
+}
+
+/* Section 3.1.3.2 of the binding. Several SDKs do not percent-encode, and their HTTP clients send
+ * ISO 8859-1. */
+static enum pawl_error value_decode(const struct binary_event *event, const char *line,
+                                    const char **value_out)
+{
+    struct arena *arena = &event->request->arena;
+    struct bytes text = field_unquote(text_trim(bytes_string(line)), arena);
+    if (event->has_version && !utf8_is_valid(text))
+        text = latin1_decode(text, arena);
+    if (text.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (!event->has_version || !has_stray_percent(text))
+        return percent_decode(text, false, arena, value_out);
+    *value_out = arena_string(arena, text);
+    return *value_out != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+static bool has_attribute(const struct binary_event *event, const char *name)
+{
+    struct value_cursor cursor = value_cursor_of(buffer_bytes(&event->pairs));
+    struct value_head key, value;
+    while (value_next(&cursor, &key) == PAWL_OK && value_next(&cursor, &value) == PAWL_OK)
+        if (text_is(key.bytes, name))
+            return true;
+    return false;
+}
+
 static enum pawl_error add_attribute(struct binary_event *event, const char *header,
                                      const char *encoded)
 {
@@ -47,9 +99,14 @@ static enum pawl_error add_attribute(struct binary_event *event, const char *hea
                          "the header %s is not a CloudEvents attribute; names have only letters "
                          "and digits, the body is the data, and Content-Type is its type",
                          header);
-    if (percent_decode(bytes_string(encoded), false, &request->arena, &value) != PAWL_OK)
+    if (has_attribute(event, name))
         return diag_fail(&request->diag, PAWL_E_INVALID,
+                         "the header %s is repeated; an attribute has one value", header);
+    const enum pawl_error error = value_decode(event, encoded, &value);
+    if (error == PAWL_E_INVALID)
+        return diag_fail(&request->diag, error,
                          "the header %s is not percent-encoded UTF-8; write %% as %%25", header);
+    TRY(error);
     pack_pair_string(&event->pairs, name, bytes_string(value));
     event->pair_count++;
     return PAWL_OK;
@@ -73,6 +130,36 @@ static enum pawl_error add_base64(struct binary_event *event, struct bytes data)
     return PAWL_OK;
 }
 
+static bool is_printable(struct bytes body)
+{
+    for (size_t i = 0; i < body.size; i++)
+        if (iscntrl(body.data[i]) && !isspace(body.data[i]))
+            return false;
+    return true;
+}
+
+static bool starts_with_any(struct bytes body, const char *characters)
+{
+    const struct bytes text = text_trim(body);
+    return text.size > 0 && text.data[0] != '\0' && strchr(characters, text.data[0]) != NULL;
+}
+
+/* By default the Python SDK sends no type, and the JavaScript SDK sends this one with any data. */
+static bool is_type_unknown(const struct binary_event *event, struct bytes type)
+{
+    return type.size == 0 ||
+           (event->has_version && text_is(type, "application/json; charset=utf-8") &&
+            !starts_with_any(event->request->raw_body, "{[\""));
+}
+
+static bool is_json(struct bytes body)
+{
+    struct buffer value = {0};
+    const enum pawl_error error = json_read(body, NULL, &value, NULL);
+    buffer_done(&value);
+    return error != PAWL_E_INVALID; /* JSON beyond a limit is reported, not stored as text */
+}
+
 /* Stores the body as the JSON event format does: as a value, as a string, or in base64. */
 static enum pawl_error add_data(struct binary_event *event)
 {
@@ -86,12 +173,16 @@ static enum pawl_error add_data(struct binary_event *event)
     if (type.size > 0)
         pack_pair_string(&event->pairs, "datacontenttype", type);
     event->pair_count += type.size > 0 ? 2 : 1;
-    if (has_suffix(media_type, "/json") || has_suffix(media_type, "+json")) {
+    const bool is_unknown = is_type_unknown(event, type);
+    if (is_unknown ? is_json(request->raw_body)
+                   : has_suffix(media_type, "/json") || has_suffix(media_type, "+json")) {
         pack_text(&event->pairs, "data");
         return read_json_body(request, &event->pairs);
     }
     const bool is_text = bytes_have_prefix(bytes_string(media_type), BYTES_LITERAL("text/")) ||
-                         has_suffix(media_type, "/xml") || has_suffix(media_type, "+xml");
+                         has_suffix(media_type, "/xml") || has_suffix(media_type, "+xml") ||
+                         strcmp(media_type, form_type) == 0 ||
+                         (is_unknown && is_printable(request->raw_body));
     if (!is_text || !utf8_is_valid(request->raw_body))
         return add_base64(event, request->raw_body);
     pack_pair_string(&event->pairs, "data", request->raw_body);
@@ -100,7 +191,8 @@ static enum pawl_error add_data(struct binary_event *event)
 
 static enum pawl_error read_binary(struct request *request, struct buffer *event_out)
 {
-    struct binary_event event = {.request = request};
+    struct binary_event event = {.request = request,
+                                 .has_version = request_header(request, "ce-specversion") != NULL};
     request_each_header(request, on_header, &event);
     if (event.error == PAWL_OK)
         event.error = add_data(&event);
@@ -127,8 +219,8 @@ static enum content_mode content_mode_of(struct request *request)
     const struct bytes type = bytes_string(request->media_type);
     if (bytes_have_prefix(type, BYTES_LITERAL("application/cloudevents")))
         return text_is(type, "application/cloudevents+json") ? MODE_STRUCTURED : MODE_UNSUPPORTED;
-    /* curl sends this type by default, so it almost always means that the header was forgotten. */
-    if (text_is(type, "application/x-www-form-urlencoded") && request->raw_body.size > 0)
+    /* curl sends this type by default, so with JSON it means that the header was forgotten. */
+    if (text_is(type, form_type) && starts_with_any(request->raw_body, "{["))
         return MODE_UNSUPPORTED;
     if (request_header(request, "ce-type") != NULL ||
         request_header(request, "ce-specversion") != NULL)

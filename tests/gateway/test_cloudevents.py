@@ -1,0 +1,87 @@
+"""The HTTP binding of CloudEvents, with the official SDKs and by hand."""
+import json
+import os
+import subprocess
+
+from cluster import DEADLINE_S, ROOT
+from serving import SHOP, check_problem, open_shop, read_response, send, start
+
+SDKS = os.path.join(ROOT, 'build', 'tools', 'cloudevents')
+SENDERS = os.path.join(os.path.dirname(__file__), 'cloudevents')
+COLLECT = '''document: {dsl: 1.0.3, namespace: shop, name: collect, version: 1.0.0}
+do:
+  - hear:
+      listen:
+        to: {any: [with: {type: ping}], until: {one: {with: {type: end}}}}
+        read: envelope
+'''
+EVENTS = [{'type': 'ping', 'source': '/till', **event} for event in (
+    {'data': {'order': 'é', 'items': [1, None]}, 'tenant': 'north'},
+    {'data': 'plain text', 'subject': '50% off, "today" only'},
+    {'data_base64': 'AP8B', 'subject': 'größe'},
+    {'data': {'order': 2}, 'datacontenttype': 'application/vnd.order+json'},
+    {'data': {}, 'id': 'order 17', 'dataschema': 'https://example.com/order'})]
+
+
+def open_collector(test):
+    gateway = open_shop(test)
+    test.pawl_ok('def', 'deploy', '-', stdin=COLLECT)
+    return gateway
+
+
+def collected(gateway, signal):
+    """Returns the events that a workflow receives while `signal(path)` runs."""
+    run = f'{SHOP}/runs/{start(gateway, "collect").response().json["run"]}'
+    signal(f'{run}/signals')
+    gateway.post(f'{run}/signals', {'type': 'end'})
+    return gateway.get(f'{run}/result', headers={'Prefer': 'wait=60'}).json['output']
+
+
+def test_the_official_sdks_work_with_their_defaults(test):
+    assert os.path.exists(f'{SDKS}/installed'), 'run scripts/install --tests'
+    gateway = open_collector(test)
+    python = [f'{SDKS}/bin/python', f'{SENDERS}/send.py']
+    for program, *words in ((python, 'core'), (python, 'v1'), (['node', f'{SENDERS}/send.cjs'],)):
+        for mode in ('binary', 'structured'):
+            def signal(path, program=program, words=(*words, mode)):
+                sent = subprocess.run(
+                    [*program, gateway.url + path, *words], input=json.dumps(EVENTS), text=True,
+                    env={**os.environ, 'PAWL_TOKEN': gateway.token,
+                         'NODE_PATH': f'{SDKS}/node_modules'},
+                    capture_output=True, timeout=DEADLINE_S, check=False)
+                assert sent.stdout.count('"duplicate":false') == len(EVENTS), sent
+
+            for sent, received in zip(EVENTS, collected(gateway, signal), strict=True):
+                assert received.items() >= sent.items(), (program, words, mode)
+
+
+def test_binary_mode(test):
+    gateway = open_collector(test)
+    form = {'Content-Type': 'application/x-www-form-urlencoded'}
+    cases = [({'ce-subject': line}, None, {'subject': value}) for line, value in (
+        ('"a b"', 'a b'), (r'"a\"b\\ %41"', r'a"b\ A'), ('%22a%22', '"a"'), ('%2541', '%41'),
+        (' a \t', 'a'), ('"a" or "b"', '"a" or "b"'), (r'"a\"', r'"a\"'), ('1%25%', '1%25%'),
+        ('é'.encode(), 'é'))]
+    cases += [(form, b'From=1&Body=hi', {'data': 'From=1&Body=hi'}),
+              ({}, b'[1, {"a": 2}]', {'data': [1, {'a': 2}]}),
+              ({}, b'[INFO] text\n', {'data': '[INFO] text\n'}),
+              ({}, b'\0\1', {'data_base64': 'AAE='})]
+    required = {'ce-specversion': '"1.0"', 'ce-type': 'ping'}
+
+    def signal(path):
+        for headers, body, _ in cases:
+            sent = gateway.post(path, body=body, headers={**required, **headers})
+            assert sent.status == 200, sent
+
+    for (*case, expected), received in zip(cases, collected(gateway, signal), strict=True):
+        assert received.items() >= expected.items(), case
+
+    for headers, body, detail in (
+            ({'ce-subject': '%C0%A0'}, None, 'UTF-8'),
+            ({'Content-Type': 'application/json'}, b'text', 'line 1'),
+            ({'Content-Type': 'application/json; charset=utf-8'}, b'{"a"', 'line 1')):
+        check_problem(gateway.post(f'{SHOP}/events', body=body, headers={**required, **headers}),
+                      400, 'INVALID', detail)
+    check_problem(read_response(send(
+        gateway, f'POST {SHOP}/events HTTP/1.1', 'Host: localhost', 'ce-type: a', 'CE-Type: b',
+        f'Authorization: Bearer {gateway.token}')), 400, 'INVALID', 'CE-Type is repeated')
