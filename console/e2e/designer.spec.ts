@@ -101,6 +101,8 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     await drag(page, palette(page, 'Switch'), slot(page, 'after chargeWithRetries'));
     await drag(page, palette(page, 'Listen'), slot(page, 'after choice'));
     await fill(page, { Name: 'review', 'Event type': 'order.approved' });
+    await field(page, 'Accept').selectOption('Events since the run started');
+    await expect(field(page, 'Accept')).toHaveValue('run');
     await drag(page, task(page, 'choice').locator('[data-port="0"]'), task(page, 'book'));
     await drag(page, task(page, 'choice').locator('[data-port=""]'), task(page, 'review'));
     await field(page.getByRole('group', { name: 'Case review' }), 'When').fill(

@@ -34,6 +34,7 @@ do:
           one:
             with: { type: refund.decided }
             correlate: { order: { from: .data.orderId, expect: '${ $workflow.input.orderId }' } }
+      metadata: { pawl: { since: run } } # not the decision on an earlier refund of this order
       timeout: { after: P3D }
       output:
         as: .[0]

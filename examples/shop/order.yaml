@@ -26,6 +26,7 @@ do:
             do:
               - approval:
                   listen: { to: { one: { with: { type: order.approval } } } }
+                  metadata: { pawl: { since: run } }
                   timeout: { after: P7D }
               - reject:
                   if: .[0].approved != true

@@ -31,6 +31,16 @@ scenarios:
     expect:
       output: { status: refused }
 
+  a decision on an earlier sign-up:
+    input: { email: ada@example.com }
+    events:
+      - beforeStart: true
+        with: { type: signup.decided, data: { email: ada@example.com, isApproved: false, by: bo } }
+      - after: PT50M
+        with: { type: signup.decided, data: { email: ada@example.com, isApproved: true, by: bo } }
+    expect:
+      output: { status: created, account: 17 }
+
   nobody answers:
     input: { email: ada@example.com }
     expect:

@@ -19,6 +19,7 @@ do:
                 one:
                   with: { type: signup.decided }
                   correlate: { who: { from: .data.email, expect: '${ $workflow.input.email }' } }
+            metadata: { pawl: { since: run } } # not the decision on an earlier sign-up
             timeout: { after: P1D }
             output: { as: '.[0]' }
       catch:
@@ -37,6 +38,7 @@ do:
                           with: { type: signup.decided }
                           correlate:
                             who: { from: .data.email, expect: '${ $workflow.input.email }' }
+                    metadata: { pawl: { since: run } }
                     timeout: { after: P2D }
                     output: { as: '.[0]' }
               catch:

@@ -15,6 +15,7 @@ do:
         retry: { delay: PT1S, limit: { attempt: { count: 3 } } }
   - approval:
       listen: { to: { one: { with: { type: approved } } } }
+      metadata: { pawl: { since: run } }
       output: { as: $input }
       timeout: { after: P2D }
   - ship:

@@ -392,6 +392,9 @@ $defs:
       - if: { required: [emit] }
         then:
           properties: { metadata: { properties: { pawl: { $ref: '#/$defs/emitMetadata' } } } }
+      - if: { required: [listen] }
+        then:
+          properties: { metadata: { properties: { pawl: { $ref: '#/$defs/listenMetadata' } } } }
       - if:
           not:
             anyOf:
@@ -399,6 +402,7 @@ $defs:
               - { required: [run] }
               - { required: [try] }
               - { required: [emit] }
+              - { required: [listen] }
         then: { properties: { metadata: { properties: { pawl: false } } } }
   switch:
     type: array
@@ -523,6 +527,13 @@ $defs:
     additionalProperties: false
     properties:
       keep: { description: For whoever comes to listen later., $ref: '#/$defs/duration' }
+  listenMetadata:
+    type: object
+    additionalProperties: false
+    properties:
+      since:
+        description: Ignore the events that were published before the run, or this task, started.
+        enum: [run, task]
   callMetadata:
     type: object
     additionalProperties: false

@@ -4,6 +4,7 @@
 #include "workflow/definition/analysis/connector_check.h"
 #include "workflow/definition/analysis/dead_code.h"
 #include "workflow/definition/analysis/trap.h"
+#include "workflow/definition/analysis/unread.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/function.h"
 #include "workflow/definition/clauses/depth.h"
@@ -339,6 +340,8 @@ enum pawl_error compile_document(struct compile *compile)
         TRY(dead_code_find(compile));
         TRY(connector_arguments_check(compile));
     }
+    if (compile->findings == NULL || compile->findings->error_count == 0)
+        unread_outputs_find(compile);
     struct definition *definition = compile->definition;
     definition->task_count = compile->task_count;
     definition->tasks = arena_array(compile->arena, compile->task_count, sizeof(struct task *));

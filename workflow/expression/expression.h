@@ -35,6 +35,9 @@ uint64_t expression_slots_used(const struct expression *expression);
 /* Returns true if the whole expression is the variable in that slot. */
 bool expression_is_slot(const struct expression *expression, uint32_t slot);
 
+/* Returns false only if the outputs cannot depend on `.`. */
+bool expression_reads_input(const struct expression *expression);
+
 /* What it was compiled from: its text, and the name of a slot that it uses. */
 struct bytes expression_text(const struct expression *expression);
 struct bytes expression_slot_name(const struct expression *expression, uint32_t slot);

@@ -186,6 +186,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, priority, 33, FIELD_U8),
     FIELD(struct run_row, stored_bytes, 34, FIELD_U64),
     FIELD(struct run_row, is_quarantined, 40, FIELD_BOOL),
+    FIELD(struct run_row, since_index, 45, FIELD_U64),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);
@@ -416,6 +417,7 @@ static const struct field journal_record_fields[] = {
           .schema = &schema_journal_event),
     FIELD(struct journal_record, is_past, 6, FIELD_BOOL),
     FIELD(struct journal_record, computed_us, 10, FIELD_U64),
+    FIELD(struct journal_record, has_discarded, 11, FIELD_BOOL),
 };
 SCHEMA_LOOPS(journal_record)
 const struct schema schema_journal_record =

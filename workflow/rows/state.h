@@ -60,6 +60,12 @@ struct task_frame {
     struct bytes listening; /* of a listen: struct listening, encoded */
 };
 
+/* Of a task that collects events or messages: `items` has only the newest of several. */
+static inline bool frame_has_discarded(const struct task_frame *frame)
+{
+    return frame->at == 1 && frame->round + (frame->phase == PHASE_ROUND) > 1;
+}
+
 enum token_state {
     TOKEN_ENTER = 1,   /* about to enter `task` with `value` */
     TOKEN_STEP = 2,    /* `step` is ready or out */
@@ -241,6 +247,7 @@ struct run_row {
     bool is_scheduled;     /* it has begun by itself */
     uint8_t priority;      /* 0: the usual one */
     uint64_t stored_bytes; /* of its rows in TABLE_JOURNAL and TABLE_VALUE, without their keys */
+    uint64_t since_index;  /* the first log entry whose events `since: run` considers; 0: all */
 };
 
 static inline uint8_t step_priority(const struct run_row *run, const struct step_row *step)
@@ -435,6 +442,7 @@ struct journal_record {
     struct list events;   /* struct journal_event, as they happened */
     bool is_past;         /* they happened in another run, whose past this one has */
     uint64_t computed_us; /* so much earlier was the time that expressions saw */
+    bool has_discarded;   /* a task discarded items that nothing reads; a replay does the same */
 };
 /* How it begins: enough to follow the chain. */
 struct journal_link {

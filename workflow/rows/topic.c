@@ -70,6 +70,7 @@ static const struct field listening_fields[] = {
           .schema = &schema_listening_filter),
     FIELD(struct listening, links, 7, FIELD_MESSAGE, .is_list = true, .schema = &schema_event_link),
     NUMBER(struct listening, aside, 8),
+    NUMBER(struct listening, since, 10),
 };
 const struct schema schema_listening = SCHEMA("listening", struct listening, listening_fields);
 

@@ -77,6 +77,7 @@ struct question_row {
 /* Of a listen task that has begun, in its frame. */
 struct listening {
     uint32_t number;           /* of the run: which of its listeners this is */
+    struct event_number since; /* it ignores events up to this one */
     struct event_number seen;  /* later events have not been looked at */
     struct event_number aside; /* while it was busy: what it wants up to here is with its run */
     bool is_behind;            /* its questions have not been answered by all events yet */

@@ -1,10 +1,14 @@
 #include "workflow/tasks/foreach.h"
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
+
+/* A shorter list is cheap to keep, and an operator who repairs the run can still see it. */
+enum { UNREAD_BYTES_MAX = 4096 };
 
 enum pawl_error foreach_read(struct compile *compile, struct bytes node, const struct task *task,
                              const char *pointer_part, struct foreach_spec *spec)
@@ -38,6 +42,11 @@ bool condition_is(struct bytes text, const char *word)
     return bytes_equal(text, bytes_string(word));
 }
 
+bool foreach_may_discard(const struct foreach_spec *spec, const struct expression *condition)
+{
+    return !spec->is_endless && (condition == NULL || !expression_reads_input(condition));
+}
+
 enum pawl_error foreach_begin(struct decide *decide, struct run *run, struct token *token)
 {
     const size_t begin = decide->scratch->size;
@@ -47,12 +56,40 @@ enum pawl_error foreach_begin(struct decide *decide, struct run *run, struct tok
     return wf_value_add(decide, run, nothing, &wf_token_top(token)->items);
 }
 
+/* Searches the record that is being replayed, and the later ones if its decision was continued. */
+static bool was_discarded(const struct reliving *past)
+{
+    bool is_continued = false;
+    for (const struct journal_record *record = past->record;
+         record < past->records_end && (is_continued || record == past->record); record++) {
+        const struct journal_event *events = record->events.elements;
+        if (record->has_discarded)
+            return true;
+        for (size_t i = 0; i < record->events.count; i++)
+            is_continued |= events[i].kind == EV_DECISION_CONTINUED;
+    }
+    return false;
+}
+
+/* Earlier releases kept every item, and a replay of their histories must do the same. */
+static bool discards(const struct decide *decide, struct run *run, const struct task_frame *frame,
+                     size_t bytes)
+{
+    if (!wf_run_task(run, frame)->may_discard || frame->round == 0)
+        return false;
+    if (!frame_has_discarded(frame) &&
+        (bytes <= UNREAD_BYTES_MAX || decide->context->level < LEVEL_UNREAD_ITEMS ||
+         (run->reliving != NULL && !was_discarded(run->reliving))))
+        return false;
+    run->has_discarded = true;
+    return true;
+}
+
 /* Behind those of earlier rounds; the frame knows where it begins. */
 enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token *token,
                             const struct foreach_spec *spec, struct bytes value)
 {
     struct task_frame *frame = wf_token_top(token);
-    const uint32_t kept = spec->is_endless ? 0 : frame->round;
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
     struct bytes items, item;
@@ -60,6 +97,8 @@ enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token
     struct pawl_diag diag;
     struct value_head head = {.count = 0};
     TRY(wf_value_get(decide, run, frame->items, &items));
+    const bool is_alone = spec->is_endless || discards(decide, run, frame, items.size + value.size);
+    const uint32_t kept = is_alone ? 0 : frame->round;
     cursor = value_cursor_of(items);
     if (frame->items != 0)
         TRY(value_next(&cursor, &head));
@@ -73,7 +112,9 @@ enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token
     TRY(wf_scratch_take(decide, begin, &items));
     const enum pawl_error error = value_check(items, NULL, &diag);
     if (error == PAWL_E_LIMIT)
-        return wf_fault(decide, PROBLEM_EXPRESSION, "the task has gathered too much: %s",
+        return wf_fault(decide, PROBLEM_EXPRESSION,
+                        "the task has gathered too much: %s; if its output is not needed, give it "
+                        "\"output: { as: 'null' }\"",
                         diag.text);
     TRY(error);
     return wf_value_add(decide, run, items, &frame->items);
@@ -98,6 +139,16 @@ enum pawl_error foreach_end(struct decide *decide, struct run *run, struct token
         TRY(wf_value_add(decide, run, context, wf_token_context(run, token, frame)));
     }
     return foreach_put(decide, run, token, spec, output);
+}
+
+enum pawl_error foreach_leave(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    uint32_t output = frame->items;
+    if (wf_run_task(run, frame)->may_discard && frame_has_discarded(frame))
+        TRY(wf_value_add(decide, run, value_null, &output));
+    wf_token_leave(token, output, wf_run_task(run, frame)->flow);
+    return PAWL_OK;
 }
 
 enum pawl_error foreach_resume(struct decide *decide, struct run *run, struct token *token,

@@ -18,6 +18,8 @@ MUST_USE enum pawl_error foreach_read(struct compile *compile, struct bytes node
                                       struct foreach_spec *spec);
 /* The text of a condition is nothing but this word. */
 bool condition_is(struct bytes text, const char *word);
+/* Returns true if the task can end, and its `condition`, which may be NULL, ignores the items. */
+bool foreach_may_discard(const struct foreach_spec *spec, const struct expression *condition);
 
 /* The others concern the innermost task of the token. Nothing has come to it. */
 MUST_USE enum pawl_error foreach_begin(struct decide *decide, struct run *run, struct token *token);
@@ -27,6 +29,8 @@ MUST_USE enum pawl_error foreach_put(struct decide *decide, struct run *run, str
 /* The tasks of the round have ended with a value. */
 MUST_USE enum pawl_error foreach_end(struct decide *decide, struct run *run, struct token *token,
                                      const struct foreach_spec *spec, uint32_t value);
+/* Completes the task with its items, or with null if it has discarded some. */
+MUST_USE enum pawl_error foreach_leave(struct decide *decide, struct run *run, struct token *token);
 /* As struct task_kind has it, for a kind whose spec begins with a struct foreach_spec. */
 MUST_USE enum pawl_error foreach_variable(struct decide *decide, struct run *run,
                                           const struct task_frame *frame, uint32_t slot,

@@ -72,9 +72,31 @@ static enum pawl_error listen_read(struct compile *compile, struct bytes node, s
     if (node_get(task->source, "foreach", &part))
         CHECK(compile, foreach_read(compile, part, task, "/foreach/do", &spec->each));
     task->first = spec->each.first;
+    task->may_discard = foreach_may_discard(&spec->each, spec->condition);
     compile_need_level(compile, LEVEL_LISTEN);
     task->keeps_input = true;
     task->spec = spec;
+    return PAWL_OK;
+}
+
+static enum pawl_error listen_read_metadata(struct compile *compile, struct bytes node,
+                                            struct task *task)
+{
+    static const struct key_rule rules[] = {{"since", NULL}, {NULL, NULL}};
+    struct bytes part, since;
+    CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a 'listen'", rules));
+    if (!node_get(node, "since", &part))
+        return PAWL_OK;
+    TRY(node_want_string(compile, part, "'since'", &since));
+    if (bytes_equal(since, BYTES_LITERAL("run")))
+        task->since = SINCE_RUN;
+    else if (bytes_equal(since, BYTES_LITERAL("task")))
+        task->since = SINCE_TASK;
+    else
+        return compile_fail(compile, part, PAWL_E_INVALID,
+                            "'since' must be 'run' or 'task', not '%.*s'", TEXT_OF(since));
+    compile->definition->listens_since_run |= task->since == SINCE_RUN;
+    compile_need_level(compile, LEVEL_LISTEN_SINCE);
     return PAWL_OK;
 }
 
@@ -185,10 +207,7 @@ static enum pawl_error go_on(struct decide *decide, struct run *run, struct toke
     frame->loops = 0;
     TRY(is_over(decide, run, token, &is_last));
     frame->phase = PHASE_BODY;
-    if (!is_last)
-        return wf_listen_on(decide, run, token);
-    wf_token_leave(token, frame->items, wf_run_task(run, frame)->flow);
-    return PAWL_OK;
+    return is_last ? foreach_leave(decide, run, token) : wf_listen_on(decide, run, token);
 }
 
 static enum pawl_error value_take_in(struct decide *decide, struct run *run, struct token *token,
@@ -203,6 +222,8 @@ static enum pawl_error value_take_in(struct decide *decide, struct run *run, str
             TRY(foreach_end(decide, run, token, &spec->each, value));
         return go_on(decide, run, token);
     }
+    if (frame->phase != PHASE_EVENT && value == frame->items) /* an event of `until` has come */
+        return foreach_leave(decide, run, token);
     if (frame->phase != PHASE_EVENT) { /* it is over */
         wf_token_leave(token, value, task->flow);
         return PAWL_OK;
@@ -237,6 +258,7 @@ const struct task_kind task_listen = {
     .parts = {"foreach"},
     .has_rounds = true,
     .read = listen_read,
+    .read_metadata = listen_read_metadata,
     .run = listen_run,
     .resume = listen_resume,
     .take = listen_take,

@@ -182,7 +182,9 @@ static enum pawl_error subscription_read(struct compile *compile, struct bytes n
               foreach_read(compile, part, task, "/with/subscription/foreach/do", &spec->each));
     receive->next = spec->each.first;
     TRY(node_want(compile, node, "a subscription", "consume", &part));
-    return consume_read(compile, part, spec);
+    TRY(consume_read(compile, part, spec));
+    task->may_discard = foreach_may_discard(&spec->each, spec->condition);
+    return PAWL_OK;
 }
 
 /* ---- running ---- */
@@ -206,12 +208,6 @@ static enum pawl_error wants_more(struct decide *decide, struct run *run, const 
     return PAWL_OK;
 }
 
-static void leave(const struct run *run, struct token *token)
-{
-    const struct task_frame *frame = wf_token_top(token);
-    wf_token_leave(token, frame->items, wf_run_task(run, frame)->flow);
-}
-
 /* To the next message, or to the end. */
 static enum pawl_error go_on(struct decide *decide, struct run *run, struct token *token)
 {
@@ -219,10 +215,9 @@ static enum pawl_error go_on(struct decide *decide, struct run *run, struct toke
     bool is_wanted;
     frame->phase = PHASE_BODY;
     TRY(wants_more(decide, run, token, &is_wanted));
-    if (is_wanted)
-        wf_token_enter(token, wf_run_task(run, frame)->first, frame->input);
-    else
-        leave(run, token);
+    if (!is_wanted)
+        return foreach_leave(decide, run, token);
+    wf_token_enter(token, wf_run_task(run, frame)->first, frame->input);
     return PAWL_OK;
 }
 
@@ -255,10 +250,8 @@ static enum pawl_error message_take(struct decide *decide, struct run *run, stru
     struct place place = {.token = token, .frame = frame};
     bool counts = true;
     TRY(wf_value_get(decide, run, value, &place.dot));
-    if (value_kind_of(place.dot) == VALUE_NULL) {
-        leave(run, token);
-        return PAWL_OK;
-    }
+    if (value_kind_of(place.dot) == VALUE_NULL)
+        return foreach_leave(decide, run, token);
     if (spec->filter != NULL)
         TRY(wf_evaluate_truth(decide, run, &place, spec->filter, &counts));
     if (!counts) {
@@ -305,9 +298,7 @@ static enum pawl_error subscription_catch(struct decide *decide, struct run *run
     const struct step_row *step = token->over;
     *is_caught_out = spec->lifetime.is_given && step != NULL && step->task == task->first &&
                      decide->fault.step != 0 && step->deadline_us <= decide->context->now_us;
-    if (*is_caught_out)
-        leave(run, token);
-    return PAWL_OK;
+    return *is_caught_out ? foreach_leave(decide, run, token) : PAWL_OK;
 }
 
 const struct task_kind task_subscription = {

@@ -370,6 +370,15 @@ static enum pawl_error stand_in_begin(struct play *play, const struct task *task
     return error;
 }
 
+static enum pawl_error event_publish(struct play *play, const struct timed_event *event)
+{
+    struct command publish = {.kind = CMD_PUBLISH,
+                              .publish = {.namespace_name = definition_namespace(play->definition),
+                                          .event = event->event}};
+    play->is_published[event - play->scenario->events] = true;
+    return decide(play, &publish);
+}
+
 static enum pawl_error begin(struct play *play)
 {
     struct command start = {.kind = CMD_START,
@@ -383,6 +392,9 @@ static enum pawl_error begin(struct play *play)
     play->is_published = arena_array(play->arena, play->scenario->event_count + 1, sizeof(bool));
     if (play->engine == NULL || play->dispatch == NULL || play->is_published == NULL)
         return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < play->scenario->event_count; i++)
+        if (play->scenario->events[i].is_before_start)
+            TRY(event_publish(play, &play->scenario->events[i]));
     for (size_t i = 0; i < play->scenarios->staged_count; i++) {
         const struct staged *staged = &play->scenarios->staged[i];
         TRY(workers_begin(play, staged->definition));
@@ -516,15 +528,6 @@ static const struct timed_event *event_next(const struct play *play)
             next = event;
     }
     return next;
-}
-
-static enum pawl_error event_publish(struct play *play, const struct timed_event *event)
-{
-    struct command publish = {.kind = CMD_PUBLISH,
-                              .publish = {.namespace_name = definition_namespace(play->definition),
-                                          .event = event->event}};
-    play->is_published[event - play->scenario->events] = true;
-    return decide(play, &publish);
 }
 
 static enum pawl_error turn(struct play *play)

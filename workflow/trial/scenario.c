@@ -146,13 +146,19 @@ static enum pawl_error names_check(const struct compile *compile, struct bytes n
 static enum pawl_error event_read(struct compile *compile, struct bytes node,
                                   struct timed_event *event)
 {
-    static const struct key_rule rules[] = {{"after", NULL}, {"with", NULL}, {NULL, NULL}};
+    static const struct key_rule rules[] = {
+        {"after", NULL}, {"beforeStart", NULL}, {"with", NULL}, {NULL, NULL}};
     struct duration after = {.us = 0};
     struct bytes part;
     CHECK(compile, node_want_keys(compile, node, "an event", rules));
     if (node_get(node, "after", &part))
         CHECK(compile, compile_duration(compile, part, "'after'", &after));
     event->after_us = after.us;
+    if (node_get(node, "beforeStart", &part))
+        CHECK(compile, node_want_bool(compile, part, "'beforeStart'", &event->is_before_start));
+    if (event->is_before_start && after.is_given)
+        return compile_fail(compile, part, PAWL_E_INVALID,
+                            "an event cannot have both 'beforeStart' and 'after'");
     TRY(node_want(compile, node, "an event", "with", &event->event));
     return node_want_map(compile, event->event, "the 'with' of an event");
 }

@@ -53,6 +53,7 @@ struct expected {
 struct timed_event {
     struct bytes event;
     uint64_t after_us; /* the beginning */
+    bool is_before_start;
 };
 
 struct scenario {

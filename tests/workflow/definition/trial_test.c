@@ -242,6 +242,12 @@ static void test_event_comes_when_the_scenario_says_so(void **state)
          "  b: { expect: { error: timeout, took: PT1H } }\n",
          {NULL}},
         {HEAD "do: [ { hear: { listen: { to: { one: { with: { type: paid } } } } } } ]\n",
+         FILE "scenarios:\n  a:\n"
+              "    events: [ { with: { type: paid, data: 2 } },\n"
+              "              { beforeStart: true, with: { type: paid, data: 1 } } ]\n"
+              "    expect: { output: [ 1 ] }\n",
+         {NULL}},
+        {HEAD "do: [ { hear: { listen: { to: { one: { with: { type: paid } } } } } } ]\n",
          FILE "scenarios:\n  a: {}\n",
          {"3: the workflow waits forever: "}},
     };

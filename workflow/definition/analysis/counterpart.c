@@ -252,6 +252,12 @@ bool listen_is_same(const struct counterparts *found, const struct task *task)
            bytes_equal(consume_of(found->from, task), consume_of(found->to, other));
 }
 
+bool counterpart_misses_items(const struct counterparts *found, uint32_t task)
+{
+    return found->from->tasks[task]->may_discard &&
+           !found->to->tasks[found->there[task]]->may_discard;
+}
+
 bool limit_is_same(const struct counterparts *found, const struct task *task)
 {
     const struct task *other = found->to->tasks[found->there[task->index]];

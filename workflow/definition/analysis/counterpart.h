@@ -54,5 +54,7 @@ bool limit_is_same(const struct counterparts *found, const struct task *task);
 bool compensation_reads_anew(const struct counterparts *found, const struct task *task);
 /* What it is called with is its input as it was when the task began. */
 bool call_passes_input(const struct definition *definition, const struct task *call);
+/* Returns true if the other version reads the items that this task may have discarded. */
+bool counterpart_misses_items(const struct counterparts *found, uint32_t task);
 
 #endif

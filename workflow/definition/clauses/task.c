@@ -104,7 +104,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
     TRY(node_want_map(compile, pawl, "metadata.pawl of a task"));
     if (task->kind->read_metadata == NULL)
         return compile_fail(compile, pawl, PAWL_E_INVALID,
-                            "metadata.pawl is allowed only on a call or a try");
+                            "metadata.pawl is allowed only on a call, a try, an emit or a listen");
     return task->kind->read_metadata(compile, pawl, task);
 }
 
@@ -163,7 +163,11 @@ enum pawl_error compile_task(struct compile *compile, const struct task_place *p
                              struct task **task_out)
 {
     TRY(compile_task_new(compile, place, task_out));
-    return task_read(compile, place->source, *task_out);
+    struct task *const around = compile->task;
+    compile->task = *task_out;
+    const enum pawl_error error = task_read(compile, place->source, *task_out);
+    compile->task = around;
+    return error;
 }
 
 static bool is_task_name(struct bytes text)

@@ -43,6 +43,9 @@ struct extension_spec {
     const struct task *inner;      /* the extended task, or the next extension around it */
 };
 
+/* The oldest events that a `listen` considers. */
+enum listen_since { SINCE_ANY, SINCE_RUN, SINCE_TASK };
+
 struct task {
     const struct task_kind *kind;
     uint32_t index, owner; /* owner: the task whose list this one stands in */
@@ -58,6 +61,9 @@ struct task {
     struct flow flow;
     bool keeps_input; /* something that runs after the task began names its input */
     bool is_part;     /* the step of a subscription, which says its arguments and its time limit */
+    bool reads_raw_input; /* `if`, `input.from` or $task can see what the task is given */
+    bool reads_input;     /* another of its own expressions can see its input */
+    bool may_discard;     /* it collects events or messages into a list that nothing reads */
 
     const void *spec; /* what its kind has read for itself */
     /* What others ask for too: */
@@ -71,6 +77,7 @@ struct task {
     bool asks_person;                             /* of a try: before an error leaves it */
     const struct event_filter *filters;           /* of a listen: the events that it waits for */
     uint32_t filter_count;
+    enum listen_since since;
     bool has_scope; /* of a compensation or a commit: only what was done inside task `scope` */
     bool is_scope_a_round; /* and only in its current round */
     bool is_commit;
@@ -98,6 +105,7 @@ struct definition {
     struct bytes namespace_name, name, version;
     struct bytes value;
     bool compensates_on_fault;
+    bool listens_since_run; /* its runs record where in the log they started */
     /* Imported from store format 4. A catch without `do` continues when its retries run out, `.` in
      * the conditions of a catch and of its retry is the try's input, and the conditions of a
      * compensation's retry are ignored. */

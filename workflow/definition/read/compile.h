@@ -32,6 +32,7 @@ struct compile {
     bool takes_secrets;               /* what is being read is for a connector, which has them */
     struct task *tasks[DEFINITION_TASKS_MAX];
     uint32_t task_count;
+    struct task *task; /* the innermost one that is being read; NULL: none */
     uint32_t depth;
     const struct task_kind *const *kinds;
     const struct key_rule *keys;          /* that tasks of some kind have */

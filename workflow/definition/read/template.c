@@ -52,6 +52,17 @@ static const char *expression_hint(struct bytes node, struct bytes text)
     return is_braced && text_is_foreign(text) ? "; " TEMPLATE_ESCAPE_HINT : "";
 }
 
+static void reads_note(struct task *task, const struct expression *expression,
+                       enum expression_place place)
+{
+    const uint64_t slots = expression_slots_used(expression);
+    const bool reads_dot =
+        place != PLACE_OUTPUT && place != PLACE_EXPORT && expression_reads_input(expression);
+    task->reads_raw_input |=
+        (slots & BIT(SLOT_TASK)) != 0 || (reads_dot && place == PLACE_TASK_BEGIN);
+    task->reads_input |= (slots & BIT(SLOT_INPUT)) != 0 || reads_dot;
+}
+
 static enum pawl_error expression_read(struct compile *compile, struct bytes node,
                                        struct bytes text, enum expression_place place,
                                        const struct expression **expression_out)
@@ -75,6 +86,8 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
         compile_need_level(compile, expression_level(*expression_out));
         compile->reads_context |= place != PLACE_EXPORT &&
                                   (expression_slots_used(*expression_out) & BIT(SLOT_CONTEXT)) != 0;
+        if (compile->task != NULL)
+            reads_note(compile->task, *expression_out, place);
     }
     if (error == PAWL_OK || error == PAWL_E_NO_MEMORY)
         return error;

@@ -174,6 +174,7 @@ static enum pawl_error served_add(struct decide *decide, struct plan *plan, uint
 struct beginning {
     struct bytes cause; /* of one schedule no two have the same */
     struct bytes workflow_id, input;
+    uint64_t event_index;
     uint8_t on_reuse;
 };
 
@@ -195,6 +196,7 @@ static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
     const struct command start = {.kind = CMD_START,
                                   .request = wf_schedule_request(plan->row.id, beginning->cause),
                                   .is_scheduled = true,
+                                  .event_index = beginning->event_index,
                                   .start = {.namespace_name = plan->place.namespace_name,
                                             .definition = plan->place.name,
                                             .version = plan->row.version,
@@ -276,7 +278,8 @@ static enum pawl_error run_begin_with(struct decide *decide, struct plan *plan,
                                       wf_text(decide, "%.*s@%.*s", (int)plan->place.name.size,
                                               (const char *)plan->place.name.data, (int)id.size,
                                               (const char *)id.data),
-                                  .input = input};
+                                  .input = input,
+                                  .event_index = heard->number.index};
     if (!utf8_is_name(beginning.workflow_id))
         beginning.workflow_id = bytes_of(NULL, 0);
     TRY(run_begin(decide, plan, &beginning, refusal_out));

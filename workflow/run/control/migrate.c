@@ -35,6 +35,7 @@ enum obstacle {
     IS_BEGUN,
     HAS_CHILD,
     HAS_EVENTS,
+    HAS_DISCARDED,
     HAS_CHOSEN,
     LACKS_INPUT,
     HAS_OLD_INPUT,
@@ -52,6 +53,7 @@ static const char *const obstacle_texts[OBSTACLES] = {
     [IS_BEGUN] = "its call differs, and has started: let it finish, or skip it",
     [HAS_CHILD] = "its child differs, and has started: migrate the child and retry, or cancel it",
     [HAS_EVENTS] = "its filters differ, and it has events already: let it finish, or skip it",
+    [HAS_DISCARDED] = "that version reads its output, which was discarded: add output.as to it",
     [HAS_CHOSEN] = "its chosen case is ambiguous in that version: keep its cases, or move the run",
     [LACKS_INPUT] = "its input is needed but no longer stored: specify the input",
     [HAS_OLD_INPUT] =
@@ -333,6 +335,9 @@ static enum pawl_error place_check(struct migration *migration, struct place *pl
         if (entry != 0 && task_from(migration, task)->kind->has_branches &&
             !counterpart_has_branches(&migration->tasks, task_from(migration, task)))
             TRY(meet(migration, HAS_OTHER_BRANCHES, task));
+        else if (entry != 0 && counterpart_misses_items(&migration->tasks, task) &&
+                 frame_has_discarded(&place->frames[i]))
+            TRY(meet(migration, HAS_DISCARDED, task));
         else if (entry != 0)
             TRY(i + 1 == place->frame_count ? innermost_check(migration, place, entry)
                                             : outer_check(migration, task, entry));

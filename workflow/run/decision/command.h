@@ -62,6 +62,7 @@ struct command {
         struct bytes detail, found;
     } past;
     struct parent parent; /* CMD_START, a retry of a child: the run that wants it */
+    uint64_t event_index; /* CMD_START: the log entry of the event that starts it; 0: none does */
     bool is_scheduled;    /* CMD_START: nobody asks for it, it is time */
     bool leaves_undos;    /* CMD_STEP_REPORT, of a child: what it has done can be undone */
     bool is_for_one_run;  /* CMD_DISPATCH: it dispatches at most one step */

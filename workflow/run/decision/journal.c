@@ -84,6 +84,7 @@ enum pawl_error wf_journal_write(struct decide *decide, struct run *run)
                                     .previous_ordinal = run->row.last_ordinal,
                                     .events = {run->events, run->event_count},
                                     .is_past = run->reliving != NULL,
+                                    .has_discarded = run->has_discarded,
                                     .computed_us = decide->context->now_us - decide->begun_us};
     run->row.last_index = decide->context->index;
     run->row.last_ordinal = decide->record_count;
@@ -92,6 +93,7 @@ enum pawl_error wf_journal_write(struct decide *decide, struct run *run)
     TRY(record_put(decide, &record));
     run->row.stored_bytes += decide->changes.bytes - written_bytes;
     run->event_count = run->event_bytes = 0;
+    run->has_discarded = false;
     return record.is_past ? PAWL_OK /* it was told when it happened */
                           : record_announce(decide, run, record.events);
 }

@@ -52,6 +52,7 @@ struct run {
     bool is_reopened;     /* it had failed before this decision */
     bool is_terminated;   /* now: nothing is to be undone */
     bool has_lost_tokens; /* this decision has ended some beside another one */
+    bool has_discarded;   /* as in the journal record that is written next */
     uint32_t told_count;  /* children that this decision ends with it */
 };
 

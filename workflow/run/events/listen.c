@@ -206,11 +206,9 @@ enum pawl_error wf_listen_again(struct decide *decide, struct run *run, struct t
 /* ---- beginning, and waiting on ---- */
 
 /* Up to which event the run has had all at the topic. */
-static enum pawl_error had_get(struct decide *decide, const struct run *run, struct topic topic,
+static enum pawl_error had_get(struct decide *decide, const struct run *run, struct bytes key,
                                struct event_number *had_out)
 {
-    const uint64_t sum[2] = {topic.question, topic.answer};
-    const struct bytes key = key_taken(decide->arena, run->id, sum);
     struct bytes value;
     *had_out = (struct event_number){0, 0};
     if (!run->row.has_taken)
@@ -233,12 +231,27 @@ static enum pawl_error seen_find(struct decide *decide, const struct run *run,
     struct event_number least = {UINT64_MAX, 0};
     for (size_t i = 0; i < listening->filters.count; i++) {
         struct event_number had;
-        TRY(had_get(decide, run, filters[i].topic, &had));
+        TRY(had_get(decide, run, wf_listening_had_key(decide, run, listening, filters[i].topic),
+                    &had));
         least = event_number_is_before(had, least) ? had : least;
     }
+    if (event_number_is_before(least, listening->since))
+        least = listening->since;
     listening->seen =
         WF_MUTANT(EVENT_MISSED) ? (struct event_number){decide->context->index, 0} : least;
     return PAWL_OK;
+}
+
+/* Returns the last event number that the task ignores, if it starts now. */
+static struct event_number since_find(const struct decide *decide, const struct run *run,
+                                      const struct task *task)
+{
+    const uint64_t index = task->since == SINCE_TASK  ? decide->context->index
+                           : task->since == SINCE_RUN ? run->row.since_index
+                                                      : 0;
+    if (task->since == SINCE_TASK && decide->event_count > 0)
+        return (struct event_number){index, decide->event_count - 1};
+    return index > 0 ? (struct event_number){index - 1, UINT32_MAX - 1} : (struct event_number){0};
 }
 
 /* How many filters the run listens with. */
@@ -278,6 +291,8 @@ enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct t
     struct listening_filter *filters =
         arena_array(decide->arena, task->filter_count, sizeof *filters);
     struct listening listening = {.number = ++run->row.timer_last,
+                                  .since = since_find(decide, run, task),
+                                  .has_passed = task->since == SINCE_TASK,
                                   .filters = {filters, task->filter_count}};
     const struct journal_event event = {
         .kind = EV_LISTEN_STARTED, .task = task->pointer, .type = type_of(task)};
@@ -347,7 +362,8 @@ enum pawl_error wf_listen_anew(struct decide *decide, struct run *run, const str
     }
     if (!is_changed)
         return PAWL_OK;
-    listening.seen = listening.aside = (struct event_number){0, 0};
+    listening.seen = listening.since;
+    listening.aside = (struct event_number){0, 0};
     if (run->tokens == NULL) /* it has failed, and listens nowhere before it goes on */
         return wf_listening_keep(decide, frame, &listening);
     TRY(wf_listening_move(decide, run, frame, &listening));

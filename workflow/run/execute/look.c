@@ -240,12 +240,11 @@ static enum pawl_error had_put(struct decide *decide, const struct run *run,
         return PAWL_E_NO_MEMORY;
     be64_put(value, had.index);
     be32_put(value + 8, had.ordinal);
-    for (size_t i = 0; i < listening->filters.count; i++) {
-        const uint64_t sum[2] = {filters[i].topic.question, filters[i].topic.answer};
+    for (size_t i = 0; i < listening->filters.count; i++)
         if (!filters[i].is_met)
-            TRY(changes_put(&decide->changes, TABLE_TAKEN, key_taken(decide->arena, run->id, sum),
+            TRY(changes_put(&decide->changes, TABLE_TAKEN,
+                            wf_listening_had_key(decide, run, listening, filters[i].topic),
                             bytes_of(value, 12)));
-    }
     return PAWL_OK;
 }
 

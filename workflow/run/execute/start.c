@@ -269,6 +269,9 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
     };
     TRY(wf_run_begin(decide, run));
     TRY(wf_run_define(decide, run));
+    if (run->definition->listens_since_run)
+        run->row.since_index = decide->command->event_index != 0 ? decide->command->event_index
+                                                                 : decide->context->index;
     return wf_quota_start(decide, target->namespace_name);
 }
 

@@ -24,6 +24,13 @@ struct event_number wf_listening_reach(const struct listening *listening)
                                                                      : listening->seen;
 }
 
+struct bytes wf_listening_had_key(struct decide *decide, const struct run *run,
+                                  const struct listening *listening, struct topic topic)
+{
+    const uint64_t sum[2] = {topic.question, topic.answer ^ (listening->since.index != 0)};
+    return key_taken(decide->arena, run->id, sum);
+}
+
 bool wf_listening_is_at(const struct listening *listening, struct topic topic)
 {
     const struct listening_filter *filters = listening->filters.elements;

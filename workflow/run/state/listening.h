@@ -20,5 +20,9 @@ MUST_USE enum pawl_error wf_listening_rows(struct decide *decide, const struct r
 /* The task ends, and nobody listens for it any more. */
 MUST_USE enum pawl_error wf_listening_end(struct decide *decide, const struct run *run,
                                           const struct task_frame *frame);
+/* Returns the key of the row that records up to which event the run has consumed all at the topic.
+ * Tasks with `since` have their own row, because the other tasks still want the older events. */
+struct bytes wf_listening_had_key(struct decide *decide, const struct run *run,
+                                  const struct listening *listening, struct topic topic);
 
 #endif

@@ -4,9 +4,9 @@ import { stringAt, valueAt, type Kind, type Task } from '../../diagram/graph';
 import { isObject } from '../../lib/json';
 import { Button } from '../../ui';
 import { useDesigner } from '../context';
-import { addCase, renameCase } from '../edit/actions';
+import { addCase, clearValue, renameCase } from '../edit/actions';
 import { STANDARD_ERRORS } from '../templates';
-import { FlagField, TextField, ValueField } from './fields';
+import { ChoiceField, FlagField, TextField, ValueField } from './fields';
 import { RetryFields, ThenField } from './policies';
 
 interface FormProps {
@@ -260,7 +260,7 @@ function ForForm({ task: { path } }: FormProps) {
   );
 }
 
-function ListenForm({ task: { path, body } }: FormProps) {
+function FilterFields({ task: { path, body } }: FormProps) {
   const base = [...path, 'listen', 'to', 'one'];
   if (valueAt(body, ['listen', 'to', 'one']) === undefined) {
     return <ValueField label="Events" base={path} path={['listen', 'to']} type="yaml" isRequired />;
@@ -274,6 +274,34 @@ function ListenForm({ task: { path, body } }: FormProps) {
         path={['correlate']}
         type="yaml"
         placeholder="order: { from: .data.order, expect: '${ .id }' }"
+      />
+    </>
+  );
+}
+
+const SINCE_OPTIONS = [
+  ['', 'All kept events'],
+  ['run', 'Events since the run started'],
+  ['task', 'Events since this task started'],
+] as const;
+
+function ListenForm(props: FormProps) {
+  const { source } = useDesigner();
+  const base = props.task.path;
+  const path = [...base, 'metadata', 'pawl', 'since'];
+  return (
+    <>
+      <FilterFields {...props} />
+      <ChoiceField
+        label="Accept"
+        value={stringAt(source.value, path) ?? ''}
+        options={SINCE_OPTIONS}
+        toAction={(value) => ({
+          changes:
+            value === ''
+              ? clearValue(source.value, path, base.length)
+              : [{ op: 'set', path, value }],
+        })}
       />
     </>
   );
