@@ -8,6 +8,7 @@
 
 #include "proto/base/limits.h"
 #include "proto/messages/address.h"
+#include "wire/barrier.h"
 #include "wire/now.h"
 
 enum { ADDRESS_MS_MIN = 250 };
@@ -50,13 +51,16 @@ const char *url_of(struct bytes address, char *url_out, size_t url_size)
 static void dial_bury(struct reap_item *item)
 {
     struct dial *dial = (struct dial *)item;
+    const int result = nng_aio_result(dial->aio);
+    const bool was_abandoned = result == NNG_ETIMEDOUT || result == NNG_ECANCELED;
     if (dial->dialer != NULL)
         nng_stream_dialer_close(dial->dialer);
     nng_aio_stop(dial->aio);
     nng_aio_free(dial->aio);
     if (dial->unconfirmed != NULL)
         nng_stream_free(dial->unconfirmed);
-    if (dial->dialer != NULL)
+    /* If the barrier fails, leaking the closed dialer is safer than freeing it. */
+    if (dial->dialer != NULL && (!was_abandoned || barrier_pass()))
         nng_stream_dialer_free(dial->dialer);
     free(dial);
 }
