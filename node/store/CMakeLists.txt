@@ -7,6 +7,8 @@ pawl_room(store
   FOLDERS . memory
   ROOMS proto
   LIBRARIES PkgConfig::SODIUM)
+# With -Og, gcc 14 cannot inline what the header of xxHash requires it to.
+target_compile_definitions(pawl_store PRIVATE $<$<CONFIG:Debug>:XXH_NO_INLINE_HINTS=1>)
 
 # A real node links this too.
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb)
