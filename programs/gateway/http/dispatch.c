@@ -116,6 +116,8 @@ static bool single_note(struct bytes *first, struct bytes value, char end)
 static void header_note(void *user, const char *name, const char *value)
 {
     struct head *head = user;
+    if (*value == '\0' && strcmp(name, MHD_HTTP_HEADER_COOKIE) == 0)
+        return; /* added by server.c */
     head->bytes += strlen(name) + strlen(value) + 4;
     head->is_malformed |= !field_is_token(name) || strchr(value, '\r') != NULL;
     if (strcasecmp(name, "Content-Length") == 0) {
