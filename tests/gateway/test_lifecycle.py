@@ -70,6 +70,7 @@ def test_each_signal_skips_one_wait(test):
     gateway.wait_parked(2)
     gateway.process.send_signal(signal.SIGINT)
     assert check_problem(poll.response(), 503, 'NOT_READY')['retryable']
+    wait_until('the end of the poll', lambda: 'operation=pollSteps' in gateway.log())
     assert gateway.is_running() and not listens(gateway.address)
     gateway.terminate()
     assert gateway.wait() == 0 and is_closed(unfinished)
