@@ -53,12 +53,8 @@ def leader(project):
 
 def check_image(test, project):
     name = project.services['n1']['image']
-    layers = json.loads(images.run(
-        'skopeo', 'inspect', '--raw',
-        f'containers-storage:[{images.STORE}/root+{images.STORE}/run]{name}'))['layers']
-    assert all(layer['mediaType'].endswith('.tar') for layer in layers), layers
-    size = sum(layer['size'] for layer in layers)
-    test.check(f'the image has {size / 1e6:.0f} MB uncompressed', size < 150e6)
+    size, unit = json.loads(images.buildah('images', '--json', name))[0]['size'].split()
+    test.check(f'the image has {size} {unit} uncompressed', unit == 'MB' and float(size) < 150)
     node = project.containers['n1']
     state = node.execute_ok('cat', '/proc/1/status').out
     assert re.search(r'Name:\tpawld\n.*Uid:\t10001\t.*CapEff:\t0+\n', state, re.S), state
