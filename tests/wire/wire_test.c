@@ -312,8 +312,11 @@ static void test_untaken_input_stops_reading_and_resumes(void **state)
     (void)accept_one(&bed);
     static uint8_t body[32 << 10];
     enum { FRAMES = 1000 }; /* 32 MB: more than what the sockets hold */
+    /* Output counts until its write completes, which can be after the reader has taken all of it.
+     * So twice this many frames must fit the output limit. */
+    enum { AHEAD = 200 };
     size_t sent = 0, received = 0, largest = 0;
-    while (sent < 400 && wire_send(bed.client, connection, 1, bytes_of(body, sizeof body))) {
+    while (sent < AHEAD && wire_send(bed.client, connection, 1, bytes_of(body, sizeof body))) {
         sent++;
         wire_flush(bed.client);
     }
@@ -322,7 +325,7 @@ static void test_untaken_input_stops_reading_and_resumes(void **state)
         size_t count = events_wait(bed.server, &events);
         received += count;
         largest = count > largest ? count : largest;
-        for (; sent < FRAMES && sent < received + 400; sent++)
+        for (; sent < FRAMES && sent < received + AHEAD; sent++)
             assert_true(wire_send(bed.client, connection, 1, bytes_of(body, sizeof body)));
         wire_flush(bed.client);
     }
