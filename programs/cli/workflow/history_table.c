@@ -1,5 +1,7 @@
 #include "programs/cli/workflow/history_table.h"
 
+#include <stdio.h>
+
 #include "programs/common/shell/print.h"
 #include "proto/text/json.h"
 #include "workflow/definition/read/node.h"
@@ -82,18 +84,57 @@ static void row_pack(struct bytes event, struct buffer *out)
     buffer_done(&summary);
 }
 
+/* The stored details of a compensation say "undo" and "2 undone", and JSON keeps them. */
+static void detail_pack(struct bytes type, struct bytes value, struct buffer *out)
+{
+    struct bytes text = {0};
+    char counted[32];
+    (void)value_string(value, &text);
+    const uint8_t *space = text.size > 0 ? memchr(text.data, ' ', text.size) : NULL;
+    if (bytes_equal(type, BYTES_LITERAL("step-scheduled")) &&
+        bytes_equal(text, BYTES_LITERAL("undo"))) {
+        pack_text(out, "compensation");
+    } else if (bytes_equal(type, BYTES_LITERAL("compensation-completed")) && space != NULL) {
+        snprintf(counted, sizeof counted, "%.*s compensated", (int)(space - text.data),
+                 (const char *)text.data);
+        pack_text(out, counted);
+    } else {
+        pack_value(out, value);
+    }
+}
+
+static void event_pack(struct bytes event, struct buffer *out)
+{
+    struct node_pairs pairs = node_pairs_of(event);
+    struct node_pair pair;
+    pack_map(out, pairs.left);
+    while (node_pair_next(&pairs, &pair)) {
+        pack_string(out, pair.key);
+        if (bytes_equal(pair.key, BYTES_LITERAL("detail")))
+            detail_pack(value_map_string(event, BYTES_LITERAL("event")), pair.value, out);
+        else
+            pack_value(out, pair.value);
+    }
+}
+
 void history_table_print(struct bytes events, bool has_titles, bool is_wide)
 {
     const struct column columns[] = {
         {TIME_TITLE, "time"}, {EVENT_TITLE, "event"}, {"DETAILS", is_wide ? NULL : "summary"}, {0}};
-    struct buffer converted = {0}, rows = {0};
+    struct buffer converted = {0}, worded = {0}, rows = {0};
     struct bytes event;
     names_convert(API_HistoryEvent, events, &converted);
     struct node_elements elements = node_elements_of(buffer_bytes(&converted));
     pack_array(&rows, elements.left);
-    while (!is_wide && node_element_next(&elements, &event))
-        row_pack(event, &rows);
-    (has_titles ? table_print : rows_print)(buffer_bytes(is_wide ? &converted : &rows), columns);
+    while (node_element_next(&elements, &event)) {
+        worded.size = 0;
+        event_pack(event, is_wide ? &rows : &worded);
+        if (!is_wide && !worded.is_failed)
+            row_pack(buffer_bytes(&worded), &rows);
+    }
+    rows.is_failed |= worded.is_failed;
+    (has_titles ? table_print : rows_print)(buffer_bytes(&rows), columns);
+    buffer_done(&worded);
     buffer_done(&rows);
     buffer_done(&converted);
 }

@@ -68,6 +68,12 @@ def case_cancel_while_the_leader_dies(test):
     events = _events(test, 'trip')
     test.check('it is on the record', events.count('asked-for') == 1
                and events[-1] == 'workflow-cancelled', events)
+    table, wide, stored = (test.pawl_ok('wf', 'history', 'trip', *more, namespace='shop').out
+                           for more in ([], ['--wide'], ['-o', 'json']))
+    for text in (table, wide):
+        test.check('tables use the standard term', '2 compensated' in text
+                   and text.count('detail=compensation') == 2 and 'undo' not in text, text)
+    test.check('JSON keeps the stored details', '"undo"' in stored and '2 undone' in stored, stored)
     result = test.pawl('wf', 'result', 'trip', namespace='shop')
     test.check('whoever waits for its result is told so', result.code == 7
                and 'cancelled' in result.err, result)

@@ -3,7 +3,7 @@ import { download } from '../../lib/files';
 import { plural, sentence, taskName } from '../../lib/format';
 import { stringifyJson } from '../../lib/json';
 import { Button, Empty, Facts, Input, JsonView, type Tone } from '../../ui';
-import type { HistoryEvent } from './history';
+import { detailOf, type HistoryEvent } from './history';
 import { Rows } from './Rows';
 
 const clock = new Intl.DateTimeFormat('en-GB', {
@@ -22,7 +22,7 @@ function toneOf({ event }: HistoryEvent): Tone {
 }
 
 function matches(event: HistoryEvent, words: string[]): boolean {
-  const text = [event.event, event.task, event.type, event.detail, event.actor]
+  const text = [event.event, event.task, event.type, detailOf(event), event.actor]
     .join(' ')
     .toLowerCase();
   return words.every((word) => text.includes(word));
@@ -39,7 +39,7 @@ function Details({ event }: { event: HistoryEvent }) {
           ['Step', event.step],
           ['Attempt', event.attempt],
           ['Actor', event.actor],
-          ['Detail', event.detail],
+          ['Detail', detailOf(event)],
           ['Due', event.dueAt],
           ['Assignee', event.assignee],
           ['Fence', event.fence],
@@ -116,7 +116,7 @@ export function HistoryList({ run, events, isComplete }: HistoryListProps) {
               <span className="grow truncate">
                 {event.task && taskName(event.task)}{' '}
                 <span className="muted">
-                  {[event.type, event.detail].filter(Boolean).join(' · ')}
+                  {[event.type, detailOf(event)].filter(Boolean).join(' · ')}
                 </span>
               </span>
             </>

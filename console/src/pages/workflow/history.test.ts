@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Schemas } from '../../api/client';
-import { extendHistory, hasEarlier, type History } from './history';
+import { detailOf, extendHistory, hasEarlier, type History } from './history';
 
 const PAGE = 3;
 
@@ -42,4 +42,10 @@ test('each event is loaded once and in order, however the run grows meanwhile', 
       },
     ),
   );
+});
+
+test('shows the stored details of a compensation in standard terms', () => {
+  expect(detailOf({ event: 'step-scheduled', detail: 'undo' })).toBe('compensation');
+  expect(detailOf({ event: 'compensation-completed', detail: '2 undone' })).toBe('2 compensated');
+  expect(detailOf({ event: 'operator-request', detail: 'undo' })).toBe('undo');
 });

@@ -7,6 +7,12 @@ export type HistoryEvent = Schemas['HistoryEvent'] & {
   key: number;
 };
 
+/** Returns the detail for display. The stored ones of a compensation say "undo" and "2 undone". */
+export function detailOf({ event, detail }: Pick<HistoryEvent, 'event' | 'detail'>) {
+  if (event === 'step-scheduled' && detail === 'undo') return 'compensation';
+  return event === 'compensation-completed' ? detail?.replace('undone', 'compensated') : detail;
+}
+
 export interface History {
   events: HistoryEvent[];
   /** The cursor of the events that are not loaded yet. */
