@@ -90,8 +90,10 @@ static enum pawl_error output_reject(const struct pawl_diag *cause, struct arena
 {
     struct pawl_diag detail;
     (void)diag_fail(&detail, PAWL_E_INVALID, REPORT_OUTPUT_REJECTED "%s", cause->text);
-    const struct pawl_problem problem = {
-        .size = sizeof problem, .detail = detail.text, .is_final = true};
+    const struct pawl_problem problem = {.size = sizeof problem,
+                                         .title = REPORT_UNDELIVERABLE,
+                                         .detail = detail.text,
+                                         .is_final = true};
     report->outcome = REPORT_FAILED;
     report->output = bytes_of(NULL, 0);
     return report_fault_read(&problem, arena, &report->fault, diag);

@@ -5,6 +5,7 @@
 
 #include "client/lib/report.h"
 #include "client/worker/task.h"
+#include "proto/messages/remote_messages.h"
 #include "proto/text/json.h"
 
 static void report_answered(struct pawl *pawl, struct call *call, struct pawl_answer *answer);
@@ -243,7 +244,11 @@ static void task_end_unended(struct pawl_task *task)
         snprintf(detail, sizeof detail, "the handler returned without ending its task");
     else
         snprintf(detail, sizeof detail, "the output of the handler cannot be taken: %s", refusal);
-    (void)pawl_task_fail(task, NULL, 0, detail, atomic_load(&task->is_too_large));
+    const struct pawl_problem problem = {.size = sizeof problem,
+                                         .title = refusal != NULL ? REPORT_UNDELIVERABLE : NULL,
+                                         .detail = detail,
+                                         .is_final = atomic_load(&task->is_too_large)};
+    (void)pawl_task_fail_as(task, &problem, NULL);
 }
 
 void task_handle(struct pawl_task *task)

@@ -35,10 +35,11 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
         outcome_report(task, &program);
     else if (error == PAWL_E_CANCELLED)
         (void)pawl_task_hand_over(task);
+    else if (error == PAWL_E_LIMIT) /* it was printing its result, and would print as much again */
+        outcome_undeliverable(task, diag.text, true);
     else
         (void)pawl_task_fail(task, NULL, 0,
-                             diag.text[0] != '\0' ? diag.text : pawl_error_text(error),
-                             error == PAWL_E_LIMIT); /* it would say as much again */
+                             diag.text[0] != '\0' ? diag.text : pawl_error_text(error), false);
     buffer_done(&program.output);
     buffer_done(&program.errors);
     arena_done(&arena);

@@ -8,6 +8,7 @@
 #include "programs/connect/http/kept.h"
 #include "programs/connect/openapi/openapi.h"
 #include "programs/connect/process.h"
+#include "proto/messages/remote_messages.h"
 
 struct connection {
     const char *type;
@@ -49,6 +50,7 @@ static void outcome_tell(struct call *call, enum pawl_error error, const struct 
     struct pawl_diag diag = {.line = 0};
     if (call->is_ended)
         return;
+    call->has_succeeded |= error == PAWL_OK;
     if (error == PAWL_OK && output->is_failed)
         error = PAWL_E_LIMIT;
     if (error == PAWL_OK)
@@ -65,6 +67,8 @@ static void outcome_tell(struct call *call, enum pawl_error error, const struct 
         call->problem.is_final = error == PAWL_E_INVALID || error == PAWL_E_LIMIT;
     }
     call->problem.is_final = call->problem.is_final || call->has_effect;
+    if (call->has_succeeded)
+        call->problem.title = REPORT_UNDELIVERABLE;
     (void)pawl_task_fail_as(call->task, &call->problem, NULL);
 }
 

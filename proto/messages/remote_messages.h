@@ -9,6 +9,8 @@ enum { REMOTE_WORKERS_MAX = 4096, REMOTE_REPORTS_MAX = 256 /* in one request */ 
 
 /* Begins the error of a step whose report had an output that is too large or malformed. */
 #define REPORT_OUTPUT_REJECTED "the step's output cannot be stored: "
+/* The title of the error of any step that took effect, but whose result cannot be delivered. */
+#define REPORT_UNDELIVERABLE "Undeliverable result"
 
 struct msg_remote_worker {
     struct bytes namespace_name; /* empty: "default" */

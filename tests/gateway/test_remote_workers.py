@@ -268,7 +268,9 @@ def check_one_bad_report_does_not_affect_the_others(shop):
     response = worker.post('reports', body=f'{{"reports": [{",".join(texts)}]}}'.encode())
     assert [result['code'] for result in response.json['results']] == ['OK'] * 7 + ['STALE']
     for step in steps[:-1]:
-        assert 'output cannot be stored' in shop.result(step['workflowId'])['error']['detail']
+        problem = shop.result(step['workflowId'])['error']
+        assert 'output cannot be stored' in problem['detail']
+        assert problem['title'] == 'Undeliverable result'
     assert shop.result(steps[-1]['workflowId'])['output'] == json.loads(outputs[-1])
     assert shop.result(failing['workflowId'])['error']['detail'] == '\ufffd \ufffd 😀 \\u0000'
     assert worker.poll().json['steps'] == []

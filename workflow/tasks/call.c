@@ -8,6 +8,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/output_filter.h"
 #include "workflow/run/eval/priority.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/capture.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/value.h"
@@ -187,6 +188,22 @@ static enum pawl_error function_run(struct decide *decide, struct run *run, stru
     return PAWL_OK;
 }
 
+/* Catches nothing. If the function has done its work and only its result has failed, the call still
+ * stores its compensation. */
+static enum pawl_error function_catch(struct decide *decide, struct run *run, struct token *token,
+                                      bool *is_caught_out)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    *is_caught_out = false;
+    if (decide->fault.completed_task != task_extended(run->definition->tasks[task->first])->index)
+        return PAWL_OK;
+    decide->fault.completed_task = task->index;
+    if (task->compensation == NULL || !task->compensation->on_completed ||
+        !wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED))
+        return PAWL_OK;
+    return wf_undo_capture(decide, run, token, bytes_of(NULL, 0));
+}
+
 /* What holds for one step is said where that is. */
 static enum pawl_error function_metadata(struct compile *compile, struct bytes node,
                                          struct task *task)
@@ -204,6 +221,7 @@ const struct task_kind task_function = {
     .key = "call",
     .read_metadata = function_metadata,
     .run = function_run,
+    .catch = function_catch,
 };
 
 const struct task_kind task_call = {

@@ -5,6 +5,7 @@
 #include <sysexits.h>
 
 #include "proto/base/utf8.h"
+#include "proto/messages/remote_messages.h"
 #include "proto/text/json.h"
 
 const struct outcome_code outcome_codes[] = {
@@ -171,6 +172,15 @@ static struct bytes line_of(struct bytes text, int line)
     return end == NULL ? text : bytes_of(text.data, (size_t)(end - text.data));
 }
 
+void outcome_undeliverable(struct pawl_task *task, const char *detail, bool is_final)
+{
+    const struct pawl_problem problem = {.size = sizeof problem,
+                                         .title = REPORT_UNDELIVERABLE,
+                                         .detail = detail,
+                                         .is_final = is_final};
+    (void)pawl_task_fail_as(task, &problem, NULL);
+}
+
 /* It ended well, and what it said cannot be taken: mostly a log among the JSON, or the page of a
  * server in trouble, and then another attempt may help. One that says too much would do its work
  * again only to say as much. */
@@ -191,7 +201,7 @@ static void output_refuse(struct pawl_task *task, struct bytes output, enum pawl
     }
     if (error == PAWL_E_INVALID)
         text_add(&detail, "; one JSON text belongs there, and logs on standard error");
-    (void)pawl_task_fail(task, NULL, 0, text_end(&detail), error == PAWL_E_LIMIT);
+    outcome_undeliverable(task, text_end(&detail), error == PAWL_E_LIMIT);
     buffer_done(&detail);
 }
 

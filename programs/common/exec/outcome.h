@@ -26,5 +26,7 @@ extern const struct outcome_code outcome_codes[];
 /* End the task as its program ended; the same for one whose exit code is not 0. */
 void outcome_report(struct pawl_task *task, const struct program *program);
 void outcome_fail(struct pawl_task *task, const struct program *program);
+/* Fails a step that took effect, but whose result is too large or invalid. */
+void outcome_undeliverable(struct pawl_task *task, const char *detail, bool is_final);
 
 #endif

@@ -39,6 +39,7 @@ struct call {
     bool is_ended;          /* the task has been told already */
     bool is_sealed;         /* TLS alone, but to whom the operator has named */
     bool has_effect;        /* an at-most-once step has had its effect: no failure may be retried */
+    bool has_succeeded;     /* the service or program has: only the result can still fail */
     struct pawl_problem problem;
     char detail[4096];
 };

@@ -421,6 +421,8 @@ static enum pawl_error ask(struct exchange *exchange, struct client *client, cha
         error = attend(exchange, client, &code);
         if (error == PAWL_OK && code != CURLE_OK)
             error = trouble_tell(exchange, code);
+        if (exchange->is_too_large)
+            curl_easy_getinfo(client->one, CURLINFO_RESPONSE_CODE, &exchange->answer.status);
         if (error == PAWL_OK)
             error = answer_take(exchange, client->one, location_out);
         curl_multi_remove_handle(client->many, client->one);

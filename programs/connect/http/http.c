@@ -84,12 +84,15 @@ enum pawl_error http_send(struct call *call, struct request *request, struct byt
                           struct buffer *output)
 {
     const bool keeps_redirects = value_map_is_true(call->arguments, BYTES_LITERAL("redirect"));
-    struct answer answer;
+    struct answer answer = {.status = 0};
     request->is_at_most_once = assignment_is_at_most_once(call->task);
     TRY(request_path_check(call, request));
     TRY(request_sign(call, request));
-    TRY(authenticate_and_send(call, authentication, request, keeps_redirects, &answer));
-    if (answer.status < 200 || answer.status > (keeps_redirects ? 399 : 299))
+    const enum pawl_error error =
+        authenticate_and_send(call, authentication, request, keeps_redirects, &answer);
+    call->has_succeeded = answer.status >= 200 && answer.status <= (keeps_redirects ? 399 : 299);
+    TRY(error);
+    if (!call->has_succeeded)
         return exchange_refused(call, request, &answer);
     TRY(answer_pack(call, request, &answer, output));
     return result_fit(call, output);

@@ -11,6 +11,7 @@
 #include "proto/text/json.h"
 
 #include "programs/gateway/workers/handlers.def"
+#include "proto/messages/remote_messages.h"
 
 enum { QUOTED_BYTES_MAX = 80 };
 
@@ -190,8 +191,10 @@ static enum pawl_error report_read(struct request *request, struct bytes value,
         return PAWL_E_NO_MEMORY;
     if (output_error == NULL || report->outcome != PAWL_STEP_COMPLETED)
         return PAWL_OK;
-    const struct pawl_problem problem = {
-        .size = sizeof problem, .detail = output_error, .is_final = true};
+    const struct pawl_problem problem = {.size = sizeof problem,
+                                         .title = REPORT_UNDELIVERABLE,
+                                         .detail = output_error,
+                                         .is_final = true};
     report->outcome = PAWL_STEP_FAILED;
     return problem_keep(request, &problem, report);
 }

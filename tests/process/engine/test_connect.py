@@ -294,6 +294,9 @@ def case_hostile(test):
     test.check('half an answer is none', half['type'].endswith('communication'), half)
     wrong = shop.error([{'get': _get(at('/json'))}])
     test.check('nor is half of JSON', 'no JSON' in wrong['detail'], wrong)
+    test.check('only a successful response counts as an effect',
+               [error['title'] == 'Undeliverable result' for error in (large, wrong, half)]
+               == [True, True, False], (large, wrong, half))
     nobody = shop.error([{'get': _get(f'http://{test.unused_address()}/')}])
     test.check('nobody is there', nobody['type'].endswith('communication'), nobody)
     patient = {'retry': {'delay': 'PT0.01S', 'limit': {'attempt': {'count': 3}}}}

@@ -461,7 +461,9 @@ OUTCOMES = (  # what a program does, and the error that its step has
      {'detail': 'exit code 1; of its problem object, this member has a wrong type: final'}),
     ('echo; echo Loading model; echo {}',
      {'detail': 'its standard output cannot be taken: expected a value at line 2, column 1: '
-                '"Loading model"; one JSON text belongs there, and logs on standard error'}),
+                '"Loading model"; one JSON text belongs there, and logs on standard error',
+      'title': 'Undeliverable result'}),
+    ('yes', {'type': STANDARD + 'runtime', 'title': 'Undeliverable result'}),
 )
 
 SHELL = 'import json, os, sys; os.execvp("sh", ["sh", "-c", json.load(sys.stdin)["script"]])'

@@ -266,6 +266,27 @@ static void test_event_comes_when_the_scenario_says_so(void **state)
          "} } } ] }\n"                                                                             \
          "- never: { wait: PT1S }\n"
 
+static void test_committed_steps_are_not_compensated(void **state)
+{
+    (void)state;
+    static const struct example examples[] = {
+        {HEAD "do:\n"
+              "- open: { call: open, metadata: { pawl: { compensate: { call: close } } } }\n"
+              "- each:\n"
+              "    for: { in: [ 1, 2 ] }\n"
+              "    do:\n"
+              "    - bill: { call: pay, metadata: { pawl: { compensate: { call: refund } } } }\n"
+              "    - done: { if: $item == 1, call: pawl.commit }\n"
+              "- undo: { call: pawl.compensate }\n",
+         FILE "steps: { open: {}, pay: {} }\n"
+              "scenarios:\n"
+              "  a: { expect: { undone: [ refund, close ],\n"
+              "                 path: [ open, bill, done, bill, undo ] } }\n",
+         {NULL}},
+    };
+    CHECK_ALL(examples);
+}
+
 static void test_what_does_not_come_true_is_told_where_it_was_expected(void **state)
 {
     (void)state;
@@ -358,6 +379,7 @@ int main(void)
         cmocka_unit_test(test_event_comes_when_the_scenario_says_so),
         cmocka_unit_test(test_declared_limits_hold_nothing_back),
         cmocka_unit_test(test_time_is_that_of_the_scenario),
+        cmocka_unit_test(test_committed_steps_are_not_compensated),
         cmocka_unit_test(test_what_does_not_come_true_is_told_where_it_was_expected),
         cmocka_unit_test(test_workflow_that_does_not_end_is_told),
     };

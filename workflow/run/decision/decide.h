@@ -21,7 +21,8 @@ struct fault {
     struct bytes value; /* the problem packed; empty until it is raised */
     bool is_final;
     uint64_t retry_after_us;
-    uint32_t step; /* whose failure it is; 0: none */
+    uint32_t step;           /* whose failure it is; 0: none */
+    uint32_t completed_task; /* it did its work, and only its result has failed; 0: none did */
 };
 
 /* Of evaluations that are computed elsewhere: heavy.h. */

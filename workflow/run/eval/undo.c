@@ -112,7 +112,7 @@ static bool is_dropped(const struct decide *decide, const struct run *run,
                        const struct undo_row *undo)
 {
     const struct reliving *past = run->reliving;
-    return decide->context->level < LEVEL_COMPENSATION_INCIDENTS ||
+    return decide->context->level < LEVEL_COMPENSATION_INCIDENTS || WF_MUTANT(CAPTURE_DROPPED) ||
            (past != NULL && is_in_history(past, EV_TASK_FAULTED, NULL, false) &&
             !is_in_history(past, EV_COMPENSATION_CAPTURED, run->definition->tasks[undo->task],
                            undo->error.size > 0));
@@ -153,7 +153,7 @@ static enum pawl_error arguments_render(struct decide *decide, struct run *run,
     const struct compensation_spec *spec = wf_run_task(run, frame)->compensation;
     struct place place;
     if (output.size == 0 && wf_undo_reads_output(spec))
-        return wf_fault(decide, PROBLEM_RUNTIME, "the result was too large to store");
+        return wf_fault(decide, PROBLEM_RUNTIME, "the result was too large or invalid");
     TRY(wf_place_of_input(decide, run, token, frame, &place));
     place.output = output;
     return spec->with != NULL ? wf_render(decide, run, &place, spec->with, arguments_out) : PAWL_OK;

@@ -377,8 +377,11 @@ static enum pawl_error token_advance(struct decide *decide, struct run *run, str
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
         enum pawl_error error = move_make(decide, run, token);
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL; /* for what may catch it */
-        if (error == PAWL_E_EXPRESSION)
+        if (error == PAWL_E_EXPRESSION) {
+            if (token->move.kind == MOVE_LEAVE)
+                decide->fault.completed_task = wf_token_top(token)->task;
             error = wf_fault_raise(decide, run, token);
+        }
         TRY(error);
     }
     return PAWL_OK;

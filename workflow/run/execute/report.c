@@ -3,6 +3,7 @@
  * known by its fence and outcome: the last one by the step's row, the failures before it by rows of
  * their own. */
 #include "workflow/run/execute/report.h"
+#include "proto/messages/remote_messages.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -158,16 +159,38 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
     return error == PAWL_E_EXPRESSION ? wf_fault_raise(decide, run, token) : error;
 }
 
-/* The step has taken effect, and fails only because its result is too large. */
-static enum pawl_error lost_undo_keep(struct decide *decide, struct run *run, struct token *token)
+/* The step has taken effect, and fails only because its result is too large or invalid. */
+static bool is_result_lost(const struct problem *problem)
+{
+    return (problem_is(problem->type, PROBLEM_QUOTA) &&
+            problem->status == pawl_error_http(PAWL_E_QUOTA_PAYLOAD)) ||
+           (bytes_equal(problem->title, BYTES_LITERAL(REPORT_UNDELIVERABLE)) &&
+            !WF_MUTANT(CAPTURE_NEEDS_RESULT));
+}
+
+/* Stores the compensation of a worker's step that has failed, if it has or may have an effect. The
+ * error of this attempt says nothing about an earlier one whose worker was lost or stopped. */
+static enum pawl_error failed_undo_keep(struct decide *decide, struct run *run, struct token *token,
+                                        const struct step_row *step)
 {
     const struct task *task = wf_run_task(run, wf_token_top(token));
-    if (task->compensation == NULL || task->compensation->on_unknown ||
-        !task->compensation->on_completed ||
-        decide->fault.problem.status != pawl_error_http(PAWL_E_QUOTA_PAYLOAD) ||
-        !wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED))
+    const struct compensation_spec *spec = task->compensation;
+    const struct problem *problem = &decide->fault.problem;
+    const bool has_completed = is_result_lost(problem);
+    const bool was_interrupted = step->losses > 0 || step->was_handed_over;
+    decide->fault.completed_task = has_completed ? task->index : 0;
+    if (spec == NULL)
         return PAWL_OK;
-    return wf_undo_capture(decide, run, token, bytes_of(NULL, 0));
+    if (spec->on_unknown &&
+        (is_outcome_unknown(problem) || problem_is(problem->type, PROBLEM_QUOTA)))
+        return wf_undo_capture_unknown(decide, run, token);
+    if (!wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED))
+        return PAWL_OK;
+    if (spec->on_unknown && (has_completed || was_interrupted))
+        return wf_undo_capture_unknown(decide, run, token);
+    return spec->on_completed && has_completed
+               ? wf_undo_capture(decide, run, token, bytes_of(NULL, 0))
+               : PAWL_OK;
 }
 
 static enum pawl_error report_failed(struct decide *decide, struct run *run, struct token *token,
@@ -182,12 +205,8 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
     TRY(wf_journal(decide, run, &event));
     if (step->is_undo)
         return wf_undo_failed(decide, run, token);
-    const bool is_result_lost =
-        problem_is(decide->fault.problem.type, PROBLEM_QUOTA) && !step->is_child;
-    if (is_outcome_unknown(&decide->fault.problem) || is_result_lost)
-        TRY(wf_undo_capture_unknown(decide, run, token));
-    if (is_result_lost)
-        TRY(lost_undo_keep(decide, run, token));
+    if (!step->is_child)
+        TRY(failed_undo_keep(decide, run, token, step));
     const struct fault fault = decide->fault;
     const enum pawl_error error = child_undo_keep(decide, run, token, step);
     if (error == PAWL_E_EXPRESSION)

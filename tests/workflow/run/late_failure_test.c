@@ -1,0 +1,204 @@
+/* A step that fails after it has taken effect, or may have, is compensated. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "proto/messages/peer_messages.h"
+#include "proto/messages/remote_messages.h"
+#include "tests/workflow/support/world.h"
+#include "workflow/rows/find.h"
+
+#define PAWL(with, more) "metadata: { pawl: { compensate: { call: refund" with " }" more " } }"
+#define BY_INPUT         PAWL("", "")
+#define BY_OUTPUT        PAWL(", with: { id: '${ $output.id }' }", "")
+#define ALSO_UNKNOWN                                                                               \
+    PAWL(", with: { id: '${ $output.id }' }", ", compensateOn: [completed, unknown]")
+#define FUNCTIONS                                                                                  \
+    "use: { functions: {\n"                                                                        \
+    "  shaped: { call: charge, output: { as: error } },\n"                                         \
+    "  checked: { do: [ { a: { call: charge } } ], output: { schema: { document: { not: {} } } } " \
+    "},\n"                                                                                         \
+    "  nested: { call: shaped, output: { as: . } },\n"                                             \
+    "  plain: { call: charge, output: { as: . } },\n"                                              \
+    "  partial: { do: [ { a: { call: charge, output: { as: error } } }, { b: { call: ship } } ] "  \
+    "} } }\n"
+
+enum attempt { COMPLETES, IS_UNDELIVERABLE, FAILS, IS_LOST, IS_HANDED_OVER, IS_RETURNED };
+enum fate { KEPT, REFUNDED, INCIDENT };
+
+struct example {
+    const char *task;
+    enum fate fate;
+    enum attempt attempts[2]; /* of `charge` */
+};
+
+static const struct bytes test = BYTES_INITIAL("test"), workflow_id = BYTES_INITIAL("w");
+static struct world world;
+static size_t reported_count, charge_count, refund_count;
+
+static void decide(struct command command)
+{
+    command.request = world_id(world.index + 100);
+    if (command.kind == CMD_CONTROL)
+        world_past(&world, &command);
+    if (world_decide(&world, &command)->rejection != PAWL_OK)
+        fail_msg("%s", world.decision.diag.text);
+}
+
+static struct command report_of(const struct world_handout *out, enum attempt attempt)
+{
+    static const uint8_t outcomes[] = {[COMPLETES] = REPORT_COMPLETED,
+                                       [IS_UNDELIVERABLE] = REPORT_FAILED,
+                                       [FAILS] = REPORT_FAILED,
+                                       [IS_HANDED_OVER] = REPORT_HANDED_OVER,
+                                       [IS_RETURNED] = REPORT_RETURNED};
+    if (attempt == IS_LOST)
+        return (struct command){.kind = CMD_LEASE_LOST,
+                                .lease = {.session = out->session, .fence = out->handout.fence}};
+    const struct msg_fault fault = {
+        .title = bytes_string(attempt == IS_UNDELIVERABLE ? REPORT_UNDELIVERABLE : "Declined"),
+        .detail = BYTES_LITERAL("no")};
+    return (struct command){.kind = CMD_STEP_REPORT,
+                            .session = out->session,
+                            .report = {.run = out->handout.run,
+                                       .step = out->handout.step,
+                                       .fence = out->handout.fence,
+                                       .outcome = outcomes[attempt],
+                                       .fault = fault}};
+}
+
+static void work(const struct example *example)
+{
+    for (;;) {
+        const struct shelf_row *timer = world_first(&world, TABLE_TIMER);
+        if (timer != NULL && timer_key_due_us(timer->key) <= world.now_us + 1000000) {
+            world.now_us += 1000000;
+            decide((struct command){.kind = CMD_TIMER_FIRE,
+                                    .timer_key = arena_copy(&world.lasting, timer->key)});
+        }
+        if (reported_count == world.handout_count)
+            return;
+        const struct world_handout out = world.handouts[reported_count++];
+        const bool is_charge = bytes_equal(out.handout.type, BYTES_LITERAL("charge"));
+        refund_count += bytes_equal(out.handout.type, BYTES_LITERAL("refund"));
+        assert_true(!is_charge || charge_count < 2);
+        decide(report_of(&out, is_charge ? example->attempts[charge_count++] : COMPLETES));
+    }
+}
+
+static struct run_row header(void)
+{
+    const struct view view = world_view(&world);
+    const struct changes rows = {.view = &view, .arena = &world.lasting};
+    struct run_row row;
+    assert_int_equal(find_run(&rows, world_run(&world, "test", "w"), &row), PAWL_OK);
+    return row;
+}
+
+/* A fork from the last step replays everything before it, and must compensate nothing again. */
+static void check(const struct example *example, uint32_t level)
+{
+    char source[2048];
+    world_init(&world);
+    world.level = level;
+    reported_count = charge_count = refund_count = 0;
+    const struct bytes types[] = {world_type(&world.lasting, "test", "charge"),
+                                  world_type(&world.lasting, "test", "refund"),
+                                  world_type(&world.lasting, "test", "ship")};
+    assert_int_equal(dispatch_session_put(world.dispatch, world_id(1), types, 3, 9), PAWL_OK);
+    snprintf(source, sizeof source,
+             "document: { dsl: '1.0.3', namespace: test, name: d, version: '1.0.0' }\n" FUNCTIONS
+             "do:\n"
+             "- order: { try: [ { pay: { %s } } ], catch: { as: error } }\n"
+             "- undo: { call: pawl.compensate }\n"
+             "- last: { call: ship }\n",
+             example->task);
+    decide((struct command){.kind = CMD_DEPLOY, .deploy = {.source = bytes_string(source)}});
+    const struct msg_start start = {
+        .namespace_name = test, .definition = BYTES_LITERAL("d"), .workflow_id = workflow_id};
+    decide((struct command){.kind = CMD_START, .start = start});
+    work(example);
+    const enum fate fate = level < LEVEL_COMPENSATION_INCIDENTS ? KEPT : example->fate;
+    if (header().status != (fate == INCIDENT ? RUN_PAUSED : RUN_COMPLETED) ||
+        refund_count != (fate == REFUNDED))
+        fail_msg("%s: status %d, %zu refunds", example->task, header().status, refund_count);
+    world.level = RELEASE_LEVEL;
+    const struct msg_control fork = {.namespace_name = test,
+                                     .workflow_id = workflow_id,
+                                     .act = CONTROL_FORK,
+                                     .task = BYTES_LITERAL("last")};
+    if (fate != INCIDENT) {
+        decide((struct command){.kind = CMD_CONTROL, .control = fork});
+        work(example);
+        assert_int_equal(header().status, RUN_COMPLETED);
+        assert_int_equal(refund_count, fate == REFUNDED);
+    }
+    world_done(&world);
+}
+
+static void check_all(const struct example *examples, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        check(&examples[i], RELEASE_LEVEL);
+        check(&examples[i], LEVEL_COMPENSATION_INCIDENTS - 1);
+    }
+}
+
+static void test_undeliverable_result(void **state)
+{
+    (void)state;
+    static const struct example examples[] = {
+        {"call: charge, " BY_INPUT, REFUNDED, {IS_UNDELIVERABLE}},
+        {"call: charge, " BY_OUTPUT, INCIDENT, {IS_UNDELIVERABLE}},
+        {"call: charge, " ALSO_UNKNOWN, REFUNDED, {IS_UNDELIVERABLE}},
+        {"call: charge, " BY_INPUT, KEPT, {FAILS}},
+        {"call: charge", KEPT, {IS_UNDELIVERABLE}},
+        {"try: [ { a: { call: charge, " BY_INPUT " } } ], catch: { retry: { delay: PT1S, "
+         "limit: { attempt: { count: 1 } } } }",
+         REFUNDED,
+         {IS_UNDELIVERABLE, IS_UNDELIVERABLE}},
+    };
+    check_all(examples, sizeof examples / sizeof examples[0]);
+}
+
+static void test_function_whose_result_fails(void **state)
+{
+    (void)state;
+    static const struct example examples[] = {
+        {"call: shaped, " BY_INPUT, REFUNDED, {COMPLETES}},
+        {"call: shaped, " BY_OUTPUT, INCIDENT, {COMPLETES}},
+        {"call: checked, " BY_INPUT, REFUNDED, {COMPLETES}},
+        {"call: nested, " BY_INPUT, REFUNDED, {COMPLETES}},
+        {"call: plain, " BY_INPUT, REFUNDED, {IS_UNDELIVERABLE}},
+        {"call: plain, " BY_INPUT, KEPT, {FAILS}},
+        {"call: partial, " BY_INPUT, KEPT, {COMPLETES}},
+    };
+    check_all(examples, sizeof examples / sizeof examples[0]);
+}
+
+static void test_failure_after_an_interrupted_attempt(void **state)
+{
+    (void)state;
+    static const struct example examples[] = {
+        {"call: charge, " ALSO_UNKNOWN, REFUNDED, {IS_LOST, FAILS}},
+        {"call: charge, " ALSO_UNKNOWN, REFUNDED, {IS_HANDED_OVER, FAILS}},
+        {"call: charge, " ALSO_UNKNOWN, KEPT, {IS_RETURNED, FAILS}},
+        {"call: charge, " ALSO_UNKNOWN, KEPT, {FAILS}},
+        {"call: charge, " BY_INPUT, KEPT, {IS_LOST, FAILS}},
+    };
+    check_all(examples, sizeof examples / sizeof examples[0]);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_undeliverable_result),
+        cmocka_unit_test(test_function_whose_result_fails),
+        cmocka_unit_test(test_failure_after_an_interrupted_attempt),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
