@@ -20,6 +20,8 @@ SEARCH_LIMITS = {"sim": 6000, "raft": 20000, "workflow": 12000, "repair": 12000}
 REMOTE_SEED_FIRST = 10**12
 # Only these have small event budgets.
 BUDGET_SEED_FIRST = 5 * 10**11
+# Only these have failures after a step's effect, and retries that are spelled differently.
+CAPTURE_SEED_FIRST = 4 * 10**11
 # Only these form clusters from empty disks; see tests/sim/formation/run.h.
 FORMATION_SEED_FIRST = 3 * 10**12
 
@@ -42,6 +44,8 @@ def kill(program, mutant, recorded, limit):
     """Return the seed that kills the mutant (None if there is none) and a line for the report."""
     first = REMOTE_SEED_FIRST if mutant.startswith("node.REMOTE_") else 1
     first = BUDGET_SEED_FIRST if mutant.startswith("workflow.BUDGET_") else first
+    if mutant.startswith(("workflow.CAPTURE_", "workflow.SPELLING_")):
+        first = CAPTURE_SEED_FIRST
     if mutant.startswith("node.FOUNDING_"):
         first = FORMATION_SEED_FIRST
     seed = failing_seed(program, recorded, 1, mutant) if recorded else None

@@ -83,7 +83,8 @@ static void draw_mender(const struct random *root, struct plan *plan)
 {
     enum { NAME = 998669 };
     struct random random = random_fork(root, NAME);
-    plan->has_mender = random_chance(&random, 400000) || plan->has_event_budgets;
+    plan->has_mender =
+        random_chance(&random, 400000) || plan->has_event_budgets || plan->has_captures;
 }
 
 /* Which of the first three it is, a stream of its own says: so the seeds that failed once keep
@@ -149,7 +150,7 @@ static void draw_whole_logs(const struct random *root, struct plan *plan)
     plan->has_keeper = false;
 }
 
-struct plan plan_draw(const struct random *root, bool has_event_budgets)
+struct plan plan_draw(const struct random *root, uint64_t seed)
 {
     static const uint64_t segments[] = {64 << 10, 96 << 10, 256 << 10}; /* an entry fits */
     static const uint64_t cleans[] = {4 << 10, 16 << 10, 64 << 10, 8 << 20};
@@ -196,7 +197,8 @@ struct plan plan_draw(const struct random *root, bool has_event_budgets)
     plan.has_keeper = random_chance(&random, 500000);
     plan.backup_bytes = (size_t)pick(&random, backups, 3);
     plan.lag_bytes_max = pick(&random, lags, 3);
-    plan.has_event_budgets = has_event_budgets;
+    plan.has_event_budgets = seed >= BUDGET_SEED_FIRST && seed < REMOTE_SEED_FIRST;
+    plan.has_captures = seed >= CAPTURE_SEED_FIRST && seed < BUDGET_SEED_FIRST;
     draw_mover(root, &plan);
     draw_guest(root, &plan);
     draw_mender(root, &plan);

@@ -15,6 +15,8 @@ enum {
     BALLAST_BYTES_MAX = 60 << 10
 };
 
+/* Seeds from this one up to BUDGET_SEED_FIRST also have the workload of actors/captures.c. */
+#define CAPTURE_SEED_FIRST 400000000000u
 /* Seeds from this one up to REMOTE_SEED_FIRST have bursts of events and small event budgets. */
 #define BUDGET_SEED_FIRST 500000000000u
 /* Seeds from here up to FORMATION_SEED_FIRST have gateways and remote workers. */
@@ -98,7 +100,7 @@ struct plan {
     bool are_newcomers_ahead; /* their wall clocks, by a year: a minority's, and first learners' */
     uint32_t starter_count, reader_count, worker_count;
     bool has_keeper;
-    bool has_event_budgets;
+    bool has_event_budgets, has_captures;
     bool has_gateways; /* and most workers are remote */
     bool recycles;     /* logs reuse segments without zeroing them */
     bool has_mover;    /* leadership moves on purpose */
@@ -128,7 +130,7 @@ struct plan {
     uint32_t read_delay_us_max; /* of loads and queries */
 };
 
-struct plan plan_draw(const struct random *root, bool has_event_budgets);
+struct plan plan_draw(const struct random *root, uint64_t seed);
 /* How far the cluster's clock may be from the true time, or a wait be too short by it, where no
  * wall clock is set forward and none runs fast: they are heard of with the delay of the links. 0:
  * there are such clocks. */

@@ -87,7 +87,7 @@ static void begin(struct sim *sim, uint64_t seed, bool is_traced)
 {
     *sim = (struct sim){.seed = seed, .is_traced = is_traced};
     random_seed(&sim->root, seed);
-    sim->plan = plan_draw(&sim->root, seed >= BUDGET_SEED_FIRST && seed < REMOTE_SEED_FIRST);
+    sim->plan = plan_draw(&sim->root, seed);
     sim->plan.has_gateways = seed >= REMOTE_SEED_FIRST;
     sim->plan.recycles = seed >= RECYCLING_SEED_FIRST;
     workload_draw(&sim->workload, &sim->root, &sim->plan);

@@ -352,6 +352,24 @@ static const char later_rounds[] =
     "  { safe: { try: [ " EFFECT("note", "") ", { extra: { " RUN_PART " } } ],\n"                  \
     "            catch: { " RETRY_ONCE ", do: [ { undo: { call: pawl.compensate } } ] } } },\n"    \
     "  { rest: { wait: PT3S } } ]\n"
+/* Each step takes effect, and then something fails. A `catch` swallows what it can. */
+#define FRAGILE(name, with, compensation, more)                                                    \
+    "  { " name ": { catch: { as: error }, try: [ { step: { call: " EFFECT_APPLY ",\n"             \
+    "    with: { item: 0" with " }, metadata: { pawl: { " compensation " } }" more " } } ] } },\n"
+#define REVERT(run) "compensate: { call: " EFFECT_REVERT ", with: { run: '${ " run " }' } }"
+#define CAPTURES                                                                                   \
+    "do: [\n"                                                                                      \
+    FRAGILE("output", "", EFFECT_COMPENSATION, ", output: { as: error }")                          \
+    FRAGILE("schema", "", EFFECT_COMPENSATION, ", output: { schema: { document: { not: {} } } }")  \
+    FRAGILE("export", "", EFFECT_COMPENSATION, ", export: { as: error }")                          \
+    FRAGILE("lost", ", undeliverable: true", REVERT("$workflow.id"), "")                           \
+    "  { each: { for: { in: [1, 2] }, do: [\n"                                                     \
+    "    { step: { call: " EFFECT_APPLY ", with: { item: '${ $item }' },\n"                        \
+    "              metadata: { pawl: { " EFFECT_COMPENSATION " } } } },\n"                         \
+    "    { " EFFECT_COMMIT_TASK ": { call: pawl.commit } } ] } },\n"                               \
+    FRAGILE("needed", ", undeliverable: true", EFFECT_COMPENSATION, "")                            \
+    FRAGILE("arguments", "", REVERT("$output.effect + 1"), "")                                     \
+    "  { fail: { raise: { error: { type: runtime, status: 500 } } } } ]\n"
 // clang-format on
 
 const char *const sim_repaired_tasks[SIM_REPAIRED_TASKS] = {
@@ -539,8 +557,10 @@ const struct sim_definition sim_definitions[] = {
                           "do: [ { look: { call: a.two, with: { n: 0 } } },\n"
                           "      { one: { call: a.one, with: { n: 1 } } } ]\n",
      false},
+    {SIM_REPAIRED "-late", HEAD(SIM_REPAIRED "-late") CAPTURES,
+     LATER(SIM_REPAIRED "-late") CAPTURES, false},
 };
-const size_t sim_definition_count = sizeof sim_definitions / sizeof sim_definitions[0];
+const size_t sim_definition_count = sizeof sim_definitions / sizeof sim_definitions[0] - 1;
 const char sim_rounds_result[] = "[[0,0],[0,1],0,1,[2,0],2]";
 
 const char *const sim_step_types[] = {

@@ -17,7 +17,7 @@ struct sim_definition {
 };
 
 extern const struct sim_definition sim_definitions[];
-extern const size_t sim_definition_count;
+extern const size_t sim_definition_count; /* without one more at the end, for captures.c */
 /* The last of them are for nodes of the newest release, and some wait for a person now and then. */
 enum { SIM_NEWEST_COUNT = 11 };
 /* The last of all begins by itself, until somebody pauses that. */

@@ -33,5 +33,10 @@ struct step_script step_script_of(const struct random *root, const struct plan *
         script.outcome = REPORT_FAILED;
         script.is_final = true;
     }
+    if (script.outcome == REPORT_COMPLETED &&
+        value_map_is_true(handout->input, BYTES_LITERAL("undeliverable"))) {
+        script.outcome = REPORT_FAILED;
+        script.is_undeliverable = script.is_final = true;
+    }
     return script;
 }

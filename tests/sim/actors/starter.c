@@ -35,13 +35,14 @@ static void timer(void *self, uint64_t number)
     struct starter *starter = self;
     struct host *host = starter->host;
     struct sim *sim = host->sim;
-    const struct intent *intent = &sim->workload.intents[number];
+    struct intent *intent = &sim->workload.intents[number];
     if (!workload_is_due(&sim->workload, intent)) {
         host_timer(host, WAIT_US, number);
         return;
     }
     struct buffer body = {0};
     workload_encode(intent, &body);
+    intent->spelling += intent->spelling > 0;
     const struct client_request request = {
         .kind = intent->kind,
         .request = intent->request,
@@ -104,6 +105,9 @@ static void answer(void *self, const struct client_output *answer)
     if (intent->kind == REQUEST_LIMIT && answer->error == PAWL_OK)
         totals_count(&sim->totals, TOTAL_LIMITS_SET);
     trace(host, intent, answer);
+    if (intent->spelling > 0 && answer->error == PAWL_E_CONFLICT)
+        sim_fail(sim, "P2", "a retry of the start of %s with an equal input is a conflict",
+                 intent->workflow_id);
     if (intent->kind == REQUEST_DEPLOY && answer->error != PAWL_OK)
         sim_fail(sim, "deploy", "definition %u is refused: %s: %.*s", (unsigned)intent->definition,
                  pawl_error_name(answer->error), (int)answer->detail.size,

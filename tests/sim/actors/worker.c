@@ -2,6 +2,7 @@
  * may hang, report twice, stand still as a whole, forget what it holds, and leave in good order. */
 #include <stdlib.h>
 
+#include "proto/messages/remote_messages.h"
 #include "tests/sim/actors/actors.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/must.h"
@@ -96,6 +97,9 @@ static void report(struct worker *worker, uint64_t number)
         .run = task->run, .step = task->step, .fence = task->fence, .outcome = task->outcome};
     if (task->outcome == REPORT_COMPLETED)
         message.output = buffer_bytes(&output);
+    else if (task->outcome == REPORT_FAILED && task->script.is_undeliverable)
+        message.fault =
+            (struct msg_fault){.title = BYTES_LITERAL(REPORT_UNDELIVERABLE), .is_final = true};
     else if (task->outcome == REPORT_FAILED)
         message.fault = (struct msg_fault){.type = BYTES_LITERAL("communication"),
                                            .title = BYTES_LITERAL("no luck"),

@@ -27,7 +27,7 @@ struct intent *intent_add(struct workload *workload)
 static void add_deploys(struct workload *workload, struct random *random, const struct plan *plan)
 {
     workload->definition_count = sim_definition_count - (plan->has_mender ? 0 : SIM_NEWEST_COUNT);
-    for (size_t i = 0; i < workload->definition_count * SIM_VERSIONS; i++) {
+    for (size_t i = 0; i < (workload->definition_count + plan->has_captures) * SIM_VERSIONS; i++) {
         struct intent *intent = intent_add(workload);
         intent->kind = REQUEST_DEPLOY;
         intent->definition = (uint32_t)(i / SIM_VERSIONS);
@@ -376,6 +376,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     add_quotas(workload, root, plan);
     add_bursts(workload, root, plan);
     workload_add_repairs(workload, root, plan);
+    workload_add_captures(workload, root, plan);
 }
 
 void workload_done(struct workload *workload)
@@ -556,7 +557,7 @@ void workload_encode(const struct intent *intent, struct buffer *out)
         return;
     }
     struct buffer input = {0}, attributes = {0};
-    input_put(intent, &input);
+    (intent->spelling > 0 ? workload_spell : input_put)(intent, &input);
     attributes_put(intent, &attributes);
     const struct msg_start start = {
         .namespace_name = BYTES_LITERAL(SIM_NAMESPACE),

@@ -32,6 +32,7 @@ struct intent {
     const char *task;         /* pointer: the goal of a move; of a fork, used in place of `step` */
     bool is_signal;           /* of an event: for the workflow alone */
     uint32_t rate;            /* of a batch, runs a second */
+    uint32_t spelling;        /* of a start whose retries spell the input differently; else 0 */
     bool is_done;
 };
 
@@ -49,6 +50,10 @@ struct intent *intent_add(struct workload *workload);
 /* repairs.c */
 void workload_add_repairs(struct workload *workload, const struct random *root,
                           const struct plan *plan);
+/* captures.c */
+void workload_add_captures(struct workload *workload, const struct random *root,
+                           const struct plan *plan);
+void workload_spell(const struct intent *intent, struct buffer *out);
 void workload_done(struct workload *workload);
 bool workload_is_done(const struct workload *workload);
 /* What it follows has been answered. */
@@ -65,6 +70,7 @@ struct step_script { /* what becomes of one attempt */
     uint32_t duration_us;
     enum report_outcome outcome;
     bool is_final;
+    bool is_undeliverable; /* it takes effect, and fails because of its result */
 };
 
 /* Depends on the seed, the step's idempotency key and the attempt, so every worker would do the

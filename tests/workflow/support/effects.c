@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "proto/messages/remote_messages.h"
 #include "workflow/rows/find.h"
 
 enum { RUN_TEXT_BYTES = 36 }; /* the prefix of an idempotency key */
@@ -294,7 +295,7 @@ static void completion_follow(struct effects *ledger, const struct journal_event
         ledger->compensated_count++;
     } else {
         assignment->effect->is_applied = true;
-        assignment->effect->may_recur = false;
+        assignment->effect->may_recur = event->kind == EV_STEP_FAILED;
     }
 }
 
@@ -303,6 +304,13 @@ static void completion_follow(struct effects *ledger, const struct journal_event
 static bool is_command(const struct journal_event *event, const char *name)
 {
     return event->kind == EV_CONTROLLED && bytes_equal(event->type, bytes_string(name));
+}
+
+static bool is_undeliverable(const struct journal_event *event)
+{
+    return event->kind == EV_STEP_FAILED &&
+           bytes_equal(value_map_string(event->value, BYTES_LITERAL("title")),
+                       BYTES_LITERAL(REPORT_UNDELIVERABLE));
 }
 
 static bool is_renewed_by_compensation(struct bytes pointer, struct bytes compensation)
@@ -400,7 +408,7 @@ static void event_follow(struct effects *ledger, const struct view *view, struct
 {
     if (event->kind == EV_STEP_HANDED_OUT)
         assignment_follow(ledger, view, run, event);
-    else if (event->kind == EV_STEP_COMPLETED)
+    else if (event->kind == EV_STEP_COMPLETED || is_undeliverable(event))
         completion_follow(ledger, event);
     else if (event->kind == EV_STEP_SKIPPED)
         skip_follow(ledger, run, event->task);

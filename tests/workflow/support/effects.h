@@ -7,7 +7,7 @@
  *    the arguments that were first captured.
  * 2. A cancelled run leaves no completed effect, and neither do its children. A fork that takes
  *    over compensations takes over that obligation. `skip`, `terminate` and `pawl.commit`
- *    waive it; arguments that cannot be computed do not.
+ *    waive it; arguments that cannot be computed and a result that cannot be delivered do not.
  * 3. An attempt keeps its key: a task gets a new key only after a move or a compensation. A
  *    compensation in another branch only counts once it has reached that task.
  * 4. Redone work gets a new key: a completed key recurs only when a `try` runs again, and a key

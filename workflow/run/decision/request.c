@@ -46,7 +46,7 @@ static uint64_t publish_sum(uint64_t sum, const struct msg_publish *publish, str
 
 static struct bytes payload_of(struct bytes value, bool is_by_meaning, uint8_t room[8])
 {
-    if (!is_by_meaning)
+    if (!is_by_meaning || WF_MUTANT(SPELLING_COMPARED))
         return value;
     be64_put(room, value_sum(value));
     return bytes_of(room, 8);
