@@ -48,7 +48,10 @@ enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes e
     if (!run_status_is_open(run->row.status))
         return wf_refuse_ended(decide, run);
     TRY(wf_run_define(decide, run));
-    return wf_event_receive(decide, run, event, sent, is_known_out);
+    /* A full mailbox is backpressure: the same signal succeeds once the run has listened. */
+    const bool is_full = run->row.arrivals.count >= ARRIVALS_MAX;
+    const enum pawl_error error = wf_event_receive(decide, run, event, sent, is_known_out);
+    return error == PAWL_E_LIMIT && is_full ? PAWL_E_QUOTA : error;
 }
 
 static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_name,
