@@ -20,6 +20,7 @@
 #include "workflow/query/query.h"
 #include "workflow/query/scan/batching.h"
 #include "workflow/query/scan/census.h"
+#include "workflow/query/scan/deployed.h"
 #include "workflow/query/scan/expired.h"
 #include "workflow/query/why.h"
 #include "workflow/rows/planted.h"

@@ -113,6 +113,7 @@ static enum pawl_error open_replica(struct daemon *daemon, const struct replica_
                                                 .client_dial = client_dial},
                                       .init = {.self = daemon, .take = init_take},
                                       .defects = crash_notes_log,
+                                      .serves_metrics = daemon->options.http_address[0] != '\0',
                                       .stopped = daemon->stopped};
     running_configure(&daemon->run, &daemon->options, &options);
     forming_configure(daemon->forming, &daemon->identity, &options);

@@ -61,9 +61,10 @@ struct replica_options {
     struct jobs_port jobs;
     struct init_port init;
     struct defects_port defects;
-    struct bytes stopped;             /* as an earlier life's status said it; size 0: it has not */
-    struct bytes quarantined;         /* the same, for the store that it has still */
-    uint32_t heartbeat_ms;            /* 0: 50 */
+    bool serves_metrics;      /* so it lists the deployed names, whose counters start at zero */
+    struct bytes stopped;     /* as an earlier life's status said it; size 0: it has not */
+    struct bytes quarantined; /* the same, for the store that it has still */
+    uint32_t heartbeat_ms;    /* 0: 50 */
     uint32_t election_timeout_ms_min; /* 0: 300 */
     uint32_t election_timeout_ms_max; /* 0: 600 */
     uint32_t start_retry_ms;          /* as in struct raft_options */

@@ -312,4 +312,6 @@ void outbound_metrics_write(struct outbound *outbound, struct buffer *out)
                       (double)outbound->omitted_count);
     if (is_exporting)
         feed_health_write(&health, 1, out);
+    else
+        feed_health_write_counters(health, out);
 }

@@ -5,7 +5,7 @@
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/defects.h"
 
-enum { LOOK_US = 5 * 1000 * 1000 };
+enum { LOOK_US = 5 * 1000 * 1000, NAMES_US = 1000 * 1000 };
 
 static bool is_watched(const struct partition *partition)
 {
@@ -13,37 +13,76 @@ static bool is_watched(const struct partition *partition)
     return rows[TABLE_READY] + rows[TABLE_LIMIT] > 0 && role_decides(partition);
 }
 
+static uint64_t queues_due_us(const struct partition *partition)
+{
+    return is_watched(partition) ? partition->backlog.due_us : UINT64_MAX;
+}
+
+static uint64_t names_due_us(const struct partition *partition)
+{
+    const struct backlog *backlog = &partition->backlog;
+    if (!partition->replica->options.serves_metrics || partition->quarantine.is_in_force ||
+        (backlog->are_names_valid && backlog->names_sum == partition->flush.latest_sum))
+        return UINT64_MAX;
+    return backlog->names_due_us;
+}
+
+static void job_replace(struct job **place, struct job *job_take)
+{
+    job_free(*place);
+    *place = job_take;
+}
+
 void backlog_done(struct partition *partition)
 {
-    job_free(partition->backlog.seen);
-    partition->backlog.seen = NULL;
+    job_replace(&partition->backlog.seen, NULL);
+    job_replace(&partition->backlog.names, NULL);
 }
 
 void backlog_seen(struct partition *partition, struct job *job)
 {
-    backlog_done(partition);
-    partition->backlog.is_under_way = false;
-    partition->backlog.seen = job;
+    struct backlog *backlog = &partition->backlog;
+    backlog->is_under_way = false;
+    if (!job->backlog.wants_names) {
+        job_replace(&backlog->seen, job);
+        return;
+    }
+    backlog->are_names_valid = job->error == PAWL_OK;
+    if (backlog->are_names_valid)
+        job_replace(&backlog->names, job);
+    else
+        job_free(job);
 }
 
 void backlog_due(struct partition *partition)
 {
     struct backlog *backlog = &partition->backlog;
+    const uint64_t now_us = partition->replica->now_us;
     if (backlog->seen != NULL && !is_watched(partition))
-        backlog_done(partition);
-    if (backlog_deadline_us(partition) > partition->replica->now_us)
+        job_replace(&backlog->seen, NULL);
+    if (backlog_deadline_us(partition) > now_us)
         return;
-    backlog->due_us = partition->replica->now_us + LOOK_US;
+    const bool wants_names = queues_due_us(partition) > now_us;
+    if (wants_names) {
+        backlog->names_due_us = now_us + NAMES_US;
+        backlog->names_sum = partition->flush.latest_sum;
+        backlog->are_names_valid = false;
+    } else {
+        backlog->due_us = now_us + LOOK_US;
+    }
     struct job *job = job_new(JOB_BACKLOG, partition->number);
     if (job == NULL)
         return;
     job->backlog.now_us = timekeeper_now_us(partition);
+    job->backlog.wants_names = wants_names;
     backlog->is_under_way = true;
     defects_submit_scan(partition, job);
 }
 
 uint64_t backlog_deadline_us(const struct partition *partition)
 {
-    const struct backlog *backlog = &partition->backlog;
-    return backlog->is_under_way || !is_watched(partition) ? UINT64_MAX : backlog->due_us;
+    if (partition->backlog.is_under_way)
+        return UINT64_MAX;
+    const uint64_t queues_us = queues_due_us(partition), names_us = names_due_us(partition);
+    return queues_us < names_us ? queues_us : names_us;
 }

@@ -106,33 +106,73 @@ static void write_workflows(const char *name, const struct partition *partition,
     }
 }
 
-/* Prints the opening brace, the row's namespace, and its name as `label`. */
-static void print_row(const struct tally_row *row, const char *label, struct buffer *out)
+/* Prints the opening brace, the namespace, and the name as `label`. `both` is as in a tally_row. */
+static void print_row(struct bytes both, const char *label, struct buffer *out)
 {
-    const uint8_t *end = row->name_bytes > 0 ? memchr(row->name, '\0', row->name_bytes) : NULL;
-    const size_t size = end != NULL ? (size_t)(end - row->name) : 0;
+    const uint8_t *end = both.size > 0 ? memchr(both.data, '\0', both.size) : NULL;
+    const size_t size = end != NULL ? (size_t)(end - both.data) : 0;
     print(out, "{namespace=");
-    print_quoted(out, bytes_of(row->name, size));
+    print_quoted(out, bytes_of(both.data, size));
     print(out, ",%s=", label);
     if (end != NULL)
-        print_quoted(out, bytes_of(end + 1, row->name_bytes - size - 1));
+        print_quoted(out, bytes_of(end + 1, both.size - size - 1));
     else
         print(out, "\"other\"");
 }
 
-/* Prints zeros too, so that increase() sees a definition's first fault. */
+static struct bytes name_of(const struct tally_row *row)
+{
+    return bytes_of(row->name, row->name_bytes);
+}
+
+/* A family with one counter for each name and event. */
+struct counters {
+    const char *name, *label;
+    const struct label_of_event *events;
+    size_t event_count;
+};
+
+/* `row` is NULL for a name without events. */
+static void print_counters(const struct counters *family, struct bytes both,
+                           const struct tally_row *row, struct buffer *out)
+{
+    for (size_t k = 0; k < family->event_count; k++) {
+        print(out, "pawl_%s", family->name);
+        print_row(both, family->label, out);
+        print(out, ",event=\"%s\"}", family->events[k].label);
+        print_value(out, row != NULL ? (double)row->events[family->events[k].kind] : 0);
+    }
+}
+
+/* Prints zeros too, because increase() misses the events before a series appears. Once the table is
+ * full, a deployed name that has no row is counted as "other", and gets no series. */
+static void write_counters(const struct counters *family, const struct tally_table *rows,
+                           struct deployed_names deployed, struct buffer *out)
+{
+    for (size_t i = 0; i < rows->count; i++)
+        print_counters(family, name_of(&rows->at[i]), &rows->at[i], out);
+    if (rows->count == 0)
+        print_counters(family, bytes_of(NULL, 0), NULL, out);
+    for (size_t d = 0; d < deployed.count && rows->count <= TALLY_TYPES_MAX; d++) {
+        size_t i = 0;
+        while (i < rows->count && !bytes_equal(name_of(&rows->at[i]), deployed.at[d]))
+            i++;
+        if (i == rows->count)
+            print_counters(family, deployed.at[d], NULL, out);
+    }
+}
+
+static struct deployed deployed_of(const struct partition *partition)
+{
+    const struct job *scan = partition->backlog.names;
+    return scan != NULL ? scan->backlog.names : (struct deployed){{NULL, 0}, {NULL, 0}};
+}
+
 static void write_definitions(const char *name, const struct partition *partition,
                               struct buffer *out)
 {
-    for (size_t i = 0; i < partition->tally.definitions.count; i++) {
-        const struct tally_row *row = &partition->tally.definitions.at[i];
-        for (size_t k = 0; k < WORKFLOW_EVENTS; k++) {
-            print(out, "pawl_%s", name);
-            print_row(row, "definition", out);
-            print(out, ",event=\"%s\"}", workflow_events[k].label);
-            print_value(out, (double)row->events[workflow_events[k].kind]);
-        }
-    }
+    const struct counters family = {name, "definition", workflow_events, WORKFLOW_EVENTS};
+    write_counters(&family, &partition->tally.definitions, deployed_of(partition).definitions, out);
 }
 
 static void print_series(const char *name, const char *suffix, const struct buffer *labels,
@@ -152,7 +192,7 @@ static void print_durations(const char *name, const struct tally_row *row, const
     unsigned long long count = 0;
     if (memcmp(durations->counts, empty, sizeof empty) == 0)
         return;
-    print_row(row, label, &labels);
+    print_row(name_of(row), label, &labels);
     if (status != NULL)
         print(&labels, ",status=\"%s\"", status);
     for (size_t i = 0; i <= DURATION_BOUNDS; i++) {
@@ -203,17 +243,8 @@ static void write_steps(const char *name, const struct partition *partition, str
         {EV_STEP_ABANDONED, "abandoned"}, {EV_LEASE_LOST, "lease_lost"},
         {EV_STEP_RETURNED, "returned"},   {EV_STEP_HANDED_OVER, "handed_over"},
     };
-    for (size_t i = 0; i < partition->tally.types.count; i++) {
-        const struct tally_row *type = &partition->tally.types.at[i];
-        for (size_t k = 0; k < sizeof events / sizeof events[0]; k++) {
-            if (type->events[events[k].kind] == 0)
-                continue;
-            print(out, "pawl_%s", name);
-            print_row(type, "type", out);
-            print(out, ",event=\"%s\"}", events[k].label);
-            print_value(out, (double)type->events[events[k].kind]);
-        }
-    }
+    const struct counters family = {name, "type", events, sizeof events / sizeof events[0]};
+    write_counters(&family, &partition->tally.types, deployed_of(partition).step_types, out);
 }
 
 /* One field of each line of a list that the backlog has: a number, or a text as the label `by`. */
@@ -284,8 +315,6 @@ static void write_refusals(const char *name, const struct partition *partition, 
 #undef PAWL_ERROR
     };
     for (size_t i = 0; i < sizeof errors / sizeof errors[0]; i++) {
-        if (partition->tally.refusals[errors[i]] == 0)
-            continue;
         print(out, "pawl_%s{error=\"%s\"}", name, pawl_error_name(errors[i]));
         print_value(out, (double)partition->tally.refusals[errors[i]]);
     }

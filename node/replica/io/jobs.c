@@ -400,6 +400,8 @@ static enum pawl_error find_ended(const struct view *view, struct job *job)
 
 static enum pawl_error find_backlog(struct engine *engine, const struct view *view, struct job *job)
 {
+    if (job->backlog.wants_names)
+        return wf_deployed_find(engine, view, &job->arena, &job->backlog.names);
     const struct msg_list all = {.asked_us = job->backlog.now_us};
     const struct bytes body = codec_encode_in(&job->arena, &schema_list, &all);
     TRY(wf_query(engine, view, REQUEST_STEPS, body, &job->arena, &job->backlog.steps, NULL,

@@ -32,7 +32,7 @@ enum job_kind {
     JOB_STAGE,   /* ... which stages them */
     JOB_ENDED,   /* runs that have ended, for which something is due */
     JOB_BATCHES, /* to which runs batches come next */
-    JOB_BACKLOG, /* queues and gates, for metrics */
+    JOB_BACKLOG, /* queues and gates, or deployed names, for metrics */
     JOB_KEYS,    /* the next chunk of a table's keys, for a filter */
     JOB_COMPUTE, /* what is too heavy for a decision; needs no disk */
 };
@@ -154,6 +154,8 @@ struct job {
         struct {
             uint64_t now_us;            /* the cluster's time */
             struct bytes steps, limits; /* brought back: as STEPS and LIMIT_LIST answer; or empty */
+            bool wants_names;           /* instead of those */
+            struct deployed names;      /* brought back */
         } backlog;
         struct {
             enum row_table table;

@@ -279,6 +279,8 @@ static void note_rows(struct flush *flush, const struct rows_sum *sums)
 {
     for (size_t i = 0; sums != NULL && i < TABLE_COUNT; i++)
         flush->row_counts[i] = sums[i].count;
+    if (sums != NULL)
+        flush->latest_sum = sums[TABLE_LATEST].sum[0];
 }
 
 /* A large flush is scattered if a page for each scattered row is more than all its entries. */

@@ -33,6 +33,7 @@ struct flush {
     uint64_t count;
     bool is_scattered;                /* the last one was large, and had many scattered rows */
     uint64_t row_counts[TABLE_COUNT]; /* of the store, after the last one */
+    uint64_t latest_sum; /* likewise; changes with the latest version of any definition */
 };
 
 /* The disk is full, or nearly. */

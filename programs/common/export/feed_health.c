@@ -81,7 +81,8 @@ bool feed_health_is_ready(struct feed_health *health, struct pawl_diag *problem_
     return problem_out->text[0] == '\0';
 }
 
-void feed_health_write(struct feed_health *const *healths, size_t count, struct buffer *out)
+static void families_write(struct feed_health *const *healths, size_t count, bool has_lag,
+                           struct buffer *out)
 {
     static const struct {
         const char *name, *type, *help;
@@ -93,7 +94,7 @@ void feed_health_write(struct feed_health *const *healths, size_t count, struct 
         {"pawl_feed_errors_total", "counter", "Failed attempts to read or process a page"},
     };
     const uint64_t now_ms = clock_wall_ms();
-    for (size_t f = 0; f < sizeof families / sizeof *families; f++) {
+    for (size_t f = has_lag ? 0 : 1; f < sizeof families / sizeof *families; f++) {
         prometheus_family(out, families[f].name, families[f].type, families[f].help);
         for (size_t i = 0; i < count; i++) {
             struct feed_health *health = healths[i];
@@ -106,4 +107,14 @@ void feed_health_write(struct feed_health *const *healths, size_t count, struct 
             prometheus_sample(out, families[f].name, LABELS("reader", health->name), values[f]);
         }
     }
+}
+
+void feed_health_write(struct feed_health *const *healths, size_t count, struct buffer *out)
+{
+    families_write(healths, count, true, out);
+}
+
+void feed_health_write_counters(struct feed_health *health, struct buffer *out)
+{
+    families_write(&health, 1, false, out);
 }

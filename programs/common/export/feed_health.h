@@ -35,5 +35,7 @@ void feed_health_fail(struct feed_health *health, const char *problem);
 bool feed_health_is_ready(struct feed_health *health, struct pawl_diag *problem_out);
 /* Appends the pawl_feed_ families for all readers of a process. */
 void feed_health_write(struct feed_health *const *healths, size_t count, struct buffer *out);
+/* Omits the lag, for a reader that stands by. */
+void feed_health_write_counters(struct feed_health *health, struct buffer *out);
 
 #endif

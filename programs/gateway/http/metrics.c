@@ -19,11 +19,39 @@ struct operation_metrics {
     uint64_t count, duration_us;
 };
 
+/* Returns the counter of a status, which exists from then on. */
+static uint64_t *response_counter(struct operation_metrics *counted, unsigned status)
+{
+    size_t i = 0;
+    while (i < STATUSES_MAX - 1 && counted->responses[i].status != 0 &&
+           counted->responses[i].status != status)
+        i++;
+    counted->responses[i].status = status;
+    return &counted->responses[i].count;
+}
+
+/* A counter that first appears above zero is lost to rate() and increase(). */
+static void counters_create(struct operation_metrics *counted, const struct operation *operation)
+{
+    static const unsigned failures[] = {400, 401, 403, 404, 409, 413, 429, 500, 503, 504, 507};
+    if (operation == NULL)
+        (void)response_counter(counted, 200);
+    for (uint32_t i = 0; operation != NULL && i < operation->response_count; i++)
+        (void)response_counter(counted, operation->responses[i].status);
+    for (size_t i = 0; i < sizeof failures / sizeof *failures; i++)
+        (void)response_counter(counted, failures[i]);
+}
+
 enum pawl_error metrics_init(struct metrics *metrics, const struct api *api)
 {
     *metrics = (struct metrics){
         .api = api, .operations = calloc(api->operation_count + 1, sizeof *metrics->operations)};
-    return metrics->operations != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    if (metrics->operations == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (uint32_t i = 0; i <= api->operation_count; i++)
+        counters_create(&metrics->operations[i],
+                        i < api->operation_count ? &api->operations[i] : NULL);
+    return PAWL_OK;
 }
 
 void metrics_done(struct metrics *metrics)
@@ -36,12 +64,8 @@ void metrics_count(struct metrics *metrics, const struct operation *operation, u
 {
     struct operation_metrics *counted =
         &metrics->operations[operation != NULL ? operation->index : metrics->api->operation_count];
-    size_t i = 0, bucket = 0;
-    while (i < STATUSES_MAX - 1 && counted->responses[i].status != 0 &&
-           counted->responses[i].status != status)
-        i++;
-    counted->responses[i].status = status;
-    counted->responses[i].count++;
+    size_t bucket = 0;
+    ++*response_counter(counted, status);
     while (bucket < BOUND_COUNT && duration_us > bounds_us[bucket])
         bucket++;
     counted->buckets[bucket]++;
