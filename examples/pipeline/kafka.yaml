@@ -8,6 +8,8 @@ in:
     start:
       definition: order
       workflowId: order-${ .id }
+      # An order that an upload repeats starts one run.
+      requestId: ${ $record.headers.upload // "manual" }/${ .id }
 out:
   - topic: order-results
     emitted: [order.confirmed, order.rejected]

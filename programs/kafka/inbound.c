@@ -16,15 +16,6 @@ static void queue_watch(const struct inbound *inbound, rd_kafka_queue_t *queue)
     rd_kafka_queue_io_event_enable(queue, inbound->wake_fd, &one, sizeof one);
 }
 
-static struct partition *partition_find(const struct inbound *inbound,
-                                        const rd_kafka_topic_partition_t *wanted)
-{
-    struct partition *at = inbound->partitions.first;
-    while (at && (at->number != wanted->partition || strcmp(at->topic->name, wanted->topic) != 0))
-        at = at->link.next;
-    return at;
-}
-
 /* ---- commits ---- */
 
 /* librdkafka's automatic commit would never move an offset back after a topic was recreated. */
@@ -34,8 +25,16 @@ static void offsets_commit(struct inbound *inbound, bool is_async)
     for (struct partition *at = inbound->partitions.first; at != NULL; at = at->link.next) {
         partition_retire(at);
         const int64_t offset = at->window.done_offset;
-        if (offset != WINDOW_OFFSET_NONE && offset != at->committed_offset)
-            rd_kafka_topic_partition_list_add(list, at->topic->name, at->number)->offset = offset;
+        if (offset == WINDOW_OFFSET_NONE || offset == at->committed_offset)
+            continue;
+        char text[CHECKPOINTS_TEXT_BYTES];
+        checkpoints_format(&at->checkpoints, text);
+        rd_kafka_topic_partition_t *commit =
+            rd_kafka_topic_partition_list_add(list, at->topic->name, at->number);
+        commit->offset = offset;
+        commit->metadata_size = strlen(text);
+        commit->metadata =
+            memcpy(rd_kafka_mem_malloc(NULL, strlen(text) + 1), text, strlen(text) + 1);
     }
     if (list->cnt > 0 &&
         rd_kafka_commit(inbound->consumer.kafka, list, is_async) == RD_KAFKA_RESP_ERR_NO_ERROR)
@@ -52,7 +51,7 @@ static void committed(rd_kafka_t *kafka, rd_kafka_resp_err_t error,
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR) /* librdkafka logs it */
         return;
     for (int i = 0; i < list->cnt; i++) {
-        struct partition *partition = partition_find(inbound, &list->elems[i]);
+        struct partition *partition = partition_find(&inbound->partitions, &list->elems[i]);
         if (partition != NULL && list->elems[i].err == RD_KAFKA_RESP_ERR_NO_ERROR)
             partition->committed_offset = list->elems[i].offset;
     }
@@ -86,7 +85,7 @@ static void partition_assign(struct inbound *inbound, const rd_kafka_topic_parti
 
 static void partition_revoke(struct inbound *inbound, const rd_kafka_topic_partition_t *revoked)
 {
-    struct partition *partition = partition_find(inbound, revoked);
+    struct partition *partition = partition_find(&inbound->partitions, revoked);
     if (partition == NULL)
         return;
     pthread_mutex_lock(&inbound->mutex);
@@ -187,6 +186,7 @@ void *inbound_run(void *self)
     while (!inbound->delivery.bridge->is_stopping) {
         group_serve(inbound);
         const uint64_t now_ms = clock_monotonic_ms();
+        restore_watch_advance(&inbound->restore_watch, now_ms);
         const int wait_ms = partitions_advance(inbound, now_ms);
         if (now_ms >= commit_ms && !inbound->is_committing) {
             offsets_commit(inbound, true);
@@ -221,7 +221,8 @@ static enum pawl_error topics_subscribe(struct inbound *inbound, struct pawl_dia
                : diag_fail(diag, PAWL_E_IO, "cannot subscribe: %s", rd_kafka_err2str(error));
 }
 
-enum pawl_error inbound_open(struct inbound *inbound, struct bridge *bridge, struct pawl_diag *diag)
+enum pawl_error inbound_open(struct inbound *inbound, struct bridge *bridge, struct pawl *blocking,
+                             struct pawl_diag *diag)
 {
     const struct consumer_options consumer = {bridge->mapping.name, NULL, rebalanced, committed};
     struct pawl_options options = bridge->options;
@@ -229,6 +230,9 @@ enum pawl_error inbound_open(struct inbound *inbound, struct bridge *bridge, str
         .delivery = {.bridge = bridge,
                      .producer = {.bridge = bridge, .delivered = dead_letter_delivered}},
         .consumer = {.bridge = bridge, .user = inbound},
+        .restore_watch = {.delivery = &inbound->delivery,
+                          .partitions = &inbound->partitions,
+                          .blocking = blocking},
         .wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC),
         .counts = arena_array(&bridge->mapping.arena, bridge->mapping.topic_count,
                               sizeof *inbound->counts),
@@ -240,6 +244,7 @@ enum pawl_error inbound_open(struct inbound *inbound, struct bridge *bridge, str
     TRY(pawl_open(&options, &inbound->delivery.pawl, diag));
     TRY(producer_open(&inbound->delivery.producer, true, diag));
     TRY(consumer_open(&inbound->consumer, &consumer, diag));
+    inbound->delivery.consumer = inbound->consumer.kafka;
     return topics_subscribe(inbound, diag);
 }
 
@@ -257,7 +262,7 @@ void inbound_probe(struct inbound *inbound, rd_kafka_t *kafka, int timeout_ms)
                                                   RD_KAFKA_RESP_ERR_NO_ERROR;
     pthread_mutex_lock(&inbound->mutex);
     for (int i = 0; is_answered && i < list->cnt; i++) {
-        struct partition *partition = partition_find(inbound, &list->elems[i]);
+        struct partition *partition = partition_find(&inbound->partitions, &list->elems[i]);
         if (partition != NULL && list->elems[i].err == RD_KAFKA_RESP_ERR_NO_ERROR)
             partition->end_offset = list->elems[i].offset;
     }
@@ -275,42 +280,84 @@ static double lag_of(const struct inbound *inbound, const struct partition *part
     return high > position ? (double)(high - position) : 0;
 }
 
-static void partitions_write(struct inbound *inbound, bool is_lag, struct buffer *out)
-{
-    const char *name = is_lag ? "pawl_kafka_consumer_lag" : "pawl_kafka_partition_paused";
-    char number[16];
-    prometheus_family(out, name, "gauge",
-                      is_lag ? "Offsets between the first unfinished record and the partition's end"
-                             : "1 while the partition waits to send a record again");
-    pthread_mutex_lock(&inbound->mutex);
-    for (const struct partition *at = inbound->partitions.first; at != NULL; at = at->link.next) {
-        snprintf(number, sizeof number, "%d", at->number);
-        if (at->position >= 0)
-            prometheus_sample(out, name, LABELS("topic", at->topic->name, "partition", number),
-                              is_lag ? lag_of(inbound, at) : at->is_paused);
-    }
-    pthread_mutex_unlock(&inbound->mutex);
-}
-
-void inbound_metrics_write(struct inbound *inbound, struct buffer *out)
+static void partitions_write(struct inbound *inbound, struct buffer *out)
 {
     static const char *const families[][2] = {
+        {"pawl_kafka_consumer_lag",
+         "Offsets between the first unfinished record and the partition's end"},
+        {"pawl_kafka_offset", "The offset of the first unfinished record"},
+        {"pawl_kafka_partition_paused", "1 while the partition waits for pawl or Kafka"},
+        {"pawl_kafka_partition_stopped", "1 if the partition needs an operator"},
+        {"pawl_kafka_signals_waiting", "Signals that wait for their workflow to start"}};
+    char number[16];
+    for (size_t f = 0; f < sizeof families / sizeof *families; f++) {
+        prometheus_family(out, families[f][0], "gauge", families[f][1]);
+        for (const struct partition *at = inbound->partitions.first; at; at = at->link.next) {
+            const int64_t position = at->position;
+            const double values[] = {position >= 0 ? lag_of(inbound, at) : -1, (double)position,
+                                     at->is_paused, at->is_stopped, (double)at->waiting_count};
+            snprintf(number, sizeof number, "%d", at->number);
+            if (values[f] >= 0)
+                prometheus_sample(out, families[f][0],
+                                  LABELS("topic", at->topic->name, "partition", number), values[f]);
+        }
+    }
+}
+
+static uint64_t known_count(const struct inbound *inbound, const struct in_topic *topic)
+{
+    uint64_t count = 0;
+    for (const struct partition *at = inbound->partitions.first; at != NULL; at = at->link.next)
+        count += at->topic == topic && at->position >= 0;
+    return count;
+}
+
+static void topics_write(struct inbound *inbound, struct buffer *out)
+{
+    static const char *const families[][2] = {
+        {"pawl_kafka_partitions", "Partitions that this replica has and whose offset it knows"},
         {"pawl_kafka_records_total", "Records that pawl acknowledged, including redeliveries"},
         {"pawl_kafka_skipped_total", "Records that matched no rule"},
         {"pawl_kafka_dead_letters_total", "Records written to the dead-letter topic"},
         {"pawl_kafka_retries_total", "Attempts that paused a partition"},
-        {"pawl_kafka_offset_resets_total", "Times that a partition's offset went back"}};
+        {"pawl_kafka_offset_resets_total", "Times that Kafka moved a partition's offset back"},
+        {"pawl_kafka_expired_total", "Offsets that were lost to the topic's retention"},
+        {"pawl_kafka_rewinds_total", "Partitions that were rewound after a restore of pawl"}};
     const struct mapping *mapping = &inbound->delivery.bridge->mapping;
-    partitions_write(inbound, true, out);
-    partitions_write(inbound, false, out);
     for (size_t f = 0; f < sizeof families / sizeof *families; f++) {
-        prometheus_family(out, families[f][0], "counter", families[f][1]);
+        prometheus_family(out, families[f][0], f == 0 ? "gauge" : "counter", families[f][1]);
         for (size_t i = 0; i < mapping->topic_count; i++) {
             const struct topic_counts *counts = &inbound->counts[i];
-            const uint64_t values[] = {counts->applied, counts->skipped, counts->dead_letters,
-                                       counts->retries, counts->resets};
+            const uint64_t values[] = {known_count(inbound, &mapping->topics[i]),
+                                       counts->applied,
+                                       counts->skipped,
+                                       counts->dead_letters,
+                                       counts->retries,
+                                       counts->resets,
+                                       counts->expired,
+                                       counts->rewinds};
             prometheus_sample(out, families[f][0], LABELS("topic", mapping->topics[i].name),
                               (double)values[f]);
         }
     }
+}
+
+void inbound_metrics_write(struct inbound *inbound, struct buffer *out)
+{
+    pthread_mutex_lock(&inbound->mutex);
+    partitions_write(inbound, out);
+    topics_write(inbound, out);
+    pthread_mutex_unlock(&inbound->mutex);
+}
+
+bool inbound_is_ready(struct inbound *inbound, struct pawl_diag *problem_out)
+{
+    pthread_mutex_lock(&inbound->mutex);
+    const struct partition *at = inbound->partitions.first;
+    while (at != NULL && !at->is_stopped)
+        at = at->link.next;
+    if (at != NULL)
+        *problem_out = at->problem;
+    pthread_mutex_unlock(&inbound->mutex);
+    return at == NULL;
 }

@@ -3,27 +3,31 @@
 #ifndef PAWL_KAFKA_INBOUND_H
 #define PAWL_KAFKA_INBOUND_H
 
-#include "programs/kafka/partition.h"
+#include "programs/kafka/restore.h"
 
 struct inbound {
     struct delivery delivery;
     struct client consumer;
+    struct restore_watch restore_watch;
     struct pawl_loop *loop;
     int wake_fd; /* librdkafka signals this eventfd */
     bool is_committing;
     struct topic_counts *counts; /* one for each topic of the mapping */
 
     pthread_mutex_t mutex; /* held to change the list, and by other threads to read it */
-    LIST_OF(struct partition) partitions;
+    struct partitions partitions;
 };
 
+/* Borrows `blocking`, a handle that has its own thread. */
 MUST_USE enum pawl_error inbound_open(struct inbound *inbound, struct bridge *bridge,
-                                      struct pawl_diag *diag);
+                                      struct pawl *blocking, struct pawl_diag *diag);
 /* A thread's function. Once the bridge is stopping, commits and leaves the group. */
 void *inbound_run(void *inbound);
 
 /* Asks Kafka for the partitions' end offsets, which a paused partition does not fetch. Blocks. */
 void inbound_probe(struct inbound *inbound, rd_kafka_t *kafka, int timeout_ms);
+/* Returns false if a partition is stopped. */
+bool inbound_is_ready(struct inbound *inbound, struct pawl_diag *problem_out);
 void inbound_metrics_write(struct inbound *inbound, struct buffer *out);
 
 #endif

@@ -12,6 +12,7 @@
 #include "programs/kafka/outbound.h"
 #include "programs/kafka/steps.h"
 #include "runtime/clock.h"
+#include "runtime/prometheus.h"
 #include "runtime/variables.h"
 
 enum { REQUEST_TIMEOUT_MS = 10000, PROBE_MS = 1000, PROBE_TIMEOUT_MS = 5000, STOP_S = 10 };
@@ -20,7 +21,7 @@ static const struct command commands[] = {KAFKA_COMMAND(NULL), {0}};
 
 struct program {
     struct bridge bridge;
-    struct pawl *pawl; /* for the feed, the worker and the probe */
+    struct pawl *pawl; /* for the feed, the worker, the probe and the restore watch */
     struct client probe;
     struct inbound inbound;
     struct outbound outbound;
@@ -77,12 +78,15 @@ static bool is_ready(void *self, struct pawl_diag *problem_out)
     *problem_out = program->problem;
     pthread_mutex_unlock(&program->bridge.mutex);
     return problem_out->text[0] == '\0' &&
+           (!program->has_inbound || inbound_is_ready(&program->inbound, problem_out)) &&
            (!program->has_outbound || outbound_is_ready(&program->outbound, problem_out));
 }
 
 static void metrics_write(void *self, struct buffer *out)
 {
     struct program *program = self;
+    prometheus_single(out, "pawl_kafka_ready", "gauge", "1 while /readyz succeeds", NULL,
+                      is_ready(program, &(struct pawl_diag){0}));
     if (program->has_inbound)
         inbound_metrics_write(&program->inbound, out);
     if (program->has_outbound)
@@ -120,7 +124,7 @@ static enum pawl_error parts_open(struct program *program, struct pawl_diag *dia
     program->probe.bridge = bridge;
     TRY(producer_open(&program->probe, false, diag));
     if (program->has_inbound)
-        TRY(inbound_open(&program->inbound, bridge, diag));
+        TRY(inbound_open(&program->inbound, bridge, program->pawl, diag));
     if (!program->has_outbound)
         return PAWL_OK;
     TRY(pawl_scope(program->pawl, &scope, &scoped, diag));

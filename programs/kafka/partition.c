@@ -12,7 +12,7 @@ enum { PAUSE_LOG_MS = 30000 };
 struct record {
     struct entry entry;          /* first, so that an entry is its record */
     struct partition *partition; /* NULL: it was revoked while the record was in flight */
-    rd_kafka_message_t *consumed;
+    struct message *message;     /* a copy: librdkafka's would keep its whole fetch in memory */
     struct request request;
     enum pawl_error error; /* why it is a dead letter */
     char *reason;
@@ -21,8 +21,7 @@ struct record {
 
 static void record_free(struct record *record)
 {
-    if (record->consumed != NULL)
-        rd_kafka_message_destroy(record->consumed);
+    free(record->message);
     buffer_done(&record->request.storage);
     free(record->reason);
     free(record);
@@ -42,13 +41,23 @@ struct partition *partition_new(struct delivery *delivery, const struct in_topic
                                     .counts = counts,
                                     .number = number,
                                     .queue = queue,
+                                    .taken_offset = WINDOW_OFFSET_NONE,
                                     .committed_offset = WINDOW_OFFSET_NONE,
                                     .position = WINDOW_OFFSET_NONE};
     window_init(&partition->window);
     return partition;
 }
 
-void partition_free(struct partition *partition)
+struct partition *partition_find(const struct partitions *partitions,
+                                 const rd_kafka_topic_partition_t *wanted)
+{
+    struct partition *at = partitions->first;
+    while (at && (at->number != wanted->partition || strcmp(at->topic->name, wanted->topic) != 0))
+        at = at->link.next;
+    return at;
+}
+
+void partition_reset(struct partition *partition, int64_t offset)
 {
     for (struct entry *entry; (entry = window_abandon(&partition->window)) != NULL;) {
         struct record *record = (struct record *)entry;
@@ -56,6 +65,41 @@ void partition_free(struct partition *partition)
         if (!entry_is_in_flight(entry))
             record_free(record);
     }
+    window_init(&partition->window);
+    partition->window.done_offset = partition->taken_offset = offset;
+    partition->committed_offset = WINDOW_OFFSET_NONE;
+}
+
+/* librdkafka keeps a partition paused even over a rebalance. */
+static void fetching_set(const struct partition *partition, bool is_on)
+{
+    rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
+    rd_kafka_topic_partition_list_add(list, partition->topic->name, partition->number);
+    if (is_on)
+        rd_kafka_resume_partitions(partition->delivery->consumer, list);
+    else
+        rd_kafka_pause_partitions(partition->delivery->consumer, list);
+    rd_kafka_topic_partition_list_destroy(list);
+}
+
+void partition_stop(struct partition *partition, const char *reason)
+{
+    struct pawl_diag problem;
+    (void)diag_fail(&problem, PAWL_OK, "partition %d of %s is stopped: %s", partition->number,
+                    partition->topic->name, reason);
+    bridge_log(partition->delivery->bridge, "error", "%s", problem.text);
+    if (partition->is_stopped)
+        return;
+    partition->problem = problem;
+    partition->is_stopped = true;
+    fetching_set(partition, false);
+}
+
+void partition_free(struct partition *partition)
+{
+    partition_reset(partition, WINDOW_OFFSET_NONE);
+    if (partition->is_stopped)
+        fetching_set(partition, true);
     rd_kafka_queue_io_event_enable(partition->queue, -1, NULL, 0);
     rd_kafka_queue_destroy(partition->queue);
     free(partition);
@@ -86,7 +130,11 @@ static void record_retry(struct record *record, const char *cause, const char *d
 static void request_settle(struct record *record, enum pawl_error error, const char *detail)
 {
     struct partition *partition = record->partition;
-    const enum entry_outcome outcome = request_outcome(&record->request, error, detail);
+    const uint64_t now_ms = clock_monotonic_ms();
+    enum entry_outcome outcome = request_outcome(&record->request, error, detail);
+    if (outcome == OUTCOME_WAIT &&
+        !window_may_wait(&partition->window, &record->entry, record->request.rule->wait_ms, now_ms))
+        outcome = OUTCOME_REJECTED;
     if (exit_code_of(error) == EXIT_DENIED || error == PAWL_E_WRONG_CLUSTER)
         bridge_fail(partition->delivery->bridge, error, detail);
     if (outcome == OUTCOME_RETRY) {
@@ -95,9 +143,9 @@ static void request_settle(struct record *record, enum pawl_error error, const c
     }
     if (outcome == OUTCOME_REJECTED)
         record_reject(record, error, detail);
-    else
+    else if (outcome == OUTCOME_ACKNOWLEDGED)
         partition->counts->applied++;
-    window_answer(&partition->window, &record->entry, outcome, clock_monotonic_ms());
+    window_answer(&partition->window, &record->entry, outcome, now_ms);
 }
 
 static void request_answered(struct pawl_answer *answer, void *user)
@@ -154,7 +202,7 @@ static void request_send(struct delivery *delivery, struct record *record)
 static void dead_letter_send(struct delivery *delivery, struct record *record)
 {
     arena_reset(&delivery->scratch);
-    struct message message = message_of(record->consumed, &delivery->scratch);
+    struct message message = *record->message;
     dead_letter_make(&message, delivery->bridge->mapping.dead_letter_topic, record->request.id,
                      record->error, record->reason != NULL ? record->reason : "",
                      record->is_shortened, &delivery->scratch);
@@ -171,14 +219,15 @@ static void dead_letter_send(struct delivery *delivery, struct record *record)
 
 /* ---- consuming ---- */
 
-static enum pawl_error record_translate(struct record *record)
+static enum pawl_error record_translate(struct record *record, const rd_kafka_message_t *consumed)
 {
     struct partition *partition = record->partition;
     struct delivery *delivery = partition->delivery;
     struct pawl_diag diag = {0};
     arena_reset(&delivery->scratch);
-    const struct message message = message_of(record->consumed, &delivery->scratch);
-    if (message.is_failed)
+    struct message message = message_of(consumed, &delivery->scratch);
+    message.topic = partition->topic->name;
+    if (message.is_failed || (record->message = message_copy(&message)) == NULL)
         return PAWL_E_NO_MEMORY;
     const enum pawl_error error =
         request_make(&delivery->bridge->mapping, partition->topic, &message, &delivery->scratch,
@@ -196,29 +245,58 @@ static enum pawl_error record_translate(struct record *record)
     return PAWL_OK;
 }
 
-/* The end of the partition enters the window as a record that is done, so that the committed offset
- * passes transaction markers. Takes `consumed`. */
-static enum pawl_error record_add(struct partition *partition, rd_kafka_message_t *consumed)
+/* Compaction and transactions also leave gaps, but not below the start of the partition. */
+static void gap_check(struct partition *partition, int64_t offset)
 {
-    const bool is_end = consumed->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
-    struct record *record = calloc(1, sizeof *record);
-    if (record == NULL) {
-        rd_kafka_message_destroy(consumed);
-        return PAWL_E_NO_MEMORY;
-    }
-    record->partition = partition;
-    record->consumed = consumed;
-    record->entry = (struct entry){.offset = consumed->offset - is_end, .state = ENTRY_DONE};
-    if (consumed->offset < partition->taken_offset) {
+    int64_t low = 0, high;
+    rd_kafka_get_watermark_offsets(partition->delivery->consumer, partition->topic->name,
+                                   partition->number, &low, &high);
+    if (low <= partition->taken_offset)
+        return;
+    partition->counts->expired += (uint64_t)(offset - partition->taken_offset);
+    bridge_log(partition->delivery->bridge, "error",
+               "offsets %lld to %lld in partition %d of %s are lost: Kafka deleted records before "
+               "the bridge read them",
+               (long long)partition->taken_offset, (long long)offset - 1, partition->number,
+               partition->topic->name);
+}
+
+static void offset_check(struct partition *partition, int64_t offset)
+{
+    struct delivery *delivery = partition->delivery;
+    if (offset < partition->taken_offset) {
         partition->counts->resets++;
-        bridge_log(partition->delivery->bridge, "warn",
+        bridge_log(delivery->bridge, "warn",
                    "partition %d of %s went back from offset %lld to %lld: the topic was recreated "
                    "or truncated",
                    partition->number, partition->topic->name, (long long)partition->taken_offset,
-                   (long long)consumed->offset);
+                   (long long)offset);
+    } else if (partition->taken_offset != WINDOW_OFFSET_NONE) {
+        if (offset > partition->taken_offset)
+            gap_check(partition, offset);
+        return;
     }
+    /* No record precedes this one, so every backup has its checkpoint. */
+    const struct checkpoint first = {
+        {delivery->position.cluster, 0}, offset, (int64_t)(clock_wall_ms() / 1000)};
+    partition->checkpoints.count = 0;
+    if (!id128_is_none(first.position.cluster))
+        (void)checkpoints_note(&partition->checkpoints, first);
+}
+
+/* The end of the partition enters the window as a record that is done, so that the committed offset
+ * passes transaction markers. */
+static enum pawl_error record_add(struct partition *partition, const rd_kafka_message_t *consumed)
+{
+    const bool is_end = consumed->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
+    struct record *record = calloc(1, sizeof *record);
+    if (record == NULL)
+        return PAWL_E_NO_MEMORY;
+    record->partition = partition;
+    record->entry = (struct entry){.offset = consumed->offset - is_end, .state = ENTRY_DONE};
+    offset_check(partition, consumed->offset);
     partition->taken_offset = record->entry.offset + 1;
-    const enum pawl_error error = is_end ? PAWL_OK : record_translate(record);
+    const enum pawl_error error = is_end ? PAWL_OK : record_translate(record, consumed);
     if (error == PAWL_OK)
         window_add(&partition->window, &record->entry);
     else
@@ -226,31 +304,38 @@ static enum pawl_error record_add(struct partition *partition, rd_kafka_message_
     return error;
 }
 
+/* librdkafka skips a batch that it cannot decode, and a later commit would lose the batch. */
+static void read_error_handle(struct partition *partition, const rd_kafka_message_t *consumed)
+{
+    const char *text = rd_kafka_message_errstr(consumed);
+    struct pawl_diag reason;
+    if (consumed->err == RD_KAFKA_RESP_ERR__BAD_COMPRESSION) {
+        (void)diag_fail(&reason, PAWL_OK,
+                        "%s; if the batch is large, raise receive.message.max.bytes", text);
+        partition_stop(partition, reason.text);
+    } else if (consumed->err == RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED ||
+               consumed->err == RD_KAFKA_RESP_ERR__BAD_MSG ||
+               consumed->err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET) {
+        partition_stop(partition, text);
+    } else {
+        bridge_log(partition->delivery->bridge, "warn", "cannot read partition %d of %s: %s",
+                   partition->number, partition->topic->name, text);
+    }
+}
+
 static bool records_take(struct partition *partition)
 {
     struct bridge *bridge = partition->delivery->bridge;
     bool has_taken = false;
     for (rd_kafka_message_t *consumed;
-         !bridge->is_stopping && window_has_room(&partition->window) &&
+         !bridge->is_stopping && !partition->is_stopped && window_has_room(&partition->window) &&
          (consumed = rd_kafka_consume_queue(partition->queue, 0)) != NULL;
          has_taken = true) {
-        if (consumed->err == RD_KAFKA_RESP_ERR_NO_ERROR ||
-            consumed->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
-            if (record_add(partition, consumed) != PAWL_OK)
-                bridge_fail(bridge, PAWL_E_NO_MEMORY, "no memory for a record");
-            continue;
-        }
-        /* librdkafka skips a batch that it cannot decode, and a later commit would lose it. */
-        const bool is_skipping = consumed->err == RD_KAFKA_RESP_ERR__BAD_COMPRESSION ||
-                                 consumed->err == RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED ||
-                                 consumed->err == RD_KAFKA_RESP_ERR__BAD_MSG;
-        struct pawl_diag diag;
-        (void)diag_fail(&diag, PAWL_OK, "cannot read partition %d of %s: %s", partition->number,
-                        partition->topic->name, rd_kafka_message_errstr(consumed));
-        if (is_skipping)
-            bridge_fail(bridge, PAWL_E_CORRUPT, diag.text);
-        else
-            bridge_log(bridge, "warn", "%s", diag.text);
+        if (consumed->err != RD_KAFKA_RESP_ERR_NO_ERROR &&
+            consumed->err != RD_KAFKA_RESP_ERR__PARTITION_EOF)
+            read_error_handle(partition, consumed);
+        else if (record_add(partition, consumed) != PAWL_OK)
+            bridge_fail(bridge, PAWL_E_NO_MEMORY, "no memory for a record");
         rd_kafka_message_destroy(consumed);
     }
     return has_taken;
@@ -262,12 +347,18 @@ void partition_retire(struct partition *partition)
     for (struct entry *entry; (entry = window_retire(window)) != NULL;)
         record_free((struct record *)entry);
     partition->position = window->count > 0 ? window->entries.first->offset : window->done_offset;
-    partition->is_paused = window->backoff_ms != 0;
+    partition->is_paused =
+        !partition->is_stopped && (window->backoff_ms != 0 || partition->phase != PHASE_READING);
+    partition->waiting_count = window->waiting_count;
 }
 
 bool partition_advance(struct partition *partition, uint64_t now_ms)
 {
     partition_retire(partition);
+    if (partition->phase != PHASE_READING) {
+        window_hold(&partition->window, now_ms);
+        return false;
+    }
     const bool has_taken = records_take(partition);
     for (struct entry *entry; (entry = window_next(&partition->window, now_ms)) != NULL;) {
         if (entry->state == ENTRY_SENT)

@@ -239,6 +239,63 @@ static void the_id_depends_on_name_topic_generation_and_key(void **state)
     }
 }
 
+/* The expected ID is from Python's hashlib.blake2b. Every release must derive the same one. */
+static void a_rule_can_set_the_request_id(void **state)
+{
+    static const char *const others[] = {
+        RULE("event: { requestId: '${ . }' }"),
+        RULE("signal: { workflowId: w, requestId: '${ . }' }"),
+        "in: [ { topic: other, event: { requestId: '${ . }' } } ]"};
+    const char *expected = "edd59726-f101-8758-9672-472a2832fb6a";
+    char ids[3][RECORD_ID_BYTES];
+    struct message repeated = record_of("\"7\"", NULL);
+    (void)state;
+    rules(START("requestId: '${ . }'"));
+    translate("7", NULL);
+    assert_string_equal(request.start.request_id, expected);
+    assert_string_not_equal(request.id, expected);
+    repeated.partition++;
+    assert_int_equal(make(repeated), PAWL_OK);
+    assert_string_equal(request.start.request_id, expected);
+    translate("8", NULL);
+    assert_string_not_equal(request.start.request_id, expected);
+    assert_unusable("null", NULL, "requestId is null");
+    assert_unusable("\"\"", NULL, "requestId must be");
+    assert_unusable("{}", NULL, "requestId must be");
+    for (size_t i = 0; i < 3; i++) {
+        rules(others[i]);
+        translate("7", NULL);
+        memcpy(ids[i], request.publish.request_id, RECORD_ID_BYTES);
+        assert_string_not_equal(ids[i], request.id);
+        assert_string_not_equal(ids[i], expected);
+        assert_true(i == 0 || strcmp(ids[i], ids[0]) != 0);
+    }
+}
+
+static void a_limit_error_names_the_limit(void **state)
+{
+    const size_t size = (size_t)65 << 20;
+    char *text = memset(test_calloc(size + 1, 1), 'x', size);
+    (void)state;
+    rules(START("input: 1"));
+    assert_unusable(text, NAMES("content-type", "text/plain"), "larger than 64 MiB");
+    test_free(text);
+}
+
+static void a_signal_waits_for_its_workflow_and_its_mailbox(void **state)
+{
+    (void)state;
+    rules(RULE("signal: { workflowId: w }"));
+    translate("1", NULL);
+    assert_int_equal(request.rule->wait_ms, 30000);
+    assert_int_equal(request_outcome(&request, PAWL_E_NOT_FOUND, ""), OUTCOME_WAIT);
+    assert_int_equal(request_outcome(&request, PAWL_E_CONFLICT, ""), OUTCOME_REJECTED);
+    assert_int_equal(request_outcome(&request, PAWL_E_LIMIT, "the run already has 256 unconsumed"),
+                     OUTCOME_RETRY);
+    rules(RULE("signal: { workflowId: w, wait: 0 }"));
+    assert_int_equal(mapping.topics->rules->wait_ms, 0);
+}
+
 /* Returns true if the second record is sent only after pawl has answered the first. */
 static bool waits(const char *first_key, const char *first, const char *second_key,
                   const char *second)
@@ -357,6 +414,9 @@ int main(void)
         cmocka_unit_test(expressions_see_the_record_the_event_and_the_time),
         cmocka_unit_test(an_event_keeps_the_attributes_that_its_rule_leaves),
         cmocka_unit_test(the_id_depends_on_name_topic_generation_and_key),
+        cmocka_unit_test(a_rule_can_set_the_request_id),
+        cmocka_unit_test(a_limit_error_names_the_limit),
+        cmocka_unit_test(a_signal_waits_for_its_workflow_and_its_mailbox),
         cmocka_unit_test(records_are_ordered_by_partition_or_by_key_and_workflow),
         cmocka_unit_test(only_a_fault_of_the_record_makes_a_dead_letter),
         cmocka_unit_test(a_missing_definition_pauses_unless_the_record_chose_it),

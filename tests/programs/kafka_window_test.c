@@ -19,6 +19,7 @@ struct record {
     int64_t offset;
     uint64_t keys[WINDOW_KEYS];
     enum fate fate;
+    bool is_early; /* a signal whose workflow is missing at first */
     bool is_applied, is_dead_letter;
 };
 
@@ -48,7 +49,7 @@ static struct {
     size_t message_count;
     int64_t committed;
 } world;
-static size_t flight_peak, redelivery_count, pause_count;
+static size_t flight_peak, redelivery_count, pause_count, waiting_peak;
 
 #define EXPECT(condition)                                                                          \
     do {                                                                                           \
@@ -79,6 +80,10 @@ static void world_init(uint64_t seed)
             .offset = offset,
             .keys = {key_count == 0 ? 1 : draw(key_count), draw(4) == 0 ? 1 + draw(20) : 0},
             .fate = kind <= FATE_REJECTED ? (enum fate)kind : FATE_APPLIED};
+        struct record *record = &world.records[i];
+        if (seed % 2 == 0 && draw(2) == 0)
+            record->keys[KEY_SIGNAL] = record->keys[KEY_WORKFLOW];
+        record->is_early = record->keys[KEY_SIGNAL] != 0 && draw(2) == 0;
     }
 }
 
@@ -95,7 +100,8 @@ static void record_apply(size_t index)
     redelivery_count += record->is_applied;
     for (const struct record *earlier = world.records; earlier < record; earlier++)
         for (size_t slot = 0; slot < WINDOW_KEYS; slot++)
-            if (record->keys[slot] != 0 && earlier->keys[slot] == record->keys[slot])
+            if (record->keys[slot] != 0 && earlier->keys[slot] == record->keys[slot] &&
+                (slot == KEY_SIGNAL || earlier->keys[KEY_SIGNAL] == 0))
                 EXPECT(earlier->fate != FATE_APPLIED || earlier->is_applied);
     record->is_applied = true;
 }
@@ -114,6 +120,9 @@ static enum entry_outcome request_serve(const struct message *message)
     if (message->is_dead_letter) {
         EXPECT(record->fate == FATE_UNREADABLE || record->fate == FATE_REJECTED);
         record->is_dead_letter = true;
+    } else if (record->is_early) {
+        record->is_early = draw(3) > 0;
+        return OUTCOME_WAIT;
     } else if (record->fate == FATE_REJECTED) {
         return OUTCOME_REJECTED;
     } else {
@@ -158,7 +167,7 @@ static void consumer_start(struct consumer *consumer)
     size_t count = consumer->window.count;
     while (window_abandon(&consumer->window) != NULL)
         count--;
-    EXPECT(count == 0 && consumer->window.bytes == 0);
+    EXPECT(count == 0 && consumer->window.bytes == 0 && consumer->window.waiting_count == 0);
     window_init(&consumer->window);
     consumer->is_running = true;
     consumer->life++;
@@ -181,10 +190,12 @@ static void consumer_take(struct consumer *consumer)
         *entry = (struct entry){.offset = record->offset,
                                 .bytes = draw(50) == 0 ? 1 << 20 : 100,
                                 .state = states[record->fate],
-                                .keys = {record->keys[0], record->keys[1]}};
+                                .keys = {record->keys[0], record->keys[1], record->keys[2]}};
         window_add(&consumer->window, entry);
     }
-    EXPECT(consumer->window.count <= WINDOW_ENTRIES_MAX && consumer->window.bytes <= 5 << 20);
+    const struct window *window = &consumer->window;
+    waiting_peak = window->waiting_count > waiting_peak ? window->waiting_count : waiting_peak;
+    EXPECT(window->waiting_count <= window->count && window->bytes <= 5 << 20);
 }
 
 static void consumer_step(struct consumer *consumer)
@@ -241,6 +252,7 @@ static void no_record_is_lost_or_reordered(void **state)
             EXPECT(is_finished(&world.records[i]));
     }
     assert_true(flight_peak > 50 && redelivery_count > 1000 && pause_count > 1000);
+    assert_true(waiting_peak > 10);
 }
 
 static void the_offset_follows_a_recreated_topic_back(void **state)
@@ -300,10 +312,75 @@ static void a_pause_repeats_the_oldest_record_at_least_once_a_second(void **stat
     assert_null(window_next(&window, now_ms));
 }
 
+static void a_start_passes_the_signals_that_wait_for_it(void **state)
+{
+    static struct entry signals[2048], others[1000];
+    struct window window;
+    (void)state;
+    window_init(&window);
+    for (int64_t i = 0; i < 2047; i++) {
+        signals[i] = (struct entry){.offset = i, .keys = {1, 7, 7}};
+        assert_true(window_has_room(&window));
+        window_add(&window, &signals[i]);
+        assert_ptr_equal(window_next(&window, 0), i == 0 ? signals : NULL);
+        if (i == 0)
+            window_answer(&window, signals, OUTCOME_WAIT, 0);
+    }
+    for (int64_t i = 0; i < 1000; i++) {
+        others[i] = (struct entry){.offset = 3000 + i, .keys = {1, 7}};
+        assert_true(window_has_room(&window));
+        window_add(&window, &others[i]);
+        assert_ptr_equal(window_next(&window, 0), &others[i]);
+        window_answer(&window, &others[i], OUTCOME_ACKNOWLEDGED, 0);
+        assert_ptr_equal(window_retire(&window), &others[i]);
+    }
+    signals[2047] = (struct entry){.offset = 5000, .keys = {1, 7, 7}};
+    window_add(&window, &signals[2047]);
+    assert_null(window_next(&window, 0));
+    assert_false(window_has_room(&window));
+    assert_int_equal(window.done_offset, WINDOW_OFFSET_NONE);
+    for (int64_t i = 0; i < 2047; i++) {
+        assert_ptr_equal(window_next(&window, 20), &signals[i]);
+        assert_null(window_next(&window, 20));
+        window_answer(&window, &signals[i], OUTCOME_ACKNOWLEDGED, 20);
+        assert_ptr_equal(window_retire(&window), &signals[i]);
+        assert_int_equal(window.done_offset, i < 2046 ? i + 1 : 4000);
+    }
+}
+
+static void a_wait_counts_from_its_start_or_from_the_last_pause(void **state)
+{
+    struct entry first = {.keys = {1, 7, 7}}, second = first;
+    struct window window;
+    (void)state;
+    window_init(&window);
+    window_add(&window, &first);
+    window_add(&window, &second);
+    assert_ptr_equal(window_next(&window, 9000), &first);
+    assert_false(window_may_wait(&window, &first, 0, 9000));
+    assert_true(window_may_wait(&window, &first, 1, 9000));
+    window_answer(&window, &first, OUTCOME_WAIT, 9000);
+    assert_null(window_next(&window, 9000));
+    assert_true(window_may_wait(&window, &second, 500, 9499));
+    assert_false(window_may_wait(&window, &second, 500, 9500));
+    assert_ptr_equal(window_next(&window, 50000), &first);
+    window_answer(&window, &first, OUTCOME_WAIT, 50000);
+    assert_ptr_equal(window_next(&window, 52000), &first);
+    window_answer(&window, &first, OUTCOME_RETRY, 52000);
+    assert_true(window_may_wait(&window, &first, 500, 52500));
+    assert_false(window_may_wait(&window, &first, 500, 53000));
+    window_hold(&window, 90000);
+    assert_ptr_equal(window_next(&window, 90000), &first);
+    assert_true(window_may_wait(&window, &first, 500, 90499));
+    assert_false(window_may_wait(&window, &first, 500, 90500));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(no_record_is_lost_or_reordered),
+        cmocka_unit_test(a_start_passes_the_signals_that_wait_for_it),
+        cmocka_unit_test(a_wait_counts_from_its_start_or_from_the_last_pause),
         cmocka_unit_test(up_to_256_records_are_in_flight),
         cmocka_unit_test(a_pause_repeats_the_oldest_record_at_least_once_a_second),
         cmocka_unit_test(the_offset_follows_a_recreated_topic_back)};

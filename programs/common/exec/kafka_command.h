@@ -20,7 +20,9 @@
      .details = "A mapping that starts a workflow for each record and publishes the results:\n"    \
                 "  name: orders\n"                                                                 \
                 "  kafka: { bootstrap.servers: 'localhost:9092' }\n"                               \
-                "  in: [ { topic: orders, start: { definition: order } } ]\n"                      \
+                "  in:\n"                                                                          \
+                "    - topic: orders\n"                                                            \
+                "      start: { definition: order, requestId: '${ .id }' }\n"                      \
                 "  out: [ { topic: results, history: [ workflow-completed ] } ]\n"                 \
                 "\n"                                                                               \
                 "PAWL_KAFKA_MAPPING can name the file. Each option can also be set in the\n"       \

@@ -14,6 +14,8 @@
     "{id: $record.id, source: (\"/kafka/\" + $record.topic), type: $record.topic} + $event"        \
     " + (if $event.data_base64 then {} else {data: .} end)"
 
+enum { WAIT_MS_DEFAULT = 30000, WAIT_MS_MAX = 3600000 };
+
 static enum pawl_error topic_read(const struct document *document, struct bytes map,
                                   const char *key, const char **topic_out)
 {
@@ -78,7 +80,7 @@ static enum pawl_error start_read(const struct document *document, struct bytes 
     unsigned on_conflict, on_reuse;
     TRY(document_keys(document, node, "'start'",
                       NAMES("definition", "version", "workflowId", "input", "attributes",
-                            "onConflict", "onReuse")));
+                            "onConflict", "onReuse", "requestId")));
     TRY(document_require(document, node, "'start'", "definition"));
     TRY(document_choice(document, node, "onConflict", NAMES("fail", "use-existing", "terminate"),
                         &on_conflict));
@@ -108,15 +110,43 @@ static enum pawl_error ttl_read(const struct document *document, struct bytes no
     return PAWL_OK;
 }
 
+static enum pawl_error wait_read(const struct document *document, struct bytes node,
+                                 uint64_t *ms_out)
+{
+    const char *text;
+    *ms_out = WAIT_MS_DEFAULT;
+    if (node.size == 0)
+        return PAWL_OK;
+    TRY(document_text(document, node, "wait", &text));
+    *ms_out = 0;
+    if (strcmp(text, "0") == 0 || strcmp(text, "0s") == 0 ||
+        (cli_duration(text, ms_out, NULL) == PAWL_OK && *ms_out <= WAIT_MS_MAX))
+        return PAWL_OK;
+    return document_fail(document, node, "'wait' must be a duration from 0s to 1h, such as 5m");
+}
+
+static enum pawl_error request_id_read(const struct document *document, struct bytes action,
+                                       struct buffer *code)
+{
+    const struct bytes node = member_of(action, "requestId");
+    if (node.size > 0 && !has_expression(node))
+        return document_fail(document, node,
+                             "'requestId' needs an expression, such as ${ .id }; otherwise only "
+                             "one record would take effect");
+    return members_append(document, action, NAMES("requestId"), true, code);
+}
+
 static enum pawl_error event_read(const struct document *document, struct bytes node,
                                   struct in_rule *rule, struct buffer *code)
 {
     const bool is_signal = rule->action == ACTION_SIGNAL;
-    TRY(document_keys(
-        document, node, is_signal ? "'signal'" : "'event'",
-        NAMES("type", "source", "id", "subject", "data", is_signal ? "workflowId" : "ttl")));
-    if (is_signal)
+    TRY(document_keys(document, node, is_signal ? "'signal'" : "'event'",
+                      NAMES("type", "source", "id", "subject", "data", "requestId",
+                            is_signal ? "workflowId" : "ttl", is_signal ? "wait" : NULL)));
+    if (is_signal) {
         TRY(document_require(document, node, "'signal'", "workflowId"));
+        TRY(wait_read(document, member_of(node, "wait"), &rule->wait_ms));
+    }
     TRY(ttl_read(document, member_of(node, "ttl"), &rule->ttl_ms));
     code_append(code, "{event: ((" EVENT_DEFAULTS);
     if (member_of(node, "data").size > 0)
@@ -147,6 +177,8 @@ static enum pawl_error action_read(const struct document *document, struct bytes
     const struct bytes node = member_of(entry, keys[rule->action]);
     enum pawl_error error = rule->action == ACTION_START ? start_read(document, node, rule, &code)
                                                          : event_read(document, node, rule, &code);
+    if (error == PAWL_OK)
+        error = request_id_read(document, node, &code);
     if (error == PAWL_OK && code.is_failed)
         error = PAWL_E_NO_MEMORY;
     if (error == PAWL_OK)

@@ -13,12 +13,14 @@ enum rule_action { ACTION_START, ACTION_SIGNAL, ACTION_EVENT };
 struct in_rule {
     const struct expression *condition; /* NULL: every record */
     enum rule_action action;
-    /* Gives a map: the members of a start; or `event`, and for a signal `workflowId`. */
+    /* Gives a map: the members of a start; or `event`, and for a signal `workflowId`. Any rule
+     * can add `requestId`. */
     const struct expression *arguments;
     bool is_definition_fixed; /* no record can change the definition or its version */
     enum pawl_on_conflict on_conflict;
     enum pawl_on_reuse on_reuse;
-    uint64_t ttl_ms; /* 0: the default */
+    uint64_t ttl_ms;  /* 0: the default */
+    uint64_t wait_ms; /* of a signal, for its workflow to start */
 };
 
 struct in_topic {

@@ -1,6 +1,7 @@
 #include "programs/kafka/records/message.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <strings.h>
 
 #include "proto/base/array.h"
@@ -48,6 +49,40 @@ struct bytes message_json(struct message *message, struct arena *arena, struct b
     const struct bytes copy = arena_copy(arena, buffer_bytes(&text));
     message->is_failed |= text.is_failed || copy.data == NULL;
     buffer_done(&text);
+    return copy;
+}
+
+static struct bytes part_copy(struct bytes part, uint8_t **room)
+{
+    if (part.data == NULL)
+        return part;
+    const struct bytes copy = bytes_of(memcpy(*room, part.data, part.size), part.size);
+    *room += part.size;
+    return copy;
+}
+
+struct message *message_copy(const struct message *message)
+{
+    const size_t count = message->header_count;
+    size_t size = sizeof *message + message->key.size + message->value.size;
+    for (size_t i = 0; i < count; i++)
+        size += sizeof(struct header) + strlen(message->headers[i].name) + 1 +
+                message->headers[i].value.size;
+    struct message *copy = malloc(size);
+    if (copy == NULL)
+        return NULL;
+    *copy = *message;
+    copy->headers = (struct header *)(copy + 1);
+    copy->header_capacity = count;
+    uint8_t *room = (uint8_t *)(copy->headers + count);
+    copy->key = part_copy(message->key, &room);
+    copy->value = part_copy(message->value, &room);
+    for (size_t i = 0; i < count; i++) {
+        const char *name = message->headers[i].name;
+        copy->headers[i].name =
+            (const char *)part_copy(bytes_of(name, strlen(name) + 1), &room).data;
+        copy->headers[i].value = part_copy(message->headers[i].value, &room);
+    }
     return copy;
 }
 

@@ -30,6 +30,9 @@ struct bytes message_header(const struct message *message, const char *name);
 /* Returns the JSON text of a value, in the arena. Sets is_failed if there is no memory. */
 struct bytes message_json(struct message *message, struct arena *arena, struct bytes value);
 
+/* Returns a copy in one allocation, which the caller frees, or NULL. It borrows only the topic. */
+struct message *message_copy(const struct message *message);
+
 /* Returns true for a media type such as application/json or application/problem+json. */
 bool media_type_is_json(struct bytes type);
 

@@ -18,16 +18,26 @@ static void hash_part(crypto_generichash_state *state, struct bytes part)
     crypto_generichash_update(state, part.data, part.size);
 }
 
-/* A version 8 UUID. Changing the formula would repeat the records that an upgrade redelivers.
- *
- * librdkafka 2.0 does not report topic IDs. The timestamp and the content tell apart the records
+/* A version 8 UUID. Changing a formula would repeat the records that an upgrade redelivers. */
+static void uuid_derive(const struct bytes *parts, size_t count, char id_out[RECORD_ID_BYTES])
+{
+    crypto_generichash_state state;
+    struct id128 id;
+    crypto_generichash_init(&state, NULL, 0, sizeof id.byte);
+    for (size_t i = 0; i < count; i++)
+        hash_part(&state, parts[i]);
+    crypto_generichash_final(&state, id.byte, sizeof id.byte);
+    id.byte[6] = (uint8_t)(0x80 | (id.byte[6] & 0x0f));
+    id.byte[8] = (uint8_t)(0x80 | (id.byte[8] & 0x3f));
+    id128_format(id, id_out);
+}
+
+/* librdkafka 2.0 does not report topic IDs. The timestamp and the content tell apart the records
  * that a recreated or truncated topic has at the same offset, even if the generation is unchanged.
  */
 static void id_derive(const struct mapping *mapping, const struct in_topic *topic,
                       const struct message *message, char id_out[RECORD_ID_BYTES])
 {
-    crypto_generichash_state state;
-    struct id128 id;
     uint8_t position[20];
     be32_put(position, (uint32_t)message->partition);
     be64_put(position + 4, (uint64_t)message->offset);
@@ -38,13 +48,30 @@ static void id_derive(const struct mapping *mapping, const struct in_topic *topi
                                   bytes_of(position, sizeof position),
                                   message->key,
                                   message->value};
-    crypto_generichash_init(&state, NULL, 0, sizeof id.byte);
-    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
-        hash_part(&state, parts[i]);
-    crypto_generichash_final(&state, id.byte, sizeof id.byte);
-    id.byte[6] = (uint8_t)(0x80 | (id.byte[6] & 0x0f));
-    id.byte[8] = (uint8_t)(0x80 | (id.byte[8] & 0x3f));
-    id128_format(id, id_out);
+    uuid_derive(parts, sizeof parts / sizeof *parts, id_out);
+}
+
+/* Topic and action are included, so that a start and a signal can both use an order's number. */
+static enum pawl_error request_id_derive(const struct mapping *mapping,
+                                         const struct in_topic *topic, struct bytes given,
+                                         struct request *request, struct pawl_diag *diag)
+{
+    static const char *const actions[] = {
+        [ACTION_START] = "start", [ACTION_SIGNAL] = "signal", [ACTION_EVENT] = "event"};
+    struct bytes parts[] = {bytes_string(mapping->name),
+                            bytes_string(topic->name),
+                            bytes_string(actions[request->rule->action]),
+                            {NULL, 0}};
+    if (given.size == 0)
+        memcpy(request->request_id, request->id, sizeof request->id);
+    else if (value_string(given, &parts[3]) && parts[3].size > 0)
+        uuid_derive(parts, sizeof parts / sizeof *parts, request->request_id);
+    else
+        return diag_fail(diag, PAWL_E_INVALID, "requestId %s",
+                         value_kind_of(given) == VALUE_NULL
+                             ? "is null"
+                             : "must be a number or a string that is not empty");
+    return PAWL_OK;
 }
 
 /* A collision only orders two records that need no order. */
@@ -126,7 +153,7 @@ static void calls_fill(struct request *request, const char *const parts[PART_COU
                                          .definition = parts[PART_DEFINITION],
                                          .version = parts[PART_VERSION],
                                          .workflow_id = parts[PART_WORKFLOW],
-                                         .request_id = request->id,
+                                         .request_id = request->request_id,
                                          .input_msgpack = request->storage.data,
                                          .input_msgpack_bytes = input_bytes,
                                          .on_conflict = request->rule->on_conflict,
@@ -137,7 +164,7 @@ static void calls_fill(struct request *request, const char *const parts[PART_COU
                                              .event_json = parts[PART_EVENT],
                                              .workflow_id = parts[PART_WORKFLOW],
                                              .keep_ms = request->rule->ttl_ms,
-                                             .request_id = request->id};
+                                             .request_id = request->request_id};
 }
 
 static enum pawl_error arguments_take(struct request *request, struct bytes arguments,
@@ -167,9 +194,9 @@ static enum pawl_error arguments_take(struct request *request, struct bytes argu
     return PAWL_OK;
 }
 
-static enum pawl_error rules_apply(const struct in_topic *topic, const struct message *message,
-                                   struct expression_context context, struct request *request,
-                                   struct pawl_diag *diag)
+static enum pawl_error rules_apply(const struct mapping *mapping, const struct in_topic *topic,
+                                   const struct message *message, struct expression_context context,
+                                   struct request *request, struct pawl_diag *diag)
 {
     struct bytes arguments, traceparent = message_header(message, "traceparent");
     uint64_t fuel = HEAVY_FUEL;
@@ -183,9 +210,12 @@ static enum pawl_error rules_apply(const struct in_topic *topic, const struct me
     if (traceparent.size == 0)
         (void)value_string(member_of(context.variables[VARIABLE_EVENT], "traceparent"),
                            &traceparent);
+    TRY(request_id_derive(mapping, topic, member_of(arguments, "requestId"), request, diag));
     TRY(arguments_take(request, arguments, traceparent, diag));
-    request->keys[0] = topic->is_ordered_by_key ? ordering_key(message->key) : 1;
-    request->keys[1] = ordering_key(bytes_string(request->start.workflow_id));
+    request->keys[KEY_RECORD] = topic->is_ordered_by_key ? ordering_key(message->key) : 1;
+    request->keys[KEY_WORKFLOW] = ordering_key(bytes_string(request->start.workflow_id));
+    if (request->rule->action == ACTION_SIGNAL)
+        request->keys[KEY_SIGNAL] = request->keys[KEY_WORKFLOW];
     return PAWL_OK;
 }
 
@@ -199,15 +229,18 @@ enum pawl_error request_make(const struct mapping *mapping, const struct in_topi
     if (error == PAWL_OK)
         record_pack(message, request->id, &record);
     if (record.is_failed || event.is_failed || data.is_failed)
-        error = diag_fail(diag, PAWL_E_LIMIT, "the record is too large");
+        error = diag_fail(diag, PAWL_E_LIMIT, "the decoded record is larger than %zu MiB",
+                          BUFFER_BYTES_MAX >> 20);
     const struct bytes variables[VARIABLE_COUNT] = {
         [VARIABLE_RECORD] = buffer_bytes(&record), [VARIABLE_EVENT] = buffer_bytes(&event)};
     const struct expression_context context = {
         .input = buffer_bytes(&data), .variables = variables, .arena = scratch};
     if (error == PAWL_OK)
-        error = rules_apply(topic, message, context, request, diag);
+        error = rules_apply(mapping, topic, message, context, request, diag);
     if (error == PAWL_E_NO_MEMORY) /* it would recur at every delivery */
-        error = diag_fail(diag, PAWL_E_LIMIT, "the record or its rule needs too much memory");
+        error = diag_fail(diag, PAWL_E_LIMIT,
+                          "the record or its rule needs more than %zu MiB of memory",
+                          HEAVY_ARENA_MAX >> 20);
     buffer_done(&record);
     buffer_done(&event);
     buffer_done(&data);
@@ -231,8 +264,11 @@ enum entry_outcome request_outcome(const struct request *request, enum pawl_erro
     /* A definition that is not deployed yet is no fault of the record. */
     if (error == PAWL_E_NOT_FOUND && request->rule->is_definition_fixed)
         return OUTCOME_RETRY;
-    /* Below cluster version 9, this is the backpressure of a namespace that is full of events. */
-    if (error == PAWL_E_LIMIT && starts_with(detail, "the namespace keeps "))
+    if (error == PAWL_E_NOT_FOUND && request->rule->action == ACTION_SIGNAL)
+        return OUTCOME_WAIT;
+    /* Earlier releases report a namespace that is full of events, and a full mailbox, like this. */
+    if (error == PAWL_E_LIMIT && (starts_with(detail, "the namespace keeps ") ||
+                                  starts_with(detail, "the run already has ")))
         return OUTCOME_RETRY;
     const bool is_about_record =
         error == PAWL_E_INVALID || error == PAWL_E_LIMIT || error == PAWL_E_UNSUPPORTED ||

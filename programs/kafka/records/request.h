@@ -10,8 +10,9 @@
 enum { RECORD_ID_BYTES = 37 };
 
 struct request {
-    const struct in_rule *rule; /* NULL: no rule applies */
-    char id[RECORD_ID_BYTES];   /* of the record, and also the request ID */
+    const struct in_rule *rule;       /* NULL: no rule applies */
+    char id[RECORD_ID_BYTES];         /* of the record */
+    char request_id[RECORD_ID_BYTES]; /* the same, unless the rule has a requestId */
     uint64_t keys[WINDOW_KEYS];
     struct pawl_start start;     /* for ACTION_START */
     struct pawl_publish publish; /* for the others */

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 enum { WINDOW_BYTES_MAX = 4 << 20, BACKOFF_MS_MIN = 20, BACKOFF_MS_MAX = 1000 };
+enum { WAITING_POLL_MS_MAX = 2000 };
 
 void window_init(struct window *window)
 {
@@ -16,8 +17,8 @@ bool entry_is_in_flight(const struct entry *entry)
 
 bool window_has_room(const struct window *window)
 {
-    return window->backoff_ms == 0 && window->count < WINDOW_ENTRIES_MAX &&
-           window->bytes < WINDOW_BYTES_MAX;
+    return window->backoff_ms == 0 && window->count - window->waiting_count < WINDOW_ENTRIES_MAX &&
+           window->waiting_count < WINDOW_WAITING_MAX && window->bytes < WINDOW_BYTES_MAX;
 }
 
 /* An entry holds its keys until pawl has answered it. */
@@ -29,9 +30,9 @@ static bool key_is_held(const struct window *window, size_t slot, uint64_t key)
     return false;
 }
 
-static void keys_release(struct entry *entry)
+static void keys_release(struct entry *entry, size_t count)
 {
-    for (size_t slot = 0; slot < WINDOW_KEYS; slot++) {
+    for (size_t slot = 0; slot < count; slot++) {
         struct entry *next = entry->keys[slot] != 0 ? entry->link.next : NULL;
         while (next != NULL && next->keys[slot] != entry->keys[slot])
             next = next->link.next;
@@ -50,17 +51,35 @@ void window_add(struct window *window, struct entry *entry)
         entry->is_blocked[slot] =
             entry->keys[slot] != 0 && key_is_held(window, slot, entry->keys[slot]);
     }
+    entry->last_offset = entry->offset;
     LIST_APPEND(&window->entries, entry, link);
     window->count++;
     window->bytes += entry->bytes;
 }
 
-static bool is_due(const struct entry *entry)
+static void waiting_begin(struct window *window, struct entry *entry, uint64_t now_ms)
+{
+    if (entry->is_waiting)
+        return;
+    entry->is_waiting = true;
+    entry->waiting_since_ms = now_ms;
+    window->waiting_count++;
+    keys_release(entry, KEY_SIGNAL);
+}
+
+static bool follows_waiting_signal(const struct entry *entry)
+{
+    return entry->is_blocked[KEY_SIGNAL] && !entry->is_blocked[KEY_WORKFLOW] &&
+           !entry->is_blocked[KEY_RECORD];
+}
+
+static bool is_due(const struct entry *entry, uint64_t now_ms)
 {
     for (size_t slot = 0; slot < WINDOW_KEYS; slot++)
         if (entry->is_blocked[slot])
             return false;
-    return entry->state == ENTRY_READY || entry->state == ENTRY_REJECTED;
+    return (entry->state == ENTRY_READY || entry->state == ENTRY_REJECTED) &&
+           now_ms >= entry->due_ms;
 }
 
 struct entry *window_next(struct window *window, uint64_t now_ms)
@@ -68,8 +87,9 @@ struct entry *window_next(struct window *window, uint64_t now_ms)
     if (now_ms < window->resume_ms || window->flight_count >= window->flight_max)
         return NULL;
     struct entry *entry = window->entries.first;
-    while (entry != NULL && !is_due(entry))
-        entry = entry->link.next;
+    for (; entry != NULL && !is_due(entry, now_ms); entry = entry->link.next)
+        if (follows_waiting_signal(entry))
+            waiting_begin(window, entry, now_ms);
     if (entry == NULL)
         return NULL;
     entry->state = entry->state == ENTRY_READY ? ENTRY_SENT : ENTRY_DEAD_LETTER_SENT;
@@ -93,36 +113,67 @@ void window_answer(struct window *window, struct entry *entry, enum entry_outcom
 {
     const bool is_dead_letter = entry->state == ENTRY_DEAD_LETTER_SENT;
     assert(entry_is_in_flight(entry) && !(is_dead_letter && outcome == OUTCOME_REJECTED));
+    assert(!(is_dead_letter && outcome == OUTCOME_WAIT));
     window->flight_count--;
     if (outcome == OUTCOME_RETRY) {
         entry->state = is_dead_letter ? ENTRY_REJECTED : ENTRY_READY;
         window_pause(window, now_ms);
         return;
     }
-    entry->state = outcome == OUTCOME_REJECTED ? ENTRY_REJECTED : ENTRY_DONE;
-    keys_release(entry);
+    if (outcome == OUTCOME_WAIT) {
+        waiting_begin(window, entry, now_ms);
+        const uint64_t poll_ms = BACKOFF_MS_MIN + now_ms - entry->waiting_since_ms;
+        entry->due_ms = now_ms + (poll_ms < WAITING_POLL_MS_MAX ? poll_ms : WAITING_POLL_MS_MAX);
+        entry->state = ENTRY_READY;
+    } else {
+        entry->state = outcome == OUTCOME_REJECTED ? ENTRY_REJECTED : ENTRY_DONE;
+        window->waiting_count -= entry->is_waiting;
+        entry->is_waiting = false;
+        keys_release(entry, WINDOW_KEYS);
+    }
     if (now_ms < window->resume_ms)
         return;
     window->backoff_ms = 0;
     window->flight_max += window->flight_max < WINDOW_ENTRIES_MAX;
 }
 
-struct entry *window_abandon(struct window *window)
+void window_hold(struct window *window, uint64_t now_ms)
 {
-    struct entry *entry = window->entries.first;
-    if (entry == NULL)
-        return NULL;
+    if (window->resume_ms < now_ms)
+        window->resume_ms = now_ms;
+}
+
+bool window_may_wait(const struct window *window, const struct entry *entry, uint64_t wait_ms,
+                     uint64_t now_ms)
+{
+    const uint64_t since_ms = entry->is_waiting ? entry->waiting_since_ms : now_ms;
+    return wait_ms > 0 && (now_ms < since_ms + wait_ms || now_ms < window->resume_ms + wait_ms);
+}
+
+static struct entry *entry_remove(struct window *window, struct entry *entry)
+{
     LIST_REMOVE(&window->entries, entry, link);
     window->count--;
+    window->waiting_count -= entry->is_waiting;
     window->bytes -= entry->bytes;
     return entry;
 }
 
+struct entry *window_abandon(struct window *window)
+{
+    return window->entries.first != NULL ? entry_remove(window, window->entries.first) : NULL;
+}
+
 struct entry *window_retire(struct window *window)
 {
-    const struct entry *oldest = window->entries.first;
-    if (oldest == NULL || oldest->state != ENTRY_DONE)
+    struct entry *entry = window->entries.first;
+    while (entry != NULL && entry->state != ENTRY_DONE && window->waiting_count > 0)
+        entry = entry->link.next;
+    if (entry == NULL || entry->state != ENTRY_DONE)
         return NULL;
-    window->done_offset = oldest->offset + 1;
-    return window_abandon(window);
+    if (entry->link.previous != NULL)
+        entry->link.previous->last_offset = entry->last_offset;
+    else
+        window->done_offset = entry->last_offset + 1;
+    return entry_remove(window, entry);
 }

@@ -37,7 +37,7 @@ in:
     start: { definition: hear, workflowId: 'order-${ .id }', input: { type: note, count: 40 } }
   - topic: orders
     if: .kind == "note"
-    signal: { workflowId: '${ .order }', type: note, data: '${ .n }' }
+    signal: { workflowId: '${ .order }', type: note, data: '${ .n }', wait: 0s }
   - topic: orders
     if: .kind == "run"
     start: { definition: '${ .name }', input: '${ $record }' }
@@ -395,6 +395,7 @@ def test_the_pipeline_example(test, is_real):
         'order-2': ('order.rejected', {'order': 2, 'reason': 'the card was declined'}),
         'order-3': ('order.confirmed', {'order': 3, 'payment': 'payment-3'})}
     assert sorted(record['key'] for record in kafka.consume('pick-lists')) == ['order-1', 'order-3']
+    assert len(kafka.consume('pipeline.dead-letters')) == 1
     assert 'released the stock of order 2' in result.stderr
     assert 'order-2 {"order":2' in result.stdout and 'pawl_reason=' in result.stdout
 

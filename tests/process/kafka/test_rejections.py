@@ -91,10 +91,10 @@ def test_a_rejected_record_is_a_dead_letter_and_nothing_else_is(test):
     node.kill()
     produce({'start': 'plain', 'id': 'late'})
     bridge.wait_not_ready('cannot reach pawl')
-    bridge.wait_metric('partition_paused', 1)
+    wait_until('a pause', lambda: bridge.metric('partition_paused'))
     node.start()
     assert len(wait_letters()) == 7 and started(test)[-1] == 'late'
-    bridge.wait_ready()
+    bridge.wait_metric('ready', 1)
 
 
 def test_a_missing_permission_ends_the_bridge_and_loses_nothing(test):

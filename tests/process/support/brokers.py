@@ -24,7 +24,8 @@ class _Field(ctypes.Structure):
 
 
 class _Position(ctypes.Structure):
-    _fields_ = (('topic', c_char_p), ('partition', c_int32), ('offset', c_int64))
+    _fields_ = (('topic', c_char_p), ('partition', c_int32), ('offset', c_int64),
+                ('metadata', c_void_p), ('metadata_size', c_size_t))
 
 
 @functools.cache
@@ -70,9 +71,9 @@ class Kafka:
     def client(self, kind=PRODUCER, **settings):
         return _client(kind, {'bootstrap.servers': self.address, **settings})
 
-    def produce(self, topic, records):
+    def produce(self, topic, records, **settings):
         """A record is a dict with `value`, and optionally `key`, `partition` and `headers`."""
-        with self.client(**{'enable.idempotence': 'true'}) as client:
+        with self.client(**{'enable.idempotence': 'true', **settings}) as client:
             for record in records:
                 name, key, value = map(_bytes, (topic, record.get('key'), record['value']))
                 headers = [(_bytes(a), _bytes(b)) for a, b in record.get('headers', {}).items()]
@@ -93,6 +94,19 @@ class Kafka:
             words = record.get('headers', [])
             record['headers'] = dict(zip(words[::2], words[1::2], strict=True))
         return records
+
+    def commit(self, group, topic, offset, metadata=''):
+        """Sets the offset of partition 0, for a group without members."""
+        self.committed(group, topic)  # waits until a new broker has a group coordinator
+        with self.client(CONSUMER, **{'group.id': group}) as client:
+            offsets = _call('topic_partition_list_new', 1)
+            position = _call('topic_partition_list_add', offsets, topic, 0,
+                             returns=ctypes.POINTER(_Position)).contents
+            data = metadata.encode()
+            position.offset, (position.metadata, position.metadata_size) = offset, _memory(data)
+            assert _call('commit', client, offsets, 0, returns=c_int) == 0
+            position.metadata = None
+            _call('topic_partition_list_destroy', offsets)
 
     def committed(self, group, topic, partition_count=1):
         """Returns a group's offsets; None where it has none."""

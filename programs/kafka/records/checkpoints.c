@@ -1,0 +1,123 @@
+#include "programs/kafka/records/checkpoints.h"
+
+#include <stdio.h>
+
+#include "proto/base/limits.h"
+
+#define FORMAT "pawl1"
+
+/* The margin is for the difference between the clocks, and for the time that a repetition takes. */
+enum { INTERVAL_S = 3600, MARGIN_S = 3600, ID_TEXT_BYTES = 36 };
+
+static bool prefix_take(struct bytes *text, const char *prefix)
+{
+    const size_t size = strlen(prefix);
+    if (!bytes_have_prefix(*text, bytes_string(prefix)))
+        return false;
+    *text = bytes_of(text->data + size, text->size - size);
+    return true;
+}
+
+static bool number_take(struct bytes *text, int64_t *number_out)
+{
+    size_t size = 0;
+    for (*number_out = 0; size < text->size && text->data[size] - (unsigned)'0' < 10; size++)
+        if (__builtin_mul_overflow(*number_out, 10, number_out) ||
+            __builtin_add_overflow(*number_out, text->data[size] - '0', number_out))
+            return false;
+    if (size > 0)
+        *text = bytes_of(text->data + size, text->size - size);
+    return size > 0;
+}
+
+/* Leaves the cluster unchanged if the text names none. */
+static bool position_take(struct bytes *text, struct log_position *position)
+{
+    if (!number_take(text, &position->index))
+        return false;
+    if (prefix_take(text, "-")) {
+        if (text->size < ID_TEXT_BYTES ||
+            !id128_parse(bytes_of(text->data, ID_TEXT_BYTES), &position->cluster))
+            return false;
+        *text = bytes_of(text->data + ID_TEXT_BYTES, text->size - ID_TEXT_BYTES);
+    }
+    return !id128_is_none(position->cluster);
+}
+
+bool log_position_parse(struct bytes cursor, struct log_position *position_out)
+{
+    *position_out = (struct log_position){.index = 0};
+    return position_take(&cursor, position_out) && cursor.size == 0;
+}
+
+const struct checkpoint *checkpoints_newest(const struct checkpoints *checkpoints)
+{
+    return checkpoints->count > 0 ? &checkpoints->at[checkpoints->count - 1] : NULL;
+}
+
+bool checkpoints_note(struct checkpoints *checkpoints, struct checkpoint checkpoint)
+{
+    struct checkpoint *at = checkpoints->at;
+    struct checkpoint *newest = checkpoints->count > 0 ? &at[checkpoints->count - 1] : NULL;
+    if (newest != NULL && id128_equal(newest->position.cluster, checkpoint.position.cluster)) {
+        if (newest->offset == checkpoint.offset) /* the partition is idle */
+            newest->time_s = checkpoint.time_s;
+        if (checkpoint.time_s - newest->time_s < INTERVAL_S)
+            return false;
+    }
+    if (checkpoints->count == CHECKPOINTS_MAX) {
+        /* Without its last checkpoint, a restore of the former cluster would seem unrelated. */
+        const size_t kept = !id128_equal(at[0].position.cluster, at[1].position.cluster) &&
+                            id128_equal(at[1].position.cluster, at[2].position.cluster);
+        memmove(at + kept, at + kept + 1, (--checkpoints->count - kept) * sizeof *at);
+    }
+    at[checkpoints->count++] = checkpoint;
+    return true;
+}
+
+size_t checkpoints_until(const struct checkpoints *checkpoints, size_t count,
+                         struct log_position end)
+{
+    while (count > 0 && id128_equal(checkpoints->at[count - 1].position.cluster, end.cluster) &&
+           checkpoints->at[count - 1].position.index > end.index)
+        count--;
+    return count;
+}
+
+bool checkpoint_is_repeatable(const struct checkpoint *checkpoint, int64_t now_s)
+{
+    return now_s - checkpoint->time_s <= (int64_t)(REQUEST_HORIZON_MS / 1000) - MARGIN_S;
+}
+
+void checkpoints_format(const struct checkpoints *checkpoints,
+                        char text_out[CHECKPOINTS_TEXT_BYTES])
+{
+    int size = snprintf(text_out, CHECKPOINTS_TEXT_BYTES, FORMAT);
+    for (size_t i = 0; i < checkpoints->count; i++) {
+        const struct checkpoint *at = &checkpoints->at[i];
+        char cluster[ID_TEXT_BYTES + 2] = "-";
+        id128_format(at->position.cluster, cluster + 1);
+        if (i > 0 && id128_equal(at[-1].position.cluster, at->position.cluster))
+            cluster[0] = '\0';
+        size += snprintf(text_out + size, CHECKPOINTS_TEXT_BYTES - size, " %lld%s,%lld,%lld",
+                         (long long)at->position.index, cluster, (long long)at->offset,
+                         (long long)at->time_s);
+    }
+}
+
+void checkpoints_parse(struct bytes text, struct checkpoints *checkpoints_out)
+{
+    struct checkpoint next = {.offset = 0};
+    bool is_valid = prefix_take(&text, FORMAT);
+    checkpoints_out->count = 0;
+    while (is_valid && text.size > 0) {
+        is_valid = checkpoints_out->count < CHECKPOINTS_MAX && prefix_take(&text, " ") &&
+                   position_take(&text, &next.position) && prefix_take(&text, ",") &&
+                   number_take(&text, &next.offset) && prefix_take(&text, ",") &&
+                   number_take(&text, &next.time_s);
+        if (is_valid)
+            checkpoints_out->at[checkpoints_out->count++] = next;
+    }
+    if (!is_valid)
+        checkpoints_out->count = 0;
+}

@@ -1,0 +1,194 @@
+"""pawl kafka where records could be lost or stay unread: early signals, a full mailbox, a restore,
+the topic's retention and a batch that cannot be decoded (P21)."""
+import re
+
+import pytest
+
+from bridge import PLAIN, Bridge, both_brokers, deploy, kafka_start, shop, started, wait_committed
+from cluster import wait_until
+from gateway import Gateway
+
+pytestmark = pytest.mark.kafka
+
+START = "{ topic: %s, start: { definition: plain, workflowId: '${ .id }' } }"
+HEAR = '''
+do:
+  - gate: { listen: { to: { one: { with: { type: open } } } } }
+  - hear: { listen: { to: { any: [ { with: { type: note } } ], until: 'length >= 300' } } }
+'''
+SIGNALS = '''
+in:
+  - topic: orders
+    if: $event != null
+    start: { definition: '${ .name }', workflowId: '${ .id }',
+             requestId: '${ $event.source } ${ $event.id }' }
+  - topic: orders
+    if: .to == "nobody"
+    signal: { workflowId: nobody, wait: 200ms }
+  - topic: orders
+    signal: { workflowId: '${ .to }', type: note, data: '${ .n }', wait: 1h }
+  - topic: copies
+    start: { definition: plain, workflowId: copied, requestId: '${ . }' }
+'''
+
+
+def orders(*ids):
+    return [{'value': {'id': name}} for name in ids]
+
+
+def start_event(event_id, name, workflow_id):
+    return {'value': {'name': name, 'id': workflow_id}, 'headers': {
+        'ce_specversion': '1.0', 'ce_source': '/shop', 'ce_type': 'placed', 'ce_id': event_id}}
+
+
+def test_signals_wait_for_their_start_and_for_room_in_the_mailbox(test):
+    test.cluster(1).form()
+    kafka = kafka_start(test, False, {'orders': 1, 'copies': 4, 'shop.dead-letters': 1})
+    deploy(test, 'plain', PLAIN)
+    deploy(test, 'hear', HEAR)
+    notes = [{'value': {'to': 'late', 'n': n}} for n in range(300)]
+    records = [*notes[:280], *3 * [{'value': {'to': 'nobody'}}],
+               *2 * [start_event('e1', 'plain', 'repeated')], start_event('e1', 'plain', 'changed'),
+               start_event('e2', 'plain', 'repeated')]
+    kafka.produce('orders', records)
+    bridge = Bridge(test, kafka, SIGNALS).start()
+    bridge.wait_metric('records_total', 4)
+    bridge.wait_metric('dead_letters_total', 3)
+    bridge.wait_metric('signals_waiting', 280)
+    assert started(test) == ['repeated', 'repeated']
+    assert kafka.committed('shop', 'orders')[0] in (None, 0)
+    assert bridge.metric('partition_paused') == bridge.metric('offset') == 0
+
+    kafka.produce('orders', [start_event('e3', 'hear', 'late'), *notes[280:]])
+    wait_committed(kafka, 'orders', [256])
+    bridge.wait_metric('partition_paused', 1)
+    full = Gateway(test).start().post('/v1/namespaces/shop/workflows/late/signals', {'type': 'a'})
+    assert (full.status, full.json['retryable'], full.headers['Retry-After']) == (429, True, '1')
+    shop(test, 'event', 'publish', 'open')
+    assert shop(test, 'wf', 'result', 'late') == list(range(300))
+    wait_committed(kafka, 'orders', [len(records) + 21])
+    bridge.wait_metric('signals_waiting', 0)
+    assert [letter['headers']['pawl_error'] for letter in kafka.consume('shop.dead-letters')] == (
+        3 * ['NOT_FOUND'])
+
+    kafka.produce('copies', [{'value': 7, 'partition': n % 4} for n in range(8)])
+    wait_committed(kafka, 'copies', [2] * 4)
+    assert started(test).count('copied') == 1 and bridge.metric('dead_letters_total') == 3
+
+
+def restore(test, node, name):
+    node.kill()
+    node.data += '-restored'
+    test.pawl_ok('backup', 'restore', test.path(name), *node.words()[1:])
+    node.start()
+
+
+@both_brokers
+def test_a_restore_repeats_the_records_that_the_backup_is_missing(test, is_real):
+    node = test.cluster(1).form().nodes[0]
+    topics = ('new', 'upgraded', 'hourly', 'old', 'foreign')
+    kafka = kafka_start(test, is_real, {**dict.fromkeys(topics, 1), 'shop.dead-letters': 1})
+    deploy(test, 'plain', PLAIN)
+    bridge = Bridge(test, kafka, f'in: [ {", ".join(START % topic for topic in topics)} ]')
+    index, cluster = re.search(r'"next": ?"(\d+)-([^"]+)"', test.pawl_ok(
+        '-o', 'json', 'events', '--after', 'now').out).groups()
+    for topic in topics:
+        kafka.produce(topic, orders(*(f'{topic}-{n}' for n in range(3))))
+    for topic, metadata in {
+            'upgraded': '',  # as release 0.2.0 commits
+            'hourly': f'pawl1 0-{cluster},0,1 {index},2,1',
+            'old': f'pawl1 {index}-{cluster},1,1 1000000,2,1',
+            'foreign': 'pawl1 5-8b97aeaf-fb86-4fb3-852c-bdc005f1c09e,1,1'}.items():
+        kafka.commit('shop', topic, 2, metadata)
+    bridge.start()
+
+    def produce_and_wait(number, names=topics):
+        for topic in names:
+            kafka.produce(topic, orders(f'{topic}-{number}'))
+        for topic in names:
+            wait_committed(kafka, topic, [number + 1])
+
+    def expect(*numbers):
+        expected = ['new-0', 'new-1', 'old-2', 'old-3',
+                    *(f'{topic}-{n}' for topic in working for n in numbers)]
+        wait_until('the workflows', lambda: set(expected) <= set(started(test)))
+        assert sorted(started(test)) == sorted(expected)
+    working = [topic for topic in topics if topic != 'old']
+    produce_and_wait(3)
+    assert 'of foreign was read into another pawl cluster' in bridge.log()
+    test.pawl_ok('backup', 'create', test.path('backup'))
+    produce_and_wait(4)
+    assert bridge.metric('rewinds_total') == 0
+
+    restore(test, node, 'backup')
+    bridge.wait_metric('rewinds_total', len(working))
+    produce_and_wait(5, working)
+    expect(2, 3, 4, 5)
+    bridge.wait_not_ready('partition 0 of old is stopped: pawl was restored')
+    assert bridge.metric('partition_stopped') == 1 and bridge.metric('offset_resets_total') == 0
+
+    # The same backup again, while no bridge runs.
+    assert bridge.stop() == 0
+    restore(test, node, 'backup')
+    bridge.start().wait_not_ready('of old is stopped')
+    expect(2, 3, 4, 5)
+    assert kafka.committed('shop', 'old') == [5] and kafka.consume('shop.dead-letters') == []
+
+
+def test_without_the_permission_read_a_restore_stops_the_partition(test):
+    node = test.cluster(1).form().nodes[0]
+    kafka = kafka_start(test, False, {'orders': 1, 'shop.dead-letters': 1})
+    deploy(test, 'plain', PLAIN)
+    rules = f'in: [ {START % "orders"} ]'
+    bridge = Bridge(test, kafka, rules, permissions='shop/start').start()
+    reader = Bridge(test, kafka, rules, name='reader')
+    kafka.produce('orders', orders('a'))
+    wait_committed(kafka, 'orders', [1])
+    test.pawl_ok('backup', 'create', test.path('backup'))
+    kafka.produce('orders', orders('b'))
+    wait_committed(kafka, 'orders', [2])
+    restore(test, node, 'backup')
+    bridge.wait_not_ready('a rewind needs the permission read')
+    kafka.produce('orders', orders('c'))
+    bridge.wait_metric('consumer_lag', 1)
+    assert bridge.stop() == 0 and started(test) == ['a']
+    reader.start()
+    wait_committed(kafka, 'orders', [3])
+    assert started(test) == ['a', 'b', 'c']
+
+
+def test_lost_and_unreadable_records_are_counted_and_stop_only_their_partition(test):
+    test.cluster(1).form()
+    topics = ('expired', 'bulky', 'other')
+    kafka = kafka_start(test, False, dict.fromkeys((*topics, 'missing'), 1))
+    deploy(test, 'plain', PLAIN)
+    kafka.commit('shop', 'expired', 1)
+    kafka.commit('shop', 'other', 9)  # as after the topic was recreated
+    kafka.produce('expired', 700 * [{'value': {'pad': 'x' * 9000}}], **{'batch.size': '10000'})
+    first = kafka.consume('expired')[0]['offset']
+    kafka.produce('bulky', orders('before'))
+    kafka.produce('bulky', [{'value': {'id': 'bulky', 'pad': 'x' * 900_000}}],
+                  **{'compression.type': 'zstd'})
+    kafka.produce('bulky', orders('after'))
+    kafka.forbid('missing')
+    rules = f'''in: [ {{ topic: expired, if: .id, event: {{}} }}, {START % 'bulky'},
+                      {START % 'other'}, {START % 'missing'} ]'''
+    bridge = Bridge(test, kafka, rules, **{'message.max.bytes': 100_000, 'fetch.max.bytes': 100_000,
+                                           'receive.message.max.bytes': 200_000,
+                                           'fetch.wait.max.ms': 10})
+    bridge.start()
+    assert bridge.metric('expired_total') is not None
+    bridge.wait_not_ready('raise receive.message.max.bytes')
+    wait_committed(kafka, 'other', [0])
+    kafka.produce('other', orders('other'))
+    for topic, offset in (('other', 1), ('expired', 700), ('bulky', 1)):
+        wait_committed(kafka, topic, [offset])
+    assert started(test) == ['before', 'other']
+    assert first > 1 and f'offsets 1 to {first - 1} in partition 0 of expired' in bridge.log()
+    metrics = bridge.get('/metrics')[1].splitlines()
+    for line in (f'expired_total{{topic="expired"}} {first - 1}', 'expired_total{topic="other"} 0',
+                 'offset_resets_total{topic="other"} 1', 'partitions{topic="missing"} 0',
+                 'partitions{topic="other"} 1', 'partition_stopped{topic="other",partition="0"} 0',
+                 'partition_stopped{topic="bulky",partition="0"} 1', 'ready 0',
+                 'consumer_lag{topic="bulky",partition="0"} 2'):
+        assert f'pawl_kafka_{line}' in metrics
