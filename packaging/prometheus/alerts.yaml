@@ -230,3 +230,53 @@ groups:
         annotations:
           summary: Records of topic {{ $labels.topic }} went to the dead-letter topic
           runbook: docs/operating/alerts.md#pawlkafkadeadletters
+      - alert: PawlKafkaPartitionPaused
+        expr: |
+          max by (cluster, topic) (pawl_kafka_partition_paused) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A partition of topic {{ $labels.topic }} has been paused for ten minutes
+          runbook: docs/operating/alerts.md#pawlkafkapartitionpaused
+      - alert: PawlKafkaPartitionStopped
+        expr: |
+          max by (cluster, topic) (pawl_kafka_partition_stopped) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A partition of topic {{ $labels.topic }} is stopped and needs an operator
+          runbook: docs/operating/alerts.md#pawlkafkapartitionstopped
+      - alert: PawlKafkaTopicUnread
+        expr: |
+          sum by (cluster, topic) (pawl_kafka_partitions) == 0
+          or count by (cluster, topic) (
+            pawl_kafka_consumer_lag > 0 and changes(pawl_kafka_offset[5m]) == 0
+            unless pawl_kafka_partition_paused + pawl_kafka_partition_stopped
+              + pawl_kafka_signals_waiting > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The bridge makes no progress on topic {{ $labels.topic }}
+          runbook: docs/operating/alerts.md#pawlkafkatopicunread
+      - alert: PawlKafkaNotReady
+        expr: |
+          pawl_kafka_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The Kafka bridge {{ $labels.instance }} is not ready
+          runbook: docs/operating/alerts.md#pawlkafkanotready
+      - alert: PawlKafkaRecordsLost
+        expr: |
+          sum by (cluster, topic) (
+            increase(pawl_kafka_expired_total[1h]) > 0
+            or pawl_kafka_expired_total > 0
+            unless max_over_time(pawl_kafka_expired_total[10m] offset 1h) > 0)
+          or sum by (cluster, topic) (
+            increase(pawl_kafka_offset_resets_total[1h]) > 0
+            or pawl_kafka_offset_resets_total > 0
+            unless max_over_time(pawl_kafka_offset_resets_total[10m] offset 1h) > 0)
+        labels: {severity: critical}
+        annotations:
+          summary: Records of topic {{ $labels.topic }} were deleted before the bridge read them
+          runbook: docs/operating/alerts.md#pawlkafkarecordslost

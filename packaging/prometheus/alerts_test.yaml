@@ -227,6 +227,62 @@ tests:
           - {labels: '{alertname="PawlKafkaLag", topic="bad"}', value: 1}
           - {labels: '{alertname="PawlKafkaDeadLetters", topic="bad"}', value: 1}
 
+  - name: Kafka records that are not read
+    interval: 1m
+    input_series:
+      - *up
+      - *led
+      - {series: 'pawl_kafka_consumer_lag{topic="paused"}', values: 500x30}
+      - {series: 'pawl_kafka_offset{topic="paused"}', values: 7x30}
+      - {series: 'pawl_kafka_partition_paused{topic="paused"}', values: 1x30}
+      - {series: 'pawl_kafka_partition_stopped{topic="paused"}', values: 0x30}
+      - {series: 'pawl_kafka_signals_waiting{topic="paused"}', values: 0x30}
+      - {series: 'pawl_kafka_consumer_lag{topic="stopped"}', values: 5x30}
+      - {series: 'pawl_kafka_offset{topic="stopped"}', values: 7x30}
+      - {series: 'pawl_kafka_partition_paused{topic="stopped"}', values: 0x30}
+      - {series: 'pawl_kafka_partition_stopped{topic="stopped"}', values: 1x30}
+      - {series: 'pawl_kafka_signals_waiting{topic="stopped"}', values: 0x30}
+      - {series: 'pawl_kafka_consumer_lag{topic="stalled"}', values: 5x30}
+      - {series: 'pawl_kafka_offset{topic="stalled"}', values: 7x30}
+      - {series: 'pawl_kafka_partition_paused{topic="stalled"}', values: 0x30}
+      - {series: 'pawl_kafka_partition_stopped{topic="stalled"}', values: 0x30}
+      - {series: 'pawl_kafka_signals_waiting{topic="stalled"}', values: 0x30}
+      - {series: 'pawl_kafka_consumer_lag{topic="waiting"}', values: 5x30}
+      - {series: 'pawl_kafka_offset{topic="waiting"}', values: 7x30}
+      - {series: 'pawl_kafka_partition_paused{topic="waiting"}', values: 0x30}
+      - {series: 'pawl_kafka_partition_stopped{topic="waiting"}', values: 0x30}
+      - {series: 'pawl_kafka_signals_waiting{topic="waiting"}', values: 2x30}
+      - {series: 'pawl_kafka_consumer_lag{topic="busy"}', values: 5x30}
+      - {series: 'pawl_kafka_offset{topic="busy"}', values: 7+1x30}
+      - {series: 'pawl_kafka_partition_paused{topic="busy"}', values: 0x19 1x10}
+      - {series: 'pawl_kafka_partition_stopped{topic="busy"}', values: 0x30}
+      - {series: 'pawl_kafka_signals_waiting{topic="busy"}', values: 0x30}
+      - {series: 'pawl_kafka_consumer_lag{topic="idle"}', values: 0x30}
+      - {series: 'pawl_kafka_offset{topic="idle"}', values: 7x30}
+      - {series: 'pawl_kafka_partition_paused{topic="idle"}', values: 0x30}
+      - {series: 'pawl_kafka_partition_stopped{topic="idle"}', values: 0x30}
+      - {series: 'pawl_kafka_signals_waiting{topic="idle"}', values: 0x30}
+      - {series: 'pawl_kafka_partitions{topic="missing"}', values: 0x30}
+      - {series: 'pawl_kafka_partitions{topic="idle", instance="a"}', values: 0x30}
+      - {series: 'pawl_kafka_partitions{topic="idle", instance="b"}', values: 1x30}
+      - {series: 'pawl_kafka_ready{instance="bad"}', values: 0x30}
+      - {series: 'pawl_kafka_ready{instance="good"}', values: 1x22 0x8}
+      - {series: 'pawl_kafka_expired_total{topic="expired"}', values: _x10 80x20}
+      - {series: 'pawl_kafka_expired_total{topic="idle"}', values: 0x30}
+      - {series: 'pawl_kafka_offset_resets_total{topic="recreated"}', values: 0x20 1x10}
+      - {series: 'pawl_kafka_offset_resets_total{topic="idle"}', values: 0x30}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, job) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PawlKafkaPartitionPaused", topic="paused"}', value: 1}
+          - {labels: '{alertname="PawlKafkaPartitionStopped", topic="stopped"}', value: 1}
+          - {labels: '{alertname="PawlKafkaTopicUnread", topic="stalled"}', value: 1}
+          - {labels: '{alertname="PawlKafkaTopicUnread", topic="missing"}', value: 1}
+          - {labels: '{alertname="PawlKafkaNotReady", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlKafkaRecordsLost", topic="expired"}', value: 1}
+          - {labels: '{alertname="PawlKafkaRecordsLost", topic="recreated"}', value: 1}
+
   - name: a reader counts a gap and a dead letter before its first scrape
     interval: 1m
     input_series:

@@ -13,6 +13,7 @@ import urllib.parse
 import pytest
 import yaml
 
+from bridge import Bridge, kafka_start
 from cluster import ROOT, listens, wait_until
 from gateway import Gateway
 from stats import Stats
@@ -92,6 +93,52 @@ def case_durations_span_a_failover(test):
         assert all(int(count) == (measured <= float(bound)) for bound, count in buckets)
 
 
+def case_counters_exist_at_zero_on_every_node(test):
+    """P21: otherwise increase() misses the first events, also after each change of the leader."""
+    cluster = test.watched(3).form()
+    gateway = Gateway(test).start()
+    for labels in ('startWorkflow",status="202', 'whoami",status="503', 'other",status="404'):
+        assert f'_total{{operation="{labels}"}} 0\n' in gateway.get('/metrics', token=None).text
+    saga = ORDER.replace('1.0.0', '1.1.0').replace(
+        'call: pay', 'metadata: { pawl: { compensate: { call: refund } } }, call: pay')
+    shop = '{namespace="shop",'
+
+    def wait_zeros(node, *names):
+        for name in names:
+            wait_until(f'{name} on {node.name}', lambda n=name: f'pawl_{n} 0\n' in node.metrics())
+    for text, step_type in ((ORDER, 'pay'), (saga, 'refund')):
+        test.pawl_ok('def', 'deploy', '-', stdin=text)
+        zeros = (f'definition_workflows_total{shop}definition="order",event="faulted"}}',
+                 f'steps_total{shop}type="{step_type}",event="failed"}}',
+                 'requests_refused_total{error="DISK_FULL"}')
+        for node in cluster.nodes:
+            wait_zeros(node, *zeros)
+    test.pawl_ok('wf', 'start', 'order', namespace='shop')
+    leader = cluster.leader()
+    scheduled = f'pawl_steps_total{shop}type="pay",event="scheduled"}}'
+    wait_until('the step', lambda: metric(leader, scheduled) == 1)
+    wait_zeros(leader, *zeros, f'steps_total{shop}type="pay",event="failed"}}')
+    series = re.findall(r'^(pawl_.*) \S+$', leader.metrics(), re.MULTILINE)
+    assert len(series) == len(set(series))
+    follower = next(node for node in cluster.nodes if node is not leader)
+    follower.kill()
+    follower.start()
+    wait_zeros(follower, *zeros)
+
+
+def case_unused_definitions_do_not_use_up_the_labels(test):
+    [node] = test.watched(1).form().nodes
+    names = [f'd{number:03}' for number in range(501)]
+    test.pawl_ok('def', 'deploy', *(
+        test.write(f'{name}.yaml', ORDER.replace('order', name)) for name in reversed(names)))
+
+    def starts():
+        return dict(re.findall(r'definition="(d\d+)",event="started"} (\d+)', node.metrics()))
+    wait_until('the first 500 names', lambda: starts() == dict.fromkeys(names[:500], '0'))
+    test.pawl_ok('wf', 'start', 'd500', namespace='shop')
+    wait_until('the start', lambda: starts() == {**dict.fromkeys(names, '0'), 'd500': '1'})
+
+
 class Prometheus:
     def __init__(self, test, jobs):
         self.address = test.unused_address()
@@ -129,7 +176,7 @@ class Prometheus:
 def panel_queries(prometheus, variables):
     """Yields the title of each panel with its queries, as Grafana would send them."""
     paths = glob.glob(os.path.join(ROOT, 'packaging', 'grafana', '*.json'))
-    assert len(paths) == 3
+    assert len(paths) == 4
     for dashboard in map(json.loads, map(read, paths)):
         values = {'__rate_interval': '10s', '__range': '1h'}
 
@@ -164,10 +211,13 @@ def case_dashboards_and_alerts_in_prometheus(test):
     cluster = test.watched(3).form()
     gateway, stats = Gateway(test).start(), Stats(test).start()
     traces = Traces(test, Receiver(test).start().url).start()
+    kafka = kafka_start(test, False, {'news': 1})
+    bridge = Bridge(test, kafka, 'in: [ { topic: news, event: {} } ]').start()
     since = time.time()
     prometheus = Prometheus(test, {
         'pawl': [node.http for node in cluster.nodes], 'pawl-gateway': [gateway.address],
-        'pawl-stats': [stats.address], 'pawl-traces': [traces.address]})
+        'pawl-stats': [stats.address], 'pawl-traces': [traces.address],
+        'pawl-kafka': [bridge.address]})
     for name, text in (('order', ORDER), ('stuck', STUCK)):
         test.pawl_ok('def', 'deploy', test.write(f'{name}.yaml', text))
     for command in ('quota set open=100000', 'limit pause ship', 'wf start stuck',
@@ -187,7 +237,7 @@ def case_dashboards_and_alerts_in_prometheus(test):
         wait_until('the next leader to be scraped under load', lambda: is_busy(cluster.leader()))
         wait_until('an alert for the node', lambda: 'PawlNodeDown' in prometheus.alerts())
         for variables in ({}, {'namespace': 'shop', 'definition': 'order',
-                               'instance': gateway.address}):
+                               'instance': gateway.address, 'topic': 'news'}):
             for title, query in panel_queries(prometheus, variables):
                 wait_until(f'data in "{title}": {query}',
                            lambda q=query: prometheus.has_numbers(q, since))
@@ -198,15 +248,13 @@ def case_dashboards_and_alerts_in_prometheus(test):
     # A scrape that takes longer than the interval hides its target's series until the next one.
     wait_until('both feed readers to be scraped', lambda: {'stats', 'traces'} == {
         result['metric']['reader'] for result in prometheus.now('pawl_feed_events_total > 0')})
-    leader, readers = cluster.leader(), (stats.address, traces.address)
+    leader, readers = cluster.leader(), (stats.address, traces.address, bridge.address)
     for address in (*readers, leader.http):
         wait_until('readiness', lambda a=address: get(a, '/readyz') == (200, 'ok\n'))
     for text in (*(get(address, '/metrics')[1] for address in readers), leader.metrics()):
         subprocess.run([PROMTOOL, 'check', 'metrics'], input=text, text=True, check=True)
     used = {name for rule in rules() for name in re.findall(r'\bpawl_\w+', rule['expr'])}
-    missing = used - set(prometheus.ask('label/__name__/values'))
-    bridge = ''.join(map(read, glob.glob(os.path.join(ROOT, 'programs/kafka/*.c'))))
-    assert {name for name in missing if f'"{name}"' not in bridge} == set()
+    assert used - set(prometheus.ask('label/__name__/values')) == set()
 
     for node in cluster.running():
         node.kill()
