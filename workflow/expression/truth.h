@@ -1,4 +1,4 @@
-/* Determines whether a condition has the same truth value for all data, for the linter. */
+/* What the linter knows about a condition without its data. */
 #ifndef PAWL_WORKFLOW_EXPRESSION_TRUTH_H
 #define PAWL_WORKFLOW_EXPRESSION_TRUTH_H
 
@@ -13,5 +13,13 @@ enum truth {
 
 /* Returns TRUTH_UNKNOWN for a jq program that reads its input or a variable, or that fails. */
 enum truth expression_truth(struct bytes text);
+
+enum { FIELD_NAME_BYTES = 65 };
+
+/* Finds a field that a condition reads from its input without a fallback, and for which `is_wanted`
+ * returns true. A long name is cut. */
+bool expression_field_find(struct bytes text,
+                           bool (*is_wanted)(const void *user, struct bytes name), const void *user,
+                           char name_out[FIELD_NAME_BYTES]);
 
 #endif

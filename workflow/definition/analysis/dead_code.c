@@ -1,5 +1,6 @@
 #include "workflow/definition/analysis/dead_code.h"
 
+#include "workflow/definition/analysis/lost_field.h"
 #include "workflow/expression/truth.h"
 
 static struct bytes part_of(struct bytes map, const char *key)
@@ -289,5 +290,6 @@ enum pawl_error dead_code_find(struct compile *compile)
     for (uint32_t i = 1; i < compile->task_count; i++)
         TRY(conditions_check(compile, compile->tasks[i]));
     TRY(blocked_find(compile));
+    TRY(lost_fields_find(compile));
     return functions_check(compile);
 }
