@@ -48,7 +48,10 @@ static void the_mapping_overrides_defaults_but_not_guarantees(void **state)
                                      "murmur2_random", "batch.size", "16384", "message.timeout.ms",
                                      "30000", "client.id", "shop"));
 
-    setenv("PAWL_TEST_CLIENT", "from-variable", 1);
+    setenv("PAWL_TEST_CLIENT",
+           "\xef\xbb\xbf"
+           "from-variable",
+           1);
     mapping_load(&bridge.mapping, HEAD,
                  "  log_level: 0\n  message.timeout.ms: 700\n  auto.offset.reset: latest\n"
                  "  client.id: { env: PAWL_TEST_CLIENT }\n  check.crcs: true");

@@ -71,6 +71,8 @@ static void a_key_has_32_bytes_and_all_of_them_count(void **state)
     assert_int_equal(key_of(KEY, key), PAWL_OK);
     assert_int_equal(key_of(KEY "\r\n", other_key), PAWL_OK);
     assert_memory_equal(key, other_key, sizeof key);
+    assert_int_equal(key_of("\xef\xbb\xbf" KEY "\r\n", other_key), PAWL_OK);
+    assert_memory_equal(key, other_key, sizeof key);
     assert_int_equal(key_of(KEY "a", key), PAWL_OK);
     assert_int_equal(key_of(KEY "b", other_key), PAWL_OK);
     assert_memory_not_equal(key, other_key, sizeof key);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "proto/base/limits.h"
+#include "proto/base/text_place.h"
 #include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/tcp.h"
@@ -31,8 +32,9 @@ enum pawl_error stats_key_read(const char *path, uint8_t key_out[STATS_KEY_BYTES
     if (sodium_init() < 0)
         return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
     enum pawl_error error = file_read(path, KEY_FILE_BYTES_MAX, &text, &reason);
-    size_t size = text.size;
-    while (size > KEY_FILE_BYTES_MIN && isspace(text.data[size - 1]))
+    const struct bytes key = text_unmarked(buffer_bytes(&text));
+    size_t size = key.size;
+    while (size > KEY_FILE_BYTES_MIN && isspace(key.data[size - 1]))
         size--;
     if (error != PAWL_OK && error != PAWL_E_LIMIT) /* the start of a longer file is the key */
         error = diag_fail(diag, PAWL_E_INVALID, "cannot read the statistics key %s: %s", path,
@@ -45,7 +47,7 @@ enum pawl_error stats_key_read(const char *path, uint8_t key_out[STATS_KEY_BYTES
     else
         error = PAWL_OK;
     if (error == PAWL_OK)
-        (void)crypto_generichash(key_out, STATS_KEY_BYTES, text.data, size, label, sizeof label);
+        (void)crypto_generichash(key_out, STATS_KEY_BYTES, key.data, size, label, sizeof label);
     if (text.data != NULL)
         sodium_memzero(text.data, text.size);
     buffer_done(&text);
