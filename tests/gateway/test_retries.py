@@ -5,7 +5,7 @@ import json
 import uuid
 
 from contract import Api
-from serving import SHOP, open_shop
+from serving import SHOP, check_problem, open_shop, start
 
 HEAD = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '%s'}\n"
 TASKS = 'do: [first: {call: a.first}, second: {call: a.second}]\n'
@@ -178,6 +178,48 @@ def test_other_content_under_a_known_key(test):
     assert len({send('createCredential', key, f'{{"permissions": ["{verb}"]}}').json['token']
                 for key, verb in (('k', 'read'), ('k', 'start'), ('k' * 999, 'read'),
                                   ('', 'read'), ('', 'read'))}) == 5
+
+
+def test_a_retry_after_the_run_was_deleted(test):
+    gateway = open_shop(test)
+    first = start(gateway, 'echo', 'gone', key='k', wait=60).response().json
+    test.pawl_ok('wf', 'delete', 'gone', namespace='shop')
+    again = check_problem(start(gateway, 'echo', 'gone', key='k', wait=60).response(), 404,
+                          'NOT_FOUND', 'deleted')
+    assert (again['outcome'], again['run']) == ('accepted', first['run'])
+    assert start(gateway, 'echo', 'gone', key='k').response().json['run'] == first['run']
+    assert gateway.get(f'{SHOP}/workflows').json['workflows'] == []
+
+
+def test_a_conflict_discloses_nothing_of_another_namespace(test):
+    open_shop(test)
+    test.pawl_ok('def', 'deploy', '-',
+                 stdin=(HEAD % ('two', '1.0.0')).replace('shop', 'bank') + TASKS)
+    for namespace in ('shop', 'bank'):
+        test.pawl_ok('auth', 'create', namespace, '--can', 'start,signal', '--out',
+                     test.path(namespace), namespace=namespace)
+
+    def conflict(namespace, *words):
+        """Returns the error of the namespace's own credential."""
+        rejected = test.pawl(*words, '--connection', test.path(namespace), namespace=namespace)
+        assert 'was used for a different request' in rejected.err, rejected
+        return rejected.err
+
+    request = ('--request', uuid.uuid4())
+    run = test.pawl_ok('-o', 'json', 'wf', 'start', 'echo', '--id', 'private', *request,
+                       namespace='shop').json['run']
+    assert run in conflict('shop', 'wf', 'start', 'await', *request)
+    hidden = conflict('bank', 'wf', 'start', 'two', *request)
+    assert run not in hidden and 'private' not in hidden
+    test.pawl_ok('wf', 'delete', 'private', namespace='shop')
+    assert run not in conflict('bank', 'wf', 'start', 'two', *request)
+    assert run in test.pawl('wf', 'start', 'await', *request, namespace='shop').err
+    # The namespace of an event is unknown, so only a credential for all of them learns its ID.
+    request = ('--request', uuid.uuid4())
+    test.pawl_ok('event', 'publish', '-', *request, stdin='{"type": "a", "id": "private"}',
+                 namespace='shop')
+    assert 'private' not in conflict('bank', 'event', 'publish', 'b', *request)
+    assert 'private' in test.pawl('event', 'publish', 'b', *request, namespace='shop').err
 
 
 def test_a_request_of_release_0_2_0_is_replayed(test):

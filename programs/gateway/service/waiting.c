@@ -144,6 +144,22 @@ static void started_stop_waiting(struct request *request)
     started_conclude(request, BYTES_LITERAL("running"), value_empty_map);
 }
 
+static void deleted_reply(struct request *request)
+{
+    const struct bytes started = *(const struct bytes *)request->state;
+    struct buffer members = {0};
+    pack_map(&members, 2);
+    member_copy(started, "workflowId", &members);
+    member_copy(started, "run", &members);
+    request_fail_with(
+        request,
+        &(struct problem){.error = PAWL_E_NOT_FOUND,
+                          .detail = "the workflow was started, but its run has been deleted with "
+                                    "its result; nothing was started again",
+                          .members = members.is_failed ? value_empty_map : buffer_bytes(&members)});
+    buffer_done(&members);
+}
+
 /* The start has taken effect, so a failed wait must not look like a failed start. */
 static void started_waited(struct request *request, struct pawl_answer *answer)
 {
@@ -153,6 +169,8 @@ static void started_waited(struct request *request, struct pawl_answer *answer)
         started_conclude(request, status_of(answer_value(answer)), answer_value(answer));
     } else if (error == PAWL_E_WAITS_FOR_PERSON) {
         started_conclude(request, BYTES_LITERAL("paused"), value_empty_map);
+    } else if (error == PAWL_E_NOT_FOUND) {
+        deleted_reply(request);
     } else {
         started_stop_waiting(request);
     }
