@@ -180,7 +180,9 @@ static enum pawl_error node_open(struct dev *dev, uint32_t number, struct pawl *
     if (strlen(path) >= SOCKET_PATH_BYTES)
         return diag_fail(
             &dev->diag, PAWL_E_LIMIT,
-            "%s is too long for a socket path; choose another directory with --data DIR", path);
+            "%s is too long for a socket path; the limit is %d bytes; choose another directory "
+            "with --data DIR",
+            path, (int)SOCKET_PATH_BYTES - 1);
     for (uint32_t waited_ms = 0; !is_listening(path); waited_ms += LOOK_MS) {
         TRY(node_look(dev, number));
         if (waited_ms > PATIENCE_MS)

@@ -116,7 +116,9 @@ static enum pawl_error passing_make(struct dev_place *place, struct pawl_diag *d
     for (;;) {
         if (snprintf(place->directory, sizeof place->directory, "%s/%sXXXXXX", temporary(),
                      passing) >= (int)sizeof place->directory)
-            return diag_fail(diag, PAWL_E_LIMIT, "the path in TMPDIR is too long");
+            return diag_fail(diag, PAWL_E_LIMIT,
+                             "the path in TMPDIR is too long; the limit is %zu bytes",
+                             sizeof place->directory - strlen(passing) - sizeof "/XXXXXX");
         if (mkdtemp(place->directory) == NULL) {
             place->directory[0] = '\0';
             return fail(diag, "create a directory in", temporary());
@@ -140,7 +142,8 @@ static enum pawl_error kept_make(struct dev_place *place, const char *path, stru
     if (realpath(path, whole) == NULL)
         return fail(diag, "find", path);
     if (strlen(whole) >= sizeof place->directory)
-        return diag_fail(diag, PAWL_E_LIMIT, "the path %s is too long", path);
+        return diag_fail(diag, PAWL_E_LIMIT, "the path %s is too long; the limit is %zu bytes",
+                         path, sizeof place->directory - 1);
     strcpy(place->directory, whole);
     place->lock = lock_try(place->directory, kept_lock, O_CREAT);
     if (place->lock >= 0)

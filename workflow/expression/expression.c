@@ -18,22 +18,26 @@ static struct bytes brief(const struct text *text)
     return bytes_of(text->data, size);
 }
 
-static enum pawl_error report_limit(const struct work *work, struct pawl_diag *diag)
+static enum pawl_error report_limit(struct work *work, const struct expression_context *context,
+                                    struct pawl_diag *diag)
 {
-    return work_limit_report(work, "expression", diag);
+    const size_t bytes_max = context->arena_bytes_max;
+    return work_limit_report(work, "expression", *context->fuel,
+                             bytes_max != 0 ? bytes_max : EXPRESSION_ARENA_MAX, diag);
 }
 
 /* What a person reads: the error as text, or the limit that was passed. */
-static enum pawl_error report(struct work *work, struct bytes *error_out, struct pawl_diag *diag)
+static enum pawl_error report(struct work *work, const struct expression_context *context,
+                              struct bytes *error_out, struct pawl_diag *diag)
 {
     struct text text = {.work = work};
     const struct datum error = work->error;
     struct bytes value;
     if (work->failure != PAWL_E_EXPRESSION)
-        return report_limit(work, diag);
+        return report_limit(work, context, diag);
     text_append_plain(&text, error);
     if (text.is_failed || !datum_encode(work, error, &value))
-        return report_limit(work, diag);
+        return report_limit(work, context, diag);
     if (error_out != NULL)
         *error_out = value;
     const struct bytes message = brief(&text);
@@ -58,7 +62,7 @@ static inline enum pawl_error run(struct machine *machine, const struct expressi
     context->arena->limit = arena_limit(context->arena, context->arena_bytes_max);
     enum pawl_error error = PAWL_OK;
     if (!machine_run(machine, expression->root, input))
-        error = report(machine->work, error_out, diag);
+        error = report(machine->work, context, error_out, diag);
     context->arena->limit = limit;
     *context->fuel = machine->work->fuel;
     return error;

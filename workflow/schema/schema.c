@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "proto/base/limits.h"
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/schema/hold.h"
@@ -411,10 +412,12 @@ static bool schema_test(struct hold *hold, struct datum schema, const struct way
 static enum pawl_error outcome(struct work *work, const struct schema_means *means, bool is_done,
                                bool fits, struct pawl_diag *diag)
 {
+    const uint64_t fuel_max = *means->fuel;
     *means->fuel = work->fuel;
     if (is_done)
         return fits ? PAWL_OK : PAWL_E_EXPRESSION;
-    return work_limit_report(work, "schema", diag);
+    const size_t bytes_max = means->arena->limit != 0 ? means->arena->limit : ARENA_BYTES_MAX;
+    return work_limit_report(work, "schema", fuel_max, bytes_max, diag);
 }
 
 enum pawl_error schema_check(struct bytes schema, const struct schema_means *means,

@@ -283,8 +283,9 @@ static enum pawl_error list_append(struct arguments *arguments, enum option opti
     const size_t size = (size_t)snprintf(joined, room, "%s,%s", earlier, arguments->values[option]);
     if (size >= room)
         return diag_fail(diag, PAWL_E_LIMIT,
-                         "--%s is repeated too often; separate the values with commas instead",
-                         option_rows[option].name);
+                         "--%s is repeated too often; joining repeated options can take %zu bytes; "
+                         "separate the values with commas instead",
+                         option_rows[option].name, sizeof arguments->lists);
     arguments->values[option] = joined;
     arguments->lists_size += size + 1;
     return PAWL_OK;

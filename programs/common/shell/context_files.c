@@ -143,7 +143,8 @@ enum pawl_error connection_file_replace(const struct connection_line *line, cons
 {
     char new_path[ACCESS_PATH_BYTES];
     if (snprintf(new_path, sizeof new_path, "%s.new", path) >= (int)sizeof new_path)
-        return diag_fail(diag, PAWL_E_LIMIT, "the path %s is too long", path);
+        return diag_fail(diag, PAWL_E_LIMIT, "the path is longer than %zu bytes: %s",
+                         sizeof new_path - sizeof ".new", path);
     (void)unlink(new_path);
     TRY(connection_file_make(line, new_path, diag));
     return rename(new_path, path) == 0 ? PAWL_OK : fail(diag, "replace", path);

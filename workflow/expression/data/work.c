@@ -14,9 +14,15 @@ bool work_limit(struct work *work, const char *limit)
     return work_limit_of(work, limit, 0, NULL);
 }
 
-enum pawl_error work_limit_report(const struct work *work, const char *subject,
-                                  struct pawl_diag *diag)
+enum pawl_error work_limit_report(struct work *work, const char *subject, uint64_t fuel_max,
+                                  size_t bytes_max, struct pawl_diag *diag)
 {
+    const char *limit = work->limit != NULL ? work->limit : "";
+    /* Only the caller knows these two, which the regular expressions report in the same words. */
+    if (strstr(limit, "takes more work") != NULL)
+        work_limit_of(work, limit, (size_t)fuel_max, "units of work");
+    else if (strstr(limit, "takes more memory") != NULL)
+        work_limit_of(work, limit, bytes_max >> 20, "MiB");
     if (work->limit_unit == NULL)
         return diag_fail(diag, PAWL_E_LIMIT, "the %s was stopped: %s", subject, work->limit);
     return diag_fail(diag, PAWL_E_LIMIT, "the %s was stopped: %s; the limit is %zu %s", subject,

@@ -70,9 +70,10 @@ void *work_alloc_charged(struct work *work, size_t size);
 bool work_limit(struct work *work, const char *limit);
 /* The same for a limit with a number, such as 64 "levels". */
 bool work_limit_of(struct work *work, const char *limit, size_t max, const char *unit);
-/* Returns PAWL_E_LIMIT, and explains in `diag` why `subject` was stopped. */
-enum pawl_error work_limit_report(const struct work *work, const char *subject,
-                                  struct pawl_diag *diag);
+/* Returns PAWL_E_LIMIT, and explains in `diag` why `subject` was stopped. The evaluation had
+ * `fuel_max` and `bytes_max` to spend. */
+enum pawl_error work_limit_report(struct work *work, const char *subject, uint64_t fuel_max,
+                                  size_t bytes_max, struct pawl_diag *diag);
 /* Fail with an error value that a program can catch. */
 bool work_raise(struct work *work, struct datum error);
 

@@ -355,9 +355,11 @@ static enum pawl_error record_begin(struct replay *replay, const struct journal_
     if (run->row.input != 0) /* it has begun */
         TRY(wf_run_tell(replay->decide, run));
     if (replay->decide->arena->used > ARENA_BYTES_MAX / 2)
-        return diag_fail(&replay->decide->decision->diag, PAWL_E_LIMIT,
-                         "replaying the history before that step needs too much memory; choose an "
-                         "earlier step, or move the run");
+        return diag_fail(
+            &replay->decide->decision->diag, PAWL_E_LIMIT,
+            "replaying the history before that step needs too much memory; the limit is "
+            "%zu MiB; choose an earlier step, or move the run",
+            ARENA_BYTES_MAX / 2 >> 20);
     replay->context.now_us = record->time_us;
     replay->decide->begun_us = record->time_us - record->computed_us;
     replay->decide->arena_begin = replay->decide->arena->used;

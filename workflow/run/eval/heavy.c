@@ -115,7 +115,9 @@ static enum pawl_error refuse(struct decide *decide, const struct evaluation *ev
             "with %zu MiB of data and the work of %d; choose an earlier step, or move the run",
             HEAVIES_MAX, HEAVIES_BYTES_MAX >> 20, HEAVIES_FUEL / HEAVY_FUEL);
     return diag_fail(diag, PAWL_E_EXPRESSION,
-                     "the expressions of the task take more work than those of one task may do");
+                     "the expressions of the task take more work than those of one task may do; "
+                     "the limit is %d heavy ones, with %zu MiB of data and the work of %d",
+                     HEAVIES_MAX, HEAVIES_BYTES_MAX >> 20, HEAVIES_FUEL / HEAVY_FUEL);
 }
 
 static enum pawl_error result_take(struct decide *decide, struct bytes *value_out,

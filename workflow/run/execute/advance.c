@@ -335,8 +335,9 @@ static enum pawl_error task_enter(struct decide *decide, struct run *run, struct
     decide->fuel_spent += sweep_fuel(run);
     if (run->reliving != NULL && decide->fuel_spent > PAST_FUEL)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                         "the history before that step is too large to replay; choose an earlier "
-                         "step, or move the run");
+                         "the history before that step is too large to replay; the limit is %d "
+                         "units of work; choose an earlier step, or move the run",
+                         PAST_FUEL);
     if (is_stopped(run, task)) {
         if (run->reliving != NULL && bytes_equal(run->reliving->last_task, task->pointer))
             run->reliving->has_come = true;
@@ -348,8 +349,10 @@ static enum pawl_error task_enter(struct decide *decide, struct run *run, struct
         return go_on_later(decide, run, token);
     if (bytes.live > INSTANCE_BYTES_MAX) {
         stop_before(token);
-        return wf_run_pause(decide, run, token, "instance-too-large", task->pointer,
-                            BYTES_LITERAL("the values of the run pass the limit of an instance"));
+        _Static_assert(INSTANCE_BYTES_MAX == 8 << 20, "the detail names the limit");
+        return wf_run_pause(
+            decide, run, token, "instance-too-large", task->pointer,
+            BYTES_LITERAL("the current data of the run exceeds the limit of 8 MiB"));
     }
     decide->fuel_spent += TASK_FUEL;
     token->row.task = token->row.value = 0;
