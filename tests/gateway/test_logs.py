@@ -70,6 +70,7 @@ def test_metrics_and_common_headers(test):
     for response in responses:
         assert response.headers.get_all('Cache-Control') == ['no-store'], response
         assert response.headers['X-Content-Type-Options'] == 'nosniff', response
+        assert response.headers.get_all('Pawl-Api') == ['1'], response
         assert ('WWW-Authenticate' in response.headers) == (response.status == 401), response
         if response.status >= 400:
             assert [response.json[name] for name in ('type', 'title', 'outcome', 'retryable')] == [

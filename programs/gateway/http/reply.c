@@ -20,6 +20,7 @@ void reply_headers_add(struct request *request, const char *content_type)
         has_caching |= strcmp(at->name, "Cache-Control") == 0;
     if (!has_caching)
         request_add_header(request, "Cache-Control", "no-store");
+    request_add_header(request, "Pawl-Api", "1"); /* distinguishes it from a proxy's response */
     if (content_type == NULL)
         return;
     request_add_header(request, "X-Content-Type-Options", "nosniff");
