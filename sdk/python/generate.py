@@ -15,7 +15,7 @@ SYNCHRONOUS = {
     r"asyncio\.sleep": "time.sleep",
     r"\b(async|await) ": "",
     r"\bAsync(?=[A-Z])": "",
-    r"_async_transport": "_transport",
+    r"around_async": "around",
     r"__a(enter|exit|iter|next)__": r"__\1__",
     r"for (\w+) in (.*):\n +yield \1\n": r"yield from \2\n",
 }

@@ -169,7 +169,7 @@ def main():
     try:
         for release in (*RELEASES, VERSION_8, FORMAT_4):
             print(f'{release}: {release.build()}', flush=True)
-        build_typescript(ROOT)
+        _build_sdks(ROOT)
     except BuildError as error:
         sys.exit(str(error))
 

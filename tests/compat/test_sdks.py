@@ -1,4 +1,5 @@
-"""The SDKs of every release work with today's gateway, through their own conformance drivers."""
+"""The SDKs of every release work with today's gateway, and today's SDKs with every release's,
+through their own conformance drivers."""
 
 import sys
 
@@ -94,3 +95,20 @@ def test_released_sdk_works_with_todays_gateway(test, monkeypatch, release, lang
     _use_client(client)
     _use_worker(test, sdk, client)
     assert sdk.client(PAWL_TOKEN='wrong').error('show', workflowId='any').code == 'UNAUTHENTICATED'
+
+
+@pytest.mark.parametrize('language', ['python', 'typescript', 'go'])
+@pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+def test_todays_sdk_works_with_a_released_gateway(test, release, language):
+    release.programs().use(test)
+    test.cluster(1).form()
+    gateway = Gateway(test).start()
+    sdk = drivers.Sdk(test, language, gateway.url, gateway.token)
+    client = sdk.client()
+    for name in ('listen', 'caught'):
+        client.deploy(name)
+    _use_client(client)
+    _use_worker(test, sdk, client)
+    assert str(release) in gateway.process.args[0]
+    if language in drivers.NEW_RULES:  # Any route is recognised by its headers alone.
+        assert len(client.call('request', method='GET', path='definitions')['definitions']) == 5

@@ -8,6 +8,7 @@ import ledger
 from cluster import SHIPPED, wait_until
 from drivers import LANGUAGES, Sdk
 from gateway import Gateway
+from ingress import behind
 from proxy import FAULTS, Deck, Proxy
 
 WORKFLOWS_PER_ROUND = 12
@@ -16,9 +17,10 @@ WORKFLOWS_PER_ROUND = 12
 class Load:
     """One SDK's client and two workers, in a namespace and behind a proxy of their own."""
 
-    def __init__(self, test, language, gateways, plan):
+    def __init__(self, test, language, gateways, plan, route='direct'):
         self.proxy = Proxy(test, [gateway.url for gateway in gateways], plan)
-        self.sdk = Sdk(test, language, self.proxy.url, gateways[0].token, namespace=language)
+        url = behind(test, route, self.proxy.url)
+        self.sdk = Sdk(test, language, url, gateways[0].token, namespace=language)
         self.workers = [self.start_worker(), self.start_worker()]
         self.client = self.sdk.client(120_000)
         self.client.deploy('chain')
@@ -65,10 +67,11 @@ def promises(evidence):
 
 @pytest.mark.slow
 @pytest.mark.random
-def test_the_promises_hold_under_faults(test):
+def test_the_promises_hold_under_faults(test, route):
     cluster = test.cluster(3, worker_lease='5s', **SHIPPED).form()
     gateways = [Gateway(test).start() for _ in range(2)]
-    loads = [Load(test, language, gateways, Deck(test.random.random())) for language in LANGUAGES]
+    loads = [Load(test, language, gateways, Deck(test.random.random()), route)
+             for language in LANGUAGES]
 
     def kill(program):
         program.kill()

@@ -1,4 +1,6 @@
 """The Python SDK installs outside the checkout, and the examples of its guide work."""
+import contextlib
+import http.client
 import json
 import os
 import pathlib
@@ -10,7 +12,7 @@ import zipfile
 
 import pytest
 
-from cluster import ROOT, wait_until
+from cluster import ROOT, listens, wait_until
 
 GUIDE = pathlib.Path(ROOT, 'docs/guides/python.md').read_text()
 
@@ -49,6 +51,31 @@ def install_everywhere(test):
     return test.path('venv/bin/python'), [test.path('from-wheel'), test.path('from-git')]
 
 
+def use_service(test, source, settings):
+    test.write('service.py', source)
+    address = test.unused_address()
+    service = test.spawn('service', [
+        f'{ROOT}/build/tools/venv/bin/python', '-m', 'uvicorn', 'service:app', '--app-dir',
+        test.directory, '--port', address.rpartition(':')[2]], test.environment | settings)
+    wait_until('the service to listen', lambda: listens(address))
+
+    def call(method, path):
+        with contextlib.closing(http.client.HTTPConnection(address)) as connection:
+            connection.request(method, path)
+            response = connection.getresponse()
+            return response.status, json.load(response)
+
+    wait_until('the worker to serve', lambda: call('GET', '/ready') == (200, 'serving'))
+    assert call('PUT', '/greetings/Lin')[0] == 202
+    assert call('GET', '/greetings/Lin') == (200, {'said': 'hello Lin'})
+    assert "Lin greet returned {'greeting': 'hello Lin'}" in service.log()
+    assert '__main__.py' in test.pawl_ok('worker', 'ls').out
+    service.terminate()
+    service.wait()
+    assert 'Application shutdown complete' in service.log()
+    assert '__main__.py' not in test.pawl_ok('worker', 'ls').out
+
+
 @pytest.mark.slow
 def test_the_guide(test):
     python, directories = install_everywhere(test)
@@ -58,7 +85,7 @@ def test_the_guide(test):
     ready = json.loads(wait_until('pawl dev', lambda: re.search(r'^\{.*\n', dev.log(), re.M))[0])
     test.pawl_ok('def', 'deploy', f'{ROOT}/examples/hello/hello.yaml')
     access = {'PAWL_URL': ready['url'], 'PAWL_TOKEN': ready['token']}
-    worker, client, payments, async_client, payment_tests = blocks('python')
+    worker, client, payments, async_client, service, payment_tests = blocks('python')
 
     for directory in directories:
         settings = access | {'PYTHONPATH': directory}
@@ -71,6 +98,8 @@ def test_the_guide(test):
     assert 'errors/terminated' in problem
     assert test.pawl_ok('-o', 'json', 'wf', 'show', terminated).json['status'] == 'terminated'
     assert event.startswith('first ')
+
+    use_service(test, service, access | {'PYTHONPATH': directories[0]})
 
     test.write('payments.py', payments)
     test.write('test_payments.py', payment_tests)

@@ -1,20 +1,16 @@
 """The tests need `pawl` and `pawld` on PATH. The conformance suite covers what all SDKs share."""
 import json
 import time
-import uuid
 
 import pytest
 
-import pawl
-from pawl._pytest_plugin import pawl_dev  # noqa: F401
+from pawl._pytest_plugin import pawl_dev, pawl_namespace  # noqa: F401
 
 
 @pytest.fixture
-def client(pawl_dev, monkeypatch):  # noqa: F811
+def client(pawl_namespace):  # noqa: F811
     """A client in a new namespace, which is also the default of workers."""
-    monkeypatch.setenv("PAWL_NAMESPACE", f"test-{uuid.uuid4().hex[:8]}")
-    with pawl.Client() as client:
-        yield client
+    return pawl_namespace.client
 
 
 @pytest.fixture

@@ -59,6 +59,70 @@ def test_start_options_and_results(client, deploy):
     assert [receipt["duplicate"] for receipt in receipts] == [False, True]
 
 
+def test_execute(client, deploy):
+    deploy("copy", copy={"set": "${ . }"})
+    deploy("wait", rest=HOUR)
+    deploy("fail", fail={"raise": {"error": {"type": "https://example.com/no", "status": 400}}})
+    operations = []
+
+    @client.use
+    def record(call):
+        operations.append(call.operation)
+        yield
+
+    assert client.execute("copy", [1, 2], id="one", type=tuple[int, int]) == (1, 2)
+    assert operations == ["execute"]
+    assert client.execute("copy", [3], timeout=0.5) == [3]
+    assert asyncio.run(AsyncClient().execute("copy", b"a", type=bytes)) == b"a"
+    with pytest.raises(WorkflowFailed) as failure:
+        client.execute("fail")
+    assert failure.value.problem["type"] == "https://example.com/no"
+    with pytest.raises(PawlError, match="TIMEOUT: workflow 'slow' is still waiting"):
+        client.execute("wait", id="slow", timeout=1.05)
+    assert operations[-1] == "result"
+    with pytest.raises(TypeError, match="on_conflikt"):
+        client.execute("copy", on_conflikt="fail")
+
+
+def test_a_body_beyond_the_gateways_limit_is_rejected(client):
+    with pytest.raises(PawlError, match="LIMIT"):
+        client.start("any", "x" * 20_000_000)
+    with pytest.raises(PawlError, match="LIMIT"):
+        asyncio.run(AsyncClient().start("any", "x" * 20_000_000))
+
+
+def test_a_namespace_takes_the_definition_and_its_children(pawl_namespace, tmp_path):
+    pawl_namespace.deploy("""{"do": [{"a": {"set": {"namespace": "shop"}}}],
+        "document": {"dsl": "1.0.3", "title": "a } \\" b", "tags": {"namespace": "other"},
+                     "namespace": "shop", "name": "child", "version": "1.0.0"}}""")
+    (tmp_path / "parent.yaml").write_text("""
+document:
+  # namespace: old
+  dsl: '1.0.3'
+  tags:
+    namespace: other
+  namespace: 'shop'
+  name: parent
+  version: '1.0.0'
+input:
+  schema:
+    document:
+      type: object
+do:
+  - data: { set: { namespace: production }, export: { as: '${ . }' } }
+  - flow: { run: { workflow: { name: child, namespace: shop, version: '1.0.0' } } }
+  - block:
+      run:
+        workflow:  # the child
+          name: child
+          namespace: "shop"
+          version: '1.0.0'
+      output: { as: '${ [.namespace, $context.namespace] }' }
+""")
+    assert pawl_namespace.deploy(tmp_path / "parent.yaml")["namespace"] == pawl_namespace.name
+    assert Client().execute("parent", {}) == ["shop", "production"]
+
+
 def test_operator_commands(client, deploy):
     tasks = {"first": {"call": "absent"}, "rest": HOUR, "last": {"set": "${ $context }"}}
     deploy("repair", **tasks)

@@ -5,11 +5,14 @@ import ssl
 import subprocess
 import threading
 
+import httpx
 import pytest
 
-from pawl import AsyncClient, Client, PawlError
+from pawl import AsyncClient, Client, PawlError, Worker
+from pawl._proxies import proxy_for
 
-OK = b"HTTP/1.1 200 OK\r\n"
+OK = b"HTTP/1.1 200 OK\r\nPawl-Api: 1\r\nConnection: close\r\n"
+LATER = b"Retry-After: 3600\r\n\r\n"  # ends the call after one attempt
 
 
 class Canned(http.server.BaseHTTPRequestHandler):
@@ -42,7 +45,8 @@ def post(request):
 @pytest.mark.parametrize("response", [
     OK + b'Transfer-Encoding: chunked\r\n\r\n3;x=y\r\n{"a\r\n5\r\n":"B"\r\n1\r\n}\r\n0\r\n\r\n',
     b"HTTP/1.1 100 Continue\r\n\r\n" + OK + b'content-length: 9\r\n\r\n{"a":"B"}',
-    b'HTTP/1.0 200 OK\r\n\r\n{"a":"B"}',
+    b'HTTP/1.0 200 OK\r\nCache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\n\r\n'
+    b'{"a":"B"}',
 ], ids=["chunked", "continue", "until-close"])
 def test_response_framing_and_a_path_prefix(server, post, response):
     server.response = response
@@ -51,19 +55,30 @@ def test_response_framing_and_a_path_prefix(server, post, response):
     assert server.paths == ["/pawl/v1/x"]
 
 
-@pytest.mark.parametrize(("response", "outcome"), [
-    (OK + b"\r\n<html>", "unknown"), (b"HTTP/1.1 302 Found\r\n\r\n", "none"),
-], ids=["page", "redirect"])
-def test_a_server_that_is_no_gateway(server, post, response, outcome):
+@pytest.mark.parametrize("response", [
+    b"HTTP/1.0 200 OK\r\n" + LATER + b"{}", OK + LATER + b'{"cut": ', OK + LATER + b"[" * 9999,
+    b"HTTP/1.0 204 No Content\r\n" + LATER,
+], ids=["unmarked", "cut", "deep", "empty"])
+def test_a_server_that_is_no_gateway(server, post, response):
     server.response = response
     server.start()
     with pytest.raises(PawlError, match="without an answer of the pawl API") as failure:
         post(server.url)
-    assert (failure.value.outcome, len(server.paths)) == (outcome, 1)
+    error = failure.value
+    assert (error.outcome, error.retryable, error.retry_after) == ("unknown", True, 3600)
+
+
+def test_an_answer_that_is_not_json_is_not_retried(server, post):
+    server.response = OK + b"Content-Type: text/plain\r\n\r\nup 1"
+    server.start()
+    with pytest.raises(PawlError, match="text/plain"):
+        post(server.url)
+    assert len(server.paths) == 1
 
 
 def test_an_accepted_request_keeps_its_outcome(server, post):
-    server.response = b'HTTP/1.0 424 Failed\r\n\r\n{"code":"WORKFLOW_FAILED","outcome":"accepted"}'
+    server.response = (b'HTTP/1.0 424 Failed\r\n\r\n'
+                       b'{"code":"WORKFLOW_FAILED","outcome":"accepted","retryable":false}')
     server.start()
     with pytest.raises(PawlError) as failure:
         post(server.url)
@@ -84,3 +99,87 @@ def test_tls(server, post, tmp_path):
     with pytest.raises(PawlError, match="certificate verify failed") as failure:
         post(url, timeout=3600)
     assert failure.value.outcome == "none"
+    worker = Worker(url, token="t")
+    worker.step("a")(lambda step: None)
+    with pytest.raises(PawlError, match="certificate verify failed"):
+        worker.run()
+
+
+def test_the_callers_http_client(client, deploy):
+    deploy("echo")
+    routes = set()
+
+    def note(request):
+        routes.add((request.url.path.rpartition("/")[2], request.headers["X-Team"]))
+
+    with httpx.Client(event_hooks={"request": [note]}, headers={"X-Team": "a"}) as http_client:
+        worker = Worker(http_client=http_client)
+        worker.step("echo")(lambda step: step.input)
+        with worker, Client(http_client=http_client) as own:
+            assert own.execute("echo", [1]) == [1]
+        assert not http_client.is_closed
+        with pytest.raises(TypeError, match="httpx.AsyncClient"):
+            AsyncClient(http_client=http_client)
+        with pytest.raises(ValueError, match="verify="):
+            Client(http_client=http_client, tls=ssl.create_default_context())
+    assert routes >= {(route, "a") for route in ("workflows", "poll", "reports", "leave")}
+
+
+def mocked(kind, respond, **settings):
+    http_kind = httpx.Client if kind is Client else httpx.AsyncClient
+    http_client = http_kind(transport=httpx.MockTransport(respond), follow_redirects=True)
+    return kind("http://127.0.0.1:1", token="t", http_client=http_client, **settings)
+
+
+def test_a_test_double_gets_no_redirect():
+    responses = [httpx.Response(307, headers={"Location": "/login"}),
+                 httpx.Response(200, json={"count": 7, "next": None})]
+    paths = []
+    client = mocked(AsyncClient, lambda sent: paths.append(sent.url.path) or responses.pop(0))
+    assert asyncio.run(client.count()) == 7
+    assert len(paths) == 2
+    assert "/login" not in paths
+
+
+@pytest.mark.parametrize("start", [b"{", b"data: "])
+def test_a_body_that_never_ends(start):
+    def endless():
+        yield start
+        while True:
+            yield b" "
+
+    client = mocked(Client, lambda _: httpx.Response(200, content=endless()), timeout=0.1)
+    with pytest.raises(PawlError) as failure:
+        client.count()
+    assert failure.value.retryable
+
+
+def test_result_ends_at_its_own_time_limit_in_an_outage():
+    client = mocked(Client, lambda _: httpx.Response(502), timeout=3600)
+    with pytest.raises(PawlError, match="TIMEOUT: no result of workflow 'a'.* 502") as failure:
+        client.workflow("a").result(timeout=0.1)
+    assert failure.value.__cause__.code == "NETWORK"
+
+
+@pytest.mark.parametrize(("host", "no_proxy", "is_proxied"), [
+    ("gw.example.com", "", True), ("gw.example.com", "*", False),
+    ("gw.example.com", "a.b, .EXAMPLE.com", False), ("gw.example.com", "*.example.com", False),
+    ("example.com", "example.com:443", False), ("example.com", "example.com:80", True),
+    ("badexample.com", "example.com", True), ("10.1.2.3", "10.0.0.0/8", False),
+    ("11.1.2.3", "10.0.0.0/8,::/0", True), ("fd00::1", "[fd00::1]:443", False),
+    ("fd00::1", "fd00::/8", False), ("localhost", "", False), ("a.localhost.", "", False),
+    ("127.9.9.9", "", False), ("::1", "", False), ("localhost.example.com", "", True),
+])
+def test_no_proxy(monkeypatch, host, no_proxy, is_proxied):
+    monkeypatch.setenv("HTTPS_PROXY", "ignored:1")
+    monkeypatch.setenv("https_proxy", "proxy:3128")
+    monkeypatch.setenv("no_proxy", no_proxy)
+    assert proxy_for("https", host, 443) == ("http://proxy:3128" if is_proxied else None)
+
+
+def test_an_unusable_proxy_is_explained_without_its_password(monkeypatch):
+    monkeypatch.setenv("http_proxy", "socks5://user:hidden@proxy")
+    monkeypatch.setenv("no_proxy", "")
+    with pytest.raises(ValueError, match="http_proxy must be") as failure:
+        proxy_for("http", "example.com", 80)
+    assert "hidden" not in str(failure.value)

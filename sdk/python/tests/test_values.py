@@ -2,9 +2,10 @@ import datetime
 import decimal
 import enum
 import json
+import math
 import uuid
 from dataclasses import dataclass, field
-from typing import Literal
+from typing import Any, Literal
 
 import pydantic
 import pytest
@@ -37,6 +38,7 @@ class Order:
     channel: Literal["web", "phone"]
     parent: "Order | None" = None
     counts: dict[str, int] = field(default_factory=dict)
+    scan: bytes = b"\xfb\xff"
 
 
 ORDER = Order(uuid.uuid4(), Customer(fullName="Ada"), [Line(decimal.Decimal("0.10"), Size.SMALL)],
@@ -62,6 +64,8 @@ def test_a_typed_value_survives_the_round_trip():
     ({"channel": "fax"}, "input.channel must be"),
     ({"parent": 3}, "input.parent must be Order, not 3"),
     ({"placed": None}, "input.placed must be datetime, not None"),
+    ({"scan": "-_8="}, "input.scan must be base64"),
+    ({"scan": 7}, "input.scan must be base64"),
     ({"customer": {}}, "fullName"),
 ])
 def test_a_mismatch_names_its_place(change, message):
@@ -71,12 +75,29 @@ def test_a_mismatch_names_its_place(change, message):
 
 @pytest.mark.parametrize(("value", "message"), [
     (float("nan"), "NaN"), ([float("inf")], "infinity"), ({"a": {1}}, "type set"),
-    (b"", "type bytes"), ("\ud800", "lone surrogate"), ({"\udfff": 1}, "lone surrogate"),
+    (object(), "type object"), ("\ud800", "lone surrogate"), ({"\udfff": 1}, "lone surrogate"),
     ([2**64], "64 bits"), (-(2**63) - 1, "64 bits"), (CYCLE, "Circular"), ({(1, 2): 3}, "keys"),
 ], ids=lambda value: ascii(value)[:20])
 def test_what_pawl_cannot_store_is_rejected(value, message):
     with pytest.raises(ValueError, match=f"cannot be serialised: .*{message}"):
         encode(value)
+
+
+def test_all_kinds_of_bytes_become_base64():
+    assert encode([b"\xfb\xff", bytearray(b"a"), memoryview(b"")]) == b'["+/8=","YQ==",""]'
+
+
+@pytest.mark.parametrize("kind", [float, Any, list[float], dict[str, Any]])
+def test_nan_in_a_model_is_rejected(kind):
+    value = {list[float]: [math.nan], dict[str, Any]: {"a": math.inf}}.get(kind, math.nan)
+    with pytest.raises(ValueError, match="NaN"):
+        encode(pydantic.create_model("Reading", value=(kind, ...))(value=value))
+
+
+def test_a_model_keeps_its_nulls_and_its_sets():
+    item = pydantic.create_model("Item", __config__={"frozen": True}, note=(Any, None))
+    box = pydantic.create_model("Box", items=(set[item], ...))
+    assert encode(box(items={item()})) == b'{"items":[{"note":null}]}'
 
 
 def test_long_numbers_that_fit_are_kept():

@@ -72,7 +72,7 @@ def test_each_bad_result_fails_only_its_own_step(client, deploy):
         nested = [nested]
     outcomes = {
         "type set": {1}, "lone surrogate": "\ud800", "64 bits": 2**64, "64 levels": nested,
-        r"bad \\ud800": ValueError("bad \ud800"), "^3$": SystemExit(3),
+        r"bad \\ud800": ValueError("bad \ud800"), "^3\n": SystemExit(3),
         "status": StepError("odd", status="not a number"),
     }
     worker = Worker()

@@ -5,7 +5,6 @@ import contextlib
 import dataclasses
 import json
 import statistics
-import sys
 from collections.abc import Callable, Iterator
 from functools import partial
 
@@ -30,7 +29,7 @@ HERE = ROOT / 'tests' / 'bench' / 'sdk'
 PROGRAMS: dict[str, list[object]] = {
     'typescript': ['node', HERE / 'load.mjs'],
     'go': [ROOT / 'build' / 'sdk' / 'go-bench'],
-    'python': [sys.executable, HERE / 'python_worker.py'],
+    'python': ['/usr/bin/python3', HERE / 'python_worker.py'],  # scripts/install gives it httpx
 }
 WARM_UP_SECONDS = 3  # as for Restate; JavaScript needs it
 RESTATE_SECONDS_MIN = 10  # Restate needs several seconds to reach its rate

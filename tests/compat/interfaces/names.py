@@ -8,15 +8,15 @@ Each language has a reader, which prints lines of three kinds:
 """
 
 import subprocess
-import sys
 from pathlib import Path
 
 from releases import ROOT
 
 HERE = Path(__file__).parent
+PYTHON = ROOT / 'build/tools/venv/bin/python'  # has the SDK's optional dependencies
 # The command, its working directory, and the folder that it reads in a source tree.
 READERS = {
-    'python': ([sys.executable, '-B', 'python_names.py'], HERE, 'sdk/python/src'),
+    'python': ([PYTHON, '-B', 'python_names.py'], HERE, 'sdk/python/src'),
     'typescript': (['node', 'typescript_names.mjs', ROOT], HERE, 'sdk/typescript/dist'),
     'go': (['go', 'run', '-buildvcs=false', '.'], HERE / 'go', 'sdk/go'),
 }

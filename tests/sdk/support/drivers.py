@@ -2,6 +2,7 @@
 import itertools
 import json
 import os
+import pathlib
 import subprocess
 import sys
 import threading
@@ -16,6 +17,7 @@ COMMANDS = {
     'go': [f'{ROOT}/build/sdk/go-driver'],
 }
 LANGUAGES = os.environ.get('PAWL_SDKS', ','.join(COMMANDS)).split(',')
+NEW_RULES = [language for language in LANGUAGES if language in ('python',)]
 
 
 class Sdk:
@@ -23,7 +25,8 @@ class Sdk:
 
     def __init__(self, test, language, url, token, namespace=None):
         self.test, self.language, self.namespace = test, language, namespace
-        self.ledger_path = test.path(f'{language}.ledger')
+        self.name = language if namespace in (None, language) else f'{language}-{namespace}'
+        self.ledger_path = test.path(f'{self.name}.ledger')
         self.environment = dict(test.environment, PAWL_URL=url, PAWL_TOKEN=token,
                                 PYTHONPATH=f'{ROOT}/sdk/python/src')
         self.environment.pop('PAWL_NAMESPACE', None)
@@ -33,11 +36,11 @@ class Sdk:
 
     def worker(self, concurrency=8, drain_ms=600_000, **environment):
         words = [*COMMANDS[self.language], 'worker', self.ledger_path, concurrency, drain_ms]
-        return self.test.spawn(f'{self.language}-worker-{next(self.numbers)}', words,
+        return self.test.spawn(f'{self.name}-worker-{next(self.numbers)}', words,
                                self.environment | environment)
 
     def client(self, timeout_ms=60_000, **environment):
-        return Client(self.test, f'{self.language}-client-{next(self.numbers)}',
+        return Client(self.test, f'{self.name}-client-{next(self.numbers)}',
                       [*COMMANDS[self.language], 'client', str(timeout_ms)],
                       self.environment | environment, self.namespace or 'default')
 
@@ -74,7 +77,7 @@ class Pending:
         return self._wait('ok')
 
     def error(self):
-        """Return its `code`, `outcome`, `message` and `problem`."""
+        """Return its `code`, `outcome`, `message`, `problem` and `cause`."""
         return types.SimpleNamespace(**self._wait('error'))
 
 
@@ -84,6 +87,7 @@ class Client:
             self.process = subprocess.Popen(words, env=environment, stdin=subprocess.PIPE,
                                             stdout=subprocess.PIPE, stderr=log, encoding='utf-8',
                                             preexec_fn=die_with_parent)
+        self.log = pathlib.Path(log.name).read_text
         self.namespace, self.numbers = namespace, itertools.count()
         self.answers, self.changed, self.has_exited = {}, threading.Condition(), False
         threading.Thread(target=self._read, daemon=True).start()

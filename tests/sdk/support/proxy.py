@@ -9,8 +9,10 @@ import http.client
 import http.server
 import json
 import random
+import re
 import socket
 import threading
+import time
 import urllib.parse
 
 FAULTS = (
@@ -23,11 +25,22 @@ FAULTS = (
     'repeat-response',  # the answer to a poll contains the steps that the worker holds again
     'bad-gateway',  # the request takes effect, and the client gets a load balancer's error page
 )
-# Also available to a case's own plan: 'pass', 'silence' (no response until the proxy closes) and
-# 'unavailable' (a gateway's answer when it has no leader).
+# Also available to a case's own plan: 'pass', 'silence' (no response until the proxy closes),
+# 'unavailable' (a gateway's answer when it has no leader), 'interim' (two 1xx responses first) and
+# any Canned response.
 DELAY_S = 0.2
+OWN_HEADERS = ('Connection', 'Content-Length', 'Date', 'Server', 'Transfer-Encoding')
 NO_LEADER = {'type': 'about:blank', 'title': 'No leader', 'status': 503, 'code': 'NO_LEADER',
              'detail': 'no leader is reachable', 'outcome': 'none', 'retryable': True}
+
+
+@dataclasses.dataclass(frozen=True)
+class Canned:
+    """A response of the proxy itself. The gateway never sees the request."""
+    status: int
+    body: str = ''
+    headers: tuple = ()
+    after_s: float = 0
 
 
 @dataclasses.dataclass
@@ -36,6 +49,8 @@ class Request:
     path: str
     headers: dict
     body: bytes
+    connection: object
+    time: float = dataclasses.field(default_factory=time.monotonic)
 
     @property
     def route(self):
@@ -88,7 +103,10 @@ class Proxy:
     @contextlib.contextmanager
     def forward(self, request):
         with contextlib.closing(http.client.HTTPConnection(random.choice(self.targets))) as gateway:
-            gateway.request(request.method, request.path, request.body or None, request.headers)
+            path = re.sub(r'^http://[^/]*', '', request.path)  # as sent to a forward proxy
+            headers = {name: value for name, value in request.headers.items()
+                       if name not in ('Content-Length', 'Accept-Encoding')}
+            gateway.request(request.method, path, request.body or None, headers)
             yield gateway.getresponse()
 
     def observe(self, request, body, fault):
@@ -127,14 +145,22 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         proxy, size = self.server.proxy, int(self.headers.get('Content-Length', 0))
         request = Request(self.command, self.path,
                           {name.title(): value for name, value in self.headers.items()},
-                          self.rfile.read(size))
+                          self.rfile.read(size), self)
         if len(request.body) < size:
             return self.hang_up()
         with proxy.lock:
             fault = proxy.plan(request)
             proxy.requests.append((request, fault))
         if fault == 'unavailable':
-            return self.reply(503, 'application/problem+json', json.dumps(NO_LEADER).encode())
+            fault = Canned(503, json.dumps(NO_LEADER))
+        if isinstance(fault, Canned):
+            proxy.closed.wait(fault.after_s)
+            kind = 'application/json' if fault.body.startswith('{') else 'text/html'
+            return self.reply(fault.status, [('Content-Type', kind), *fault.headers],
+                              fault.body.encode())
+        if fault == 'interim':
+            self.wfile.write(b'HTTP/1.1 103 Early Hints\r\nLink: </a.css>; rel=preload\r\n\r\n'
+                             b'HTTP/1.1 102 Processing\r\n\r\n')
         if fault == 'silence':
             proxy.closed.wait()
         if fault in ('silence', 'drop-request'):
@@ -162,15 +188,19 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         if fault == 'drop-response':
             return self.hang_up()
         if fault == 'bad-gateway':
-            return self.reply(502, 'text/html', b'<h1>502 Bad Gateway</h1>')
+            return self.reply(502, [('Content-Type', 'text/html')], b'<h1>502 Bad Gateway</h1>')
         if fault == 'delay-response':
             proxy.closed.wait(DELAY_S)
-        return self.reply(response.status, kind, body, is_cut=fault == 'cut-response')
+        headers = [(name, value) for name, value in response.getheaders()
+                   if name.title() not in OWN_HEADERS]
+        return self.reply(response.status, headers, body, is_cut=fault == 'cut-response')
 
-    def reply(self, status, kind, body, is_cut=False):
+    def reply(self, status, headers, body, is_cut=False):
         self.send_response(status)
-        self.send_header('Content-Type', kind)
-        self.send_header('Content-Length', str(len(body)))
+        for name, value in headers:
+            self.send_header(name, value)
+        if status != 204:
+            self.send_header('Content-Length', str(len(body)))
         self.end_headers()
         self.wfile.write(body[:len(body) // 2] if is_cut else body)
         if is_cut:

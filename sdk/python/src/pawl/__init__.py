@@ -1,8 +1,13 @@
 """Client and worker for the pawl workflow engine."""
 
+import importlib
+from typing import TYPE_CHECKING
+
 from pawl._async_client import AsyncClient, AsyncEventFeed, AsyncWorkflow
 from pawl._client import Client, EventFeed, Workflow
 from pawl._errors import FeedGap, PawlError, StepCancelled, StepError, WorkflowFailed
+from pawl._logs import add_log_fields, log_fields
+from pawl._middleware import Call
 from pawl._step import Step
 from pawl._worker import Worker
 
@@ -11,6 +16,7 @@ __all__ = [
     "AsyncClient",
     "AsyncEventFeed",
     "AsyncWorkflow",
+    "Call",
     "Client",
     "EventFeed",
     "FeedGap",
@@ -21,4 +27,16 @@ __all__ = [
     "Worker",
     "Workflow",
     "WorkflowFailed",
+    "add_log_fields",
+    "log_fields",
 ]
+
+if TYPE_CHECKING:
+    from pawl import otel as otel
+else:
+
+    def __getattr__(name: str) -> object:
+        """Import `pawl.otel` on first use, because its dependency is optional."""
+        if name == "otel":
+            return importlib.import_module("pawl.otel")
+        raise AttributeError(f"module 'pawl' has no attribute {name!r}")

@@ -1,6 +1,7 @@
 """The synchronous client. scripts/generate writes it; do not edit."""
 
 import collections
+import dataclasses
 import os
 import pathlib
 import re
@@ -8,18 +9,49 @@ import ssl
 import time
 import urllib.parse
 import uuid
-from collections.abc import Iterator, Iterable, Mapping, Sequence
+from collections.abc import Iterator, Callable, Iterable, Mapping, Sequence
 from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack, overload
 
+import httpx
+
 from pawl import types as api
-from pawl._transport import Transport
 from pawl._errors import FeedGap, PawlError
 from pawl._gateways import Gateways, Request, Settings, segment
-from pawl._retries import TIMED_KEY_PREFIX, Retries, timed_key
+from pawl._middleware import Call, Middleware, around, check
+from pawl._responses import Form, having
+from pawl._retries import TIMED_KEY_PREFIX, Retries, is_transient, timed_key
+from pawl._transport import Transport
 from pawl._values import convert, encode
 
 _T = TypeVar("_T")
+_Middleware = TypeVar("_Middleware", bound=Middleware[Call])
 _WAIT = 20
+_RUN = having("workflowId", "run", "status")
+_STARTED = having("workflowId", "run", "status", "existing")
+_RECEIPT = having("id", "source", "duplicate")
+_FORMS: dict[str, Form | None] = {  # by operation; the answers of all others describe a run
+    "deploy": having("name", "version", "existing"),
+    "start": _STARTED,
+    "execute": _STARTED,
+    "signal": _RECEIPT,
+    "publish": _RECEIPT,
+    "search": having("workflows", "next"),
+    "count": having("count", "next"),
+    "incidents": having("causes", "next"),
+    "events": having("events", "next", "missingUpToIndex", "restoredToIndex"),
+    "request": None,
+}
+
+
+class _StartOptions(TypedDict, total=False):
+    id: str | None
+    version: str | None
+    attributes: Mapping[str, str | float | bool] | None
+    priority: int | None
+    on_conflict: Literal["fail", "use-existing", "terminate"] | None
+    on_reuse: Literal["allow", "allow-if-failed", "reject"] | None
+    traceparent: str | None
+    idempotency_key: str | None
 
 
 class _ControlOptions(TypedDict, total=False):
@@ -33,25 +65,33 @@ def _given(**members: Any) -> dict[str, Any]:
     return {name: value for name, value in members.items() if value is not None}
 
 
+def _deadline(timeout: float | None) -> float:
+    return time.monotonic() + (float("inf") if timeout is None else timeout)
+
+
 class Client:
     """Starts, inspects and controls the workflows of one namespace.
 
-    `url`, `token` and `namespace` default to `PAWL_URL`, `PAWL_TOKEN` and `PAWL_NAMESPACE`, which
-    are read at the first call. A call is retried on all gateways, under one idempotency key, for
-    up to `timeout` seconds. It raises PawlError if it fails, and ValueError if an argument cannot
-    be serialised.
+    `url`, `token` and `namespace` default to `PAWL_URL`, `PAWL_TOKEN` or `PAWL_TOKEN_FILE`, and
+    `PAWL_NAMESPACE`, which are read at the first call. A token function or file is read for every
+    call. A call is retried on all gateways, under one idempotency key, for up to `timeout` seconds.
+    It raises PawlError if it fails, and ValueError if an argument cannot be serialised.
     """
 
     def __init__(
         self,
         url: str | Sequence[str] | None = None,
         *,
-        token: str | None = None,
+        token: str | Callable[[], str] | None = None,
         namespace: str | None = None,
         tls: ssl.SSLContext | None = None,
         timeout: float = 30.0,
+        headers: Mapping[str, str] | None = None,
+        http_client: httpx.Client | None = None,
     ) -> None:
-        self._settings = Settings(url, token, namespace, tls)
+        self._settings = Settings(url, token, namespace, tls, headers, http_client)
+        self._settings.check(httpx.Client)
+        self._middleware: list[Middleware[Call]] = []
         self._timeout = timeout
         self._transport: Transport | None = None
 
@@ -62,13 +102,22 @@ class Client:
         self.close()
 
     def close(self) -> None:
-        """Close the idle connections."""
+        """Close the idle connections. An `http_client` stays open."""
         if self._transport:
             self._transport.close()
 
     @property
     def namespace(self) -> str:
         return self._open().gateways.namespace
+
+    def use(self, middleware: _Middleware) -> _Middleware:
+        """Run a generator function around every call. The first one added is the outermost.
+
+        It receives a Call and yields once. The `yield` returns the answer, or raises the error.
+        """
+        check(middleware)
+        self._middleware = [*self._middleware, middleware]
+        return middleware
 
     def deploy(self, definition: str | os.PathLike[str]) -> api.Deployment:
         """Deploy a definition, given as YAML or JSON text or as a `pathlib.Path`."""
@@ -78,7 +127,7 @@ class Client:
         body = str(definition).encode() if is_text else pathlib.Path(definition).read_bytes()
         headers = {"Content-Type": "application/yaml"}
         answer: api.Deployment = self._call(
-            Request("POST", self._path("definitions"), body, headers)
+            "deploy", Request("POST", self._path("definitions"), body, headers)
         )
         return answer
 
@@ -99,18 +148,46 @@ class Client:
         """Start a workflow and return a handle for its run.
 
         `on_conflict` applies if a workflow with this `id` is open (default: fail), and `on_reuse`
-        if one has finished (default: allow).
+        if one has finished (default: allow). Check the handle's `status`: invalid input starts a
+        run that has already failed.
         """
-        body = _given(
-            definition=definition, input=input, workflowId=id, version=version, priority=priority,
-            attributes=dict(attributes) if attributes else None, onConflict=on_conflict,
-            onReuse=on_reuse,
-        )
-        answer = self.request(
-            "POST", "workflows", body, headers=_given(traceparent=traceparent),
+        answer = self._start(
+            "start", 0, definition, input, id=id, version=version, attributes=attributes,
+            priority=priority, on_conflict=on_conflict, on_reuse=on_reuse, traceparent=traceparent,
             idempotency_key=idempotency_key,
         )
-        return Workflow(self, answer["workflowId"], answer["run"], answer["existing"])
+        workflow = Workflow(self, answer["workflowId"], answer["run"], answer["existing"])
+        workflow.status, workflow.error = answer["status"], answer.get("error")
+        return workflow
+
+    @overload
+    def execute(
+        self, definition: str, input: Any = None, *, timeout: float | None = None,
+        **options: Unpack[_StartOptions],
+    ) -> Any: ...
+
+    @overload
+    def execute(
+        self, definition: str, input: Any = None, *, type: type[_T], timeout: float | None = None,
+        **options: Unpack[_StartOptions],
+    ) -> _T: ...
+
+    def execute(
+        self, definition: str, input: Any = None, *, type: Any = Any, timeout: float | None = None,
+        **options: Unpack[_StartOptions],
+    ) -> Any:
+        """Start a workflow and wait for its output, in one request if it finishes soon.
+
+        Takes the options of `start`, and `type` and `timeout` as `result` does. After the timeout,
+        the workflow continues.
+        """
+        deadline = _deadline(timeout)
+        wait = _WAIT if timeout is None else int(min(max(timeout, 0), _WAIT))
+        answer = self._start("execute", wait, definition, input, **options)
+        if answer["status"] == "completed" and "output" in answer:
+            return convert(answer["output"], type, "output")
+        workflow = Workflow(self, answer["workflowId"], answer["run"])
+        return convert(workflow._wait(deadline, timeout, False), type, "output")
 
     def workflow(self, id: str, *, run: str | None = None) -> "Workflow":
         """Return a handle for the newest run of a workflow, or for `run`. Sends no request."""
@@ -128,8 +205,9 @@ class Client:
         idempotency_key: str | None = None,
     ) -> api.EventReceipt:
         """Send an event to all workflows that listen for it now or within `ttl` seconds."""
-        answer: api.EventReceipt = self.request(
-            "POST", "events", _given(type=type, data=data, id=id, source=source, subject=subject),
+        answer: api.EventReceipt = self._request(
+            "publish", "POST", "events",
+            _given(type=type, data=data, id=id, source=source, subject=subject),
             query={"ttlMs": None if ttl is None else round(ttl * 1000)},
             idempotency_key=idempotency_key,
         )
@@ -139,17 +217,17 @@ class Client:
         self, query: str | None = None, *, page_size: int = 200
     ) -> Iterator[api.WorkflowSummary]:
         """Iterate over the workflows that match a query, newest first."""
-        for page in self._pages("workflows", q=query or None, limit=page_size):
+        for page in self._pages("search", "workflows", q=query or None, limit=page_size):
             yield from page["workflows"]
 
     def count(self, query: str | None = None) -> int:
         """Return the number of workflows that match a query."""
-        pages = self._pages("workflow-count", q=query or None)
+        pages = self._pages("count", "workflow-count", q=query or None)
         return int(sum([page["count"] for page in pages]))
 
     def incidents(self) -> Iterator[api.IncidentCause]:
         """Iterate over the open incidents, grouped by cause."""
-        for page in self._pages("incidents"):
+        for page in self._pages("incidents", "incidents"):
             yield from page["causes"]
 
     def events(
@@ -179,9 +257,31 @@ class Client:
         A `path` without a leading slash, such as `limits/charge/pause`, is in the client's
         namespace. The gateway may hold the request for `wait` seconds.
         """
+        return self._request("request", method, path, body, query=query, headers=headers,
+                                   wait=wait, idempotency_key=idempotency_key)
+
+    def _start(
+        self, operation: str, wait: int, definition: str, input: Any, *, id: str | None = None,
+        version: str | None = None, attributes: Mapping[str, Any] | None = None,
+        priority: int | None = None, on_conflict: str | None = None, on_reuse: str | None = None,
+        traceparent: str | None = None, idempotency_key: str | None = None,
+    ) -> Any:
+        body = _given(
+            definition=definition, input=input, workflowId=id, version=version, priority=priority,
+            attributes=dict(attributes) if attributes else None, onConflict=on_conflict,
+            onReuse=on_reuse,
+        )
+        return self._request(
+            operation, "POST", "workflows", body, headers=_given(traceparent=traceparent),
+            wait=wait, idempotency_key=idempotency_key,
+        )
+
+    def _request(
+        self, operation: str, method: str, path: str, body: Any = None, *,
+        query: Mapping[str, Any] | None = None, headers: Mapping[str, str] | None = None,
+        wait: int = 0, idempotency_key: str | None = None, until: float | None = None,
+    ) -> Any:
         fields = dict(headers or {})
-        if wait:
-            fields["Prefer"] = f"wait={wait}"
         if (method, path) == ("POST", "workflows"):
             idempotency_key = idempotency_key or timed_key()
             if idempotency_key.startswith(TIMED_KEY_PREFIX):
@@ -189,7 +289,8 @@ class Client:
         if method != "GET":
             fields["Idempotency-Key"] = idempotency_key or str(uuid.uuid4())
         data = None if body is None else encode(body)
-        return self._call(Request(method, self._path(path, query), data, fields), wait)
+        request = Request(method, self._path(path, query), data, fields, wait=wait)
+        return self._call(operation, request, until)
 
     def _open(self) -> Transport:
         if self._transport is None:
@@ -208,20 +309,27 @@ class Client:
             path += "?" + urllib.parse.urlencode(pairs, quote_via=urllib.parse.quote)
         return path
 
-    def _call(self, request: Request, wait: int = 0) -> Any:
-        transport = self._open()
-        retries = Retries(transport.gateways, request, self._timeout, wait)
-        while True:
-            gateway = transport.gateways.current
-            try:
-                return transport.send(gateway, request, retries.attempt_timeout())
-            except PawlError as error:
-                delay = retries.failed(gateway, error)
-            time.sleep(delay)
+    def _call(self, operation: str, request: Request, until: float | None = None) -> Any:
+        transport, form = self._open(), _FORMS.get(operation, _RUN)
+        gateways = transport.gateways
 
-    def _pages(self, path: str, **query: Any) -> Iterator[Any]:
+        def send(call: Call) -> Any:
+            final = dataclasses.replace(request, headers=call.headers, form=form)
+            retries = Retries(gateways, final, gateways.token.read(), self._timeout, until)
+            while True:
+                attempt = retries.attempt()
+                try:
+                    return transport.send(final, attempt)
+                except PawlError as error:
+                    delay = retries.failed(attempt, error)
+                time.sleep(delay)
+
+        call = Call(operation, gateways.namespace, request.method, request.path, request.headers)
+        return around(self._middleware, call, send)
+
+    def _pages(self, operation: str, path: str, **query: Any) -> Iterator[Any]:
         while True:
-            page = self.request("GET", path, query=query)
+            page = self._request(operation, "GET", path, query=query)
             yield page
             if page["next"] is None:
                 return
@@ -231,8 +339,9 @@ class Client:
 class Workflow:
     """A handle for one `run` of a workflow, or for its newest run if `run` is None.
 
-    `existing` is true if `start` found the workflow open. The commands from `cancel` to `fork`
-    also take `reason`, `actor`, `dry_run` and `idempotency_key`.
+    `status`, `error` and `existing` are the answer to `start`: the run's status at that time, its
+    error if it was `faulted`, and whether the workflow was already open. The commands from `cancel`
+    to `fork` also take `reason`, `actor`, `dry_run` and `idempotency_key`.
     """
 
     def __init__(
@@ -241,6 +350,8 @@ class Workflow:
         self.id = id
         self.run = run
         self.existing = existing
+        self.status: api.WorkflowStatus | None = None
+        self.error: api.WorkflowError | None = None
         self._client = client
         self._path = f"runs/{segment(run)}" if run else f"workflows/{segment(id)}"
 
@@ -264,39 +375,51 @@ class Workflow:
 
         Raises WorkflowFailed if the workflow failed or was stopped. Raises PawlError with the code
         `TIMEOUT` after about `timeout` seconds, and with `INCIDENT_OPEN` if an incident blocks the
-        workflow.
+        workflow. An outage does not end the wait.
         """
-        deadline = time.monotonic() + (float("inf") if timeout is None else timeout)
-        path, query = self._path, {"waitThroughIncidents": wait_through_incidents or None}
+        output = self._wait(_deadline(timeout), timeout, wait_through_incidents)
+        return convert(output, type, "output")
+
+    def _wait(self, deadline: float, timeout: float | None, is_patient: bool) -> Any:
+        path, query = self._path, {"waitThroughIncidents": is_patient or None}
         while True:
             remaining = deadline - time.monotonic()
-            wait = int(min(max(remaining, 0), _WAIT))
-            answer = self._client.request("GET", f"{path}/result", query=query, wait=wait)
+            try:
+                answer = self._client._request(
+                    "result", "GET", f"{path}/result", query=query, wait=_WAIT, until=deadline
+                )
+            except PawlError as error:
+                if timeout is None or not is_transient(error):
+                    raise
+                time.sleep(max(deadline - time.monotonic(), 0))
+                detail = f"no result of workflow {self.id!r} after {timeout} s: {error.detail}"
+                raise PawlError(detail, code="TIMEOUT", retryable=True) from error
             if answer["status"] == "completed":
-                return convert(answer.get("output"), type, "output")
+                return answer.get("output")
             if remaining <= 0:
                 detail = f"workflow {self.id!r} is still {answer['status']} after {timeout} s"
                 raise PawlError(detail, code="TIMEOUT", retryable=True)
-            if not wait:  # The gateway waits for whole seconds only.
+            if remaining < 1:  # The gateway waits for whole seconds only.
                 time.sleep(min(remaining, 0.1))
             path = f"runs/{answer['run']}"
 
     def show(self) -> api.Workflow:
         """Return the current state."""
-        answer: api.Workflow = self._client.request("GET", self._path)
+        answer: api.Workflow = self._client._request("show", "GET", self._path)
         return answer
 
     def why(self) -> api.Explanation:
         """Return what the workflow is waiting for."""
-        answer: api.Explanation = self._client.request("GET", f"{self._path}/why")
+        answer: api.Explanation = self._client._request("why", "GET", f"{self._path}/why")
         return answer
 
     def history(self) -> list[api.HistoryEvent]:
         """Return all stored history events, oldest first."""
-        pages = [self._client.request("GET", f"{self._path}/history")]
+        pages = [self._client._request("history", "GET", f"{self._path}/history")]
         while before := pages[-1]["previous"]:
             path = f"runs/{pages[0]['run']}/history"
-            pages.append(self._client.request("GET", path, query={"before": before}))
+            query = {"before": before}
+            pages.append(self._client._request("history", "GET", path, query=query))
         return [event for page in reversed(pages) for event in page["events"]]
 
     def signal(
@@ -309,9 +432,9 @@ class Workflow:
         idempotency_key: str | None = None,
     ) -> api.EventReceipt:
         """Send an event to this workflow, which keeps it until it listens for it."""
-        answer: api.EventReceipt = self._client.request(
-            "POST", f"{self._path}/signals", _given(type=type, data=data, id=id, source=source),
-            idempotency_key=idempotency_key,
+        answer: api.EventReceipt = self._client._request(
+            "signal", "POST", f"{self._path}/signals",
+            _given(type=type, data=data, id=id, source=source), idempotency_key=idempotency_key,
         )
         return answer
 
@@ -386,15 +509,15 @@ class Workflow:
 
     def delete(self, *, idempotency_key: str | None = None) -> None:
         """Delete a finished workflow and its history."""
-        self._client.request("DELETE", self._path, idempotency_key=idempotency_key)
+        self._client._request("delete", "DELETE", self._path, idempotency_key=idempotency_key)
 
     def _control(
         self, action: str, members: dict[str, Any], *, reason: str | None = None,
         actor: str | None = None, dry_run: bool | None = None, idempotency_key: str | None = None,
     ) -> api.ControlResult:
         body = members | _given(reason=reason, actor=actor, dryRun=dry_run)
-        answer: api.ControlResult = self._client.request(
-            "POST", f"{self._path}/{action}", body, idempotency_key=idempotency_key
+        answer: api.ControlResult = self._client._request(
+            action, "POST", f"{self._path}/{action}", body, idempotency_key=idempotency_key
         )
         return answer
 
@@ -431,8 +554,8 @@ class EventFeed:
     def _fetch(self) -> None:
         after = self._page_end
         # "now" must become a cursor before a wait; a retry of the wait would move it.
-        page = self._client.request(
-            "GET", "events", query=self._query | {"after": after},
+        page = self._client._request(
+            "events", "GET", "events", query=self._query | {"after": after},
             wait=0 if after == "now" else _WAIT,
         )
         self._page_start, self._page_end = after, page["next"]

@@ -10,7 +10,8 @@ class PawlError(Exception):
     had no effect. If it is `"unknown"`, the request may have taken effect: repeat the call with
     `idempotency_key=error.idempotency_key`, and it is applied at most once. `"accepted"` means
     that a start that waited created its run, and the run failed. `response` is the gateway's
-    problem document, if one was received.
+    problem document, if one was received. `retry_after` is the response's `Retry-After`, in
+    seconds.
     """
 
     def __init__(
@@ -22,6 +23,7 @@ class PawlError(Exception):
         retryable: bool = False,
         status: int | None = None,
         response: dict[str, Any] | None = None,
+        retry_after: float | None = None,
     ) -> None:
         super().__init__(detail)
         self.detail = detail
@@ -30,6 +32,7 @@ class PawlError(Exception):
         self.retryable = retryable
         self.status = status
         self.response = response or {}
+        self.retry_after = retry_after
         self.idempotency_key: str | None = None
 
     def __str__(self) -> str:

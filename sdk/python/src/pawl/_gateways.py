@@ -1,16 +1,23 @@
-"""Where requests go, and what the responses mean. This module does no I/O."""
+"""Where requests go, and which headers they have. This module does no I/O."""
 
 import functools
-import json
 import os
 import re
 import ssl
+import time
 import urllib.parse
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 
-from pawl._errors import PawlError, WorkflowFailed
+import pawl
+from pawl._errors import PawlError
+from pawl._proxies import proxy_for
+from pawl._responses import Form
+from pawl._token import TokenSource
+
+_PROXY_TIMEOUT_MIN = 0.9  # a timer of one second can fire slightly early
+_SHORT_WAITS = 300.0  # seconds for which waits stay short after a proxy has ended one
 
 
 def segment(text: str) -> str:
@@ -21,16 +28,20 @@ def segment(text: str) -> str:
     return f";{text}" if text in (".", "..") else urllib.parse.quote(text, safe="")
 
 
-@dataclass(frozen=True)
+def _check_headers(headers: Mapping[str, str]) -> None:
+    for name, value in headers.items():
+        if not re.fullmatch(r"[\w.-]+", name, re.ASCII) or not re.fullmatch(r"[ -~]*", value):
+            raise ValueError(f"the header {name!r} must have a name and a value in printable ASCII")
+
+
+@dataclass(frozen=True, eq=False)
 class Gateway:
     url: str
-    host: str
-    port: int
-    prefix: str
     is_secure: bool
+    proxy: str | None = field(repr=False)
 
     @classmethod
-    def parse(cls, url: str) -> "Gateway":
+    def parse(cls, url: str, may_use_proxy: bool) -> "Gateway":
         # The messages do not repeat the URL, because a pasted connection string holds a secret.
         parts = urllib.parse.urlsplit(url)
         if parts.scheme not in ("http", "https") or not parts.hostname:
@@ -39,32 +50,52 @@ class Gateway:
             raise ValueError("PAWL_URL takes only a host, a port and a path; use commas in a list")
         is_secure = parts.scheme == "https"
         port = parts.port or (443 if is_secure else 80)
-        return cls(url, parts.hostname, port, parts.path.rstrip("/"), is_secure)
+        proxy = proxy_for(parts.scheme, parts.hostname, port) if may_use_proxy else None
+        return cls(url, is_secure, proxy)
 
 
 @dataclass(frozen=True)
 class Request:
+    """`form` recognises the answer, for which the gateway may wait `wait` seconds."""
+
     method: str
     path: str
     body: bytes | None = None
     headers: dict[str, str] = field(default_factory=dict)
+    form: Form | None = None
+    wait: int = 0
 
     def __post_init__(self) -> None:
         if not re.fullmatch(r"[!-~]+", self.path):
             raise ValueError(f"the path {self.path!r} must be percent-encoded")
-        for name, value in self.headers.items():
-            if not re.fullmatch(r"[\w-]+", name, re.ASCII) or not re.fullmatch(r"[ -~]*", value):
-                raise ValueError(f"the header {name} must be printable ASCII, not {value!r}")
+        _check_headers(self.headers)
 
 
-@dataclass(frozen=True)
+class Attempt(NamedTuple):
+    gateway: Gateway
+    token: str
+    timeout: float
+    wait: int
+    started: float
+
+
+@dataclass(frozen=True, repr=False)
 class Settings:
     """The arguments of a client or worker. The environment supplies those that are None."""
 
     url: str | Sequence[str] | None
-    token: str | None = field(repr=False)
+    token: str | Callable[[], str] | None
     namespace: str | None
     tls: ssl.SSLContext | None
+    headers: Mapping[str, str] | None
+    http_client: Any
+
+    def check(self, client_type: type) -> None:
+        _check_headers(self.headers or {})
+        if self.http_client is not None and not isinstance(self.http_client, client_type):
+            raise TypeError(f"http_client must be an httpx.{client_type.__name__}")
+        if self.http_client is not None and self.tls is not None:
+            raise ValueError("tls does not apply to http_client; pass it to httpx as verify=")
 
 
 class Gateways:
@@ -73,78 +104,47 @@ class Gateways:
     def __init__(self, settings: Settings) -> None:
         urls = os.environ.get("PAWL_URL", "") if settings.url is None else settings.url
         urls = urls.split(",") if isinstance(urls, str) else urls
-        self.all = [Gateway.parse(url.strip()) for url in dict.fromkeys(urls) if url.strip()]
+        self.http_client = settings.http_client
+        self.all = [Gateway.parse(url.strip(), self.http_client is None)
+                    for url in dict.fromkeys(urls) if url.strip()]
         if not self.all:
             raise ValueError("no gateway URL: set PAWL_URL, as `pawl dev` prints it, or pass url=")
-        token = os.environ.get("PAWL_TOKEN", "") if settings.token is None else settings.token
-        if not re.fullmatch(r"[!-~]+", token.strip()):
-            raise ValueError("no valid token: set PAWL_TOKEN, as `pawl dev` prints it, or pass "
-                             "token=")
+        self.token = TokenSource(settings.token)
         self.current = self.all[0]
         self.namespace = settings.namespace or os.environ.get("PAWL_NAMESPACE") or "default"
-        self._authorization = f"Bearer {token.strip()}"
         self._tls = settings.tls
+        self._headers = {
+            "User-Agent": f"pawl-python/{pawl.__version__}",
+            "Accept": "application/json",
+            "Accept-Encoding": "gzip",
+        } | {name.title(): value.strip() for name, value in (settings.headers or {}).items()}
+        self._wait_limit = self._wait_limit_end = 0.0
 
     @functools.cached_property
     def tls(self) -> ssl.SSLContext:
-        return self._tls or ssl.create_default_context()
+        if any(gateway.is_secure or (gateway.proxy or "")[:6] == "https:" for gateway in self.all):
+            return self._tls or ssl.create_default_context()
+        return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # unused; loading certificates is slow
 
-    def headers(self, request: Request) -> dict[str, str]:
-        headers = {"Authorization": self._authorization, "Accept": "application/json"}
+    def headers(self, request: Request, attempt: Attempt) -> dict[str, str]:
+        headers = self._headers | {"Authorization": f"Bearer {attempt.token}"}
         if request.body is not None:
             headers["Content-Type"] = "application/json"
-        return headers | request.headers
+        headers |= {name.title(): value.strip() for name, value in request.headers.items()}
+        if attempt.wait:
+            headers["Prefer"] = f"wait={attempt.wait}"
+        return headers
 
-    def fail_over(self, failed: Gateway) -> None:
+    def limit_wait(self, seconds: float) -> float:
+        """Return how long a request can wait without being ended by a proxy."""
+        is_limited = time.monotonic() < self._wait_limit_end
+        return min(seconds, self._wait_limit) if is_limited else seconds
+
+    def failed(self, attempt: Attempt, error: PawlError) -> None:
         """Continue with the next gateway, unless another request has already moved on."""
-        if self.current is failed:
-            position = next(i for i, gateway in enumerate(self.all) if gateway is failed)
-            self.current = self.all[(position + 1) % len(self.all)]
-
-
-def connect_error(gateway: Gateway, cause: Exception) -> PawlError:
-    return PawlError(
-        f"cannot connect to {gateway.url}: {str(cause) or 'timed out'}",
-        code="NETWORK",
-        retryable=not isinstance(cause, ssl.SSLCertVerificationError),
-    )
-
-
-def exchange_error(gateway: Gateway, cause: Exception) -> PawlError:
-    """Return the error for a request that may have been sent."""
-    return PawlError(
-        f"no response from {gateway.url}: {str(cause) or 'timed out'}",
-        code="TIMEOUT" if isinstance(cause, TimeoutError) else "NETWORK",
-        outcome="unknown",
-        retryable=True,
-    )
-
-
-def decode(gateway: Gateway, status: int, body: bytes) -> Any:
-    """Return the value of a response, or raise its error."""
-    if status == 204:
-        return None
-    try:
-        value = json.loads(body)
-    except ValueError:
-        value = None
-    if isinstance(value, dict) and 200 <= status < 300:
-        return value
-    if isinstance(value, dict) and "code" in value and "outcome" in value:
-        raise (WorkflowFailed if value["code"] == "WORKFLOW_FAILED" else PawlError)(
-            value.get("detail") or value.get("title", ""),
-            code=value["code"],
-            outcome=value["outcome"] if value["outcome"] in ("none", "accepted") else "unknown",
-            retryable=bool(value.get("retryable")),
-            status=status,
-            response=value,
-        )
-    # A proxy has answered, or a server that is no gateway.
-    raise PawlError(
-        f"{gateway.url} returned HTTP {status} without an answer of the pawl API: "
-        f"{body[:200].decode(errors='replace')!r}",
-        code={401: "UNAUTHENTICATED", 403: "FORBIDDEN", 413: "LIMIT"}.get(status, "NETWORK"),
-        outcome="none" if 300 <= status < 500 else "unknown",
-        retryable=status >= 500 or status in (408, 429) or (status < 300 and body[:1] == b"{"),
-        status=status,
-    )
+        now = time.monotonic()
+        if not error.response and now - attempt.started >= _PROXY_TIMEOUT_MIN:
+            self._wait_limit = self.limit_wait((now - attempt.started) / 2)
+            self._wait_limit_end = now + _SHORT_WAITS
+        if self.current is attempt.gateway:
+            self.current = self.all[(self.all.index(attempt.gateway) + 1) % len(self.all)]

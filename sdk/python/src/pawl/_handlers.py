@@ -2,22 +2,22 @@
 
 import asyncio
 import contextlib
+import contextvars
 import inspect
 import logging
-import math
 import queue
 import threading
 import typing
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from pawl._errors import StepError
-from pawl._held import REPORT_BYTES_MAX, HeldSteps, Job
+from pawl._held import REPORT_BYTES_MAX, Job
+from pawl._logs import current_step, log
+from pawl._middleware import Middleware, around, around_async
+from pawl._problems import problem
 from pawl._step import Step
 from pawl._values import convert
-
-log = logging.getLogger("pawl")
-_ERROR_STRING_BYTES_MAX = 8192
 
 
 def _input_type(function: Callable[..., Any]) -> Any:
@@ -55,32 +55,12 @@ class Handler:
         return self.function(step)
 
 
-def _printable(value: object) -> str:
-    text = str(value).encode(errors="backslashreplace")
-    return text[:_ERROR_STRING_BYTES_MAX].decode(errors="ignore")
-
-
-def _problem(error: BaseException) -> dict[str, Any]:
-    if not isinstance(error, StepError):
-        error = StepError(str(error), status=500, title=type(error).__name__)
-    problem: dict[str, Any] = {"type": _printable(error.type), "retryable": bool(error.retryable)}
-    if error.title:
-        problem["title"] = _printable(error.title)
-    if error.detail:
-        problem["detail"] = _printable(error.detail)
-    if error.status is not None:
-        problem["status"] = error.status
-    if error.retry_after is not None:
-        problem["retryAfterMs"] = max(math.ceil(error.retry_after * 1000), 0)
-    return problem
-
-
 def invalid_result(job: Job, reason: str) -> bytes:
     """Return a report that fails the step permanently: a retry would repeat its effect in vain."""
     step = job.step
     log.error("step %s of workflow %r failed: its result %s", step.type, step.workflow_id, reason)
     error = StepError(f"the result {reason}", status=500, title="Invalid result", retryable=False)
-    return job.encode_report("failed", error=_problem(error))
+    return job.encode_report("failed", error=problem(error))
 
 
 def _completed(job: Job, output: Any) -> bytes:
@@ -97,11 +77,11 @@ def _failed(job: Job, error: BaseException) -> bytes | None:
     step = job.step
     if step.cancelled:
         return None
-    level = logging.INFO if isinstance(error, StepError) else logging.ERROR
+    level = logging.WARNING if isinstance(error, StepError) else logging.ERROR
     log.log(level, "step %s of workflow %r failed in attempt %d", step.type, step.workflow_id,
             step.attempt, exc_info=error)
     try:
-        return job.encode_report("failed", error=_problem(error))
+        return job.encode_report("failed", error=problem(error))
     except Exception as cause:
         return invalid_result(job, f"is a malformed {type(error).__name__}: {cause}")
 
@@ -115,12 +95,14 @@ class Executor:
     def __init__(
         self,
         handlers: dict[str, Handler],
-        held: HeldSteps,
+        middleware: Sequence[Middleware[Step[Any]]],
+        count_held: Callable[[], int],
         concurrency: int,
         loop: asyncio.AbstractEventLoop | None,
     ) -> None:
         self._handlers = handlers
-        self._held = held
+        self._middleware = middleware
+        self._count_held = count_held
         self._concurrency = concurrency
         self._loop = loop
         self._queue: queue.SimpleQueue[Job | None] = queue.SimpleQueue()
@@ -151,7 +133,7 @@ class Executor:
         Among CPU-bound handlers, starting them all here would delay the next poll past the lease.
         """
         with self._lock:
-            if self._thread_count >= min(len(self._held), self._concurrency):
+            if self._thread_count >= min(self._count_held(), self._concurrency):
                 return
             self._thread_count += 1
         threading.Thread(target=self._run_functions, name="pawl-step", daemon=True).start()
@@ -160,19 +142,24 @@ class Executor:
         with contextlib.suppress(RuntimeError):  # At the thread limit, `submit` reports the error.
             self._add_thread()
         while job := self._queue.get():
-            if self._held.begin(job):
-                report: bytes | None
-                try:
-                    report = _completed(job, self._handlers[job.step.type].call(job.step))
-                except BaseException as error:
-                    report = _failed(job, error)
-                self._held.finish(job, report)
-            job = report = None  # An idle thread must not keep a large payload alive.
+            contextvars.Context().run(self._run_function, job)
+            job = None  # An idle thread must not keep a large payload alive.
         self._queue.put(None)
+
+    def _run_function(self, job: Job) -> None:
+        if job.held.begin(job):
+            current_step.set(job.step)
+            handler = self._handlers[job.step.type]
+            report: bytes | None
+            try:
+                report = _completed(job, around(self._middleware, job.step, handler.call))
+            except BaseException as error:
+                report = _failed(job, error)
+            job.held.finish(job, report)
 
     def _create_tasks(self, jobs: list[Job]) -> None:
         for job in jobs:
-            task = asyncio.create_task(self._run_coroutine(job))
+            task = asyncio.create_task(self._run_coroutine(job), context=contextvars.Context())
             self._tasks.add(task)
             task.add_done_callback(self._tasks.discard)
 
@@ -181,12 +168,15 @@ class Executor:
         assert task
         job.interrupt = lambda: task.get_loop().call_soon_threadsafe(task.cancel)
         async with self._slots:
-            if self._held.begin(job):
+            if job.held.begin(job):
+                current_step.set(job.step)
+                handler = self._handlers[job.step.type]
                 report: bytes | None
                 try:
-                    report = _completed(job, await self._handlers[job.step.type].call(job.step))
+                    output = await around_async(self._middleware, job.step, handler.call)
+                    report = _completed(job, output)
                 except BaseException as error:
-                    if task.cancelling() and self._held.is_draining and not job.step.cancelled:
+                    if task.cancelling() and job.held.is_draining and not job.step.cancelled:
                         job.step._cancellation.set()  # The application is closing its loop.
                     report = _failed(job, error)
-                self._held.finish(job, report)
+                job.held.finish(job, report)

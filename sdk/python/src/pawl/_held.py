@@ -27,9 +27,13 @@ class State(enum.Enum):
 class Job:
     """A step with the worker's bookkeeping."""
 
-    __slots__ = ("interrupt", "is_rejected", "is_revoked", "number", "report", "state", "step")
+    __slots__ = (
+        "batch_max", "held", "interrupt", "is_rejected", "is_revoked", "number", "report", "state",
+        "step",
+    )
 
-    def __init__(self, step: dict[str, Any]) -> None:
+    def __init__(self, held: "HeldSteps", step: dict[str, Any]) -> None:
+        self.held = held
         deadline = step.get("deadline")
         self.step: Step[Any] = Step(
             step.get("input"), step["type"], step["attempt"], step["idempotencyKey"],
@@ -40,6 +44,7 @@ class Job:
         self.number = step["step"]
         self.state = State.QUEUED
         self.report = b""
+        self.batch_max = REPORTS_MAX  # the most reports in a request that has this one
         self.is_revoked = False
         self.is_rejected = False  # the gateway has rejected a report of this step
         self.interrupt: Callable[[], object] | None = None  # cancels a coroutine
@@ -70,9 +75,14 @@ class HeldSteps:
         self._lease_end = 0.0
         self.is_draining = False
         self.is_closed = False
+        self._closing = threading.Event()
 
     def __len__(self) -> int:
         return len(self._jobs)
+
+    def pause(self, seconds: float) -> None:
+        """Sleep, but not beyond `close`."""
+        self._closing.wait(seconds)
 
     def next_poll(self) -> tuple[int, list[str]] | None:
         """Return the sequence number and the fences for a poll, or None after `close`."""
@@ -85,7 +95,7 @@ class HeldSteps:
 
     def polled(self, answer: dict[str, Any], sent_at: float) -> list[Job]:
         """Apply the answer to the current poll. Returns the steps to run."""
-        received = [Job(step) for step in answer["steps"]]
+        received = [Job(self, step) for step in answer["steps"]]
         with self._lock:
             self._lease_end = sent_at + answer["leaseMs"] / 1000
             for job in received:
@@ -134,10 +144,11 @@ class HeldSteps:
         with self._lock:
             self._has_reports.wait_for(lambda: self._reports or self.is_closed)
             batch: list[Job] = []
-            size = 0
-            while self._reports and len(batch) < REPORTS_MAX and not self.is_closed:
+            size, count_max = 0, REPORTS_MAX
+            while self._reports and not self.is_closed:
                 size += len(self._reports[0].report)
-                if batch and size > REPORT_BYTES_MAX:
+                count_max = min(count_max, self._reports[0].batch_max)
+                if batch and (size > REPORT_BYTES_MAX or len(batch) >= count_max):
                     break
                 batch.append(self._reports.popleft())
             return batch
@@ -171,6 +182,7 @@ class HeldSteps:
         """Return the last sequence number, and the fences of steps that may have had an effect."""
         with self._lock:
             self.is_closed = True
+            self._closing.set()
             self._has_reports.notify_all()
             started = [
                 fence for fence, job in self._jobs.items() if job.state is not State.RETURNING

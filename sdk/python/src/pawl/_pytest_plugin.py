@@ -1,10 +1,10 @@
-"""The fixture that pytest loads through the package's entry point."""
+"""The fixtures that pytest loads through the package's entry point."""
 
 from collections.abc import Iterator
 
 import pytest
 
-from pawl.testing import DevCluster, dev_cluster
+from pawl.testing import DevCluster, Namespace, dev_cluster
 
 
 @pytest.fixture(scope="session")
@@ -14,3 +14,12 @@ def pawl_dev() -> Iterator[DevCluster]:
         patch.setenv("PAWL_URL", cluster.url)
         patch.setenv("PAWL_TOKEN", cluster.token)
         yield cluster
+
+
+@pytest.fixture
+def pawl_namespace(pawl_dev: DevCluster, monkeypatch: pytest.MonkeyPatch) -> Iterator[Namespace]:
+    """A new namespace in `pawl_dev` for this test. Sets `PAWL_NAMESPACE`."""
+    namespace = Namespace(pawl_dev)
+    monkeypatch.setenv("PAWL_NAMESPACE", namespace.name)
+    with namespace.client:
+        yield namespace

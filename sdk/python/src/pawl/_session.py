@@ -3,6 +3,7 @@
 Polls and reports have threads of their own, so that busy handlers do not delay them.
 """
 
+import functools
 import os
 import socket
 import threading
@@ -12,29 +13,68 @@ from collections.abc import Callable
 from typing import Any
 
 from pawl._errors import PawlError
-from pawl._gateways import Gateways, Request, segment
-from pawl._handlers import Executor, invalid_result, log
+from pawl._gateways import Attempt, Gateways, Request, segment
+from pawl._handlers import Executor, invalid_result
 from pawl._held import HeldSteps, Job
-from pawl._retries import Retries, backoff
+from pawl._logs import log
+from pawl._responses import Form
+from pawl._retries import Backoff, Retries
 from pawl._transport import Transport
 from pawl._values import encode
 
 _DEFAULT_LEASE = 10.0
+_STEP_MEMBERS = frozenset(
+    ("fence", "run", "step", "type", "attempt", "idempotencyKey", "namespace", "workflowId")
+)
+
+
+def _is_poll_answer(answer: dict[str, Any]) -> bool:
+    steps, lease = answer.get("steps"), answer.get("leaseMs")
+    return (
+        isinstance(steps, list) and isinstance(answer.get("revoked"), list)
+        and isinstance(lease, int) and lease > 0
+        and all(isinstance(step, dict) and step.keys() >= _STEP_MEMBERS for step in steps)
+    )
+
+
+def _answers(batch: list[Job], answer: dict[str, Any]) -> bool:
+    results = answer.get("results")
+    return isinstance(results, list) and len(results) == len(batch) and all(
+        isinstance(result, dict) and result.get("fence") == job.step.fence and "code" in result
+        for job, result in zip(batch, results, strict=True)
+    )
+
+
+def _is_rejection(error: PawlError) -> bool:
+    """Return whether the cluster has rejected the token."""
+    return bool(error.response) and error.status in (401, 403)
+
+
+def _is_invalid(error: PawlError) -> bool:
+    """Return whether the cluster has rejected the content of the request."""
+    return bool(error.response) and error.status in (400, 413, 422)
 
 
 class Session:
+    """One worker ID under one token, because the cluster identifies a worker by both."""
+
     def __init__(
         self,
         gateways: Gateways,
+        token: str,
         held: HeldSteps,
         executor: Executor,
         description: dict[str, Any],
         on_failure: Callable[[Exception], object],
     ) -> None:
         """`description` has the members of a poll that describe the worker."""
+        self.token = token
+        self.held = held
+        self.has_served = False
+        self.is_rejected = False  # the cluster has rejected the token since the last answer
+        self.error: PawlError | None = None  # of the last poll, if it failed on every gateway
         self._gateways = gateways
         self._transport = Transport(gateways)
-        self._held = held
         self._executor = executor
         self._description = description | {"host": socket.gethostname(), "pid": os.getpid()}
         self._on_failure = on_failure
@@ -47,18 +87,20 @@ class Session:
 
     def leave(self, timeout: float) -> None:
         """Hand over the unfinished steps. If that fails, they are reassigned after the lease."""
-        sequence, started = self._held.close()
+        sequence, started = self.held.close()
         body = encode({"sequence": sequence, "started": started})
         request = Request("POST", f"{self._path}/leave", body)
-        retries = Retries(self._gateways, request, timeout, 0)
+        retries = Retries(self._gateways, request, self.token, timeout)
         try:
             while True:
-                gateway = self._gateways.current
+                attempt = retries.attempt()
                 try:
-                    self._transport.send(gateway, request, retries.attempt_timeout())
+                    self._transport.send(request, attempt)
                     return
                 except PawlError as error:
-                    time.sleep(retries.failed(gateway, error))
+                    if _is_rejection(error):
+                        raise  # Under a newer token, the ID would name another worker.
+                    time.sleep(retries.failed(attempt, error))
         except PawlError as error:
             if started and error.code != "STALE":
                 log.warning("cannot hand over %d steps: %s", len(started), error)
@@ -73,67 +115,94 @@ class Session:
         finally:
             self._transport.close()
 
-    def _send(self, route: str, body: bytes) -> Any:
+    def _send(self, route: str, body: bytes, form: Form) -> Any:
+        request = Request("POST", f"{self._path}/{route}", body, form=form)
         # Two attempts fit into a lease, so a silent gateway does not cost the worker its steps.
-        gateway, request = self._gateways.current, Request("POST", f"{self._path}/{route}", body)
+        timeout = 0.45 * self._lease
+        attempt = Attempt(self._gateways.current, self.token, timeout, 0, time.monotonic())
         try:
-            return self._transport.send(gateway, request, 0.45 * self._lease)
-        except PawlError:
-            self._gateways.fail_over(gateway)
+            return self._transport.send(request, attempt)
+        except PawlError as error:
+            self._gateways.failed(attempt, error)
             raise
 
-    def _is_transient(self, error: PawlError, failures: int) -> bool:
-        if error.status is None and failures < len(self._gateways.all):
-            return True  # Only this gateway may have a bad certificate.
+    def _is_transient(self, error: PawlError, backoff: Backoff) -> bool:
+        if _is_rejection(error):
+            return self._gateways.token.can_change
+        if error.status is None and (self.has_served or not backoff.has_tried_all):
+            return True  # Only this gateway may have a bad certificate, or only for a while.
         # STALE: the leader has seen this poll twice.
         return error.retryable or error.outcome == "unknown" or error.code == "STALE"
 
     def _poll(self) -> None:
-        failures = 0
-        while poll := self._held.next_poll():
+        backoff, may_wait = Backoff(self._gateways), False
+        while poll := self.held.next_poll():
+            # Until a poll has been answered, none waits, so that the worker's state is current.
+            wait = self._gateways.limit_wait(self._lease / 5) if may_wait else 0
             body = self._description | {
-                "sequence": poll[0], "held": poll[1], "waitMs": int(self._lease * 200)
+                "sequence": poll[0], "held": poll[1], "waitMs": int(wait * 1000)
             }
-            if self._held.is_draining:
+            if self.held.is_draining:
                 body["slots"] = 0
             sent_at = time.monotonic()
             try:
-                answer = self._send("poll", encode(body))
+                answer = self._send("poll", encode(body), _is_poll_answer)
             except PawlError as error:
-                if self._held.is_closed:
-                    return
-                failures += 1
-                if not self._is_transient(error, failures):
-                    raise
-                if failures == len(self._gateways.all):
-                    log.warning("cannot poll for steps, retrying: %s", error)
-                time.sleep(backoff(failures, self._gateways))
+                may_wait = False
+                self._poll_failed(error, backoff)
                 continue
-            if failures >= len(self._gateways.all):
+            if self.error:
                 log.info("polling for steps again")
-            failures, self._lease = 0, answer["leaseMs"] / 1000
-            self._executor.submit(self._held.polled(answer, sent_at))
+            backoff.reset()
+            self.has_served, self.is_rejected, self.error, may_wait = True, False, None, True
+            self._lease = answer["leaseMs"] / 1000
+            self._executor.submit(self.held.polled(answer, sent_at))
+
+    def _poll_failed(self, error: PawlError, backoff: Backoff) -> None:
+        if self.held.is_closed:
+            return
+        delay = backoff.failed(error.retry_after)
+        if not self._is_transient(error, backoff):
+            raise error
+        if backoff.has_tried_all:
+            if self.error is None or (_is_rejection(error) and not self.is_rejected):
+                log.warning("cannot poll for steps, retrying: %s", error)
+            self.error = error
+            self.is_rejected |= _is_rejection(error)
+        self.held.pause(min(delay, self._lease / 3) if len(self.held) else delay)
 
     def _report(self) -> None:
-        failures = 0
-        while batch := self._held.take_reports():
-            acknowledged, again = self._send_reports(batch)
-            self._held.reported(acknowledged, again)
-            failures = 0 if acknowledged else failures + 1
-            if failures:
-                time.sleep(backoff(failures, self._gateways))
+        backoff = Backoff(self._gateways)
+        while batch := self.held.take_reports():
+            failure = None
+            try:
+                acknowledged, again = self._send_reports(batch)
+            except PawlError as error:
+                is_final = _is_rejection(error) and not self._gateways.token.can_change
+                if is_final or _is_invalid(error):
+                    raise
+                acknowledged, again, failure = [], batch, error
+                if not error.response and 400 <= (error.status or 0) < 500:
+                    for job in batch:  # A proxy may reject the size, or the content of one report.
+                        job.batch_max = max(len(batch) // 2, 1)
+            self.held.reported(acknowledged, again)
+            if acknowledged:
+                backoff.reset()
+                continue
+            delay = backoff.failed(failure.retry_after if failure else None)
+            if failure and backoff.has_just_tried_all:
+                log.warning("cannot report %d steps, retrying: %s", len(batch), failure)
+            self.held.pause(delay)
 
     def _send_reports(self, batch: list[Job]) -> tuple[list[Job], list[Job]]:
         """Return the jobs whose reports have a final answer, and those to report again."""
         body = b'{"reports":[%b]}' % b",".join([job.report for job in batch])
         try:
-            results = self._send("reports", body)["results"]
+            results = self._send("reports", body, functools.partial(_answers, batch))["results"]
         except PawlError as error:
-            if error.status in (401, 403):
-                raise
-            if error.status in (400, 413, 422):
+            if _is_invalid(error):
                 return self._isolate_rejected(batch, error)
-            return [], batch
+            raise
         acknowledged: list[Job] = []
         again: list[Job] = []
         for job, result in zip(batch, results, strict=True):

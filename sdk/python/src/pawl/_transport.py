@@ -1,88 +1,179 @@
-"""Blocking HTTP with a pool of connections."""
+"""One attempt of a request, through httpx."""
 
-import http.client
+import asyncio
+import contextlib
+import functools
 import os
-import selectors
 import socket
-from typing import Any
+import time
+from typing import Any, Generic, TypeVar
 
-from pawl._gateways import Gateway, Gateways, Request, connect_error, decode, exchange_error
+import httpx
 
-IDLE_CONNECTIONS_MAX = 256
-CONNECT_TIMEOUT = 5.0
-_Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
+from pawl._errors import PawlError
+from pawl._gateways import Attempt, Gateway, Gateways, Request
+from pawl._responses import EXCERPT_BYTES, decode, is_untrusted
+
+_IDLE_CONNECTIONS_MAX = 256
+_CONNECT_TIMEOUT = 5.0
+_ONE_CONNECTION = httpx.Limits(max_connections=1, keepalive_expiry=30)
+_NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
+_Connection = TypeVar("_Connection", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
+_parse_url = functools.lru_cache(maxsize=64)(httpx.URL)
 
 
-def _is_closed(idle: socket.socket) -> bool:
-    with _Selector() as selector:
-        selector.register(idle, selectors.EVENT_READ)
-        return bool(selector.select(0))
+def _failure(gateway: Gateway, cause: Exception) -> PawlError:
+    is_timeout = isinstance(cause, httpx.TimeoutException)
+    reason = "timed out" if is_timeout else str(cause) or type(cause).__name__
+    where = f"{gateway.url} through the proxy of the environment" if gateway.proxy else gateway.url
+    if isinstance(cause, _NOT_SENT) or is_untrusted(cause):
+        return PawlError(f"cannot connect to {where}: {reason}", code="NETWORK",
+                         retryable=not is_untrusted(cause))
+    return PawlError(f"no response from {where}: {reason}",
+                     code="TIMEOUT" if is_timeout else "NETWORK", outcome="unknown", retryable=True)
 
 
-class Transport:
-    """Safe for threads without a lock, so that a fork cannot inherit one that is held."""
+def _disable_nagle(event: str, details: dict[str, Any]) -> None:
+    """httpx writes headers and body separately, and before 0.24 that costs a delayed ACK."""
+    if event == "connection.connect_tcp.complete":
+        connected = details["return_value"].get_extra_info("socket")
+        connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
-    def __init__(self, gateways: Gateways) -> None:
+
+class _Body(bytearray):
+    """The body of a response. One that never ends, or is not JSON, is not read to its end."""
+
+    def __init__(self, timeout: float) -> None:
+        self._deadline = time.monotonic() + timeout
+
+    def wants_more_after(self, chunk: bytes) -> bool:
+        self.extend(chunk)
+        if time.monotonic() > self._deadline:
+            raise httpx.ReadTimeout("the body did not end")
+        return len(self) < EXCERPT_BYTES or self[:EXCERPT_BYTES].lstrip().startswith(b"{")
+
+
+class _Transport(Generic[_Connection]):
+    """Uses the caller's client, or else idle httpx transports of one connection each.
+
+    The pool of httpx examines all of its connections for each request, cannot drop only the idle
+    ones, and has a lock that a fork can inherit. A list needs no lock.
+    """
+
+    def __init__(self, gateways: Gateways, kind: type[_Connection]) -> None:
         self.gateways = gateways
-        self._pid = os.getpid()
-        self._idle: dict[Gateway, list[http.client.HTTPConnection]] = {
+        self._kind: type[_Connection] = kind
+        self._idle: dict[Gateway, list[tuple[object, _Connection]]] = {
             gateway: [] for gateway in gateways.all
         }
+        # Other exceptions of a caller's client are defects or failed expectations of a test.
+        has_client = gateways.http_client is not None
+        self._failures = (httpx.HTTPError, OSError) if has_client else (Exception,)
 
-    def send(self, gateway: Gateway, request: Request, timeout: float) -> Any:
+    def _build(self, request: Request, attempt: Attempt) -> httpx.Request:
+        client, seconds = self.gateways.http_client, attempt.timeout
+        connect = min(seconds, _CONNECT_TIMEOUT)
+        return (client.build_request if client else httpx.Request)(
+            request.method,
+            _parse_url(attempt.gateway.url.rstrip("/") + request.path),
+            headers=self.gateways.headers(request, attempt),
+            content=request.body,
+            extensions={
+                "timeout": {"connect": connect, "read": seconds, "write": seconds, "pool": seconds}
+            },
+        )
+
+    def _take(self, gateway: Gateway, owner: object) -> _Connection | None:
+        """Connections of another process or event loop must not be touched, and are dropped."""
+        with contextlib.suppress(IndexError):
+            while True:
+                opener, connection = self._idle[gateway].pop()
+                if opener == owner:
+                    return connection
+        return None
+
+    def _new(self, gateway: Gateway) -> _Connection:
+        proxy = httpx.Proxy(gateway.proxy) if gateway.proxy else None
+        return self._kind(verify=self.gateways.tls, limits=_ONE_CONNECTION, proxy=proxy)
+
+    def _keep(self, gateway: Gateway, owner: object, connection: _Connection) -> bool:
+        has_space = len(self._idle[gateway]) < _IDLE_CONNECTIONS_MAX
+        if has_space:
+            self._idle[gateway].append((owner, connection))
+        return has_space
+
+
+class Transport(_Transport[httpx.HTTPTransport]):
+    def __init__(self, gateways: Gateways) -> None:
+        super().__init__(gateways, httpx.HTTPTransport)
+
+    def send(self, request: Request, attempt: Attempt) -> Any:
         """Make one attempt. Returns the decoded answer or raises PawlError."""
-        connection = self._reuse(gateway) or self._connect(gateway, timeout)
-        is_reusable = False
+        gateway, client, owner = attempt.gateway, self.gateways.http_client, os.getpid()
+        built, connection, is_kept = self._build(request, attempt), None, False
         try:
-            connection.sock.settimeout(timeout)
-            path, headers = gateway.prefix + request.path, self.gateways.headers(request)
-            try:
-                connection.request(request.method, path, request.body, headers)
-            except (BrokenPipeError, ConnectionResetError):
-                pass  # A server that rejects a large body responds before it has read all of it.
-            response = connection.getresponse()
-            body = response.read()
-            is_reusable = not response.will_close
-        except (OSError, http.client.HTTPException) as error:
-            raise exchange_error(gateway, error) from None
-        finally:
-            if is_reusable and len(self._idle[gateway]) < IDLE_CONNECTIONS_MAX:
-                self._idle[gateway].append(connection)
+            if client:
+                response = client.send(built, stream=True, follow_redirects=False)
             else:
+                built.extensions["trace"] = _disable_nagle
+                connection = self._take(gateway, owner) or self._new(gateway)
+                response = connection.handle_request(built)
+            with contextlib.closing(response):
+                body = _Body(attempt.timeout)
+                for chunk in response.iter_bytes():
+                    if not body.wants_more_after(chunk):
+                        break
+            is_kept = connection is not None and self._keep(gateway, owner, connection)
+        except self._failures as error:
+            self._close_idle(gateway)  # Whatever broke this connection may have broken those too.
+            raise _failure(gateway, error) from error
+        finally:
+            if connection and not is_kept:
                 connection.close()
-        return decode(gateway, response.status, body)
+        return decode(gateway.url, request.form, response.status_code, response.headers, body)
 
     def close(self) -> None:
         for gateway in self._idle:
-            while connection := self._take(gateway):
-                connection.close()
+            self._close_idle(gateway)
 
-    def _take(self, gateway: Gateway) -> http.client.HTTPConnection | None:
-        try:
-            return self._idle[gateway].pop()
-        except IndexError:
-            return None
-
-    def _reuse(self, gateway: Gateway) -> http.client.HTTPConnection | None:
-        if self._pid != os.getpid():
-            self.close()  # Closes only the child's descriptors; the parent keeps its connections.
-            self._pid = os.getpid()
-        while (connection := self._take(gateway)) and _is_closed(connection.sock):
+    def _close_idle(self, gateway: Gateway) -> None:
+        while connection := self._take(gateway, os.getpid()):
             connection.close()
-        return connection
 
-    def _connect(self, gateway: Gateway, timeout: float) -> http.client.HTTPConnection:
-        timeout = min(timeout, CONNECT_TIMEOUT)
-        connection = (
-            http.client.HTTPSConnection(
-                gateway.host, gateway.port, timeout=timeout, context=self.gateways.tls
-            )
-            if gateway.is_secure
-            else http.client.HTTPConnection(gateway.host, gateway.port, timeout=timeout)
-        )
+
+class AsyncTransport(_Transport[httpx.AsyncHTTPTransport]):
+    def __init__(self, gateways: Gateways) -> None:
+        super().__init__(gateways, httpx.AsyncHTTPTransport)
+
+    async def send(self, request: Request, attempt: Attempt) -> Any:
+        """Make one attempt. Returns the decoded answer or raises PawlError."""
+        gateway, client = attempt.gateway, self.gateways.http_client
+        owner = asyncio.get_running_loop()
+        built, connection, is_kept = self._build(request, attempt), None, False
         try:
-            connection.connect()
-        except OSError as error:
-            connection.close()
-            raise connect_error(gateway, error) from None
-        return connection
+            if client:
+                response = await client.send(built, stream=True, follow_redirects=False)
+            else:
+                connection = self._take(gateway, owner) or self._new(gateway)
+                response = await connection.handle_async_request(built)
+            async with contextlib.aclosing(response):
+                body = _Body(attempt.timeout)
+                async for chunk in response.aiter_bytes():
+                    if not body.wants_more_after(chunk):
+                        break
+            is_kept = connection is not None and self._keep(gateway, owner, connection)
+        except self._failures as error:
+            await self._close_idle(gateway)
+            raise _failure(gateway, error) from error
+        finally:
+            if connection and not is_kept:
+                await connection.aclose()
+        return decode(gateway.url, request.form, response.status_code, response.headers, body)
+
+    async def close(self) -> None:
+        for gateway in self._idle:
+            await self._close_idle(gateway)
+
+    async def _close_idle(self, gateway: Gateway) -> None:
+        while connection := self._take(gateway, asyncio.get_running_loop()):
+            await connection.aclose()

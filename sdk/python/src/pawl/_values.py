@@ -1,20 +1,25 @@
 """Conversion between JSON and Python values."""
 
+import base64
+import contextlib
 import dataclasses
 import datetime
 import decimal
 import enum
 import functools
 import json
+import math
 import re
 import reprlib
 import types
 import typing
 import uuid
+from collections.abc import Collection
 from typing import Any
 
 _INTEGERS = range(-(2**63), 2**64)
 _LONG_NUMBER = re.compile(r"\d{19}")
+_NOT_FINITE = "JSON has no NaN or infinity"
 _FROM_STRING: dict[Any, Any] = {
     datetime.datetime: datetime.datetime.fromisoformat,
     datetime.date: datetime.date.fromisoformat,
@@ -23,9 +28,23 @@ _FROM_STRING: dict[Any, Any] = {
 }
 
 
+def _check_nulls(dumped: Any, original: Any) -> None:
+    """Pydantic dumps NaN and infinity as null if their field has no type."""
+    if dumped is None and isinstance(original, float) and not math.isfinite(original):
+        raise ValueError(_NOT_FINITE)
+    if isinstance(dumped, dict) and isinstance(original, dict):
+        dumped, original = list(dumped.values()), list(original.values())
+    if isinstance(dumped, list) and isinstance(original, Collection):
+        for pair in zip(dumped, original, strict=False):
+            _check_nulls(*pair)
+
+
 def _to_json(value: Any) -> Any:
     if hasattr(value, "model_dump"):
-        return value.model_dump(mode="json", by_alias=True)
+        dumped = value.model_dump(mode="json", by_alias=True)
+        with contextlib.suppress(TypeError):  # A set of models can be dumped only as JSON.
+            _check_nulls(dumped, value.model_dump(by_alias=True, warnings=False))
+        return dumped
     if dataclasses.is_dataclass(value):
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
     if isinstance(value, enum.Enum):
@@ -34,6 +53,8 @@ def _to_json(value: Any) -> Any:
         return value.isoformat()
     if isinstance(value, decimal.Decimal | uuid.UUID):
         return str(value)
+    if isinstance(value, bytes | bytearray | memoryview):
+        return base64.b64encode(bytes(value)).decode()
     raise TypeError(f"JSON has no value of type {type(value).__name__}")
 
 
@@ -59,7 +80,7 @@ def encode(value: Any) -> bytes:
     except (TypeError, ValueError, RecursionError) as error:
         reason = str(error)
         if reason.startswith("Out of range float"):
-            reason = "JSON has no NaN or infinity"
+            reason = _NOT_FINITE
     raise ValueError(f"cannot be serialised: {reason}")
 
 
@@ -140,6 +161,11 @@ def convert(value: Any, target: Any, path: str) -> Any:
             return _FROM_STRING[kind](str(value)) if kind in _FROM_STRING else kind(value)
         except (ValueError, ArithmeticError):
             pass
+    elif kind in (bytes, bytearray):
+        try:
+            return kind(base64.b64decode(value, validate=True))
+        except (TypeError, ValueError):
+            raise ValueError(f"{path} must be base64, not {reprlib.repr(value)}") from None
     elif kind is float and type(value) is int:
         return float(value)
     elif kind is int and type(value) is float and value.is_integer():

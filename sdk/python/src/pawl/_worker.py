@@ -9,28 +9,39 @@ import ssl
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future
-from typing import Any, Self, TypeVar
+from typing import Any, Literal, Self, TypeVar
+
+import httpx
 
 from pawl._gateways import Gateways, Settings
-from pawl._handlers import Executor, Handler, log
+from pawl._handlers import Executor, Handler
 from pawl._held import HeldSteps
+from pawl._logs import log
+from pawl._middleware import Middleware, check
 from pawl._session import Session
 from pawl._step import Step
 
 Function = TypeVar("Function", bound=Callable[[Step[Any]], Any])
+_Middleware = TypeVar("_Middleware", bound=Middleware[Step[Any]])
+State = Literal["starting", "serving", "reconnecting", "draining", "stopped", "failed"]
 
 _CONCURRENCY_MAX = 4096
+_TOKEN_INTERVAL = 1.0
 _CANCEL_TIMEOUT = 2.0
 _LEAVE_TIMEOUT = 3.0
 
 
 class _Run:
-    """One session of a worker, supervised by a thread of its own until `done` is resolved."""
+    """One run of a worker, supervised by a thread of its own until `done` is resolved.
+
+    The last of its sessions takes steps. Any others have an older token, and are draining.
+    """
 
     def __init__(self, worker: "Worker", loop: asyncio.AbstractEventLoop | None) -> None:
-        gateways = Gateways(worker._settings)
+        gateways = self._gateways = Gateways(worker._settings)
+        token = gateways.token.read()
         handlers = dict(worker._handlers)
         self.done: Future[None] = Future()
         self.is_finished = False
@@ -43,24 +54,73 @@ class _Run:
         if loop is None and any(handler.is_async for handler in handlers.values()):
             loop = self._own_loop = asyncio.new_event_loop()
             threading.Thread(target=self._run_loop, name="pawl-loop", daemon=True).start()
-        self._held = HeldSteps(on_idle=lambda: self._changes.put(None))
-        self._executor = Executor(handlers, self._held, worker._concurrency, loop)
-        description = {
+        self._sessions: list[Session] = []
+        self._has_token_failed = False
+        self._executor = Executor(
+            handlers, tuple(worker._middleware), lambda: sum(len(s.held) for s in self._sessions),
+            worker._concurrency, loop,
+        )
+        self._description = {
             "types": list(handlers), "slots": worker._concurrency, "program": worker._name,
             "version": worker._version,
         }
-        self._session = Session(gateways, self._held, self._executor, description, self._fail)
         log.info("serving %s in namespace %s", ", ".join(handlers), gateways.namespace)
-        self._session.start()
+        self._open_session(token)
         threading.Thread(target=self._supervise, name="pawl-worker", daemon=True).start()
+
+    @property
+    def state(self) -> State:
+        session = self._sessions[-1]
+        if self._error:
+            return "failed"
+        if self._stops:
+            return "stopped" if self.is_finished else "draining"
+        if not session.has_served:
+            return "starting"
+        return "reconnecting" if session.error else "serving"
+
+    @property
+    def error(self) -> Exception | None:
+        return self._error or (None if self._stops else self._sessions[-1].error)
 
     def stop(self, *, hurry: bool = False) -> None:
         """Start the drain. With `hurry`, end a drain that has already started."""
         self._stops = self._stops + 1 if hurry else max(self._stops, 1)
         self._changes.put(None)
 
-    def _fail(self, error: Exception) -> None:
-        if not self._held.is_closed and self._error is None:
+    def _open_session(self, token: str) -> None:
+        held = HeldSteps(on_idle=lambda: self._changes.put(None))
+        session = Session(self._gateways, token, held, self._executor, self._description,
+                          lambda error: self._fail(held, error))
+        for previous in self._sessions[-1:]:
+            session.has_served, session.error = previous.has_served, previous.error
+            previous.held.drain()
+        self._sessions = [*self._sessions, session]
+        session.start()
+
+    def _follow_token(self) -> None:
+        try:
+            token = self._gateways.token.read()
+        except Exception as error:
+            if not self._has_token_failed:
+                log.warning("cannot read the token, keeping the current one: %s", error)
+            self._has_token_failed = True
+        else:
+            self._has_token_failed = False
+            if token != self._sessions[-1].token:
+                log.info("the token has changed; polling under a new worker ID")
+                self._open_session(token)
+        for session in self._sessions[:-1]:
+            if session.held.is_idle() or session.is_rejected:
+                session.held.cancel_handlers()
+                session.leave(_LEAVE_TIMEOUT)
+                self._sessions = [other for other in self._sessions if other is not session]
+
+    def _is_idle(self) -> bool:
+        return all(session.held.is_idle() for session in self._sessions)
+
+    def _fail(self, held: HeldSteps, error: Exception) -> None:
+        if not held.is_closed and self._error is None:
             log.error("the worker stops: %s", error)
             self._error = error
             self._changes.put(None)
@@ -70,23 +130,28 @@ class _Run:
         with contextlib.closing(self._own_loop):
             self._own_loop.run_forever()
 
-    def _wait(self, is_over: Callable[[], object], timeout: float) -> None:
+    def _wait(self, is_over: Callable[[], object], timeout: float) -> bool:
         deadline = time.monotonic() + timeout
         while not is_over() and (remaining := deadline - time.monotonic()) > 0:
             with contextlib.suppress(queue.Empty):
                 self._changes.get(timeout=min(remaining, 3600))
+        return bool(is_over())
 
     def _supervise(self) -> None:
-        held = self._held
+        interval = _TOKEN_INTERVAL if self._gateways.token.can_change else float("inf")
         try:
-            self._wait(lambda: self._stops or self._error, float("inf"))
-            held.drain()
+            while not self._wait(lambda: self._stops or self._error, interval):
+                self._follow_token()
+            for session in self._sessions:
+                session.held.drain()
             self._wait(
-                lambda: held.is_idle() or self._stops > 1 or self._error, self._drain_timeout
+                lambda: self._is_idle() or self._stops > 1 or self._error, self._drain_timeout
             )
-            held.cancel_handlers()
-            self._wait(held.is_idle, _CANCEL_TIMEOUT)
-            self._session.leave(_LEAVE_TIMEOUT)
+            for session in self._sessions:
+                session.held.cancel_handlers()
+            self._wait(self._is_idle, _CANCEL_TIMEOUT)
+            for session in self._sessions:
+                session.leave(_LEAVE_TIMEOUT)
             self._executor.close()
             if self._own_loop:
                 self._own_loop.call_soon_threadsafe(self._own_loop.stop)
@@ -124,36 +189,64 @@ def _on_signals(action: Callable[[], None], is_wanted: bool) -> Iterator[None]:
 class Worker:
     """Executes the steps of one namespace.
 
-    `url`, `token` and `namespace` default to `PAWL_URL`, `PAWL_TOKEN` and `PAWL_NAMESPACE`, which
-    are read when the worker starts. `concurrency` is the number of steps that it holds at once.
+    `url`, `token` and `namespace` default to `PAWL_URL`, `PAWL_TOKEN` or `PAWL_TOKEN_FILE`, and
+    `PAWL_NAMESPACE`, which are read when the worker starts. A token function or file is read again
+    every second. `concurrency` is the number of steps that the worker holds at once.
     When it stops, handlers have `drain_timeout` seconds to finish. `name` and `version` appear in
     `pawl worker ls`.
 
     As a context manager, the worker runs in the background and drains at the end of the block.
+    It installs no signal handlers then. With `async with`, coroutines run on the current loop.
     """
 
     def __init__(
         self,
         url: str | Sequence[str] | None = None,
         *,
-        token: str | None = None,
+        token: str | Callable[[], str] | None = None,
         namespace: str | None = None,
         tls: ssl.SSLContext | None = None,
         concurrency: int = 16,
         drain_timeout: float = 25.0,
         name: str | None = None,
         version: str = "",
+        headers: Mapping[str, str] | None = None,
+        http_client: httpx.Client | None = None,
     ) -> None:
         if not 1 <= concurrency <= _CONCURRENCY_MAX:
             raise ValueError(f"concurrency must be 1 to {_CONCURRENCY_MAX}, not {concurrency}")
-        self._settings = Settings(url, token, namespace, tls)
+        self._settings = Settings(url, token, namespace, tls, headers, http_client)
+        self._settings.check(httpx.Client)
         self._concurrency = concurrency
         self._drain_timeout = drain_timeout
         self._name = name or os.path.basename(sys.argv[0] if sys.argv else "") or "python"
         self._version = version
         self._handlers: dict[str, Handler] = {}
+        self._middleware: list[Middleware[Step[Any]]] = []
         self._run: _Run | None = None
         self._is_stop_pending = False
+
+    @property
+    def state(self) -> State:
+        """What the worker is doing. It is ready only while it is `"serving"`."""
+        return self._run.state if self._run else "stopped"
+
+    @property
+    def error(self) -> Exception | None:
+        """Why the worker has failed, or why it cannot poll."""
+        return self._run.error if self._run else None
+
+    def use(self, middleware: _Middleware) -> _Middleware:
+        """Run a generator function around every handler. The first one added is the outermost.
+
+        It receives the step and yields once. The `yield` returns the output, or raises the error.
+        A return value other than None replaces the output.
+        """
+        check(middleware)
+        if self._is_running():
+            raise RuntimeError("cannot add middleware to a running worker")
+        self._middleware.append(middleware)
+        return middleware
 
     def step(self, type: str) -> Callable[[Function], Function]:
         """Return a decorator that registers the handler of a step type and leaves it unchanged.
@@ -190,7 +283,7 @@ class Worker:
     async def run_async(self, *, handle_signals: bool = True) -> None:
         """Like `run`, but with `async def` handlers on the current loop. Drains when cancelled.
 
-        Pass `handle_signals=False` inside a server that handles signals itself.
+        Inside a server that handles signals itself, use `async with worker` instead.
         """
         with _on_signals(self._signalled, handle_signals):
             run = self._start(asyncio.get_running_loop())
@@ -220,6 +313,15 @@ class Worker:
         assert self._run
         self._run.stop()
         self._run.done.result()
+
+    async def __aenter__(self) -> Self:
+        self._start(asyncio.get_running_loop())
+        return self
+
+    async def __aexit__(self, *_exception: object) -> None:
+        assert self._run
+        self._run.stop()
+        await asyncio.shield(asyncio.wrap_future(self._run.done))
 
     def _is_running(self) -> bool:
         return self._run is not None and not self._run.is_finished

@@ -1,9 +1,12 @@
-"""Helpers for the tests of programs that use pawl. With pytest, use the fixture `pawl_dev`."""
+"""Helpers for the tests of programs that use pawl. With pytest, use the fixtures `pawl_dev` and
+`pawl_namespace`."""
 
 import contextlib
 import datetime
 import json
 import os
+import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -13,11 +16,49 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import TypeVar
 
+from pawl import types as api
+from pawl._client import Client
 from pawl._step import Step
 
-__all__ = ["DevCluster", "dev_cluster", "make_step"]
+__all__ = ["DevCluster", "Namespace", "dev_cluster", "make_step"]
 
 _Input = TypeVar("_Input")
+# Enough of YAML, and thus of JSON, to find `namespace` in the mapping that is the value of a key.
+_KEY = re.compile(r"""(?<![\w-])(document|workflow)["']?[ \t]*:(?:\s|#.*)*""")
+_MEMBER = r"""(?<![\w-])["']?namespace["']?\s*:\s*["']?(?P<name>[A-Za-z0-9-]+)["']?"""
+_FLOW_TOKEN = re.compile(rf"""{_MEMBER}|[{{}}]|"(?:\\.|[^"\\])*"|(?<!\w)'[^']*'|(?<!\S)#.*""")
+_BLOCK_LINE = re.compile(rf"^(?P<indent> *)(?:{_MEMBER}|[^#\s])", re.MULTILINE)
+
+
+def _namespace_member(text: str, start: int) -> re.Match[str] | None:
+    """Find the member `namespace` of the mapping that begins at `start`."""
+    if text.startswith("{", start):
+        depth = 0
+        for token in _FLOW_TOKEN.finditer(text, start):
+            depth += {"{": 1, "}": -1}.get(token[0], 0)
+            if depth == 0:
+                break
+            if depth == 1 and token["name"]:
+                return token
+        return None
+    line_start = text.rfind("\n", 0, start) + 1
+    for line in _BLOCK_LINE.finditer(text, line_start):
+        if len(line["indent"]) < start - line_start:
+            break
+        if len(line["indent"]) == start - line_start and line["name"]:
+            return line
+    return None
+
+
+def _moved(text: str, namespace: str) -> str:
+    members = [(key[1], member) for key in _KEY.finditer(text)
+               if (member := _namespace_member(text, key.end()))]
+    # A schema also has the key `document`, but no member `namespace` directly under it.
+    own = next((member["name"] for key, member in members if key == "document"), None)
+    spans = {member.span("name") for _, member in members if member["name"] == own}
+    for start, end in sorted(spans, reverse=True):
+        text = text[:start] + namespace + text[end:]
+    return text
 
 
 def make_step(
@@ -49,6 +90,21 @@ class DevCluster:
 
     url: str
     token: str = field(repr=False)
+
+
+class Namespace:
+    """A new namespace for one test. Pass `name` to workers, and close `client` at the end."""
+
+    def __init__(self, cluster: DevCluster) -> None:
+        self.name = f"test-{uuid.uuid4().hex[:12]}"
+        self.client = Client(cluster.url, token=cluster.token, namespace=self.name)
+
+    def deploy(self, definition: str | os.PathLike[str]) -> api.Deployment:
+        """Like `Client.deploy`, but move the definition and its children into this namespace."""
+        text = definition if isinstance(definition, str) else (
+            pathlib.Path(definition).read_text(encoding="utf-8-sig")
+        )
+        return self.client.deploy(_moved(text, self.name))
 
 
 @contextlib.contextmanager

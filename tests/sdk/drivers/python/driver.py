@@ -1,18 +1,70 @@
 """The Python SDK behind the driver contract. Its commands alternate between the two clients."""
 import asyncio
+import atexit
+import contextvars
+import datetime
 import inspect
 import itertools
 import json
 import os
+import pathlib
 import sys
 import threading
 import time
+from dataclasses import dataclass
 
 import pawl
 
+OPTIONS = {'headers': json.loads(os.environ.get('DRIVER_HEADERS', '{}'))}
+if 'DRIVER_TOKEN_FROM' in os.environ:
+    OPTIONS['token'] = pathlib.Path(os.environ['DRIVER_TOKEN_FROM']).read_text
+TENANT = contextvars.ContextVar('tenant', default=None)
+CYCLE = []
+CYCLE.append(CYCLE)
+UNSERIALISABLE = {'nan': float('nan'), 'set': {1}, 'cycle': CYCLE, 'date': datetime.timedelta(1)}
+
+
+@dataclass
+class Binary:
+    data: bytes
+
+
+def wrapping(name):
+    def middleware(step):
+        output = yield
+        return {name: output} if step.type == 'wrapped' else output
+    return middleware
+
+
+def name_operation(call):
+    call.headers['X-Operation'] = call.operation
+    yield
+
+
+def watch_states(worker, path):
+    states, lock = [], threading.Lock()
+
+    def look():
+        with lock:
+            if (state := worker.state) not in states[-1:]:
+                states.append(state)
+                with open(path, 'a') as file:
+                    print(state, file=file)
+
+    def watch():
+        while True:
+            look()
+            time.sleep(0.01)
+    threading.Thread(target=watch, daemon=True).start()
+    atexit.register(look)
+
 
 def make_worker(ledger, concurrency, drain_ms):
-    worker = pawl.Worker(concurrency=concurrency, drain_timeout=drain_ms / 1000)
+    worker = pawl.Worker(concurrency=concurrency, drain_timeout=drain_ms / 1000, **OPTIONS)
+    worker.use(wrapping('outer'))
+    worker.use(wrapping('inner'))
+    if 'DRIVER_STATES' in os.environ:
+        watch_states(worker, os.environ['DRIVER_STATES'])
     descriptor = os.open(ledger, os.O_WRONLY | os.O_APPEND | os.O_CREAT)
 
     def write(**line):
@@ -35,8 +87,19 @@ def make_worker(ledger, concurrency, drain_ms):
         raise pawl.StepError(**begin(step))
 
     @worker.step('throw')
-    def throw(step):
-        raise RuntimeError(begin(step)['message'])
+    def explode(step):
+        cause = begin(step).get('cause')
+        raise RuntimeError(step.input['message']) from (OSError(cause) if cause else None)
+
+    @worker.step('bytes')
+    def reverse(step: pawl.Step[Binary]):
+        return Binary(begin(step).data[::-1])
+
+    @worker.step('context')
+    def context(step):
+        before = TENANT.get()
+        TENANT.set(begin(step)['tenant'])
+        return {'before': before}
 
     @worker.step('hold')
     def hold(step):
@@ -58,7 +121,9 @@ def make_worker(ledger, concurrency, drain_ms):
         return {'fence': step.fence}
 
     worker.step('echo')(begin)
-    worker.step('unserialisable')(lambda step: (begin(step), {'value': float('nan')})[1])
+    worker.step('unserialisable')(
+        lambda step: {'value': UNSERIALISABLE[begin(step).get('kind', 'nan')]})
+    worker.step('wrapped')(lambda step: (begin(step), pawl.log_fields())[1])
     worker.step('large')(lambda step: 'x' * begin(step)['bytes'])
     return worker
 
@@ -95,9 +160,12 @@ async def execute(client, command):
         return await call(client.deploy, command['source'])
     if op == 'start':
         workflow = await call(client.start, command['definition'], input=value,
-                              id=command.get('workflowId'),
+                              id=command.get('workflowId'), on_conflict=command.get('onConflict'),
                               idempotency_key=command.get('idempotencyKey'))
-        return {'workflowId': workflow.id, 'run': workflow.run}
+        return {'workflowId': workflow.id, 'run': workflow.run, 'status': workflow.status,
+                'existing': workflow.existing, 'error': workflow.error}
+    if op == 'request':
+        return await call(client.request, command['method'], command['path'])
     if op == 'publish':
         return await call(client.publish, command['type'], value)
     if op == 'search':
@@ -120,12 +188,16 @@ async def answer(client, command):
     except Exception as error:
         line = {'error': {'code': getattr(error, 'code', 'LOCAL'), 'message': repr(error),
                           'outcome': getattr(error, 'outcome', 'none'),
-                          'problem': getattr(error, 'problem', None)}}
+                          'problem': getattr(error, 'problem', None),
+                          'cause': error.__cause__ and repr(error.__cause__)}}
     print(json.dumps({'id': command['id'], **line}), flush=True)
 
 
 async def serve_commands(timeout_ms):
-    clients = [kind(timeout=timeout_ms / 1000) for kind in (pawl.Client, pawl.AsyncClient)]
+    clients = [kind(timeout=timeout_ms / 1000, **OPTIONS)
+               for kind in (pawl.Client, pawl.AsyncClient)]
+    for client in clients:
+        client.use(name_operation)
     async with asyncio.TaskGroup() as tasks:
         while line := await call(sys.stdin.readline):
             command = json.loads(line)

@@ -1,0 +1,61 @@
+"""Turns the exception of a handler into the error of its step."""
+
+import itertools
+import math
+import os
+import traceback
+from collections.abc import Iterator
+from typing import Any
+
+from pawl._errors import StepError
+
+_STRING_BYTES_MAX = 8192
+_MESSAGE_BYTES_MAX = 2048
+_CAUSE_BYTES_MAX = 256
+_CAUSES_MAX = 8
+_FRAMES_MAX = 20
+_PACKAGE = os.path.dirname(__file__)
+
+
+def _printable(value: object, size: int = _STRING_BYTES_MAX) -> str:
+    return str(value).encode(errors="backslashreplace")[:size].decode(errors="ignore")
+
+
+def _causes(error: BaseException) -> Iterator[BaseException]:
+    found = [error]
+    for effect in found:
+        direct = effect.__cause__ or (None if effect.__suppress_context__ else effect.__context__)
+        members = effect.exceptions if isinstance(effect, BaseExceptionGroup) else ()
+        for cause in (*members, direct):
+            if cause is not None and not any(cause is known for known in found):
+                found.append(cause)
+                yield cause
+
+
+def _detail(error: BaseException) -> str:
+    lines = [_printable(error, _MESSAGE_BYTES_MAX) or type(error).__name__]
+    for cause in itertools.islice(_causes(error), _CAUSES_MAX):
+        lines.append(_printable(f"Caused by: {type(cause).__name__}: {cause}", _CAUSE_BYTES_MAX))
+    # Innermost first, so that the size limit cuts the outer frames.
+    frames = [
+        f'  File "{frame.f_code.co_filename}", line {line}, in {frame.f_code.co_name}'
+        for frame, line in traceback.walk_tb(error.__traceback__)
+        if os.path.dirname(frame.f_code.co_filename) != _PACKAGE
+    ][::-1]
+    return "\n".join([*lines, "", "Traceback (most recent call first):", *frames[:_FRAMES_MAX]])
+
+
+def problem(error: BaseException) -> dict[str, Any]:
+    """Return the `error` of a report."""
+    if not isinstance(error, StepError):
+        error = StepError(_detail(error), status=500, title=type(error).__name__)
+    members: dict[str, Any] = {"type": _printable(error.type), "retryable": bool(error.retryable)}
+    if error.title:
+        members["title"] = _printable(error.title)
+    if error.detail:
+        members["detail"] = _printable(error.detail)
+    if error.status is not None:
+        members["status"] = error.status
+    if error.retry_after is not None:
+        members["retryAfterMs"] = max(math.ceil(error.retry_after * 1000), 0)
+    return members

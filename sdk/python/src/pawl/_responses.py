@@ -1,0 +1,98 @@
+"""Whether a response is pawl's, and what it means. This module does no I/O."""
+
+import datetime
+import email.utils
+import json
+import ssl
+import time
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
+
+from pawl._errors import PawlError, WorkflowFailed
+
+Form = Callable[[dict[str, Any]], bool]
+"""Recognises the answer to a request."""
+
+EXCERPT_BYTES = 200
+
+
+def having(*names: str) -> Form:
+    """Return the form of an answer that has these members."""
+    required = frozenset(names)
+    return lambda answer: answer.keys() >= required
+
+
+def _chain(error: BaseException | None) -> Iterator[BaseException]:
+    seen: list[BaseException] = []
+    while error is not None and error not in seen:
+        seen.append(error)
+        yield error
+        error = error.__cause__ or error.__context__
+
+
+def is_untrusted(error: BaseException) -> bool:
+    """Return whether the error comes from the verification of a certificate."""
+    return any(isinstance(cause, ssl.SSLCertVerificationError) for cause in _chain(error))
+
+
+def _retry_after(headers: Mapping[str, str]) -> float | None:
+    text = headers.get("Retry-After", "")
+    if text.isascii() and text.isdigit():
+        return float(text)
+    try:
+        date = email.utils.parsedate_to_datetime(text)
+    except (ValueError, OverflowError):
+        return None
+    return max(date.replace(tzinfo=date.tzinfo or datetime.UTC).timestamp() - time.time(), 0)
+
+
+def _is_marked(status: int, headers: Mapping[str, str]) -> bool:
+    return "Pawl-Api" in headers or (  # Release 0.2.0 does not send that header.
+        "no-store" in headers.get("Cache-Control", "")
+        and (status == 204 or "nosniff" in headers.get("X-Content-Type-Options", ""))
+    )
+
+
+def _is_problem(value: Any) -> bool:
+    kinds = {"code": str, "outcome": str, "retryable": bool}
+    return isinstance(value, dict) and all(isinstance(value.get(k), kinds[k]) for k in kinds)
+
+
+def decode(
+    url: str, form: Form | None, status: int, headers: Mapping[str, str], body: bytes | bytearray
+) -> Any:
+    """Return the value of a response, or raise its error. `form` is None for any route."""
+    try:
+        value = json.loads(body)
+    except (ValueError, RecursionError):
+        value = None
+    is_success = 200 <= status < 300
+    if is_success and isinstance(value, dict) and form and form(value):
+        return value
+    if is_success and not form and _is_marked(status, headers):
+        if status == 204 or isinstance(value, dict):
+            return value
+        if "Pawl-Api" in headers and "json" not in (kind := headers.get("Content-Type", "json")):
+            raise PawlError(f"{url} answered with {kind}, and request() returns only JSON",
+                            code="NETWORK", outcome="unknown", status=status)
+    if status >= 400 and _is_problem(value):
+        raise (WorkflowFailed if value["code"] == "WORKFLOW_FAILED" else PawlError)(
+            value.get("detail") or value.get("title", ""),
+            code=value["code"],
+            outcome=value["outcome"] if value["outcome"] in ("none", "accepted") else "unknown",
+            retryable=value["retryable"],
+            status=status,
+            response=value,
+            retry_after=_retry_after(headers),
+        )
+    # Not even a 404 proves that the request had no effect: a proxy may have tried two backends.
+    location = f" (Location: {headers['Location']})" if "Location" in headers else ""
+    raise PawlError(
+        f"{url} returned HTTP {status}{location} without an answer of the pawl API: "
+        f"{body[:EXCERPT_BYTES].decode(errors='replace')!r}",
+        code="NETWORK",
+        outcome="unknown",
+        retryable=True,
+        status=status,
+        retry_after=_retry_after(headers),
+    )
