@@ -74,8 +74,8 @@ def test_framing_and_sizes(test):
                     ['Transfer-Encoding: gzip, chunked'], ['Transfer-Encoding : chunked'],
                     ['Authorization: Bearer other']):
         connection = post(gateway, *headers, body=chunked + b'GET /livez HTTP/1.0\r\n\r\n')
-        check_problem(read_response(connection), 400, 'INVALID')
-        assert is_closed(connection), headers
+        # libmicrohttpd 1.0 rejects some of these itself, without a problem document.
+        assert read_response(connection).status == 400 and is_closed(connection), headers
     assert read_response(post(gateway, 'Content-Length: -1')).status == 400
     assert len(gateway.get(f'{SHOP}/workflows').json['workflows']) == 1
 

@@ -23,6 +23,8 @@ def certify(test, name, issuer=None, purpose=None, key='ec -pkeyopt ec_paramgen_
         words += ['-CA', f'{issuer}.pem', '-CAkey', f'{issuer}.key',
                   '-addext', 'subjectAltName=IP:127.0.0.1', '-addext', 'basicConstraints=CA:FALSE',
                   '-addext', f'extendedKeyUsage={purpose}']
+    else:
+        words += ['-addext', 'keyUsage=keyCertSign']  # Python 3.13 requires it of an authority
     subprocess.run(words, cwd=test.directory, check=True, capture_output=True)
 
 
