@@ -1,25 +1,28 @@
 package pawl
 
-import "sync"
+import (
+	"bytes"
+	"sync"
+)
 
 // Larger buffers are not reused, so that one large payload does not stay in memory.
 const pooledBytesMax = 1 << 20
 
-// bufferPool holds the buffers of requests and responses.
+// bufferPool holds the buffers of responses.
 type bufferPool struct{ pool sync.Pool }
 
 var buffers bufferPool
 
 // take returns an empty buffer.
-func (p *bufferPool) take() *[]byte {
-	if buffer, ok := p.pool.Get().(*[]byte); ok {
+func (p *bufferPool) take() *bytes.Buffer {
+	if buffer, ok := p.pool.Get().(*bytes.Buffer); ok {
 		return buffer
 	}
-	return new([]byte)
+	return new(bytes.Buffer)
 }
 
-func (p *bufferPool) give(buffer *[]byte) {
-	if *buffer = (*buffer)[:0]; cap(*buffer) <= pooledBytesMax {
+func (p *bufferPool) give(buffer *bytes.Buffer) {
+	if buffer.Reset(); buffer.Cap() <= pooledBytesMax {
 		p.pool.Put(buffer)
 	}
 }

@@ -2,8 +2,8 @@ package pawl
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
+	"log"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -36,7 +36,9 @@ func Traceparent(traceparent string) CallOption {
 
 // call is a request that is tried on the gateways in turn, under one idempotency key.
 type call struct {
+	operation        string
 	method, path     string
+	members          []string // identify the answer
 	query            url.Values
 	body             any
 	yaml             []byte // a body that is not JSON
@@ -56,12 +58,13 @@ func queryOf(pairs ...string) url.Values {
 	return query
 }
 
+// attempt returns the request without its headers and timeout.
 func (c *call) attempt() (attempt, error) {
-	a := attempt{method: c.method, path: c.path}
+	a := attempt{method: c.method, path: c.path, members: c.members, body: c.yaml}
 	if !isPrintable(c.key) || !isPrintable(c.traceparent) {
 		return a, invalid("an idempotency key or a traceparent must be printable ASCII")
 	}
-	if line := c.method + c.path; !isPrintable(line) || strings.Contains(line, " ") {
+	if line := c.method + c.path; !isPrintable(line) || strings.ContainsAny(line, " #") {
 		return a, invalid("the method must be one word, and the path must be percent-encoded")
 	}
 	if c.method == http.MethodPost && c.path == "workflows" {
@@ -72,31 +75,40 @@ func (c *call) attempt() (attempt, error) {
 			a.path += "?timedKey=true" // a start has no other query
 		}
 	}
-	if c.method != http.MethodGet {
-		if c.key == "" {
-			c.key = newUUID()
-		}
-		a.headers += "Idempotency-Key: " + c.key + "\r\n"
-	}
-	if c.traceparent != "" {
-		a.headers += "Traceparent: " + c.traceparent + "\r\n"
-	}
-	if c.wait > 0 {
-		a.headers += "Prefer: wait=" + strconv.Itoa(int(c.wait/time.Second)) + "\r\n"
+	if c.method != http.MethodGet && c.key == "" {
+		c.key = newUUID()
 	}
 	if len(c.query) > 0 {
 		a.path += "?" + c.query.Encode()
 	}
-	if c.yaml != nil {
-		a.body, a.headers = c.yaml, a.headers+"Content-Type: application/yaml\r\n"
-	} else if c.body != nil {
-		a.headers += jsonHeader
+	if c.body != nil {
 		var err error
-		if a.body, err = json.Marshal(c.body); err != nil {
-			return a, invalid("the request cannot be serialised: " + err.Error())
+		if a.body, err = encode(c.body); err != nil {
+			return a, invalidBecause("the request cannot be serialised", err)
 		}
 	}
 	return a, nil
+}
+
+// headers returns the headers of one attempt.
+func (c *call) headers(extra http.Header, token string, wait time.Duration) http.Header {
+	contentType := ""
+	if c.yaml != nil {
+		contentType = "application/yaml"
+	} else if c.body != nil {
+		contentType = "application/json"
+	}
+	headers := requestHeaders(extra, token, contentType)
+	if c.method != http.MethodGet {
+		headers["Idempotency-Key"] = []string{c.key}
+	}
+	if c.traceparent != "" {
+		headers["Traceparent"] = []string{c.traceparent}
+	}
+	if wait > 0 {
+		headers["Prefer"] = []string{"wait=" + strconv.Itoa(int(wait/time.Second))}
+	}
+	return headers
 }
 
 // do makes a call and returns its response.
@@ -116,37 +128,83 @@ func (c *Client) do(ctx context.Context, request call, out any, opts []CallOptio
 	if err != nil {
 		return err
 	}
-	deadline, outcome := time.Now().Add(c.timeout), OutcomeNone
-	for failures := 1; ; failures++ {
-		if request.persistent {
-			deadline = time.Now().Add(time.Hour)
+	if len(c.middleware) == 0 {
+		return c.retry(ctx, &request, a, c.gateways.headers, out)
+	}
+	described := &Call{
+		Operation: request.operation, Namespace: c.gateways.namespace, Method: request.method,
+		Path: request.path, Headers: c.gateways.headers.Clone(),
+	}
+	if request.traceparent != "" {
+		described.Headers.Set("Traceparent", request.traceparent)
+	}
+	invoked := request // a copy, so that a call without middleware stays on the stack
+	invoked.traceparent = ""
+	return wrap(Invoker(func(ctx context.Context, changed *Call) error {
+		if err := checkHeaders(changed.Headers); err != nil {
+			return err
 		}
-		a.timeout = shorter(attemptTimeout, time.Until(deadline)) + request.wait
-		failure := c.gateways.send(ctx, a, out)
-		if failure == nil {
-			return nil
-		}
-		if request.method != http.MethodGet && failure.Outcome == OutcomeUnknown {
-			outcome = OutcomeUnknown
-		}
-		pause := c.gateways.backoff(failures)
-		if failure.RetryAfter > pause {
-			pause = failure.RetryAfter
-		}
-		hasTime := time.Until(deadline)-pause > shorter(c.timeout/2, attemptTimeoutMin)
-		if failure.Retryable && failure.Code != "QUOTA" && hasTime {
-			if sleep(ctx, pause); ctx.Err() == nil {
-				continue
-			}
-			failure.cause = ctx.Err()
-		}
-		// A gateway of release 0.2.0 reports no effect for a start whose run failed.
-		if request.method != http.MethodGet && failure.Code == "WORKFLOW_FAILED" {
-			failure.Outcome = OutcomeAccepted
-		} else if failure.Outcome != OutcomeAccepted {
-			failure.Outcome = outcome
-		}
-		failure.IdempotencyKey = request.key
+		return c.retry(ctx, &invoked, a, changed.Headers, out)
+	}), c.middleware)(ctx, described)
+}
+
+// retry makes attempts until one succeeds, an error is final, or the time is up.
+func (c *Client) retry(ctx context.Context, r *call, a attempt, extra http.Header, out any) error {
+	token, failure := c.gateways.tokens.get(ctx)
+	if failure != nil {
 		return failure
 	}
+	deadline, freeWait := time.Now().Add(c.timeout), r.wait
+	outcome, retries := OutcomeNone, c.gateways.retries()
+	hasRenewed, hasWarned := false, false
+	for {
+		a.timeout = shorter(attemptTimeout, c.timeout/3)
+		if !r.persistent {
+			a.timeout = shorter(a.timeout, time.Until(deadline))
+		}
+		if r.wait > 0 {
+			a.wait = longer(time.Second, c.gateways.allowedWait(r.wait).Truncate(time.Second))
+			a.timeout += a.wait
+		}
+		a.headers = r.headers(extra, token, a.wait)
+		sent := time.Now()
+		if failure = c.gateways.send(ctx, a, out); failure == nil {
+			return nil
+		}
+		// The timeout does not count one wait, so that a call can follow up on a wait that broke.
+		waited := shorter(time.Since(sent), freeWait)
+		deadline, freeWait = deadline.Add(waited), freeWait-waited
+		if r.method != http.MethodGet && failure.Outcome == OutcomeUnknown {
+			outcome = OutcomeUnknown
+		}
+		pause := retries.pauseAfter(failure)
+		isTransient := failure.Retryable && failure.Code != "QUOTA" && !retries.isUntrusted()
+		// An idempotency key belongs to a credential. Under another, the call could act twice.
+		if failure.Code == "UNAUTHENTICATED" && outcome == OutcomeNone && !hasRenewed {
+			if next, err := c.gateways.tokens.get(ctx); err == nil && next != token {
+				token, hasRenewed = next, true
+				continue
+			}
+		}
+		hasTime := time.Until(deadline)-pause > shorter(c.timeout/4, attemptTimeoutMin)
+		if !isTransient || (!hasTime && !r.persistent) {
+			break
+		}
+		if !hasWarned && time.Now().After(deadline) && ctx.Err() == nil {
+			log.Printf("pawl: %s keeps waiting for a gateway: %v", r.operation, failure)
+			hasWarned = true
+		}
+		if sleep(ctx, pause); ctx.Err() != nil {
+			failure.cause = ctx.Err()
+			break
+		}
+	}
+	// A gateway of release 0.2.0 reports no effect for a start whose run failed.
+	if r.method != http.MethodGet && failure.Code == "WORKFLOW_FAILED" {
+		failure.Outcome = OutcomeAccepted
+	} else if failure.Outcome != OutcomeAccepted {
+		failure.Outcome = outcome
+	}
+	failure.IdempotencyKey = r.key
+	return failure
 }

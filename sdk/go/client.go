@@ -22,8 +22,9 @@ type ClientOptions struct {
 // Client starts, inspects and repairs the workflows of one namespace. It is safe for concurrent
 // use. A failed call returns an [*Error].
 type Client struct {
-	gateways *gateways
-	timeout  time.Duration
+	gateways   *gateways
+	timeout    time.Duration
+	middleware []ClientMiddleware
 }
 
 // NewClient validates the options. It does not contact a gateway.
@@ -38,30 +39,42 @@ func NewClient(options ClientOptions) (*Client, error) {
 	return &Client{gateways: gateways, timeout: options.Timeout}, nil
 }
 
-// Close closes the idle connections.
+// Close closes the idle connections, except those of a Connection.HTTPClient.
 func (c *Client) Close() { c.gateways.closeIdle() }
 
 // Deploy deploys the YAML or JSON text of a definition.
 func (c *Client) Deploy(ctx context.Context, source []byte) (*api.Deployment, error) {
-	request := call{method: http.MethodPost, path: "definitions", yaml: append([]byte{}, source...)}
+	request := call{
+		operation: "deploy", method: http.MethodPost, path: "definitions", members: deploymentMembers,
+		yaml: append([]byte{}, source...),
+	}
 	return do[api.Deployment](ctx, c, request)
 }
 
-// Start starts a workflow, and returns once the start is durable.
+// Start starts a workflow, and returns once the start is durable. The run may have failed already,
+// so check the handle's Status.
 func (c *Client) Start(ctx context.Context, r api.StartRequest, opts ...CallOption) (*Workflow, error) {
-	request := call{method: http.MethodPost, path: "workflows", body: &r}
+	request := call{
+		operation: "start", method: http.MethodPost, path: "workflows", members: startMembers, body: &r,
+	}
 	started, err := do[api.StartedWorkflow](ctx, c, request, opts...)
 	if err != nil {
 		return nil, err
 	}
-	return &Workflow{ID: started.WorkflowID, Run: started.Run, client: c}, nil
+	return &Workflow{
+		ID: started.WorkflowID, Run: started.Run, client: c,
+		Status: started.Status, Error: started.Error, Existing: started.Existing,
+	}, nil
 }
 
 // Execute starts a workflow and waits for its output, in one request if it finishes soon.
 func Execute[Output any](
 	ctx context.Context, c *Client, r api.StartRequest, opts ...CallOption,
 ) (output Output, err error) {
-	request := call{method: http.MethodPost, path: "workflows", body: &r, wait: longPoll}
+	request := call{
+		operation: "execute", method: http.MethodPost, path: "workflows", members: startMembers,
+		body: &r, wait: longPoll,
+	}
 	started, err := do[executeResponse](ctx, c, request, opts...)
 	if err != nil {
 		return output, err
@@ -95,7 +108,10 @@ func (c *Client) Workflow(id string) *Workflow { return &Workflow{ID: id, client
 func (c *Client) Publish(
 	ctx context.Context, event api.CloudEvent, ttl time.Duration, opts ...CallOption,
 ) (*api.EventReceipt, error) {
-	request := call{method: http.MethodPost, path: "events", body: &event}
+	request := call{
+		operation: "publish", method: http.MethodPost, path: "events", members: receiptMembers,
+		body: &event,
+	}
 	if ttl != 0 {
 		request.query = queryOf("ttlMs", strconv.FormatInt(ttl.Milliseconds(), 10))
 	}
@@ -116,7 +132,10 @@ func (c *Client) Search(
 	ctx context.Context, options SearchOptions,
 ) func(yield func(api.WorkflowSummary, error) bool) {
 	return func(yield func(api.WorkflowSummary, error) bool) {
-		request := call{method: http.MethodGet, path: "workflows", query: queryOf("q", options.Query)}
+		request := call{
+			operation: "search", method: http.MethodGet, path: "workflows", members: searchMembers,
+			query: queryOf("q", options.Query),
+		}
 		if options.PageSize != 0 {
 			request.query.Set("limit", strconv.Itoa(options.PageSize))
 		}
@@ -145,5 +164,5 @@ func (c *Client) Search(
 func (c *Client) Request(
 	ctx context.Context, method, path string, body, out any, opts ...CallOption,
 ) error {
-	return c.do(ctx, call{method: method, path: path, body: body}, out, opts)
+	return c.do(ctx, call{operation: "request", method: method, path: path, body: body}, out, opts)
 }

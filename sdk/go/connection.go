@@ -4,21 +4,40 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"encoding/hex"
+	"fmt"
+	"net"
+	"net/http"
 	"net/url"
 	"os"
 	"strings"
+	"time"
 )
 
-// Connection selects the gateways, the credential and the namespace.
+const (
+	connectTimeout     = 5 * time.Second
+	idleTimeout        = 15 * time.Second // shorter than that of gateways and common proxies
+	idleConnectionsMax = 4096
+)
+
+// Connection selects the gateways, the credential and the namespace. It is comparable.
 type Connection struct {
 	// URL is one gateway, or several separated by commas for failover. The default is PAWL_URL.
 	URL string
-	// Token is the credential. The default is PAWL_TOKEN.
+	// Token is the credential. The default is PAWL_TOKEN, or else the content of the file
+	// PAWL_TOKEN_FILE, which can be replaced at any time.
 	Token string
 	// Namespace defaults to PAWL_NAMESPACE, or "default".
 	Namespace string
 	// TLS configures https URLs. The default trusts the system's authorities.
 	TLS *tls.Config
+	// TokenSource supplies a credential that rotates, instead of Token.
+	TokenSource TokenSource
+	// Headers are added to every request. They can replace User-Agent, but not Authorization or the
+	// headers of a call.
+	Headers *http.Header
+	// HTTPClient sends the requests, with its own settings for TLS and proxies. Redirects are never
+	// followed. Its Timeout should be zero, or longer than the 20 seconds of a wait.
+	HTTPClient *http.Client
 }
 
 func firstOf(texts ...string) string {
@@ -60,23 +79,70 @@ func (c Connection) open() (*gateways, error) {
 	if err != nil {
 		return nil, err
 	}
-	token := firstOf(c.Token, os.Getenv("PAWL_TOKEN"))
-	if token == "" {
-		return nil, invalid("no token; set PAWL_TOKEN (see pawl auth token) or Connection.Token")
+	if c.HTTPClient != nil && c.TLS != nil {
+		return nil, invalid("Connection.TLS has no effect on HTTPClient; configure its transport")
 	}
-	if !isPrintable(token) {
-		return nil, invalid("the token contains invalid characters")
+	g := &gateways{namespace: firstOf(c.Namespace, os.Getenv("PAWL_NAMESPACE"), "default")}
+	g.base = "/v1/namespaces/" + segment(g.namespace) + "/"
+	if g.tokens, err = c.tokens(); err != nil {
+		return nil, err
 	}
-	namespace := firstOf(c.Namespace, os.Getenv("PAWL_NAMESPACE"), "default")
-	g := &gateways{token: token, base: "/v1/namespaces/" + segment(namespace) + "/"}
-	if c.TLS != nil {
-		c.TLS = c.TLS.Clone()
-		c.TLS.NextProtos = nil // a configuration shared with net/http may offer HTTP/2
+	g.headers = http.Header{"User-Agent": {"pawl-go/" + Version}}
+	if c.Headers != nil {
+		for name, values := range c.Headers.Clone() {
+			g.headers[http.CanonicalHeaderKey(name)] = values
+		}
+	}
+	if err := checkHeaders(g.headers); err != nil {
+		return nil, err
 	}
 	for _, address := range urls {
-		g.pools = append(g.pools, &links{url: address, tls: c.TLS})
+		each, err := c.gatewayAt(address)
+		if err != nil {
+			return nil, err
+		}
+		g.all = append(g.all, each)
 	}
 	return g, nil
+}
+
+// gatewayAt gives each gateway a pool of its own, so that a failure closes only its connections.
+func (c Connection) gatewayAt(address *url.URL) (gateway, error) {
+	if c.HTTPClient != nil {
+		client := *c.HTTPClient
+		client.CheckRedirect = func(*http.Request, []*http.Request) error {
+			return http.ErrUseLastResponse
+		}
+		send := func(request *http.Request) (*http.Response, error) {
+			request.Header = request.Header.Clone() // a cookie jar or a careless transport changes it
+			return client.Do(request)
+		}
+		return gateway{url: address.String(), roundTrip: send, closeIdle: func() {}}, nil
+	}
+	proxy, err := proxyFor(address)
+	transport := &http.Transport{
+		Proxy:               http.ProxyURL(proxy),
+		DialContext:         (&net.Dialer{Timeout: connectTimeout}).DialContext,
+		TLSHandshakeTimeout: connectTimeout,
+		IdleConnTimeout:     idleTimeout,
+		MaxIdleConnsPerHost: idleConnectionsMax,
+	}
+	if c.TLS != nil {
+		transport.TLSClientConfig = c.TLS.Clone()
+		transport.TLSClientConfig.NextProtos = nil // a shared configuration may offer HTTP/2
+	}
+	return gateway{address.String(), transport.RoundTrip, transport.CloseIdleConnections}, err
+}
+
+// checkHeaders rejects what would otherwise fail on every attempt. It does not repeat a value.
+func checkHeaders(headers http.Header) error {
+	for name, values := range headers {
+		isName := name != "" && isPrintable(name) && !strings.ContainsAny(name, ` "(),/:;<=>?@[\]{}`)
+		if !isName || !isPrintable(strings.Join(values, "")) {
+			return invalid(fmt.Sprintf("the header %q needs a valid name and a printable ASCII value", name))
+		}
+	}
+	return nil
 }
 
 // segment encodes an ID as one path segment. Proxies remove "." and "..", so these get a prefix.

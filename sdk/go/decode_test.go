@@ -5,6 +5,26 @@ import (
 	"testing"
 )
 
+func TestInvalidUTF8IsNotReplaced(t *testing.T) {
+	type record struct {
+		Name    string
+		Ignored string `json:"-"`
+		hidden  string
+		Raw     json.RawMessage
+	}
+	for _, value := range []any{
+		"\xff", map[string]int{"\xff": 1}, []any{&record{Name: "é"[:1]}}, json.RawMessage("\"\xff\""),
+	} {
+		if text, err := encode(value); err != errInvalidString {
+			t.Errorf("%q: got %s, %v", value, text, err)
+		}
+	}
+	valid := record{"\uFFFD \\ufffd", "\xff", "\xff", json.RawMessage(`"\ufffd"`)}
+	if _, err := encode([]any{valid, nil, []byte{0xff}}); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestNumbersInNestedInterfacesStayExact(t *testing.T) {
 	type node struct {
 		Next   *node

@@ -2,7 +2,8 @@
 // gateway and depends only on the standard library.
 //
 // A [Client] starts, inspects and repairs workflows. A [Worker] executes their steps with the
-// handlers that [Handle] registers. Both read PAWL_URL, PAWL_TOKEN and PAWL_NAMESPACE by default.
+// handlers that [Handle] registers. By default, both read PAWL_URL, PAWL_NAMESPACE, and PAWL_TOKEN
+// or PAWL_TOKEN_FILE.
 //
 // A number that is decoded into an interface value is a [encoding/json.Number], so 64-bit integers
 // keep their value.

@@ -35,7 +35,8 @@ type Error struct {
 	// Response is the gateway's error response, or nil if it sent none.
 	Response *api.Problem
 
-	cause error
+	cause         error
+	foreignStatus int // of a response that is not from a gateway
 }
 
 func (e *Error) Error() string { return "pawl: " + e.Code + ": " + e.Message }
@@ -45,6 +46,12 @@ func (e *Error) Unwrap() error { return e.cause }
 
 func invalid(message string) *Error {
 	return &Error{Code: "INVALID", Message: message, Outcome: OutcomeNone}
+}
+
+func invalidBecause(message string, cause error) *Error {
+	failure := invalid(message + ": " + cause.Error())
+	failure.cause = cause
+	return failure
 }
 
 // StepError fails a step with an error that a catch clause can match. A handler returns a pointer

@@ -63,7 +63,10 @@ func (f *Feed) Next(ctx context.Context) (api.FeedEvent, error) {
 
 func (f *Feed) fetch(ctx context.Context) error {
 	after, knownGap := f.pageEnd, f.knownGap
-	request := call{method: http.MethodGet, path: "events", persistent: f.started}
+	request := call{
+		operation: "events", method: http.MethodGet, path: "events", members: feedMembers,
+		persistent: f.started,
+	}
 	request.query = queryOf("after", after, "types", f.types, "definition", f.definition)
 	if f.started { // The first page does not wait: a retry of the wait would move "now".
 		request.wait = longPoll

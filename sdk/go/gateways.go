@@ -1,170 +1,203 @@
 package pawl
 
 import (
+	"bytes"
 	"context"
-	"encoding/json"
+	"crypto/x509"
 	"errors"
 	"fmt"
-	"math/rand"
+	"io"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
 	"os"
-	"reflect"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
-
-	"pawl.example/pawl/api"
 )
+
+const (
+	// A proxy's limit on the response time is remembered for this long.
+	waitLimitLifetime = 5 * time.Minute
+	// An earlier failure is not taken for such a limit. The limit of one second may be met early.
+	waitLimitMin = 900 * time.Millisecond
+	// More than any response of a gateway; it bounds what another server can make us store.
+	responseBytesMax = 1 << 30
+)
+
+// gateway is one URL and the means to reach it.
+type gateway struct {
+	url       string
+	roundTrip func(*http.Request) (*http.Response, error)
+	closeIdle func()
+}
 
 // gateways makes single HTTP attempts. Requests go to one gateway until it fails.
 type gateways struct {
-	pools   []*links
-	token   string
-	base    string // the path of the namespace
-	current atomic.Int32
+	all       []gateway
+	tokens    tokens
+	headers   http.Header // the extra headers and User-Agent
+	namespace string
+	base      string // the path of the namespace
+	current   atomic.Int32
+	limit     atomic.Pointer[waitLimit]
 }
 
-// attempt is one request. Only its body may contain control characters.
+// waitLimit is the longest wait that a proxy lets pass.
+type waitLimit struct {
+	wait  time.Duration
+	until time.Time
+}
+
+// attempt is one request.
 type attempt struct {
 	method  string
-	path    string // relative to the namespace unless it starts with a slash
-	headers string // lines that end in CRLF
+	path    string      // relative to the namespace unless it starts with a slash
+	headers http.Header // only read
 	body    []byte
 	timeout time.Duration
+	wait    time.Duration // how long the gateway may hold the request
+	members []string      // identify the answer; without them, the response's headers do
+	isValid func() bool   // optionally checks the decoded answer further
 }
 
-const jsonHeader = "Content-Type: application/json\r\n"
+// requestHeaders adds the headers that the SDK controls to the caller's. It shares their values.
+func requestHeaders(extra http.Header, token, contentType string) http.Header {
+	headers := make(http.Header, 8)
+	for name, values := range extra {
+		switch name = http.CanonicalHeaderKey(name); name {
+		case "Content-Type", "Idempotency-Key", "Prefer":
+		default:
+			headers[name] = values
+		}
+	}
+	headers["Authorization"] = []string{"Bearer " + token}
+	headers["Accept-Encoding"] = identity
+	if contentType != "" {
+		headers["Content-Type"] = []string{contentType}
+	}
+	return headers
+}
+
+var identity = []string{"identity"}
 
 // send decodes the body of a successful response into out, unless out is nil.
 func (g *gateways) send(ctx context.Context, a attempt, out any) *Error {
-	index := g.current.Load()
-	failure := g.exchange(ctx, g.pools[index], a, out)
-	if failure != nil && failure.Retryable && ctx.Err() == nil {
-		g.current.CompareAndSwap(index, (index+1)%int32(len(g.pools)))
+	index, sent := g.current.Load(), time.Now()
+	failure := g.exchange(ctx, &g.all[index], a, out)
+	if failure == nil || !failure.Retryable || ctx.Err() != nil {
+		return failure
+	}
+	g.current.CompareAndSwap(index, (index+1)%int32(len(g.all)))
+	elapsed := time.Since(sent)
+	wasHeld := failure.Code == "NETWORK" && failure.Outcome == OutcomeUnknown && a.wait > 0
+	if wasHeld && elapsed >= waitLimitMin {
+		g.limit.Store(&waitLimit{wait: elapsed / 2, until: time.Now().Add(waitLimitLifetime)})
 	}
 	return failure
 }
 
+// allowedWait shortens a wait that a proxy would end.
+func (g *gateways) allowedWait(wait time.Duration) time.Duration {
+	if limit := g.limit.Load(); limit != nil && time.Now().Before(limit.until) {
+		return shorter(wait, limit.wait)
+	}
+	return wait
+}
+
 func (g *gateways) closeIdle() {
-	for _, pool := range g.pools {
-		pool.closeIdle()
+	for _, each := range g.all {
+		each.closeIdle()
 	}
 }
 
-// appendRequest appends the head and the body of a request.
-func (g *gateways) appendRequest(text []byte, pool *links, a attempt) []byte {
+// connectionTrace records how far the HTTP client got with a request.
+type connectionTrace struct {
+	httptrace.ClientTrace
+	wanted, obtained atomic.Int32
+}
+
+func newConnectionTrace() *connectionTrace {
+	trace := new(connectionTrace)
+	trace.GetConn = func(string) { trace.wanted.Add(1) }
+	trace.GotConn = func(httptrace.GotConnInfo) { trace.obtained.Add(1) }
+	return trace
+}
+
+// isUnsent is false for a transport that reports nothing, since that may have sent the request.
+func (t *connectionTrace) isUnsent() bool { return t.wanted.Load() > 0 && t.obtained.Load() == 0 }
+
+func (g *gateways) newRequest(ctx context.Context, to *gateway, a attempt) (*http.Request, error) {
 	base := g.base
 	if strings.HasPrefix(a.path, "/") {
 		base = ""
 	}
-	for _, part := range [...]string{
-		a.method, " ", pool.url.EscapedPath(), base, a.path, " HTTP/1.1\r\nHost: ", pool.url.Host,
-		"\r\nAuthorization: Bearer ", g.token, "\r\n", a.headers, "Content-Length: ",
-	} {
-		text = append(text, part...)
+	request, err := http.NewRequestWithContext(ctx, a.method, to.url+base+a.path, nil)
+	if err != nil {
+		return nil, err
 	}
-	text = strconv.AppendInt(text, int64(len(a.body)), 10)
-	return append(append(text, "\r\n\r\n"...), a.body...)
+	request.Header = a.headers
+	if host := a.headers["Host"]; len(host) > 0 {
+		request.Host = host[0]
+	}
+	if len(a.body) > 0 { // Without GetBody, the transport cannot resend the request.
+		request.Body, request.ContentLength = io.NopCloser(bytes.NewReader(a.body)), int64(len(a.body))
+	}
+	return request, nil
 }
 
-func (g *gateways) exchange(ctx context.Context, pool *links, a attempt, out any) *Error {
-	code, outcome, deadline := "NETWORK", OutcomeNone, time.Now().Add(a.timeout)
-	var l *link
-	err := ctx.Err()
-	if err == nil {
-		l, err = pool.take(ctx, deadline)
+func (g *gateways) exchange(ctx context.Context, to *gateway, a attempt, out any) *Error {
+	if err := ctx.Err(); err != nil {
+		return networkError(to, "CANCELLED", OutcomeNone, err)
 	}
+	bounded, cancel := context.WithTimeout(ctx, a.timeout)
+	defer cancel()
+	trace := newConnectionTrace()
+	request, err := g.newRequest(httptrace.WithClientTrace(bounded, &trace.ClientTrace), to, a)
+	if err != nil {
+		return invalidBecause("the method or the path is malformed", err)
+	}
+	response, err := to.roundTrip(request)
 	if err == nil {
-		buffer := buffers.take()
-		defer buffers.give(buffer)
-		*buffer = g.appendRequest(*buffer, pool, a)
-		var head responseHead
-		if head, err = pool.roundTrip(ctx, l, buffer, deadline); err == nil {
-			return decodeResponse(pool.url, head, *buffer, out)
+		body := buffers.take()
+		defer buffers.give(body)
+		_, err = body.ReadFrom(io.LimitReader(response.Body, responseBytesMax))
+		response.Body.Close()
+		if err == nil {
+			failure := decodeResponse(to.url, response, body.Bytes(), a, out)
+			if failure != nil && failure.Outcome == OutcomeNone && trace.obtained.Load() > 1 {
+				failure.Outcome = OutcomeUnknown // the response speaks only of the last copy
+			}
+			return failure
 		}
-		if outcome = OutcomeUnknown; errors.Is(err, os.ErrDeadlineExceeded) {
+	}
+	code, outcome := "NETWORK", OutcomeUnknown
+	if trace.isUnsent() {
+		outcome = OutcomeNone
+	}
+	if ctx.Err() != nil {
+		return networkError(to, "CANCELLED", outcome, ctx.Err())
+	}
+	to.closeIdle() // they probably lead to the same failed process or firewall
+	if bounded.Err() != nil {
+		// The context's error would look like the expiry of the caller's context.
+		if err = fmt.Errorf("no response within %v: %w", a.timeout.Round(time.Millisecond),
+			os.ErrDeadlineExceeded); outcome == OutcomeUnknown {
 			code = "TIMEOUT"
 		}
 	}
-	if ctx.Err() != nil {
-		code, err = "CANCELLED", ctx.Err()
-	}
-	message := fmt.Sprintf("%s: %v", pool.url, err)
-	return &Error{Code: code, Message: message, Outcome: outcome, Retryable: true, cause: err}
+	return networkError(to, code, outcome, err)
 }
 
-// decodeResponse keeps no reference to body.
-func decodeResponse(url *url.URL, head responseHead, body []byte, out any) *Error {
-	status := head.status
-	if status < 300 && (out == nil || status == http.StatusNoContent || decodeBody(body, out) == nil) {
-		return nil
+func networkError(to *gateway, code string, outcome Outcome, cause error) *Error {
+	message, wrapper := fmt.Sprintf("%s: %v", to.url, cause), new(url.Error)
+	if errors.As(cause, &wrapper) { // its text repeats the URL
+		message = fmt.Sprintf("%s: %v", to.url, wrapper.Err)
 	}
-	seconds, _ := strconv.Atoi(head.retryAfter)
-	failure := &Error{Outcome: OutcomeUnknown, RetryAfter: time.Duration(seconds) * time.Second}
-	var problem api.Problem
-	_ = json.Unmarshal(body, &problem) // a member of an unexpected type does not hide the others
-	if status < 300 || problem.Code == "" {
-		// A proxy answered, or a server that is not a gateway.
-		failure.Code = "NETWORK"
-		failure.Message = fmt.Sprintf("%s answered HTTP %d with an unexpected body", url, status)
-		failure.Retryable = status >= 500 || status == 408 || status == 429
-		if status == http.StatusRequestEntityTooLarge {
-			failure.Code = "LIMIT"
-		}
-		if status >= 300 && status < 500 {
-			failure.Outcome = OutcomeNone
-		}
-		return failure
-	}
-	failure.Code, failure.Message, failure.Response = problem.Code, problem.Detail, &problem
-	failure.Retryable, failure.Problem = problem.Retryable, problem.Error
-	if problem.Code == "WORKFLOW_FAILED" && failure.Problem == nil {
-		failure.Problem = &api.WorkflowError{}
-	}
-	if stated := Outcome(problem.Outcome); stated == OutcomeNone || stated == OutcomeAccepted {
-		failure.Outcome = stated
-	}
-	return failure
+	return &Error{Code: code, Message: message, Outcome: outcome, Retryable: true, cause: cause}
 }
 
-func decodeBody(body []byte, out any) error {
-	if response, ok := out.(scannable); ok {
-		if scan(body, response) {
-			return nil
-		}
-		partial := reflect.ValueOf(out).Elem()
-		partial.Set(reflect.Zero(partial.Type()))
-	}
-	return decode(body, out)
-}
-
-// backoff is the pause after this many consecutive failures. Each gateway is tried once without one.
-func (g *gateways) backoff(failures int) time.Duration {
-	if failures%len(g.pools) != 0 {
-		return 0
-	}
-	pause := time.Second
-	if rounds := failures / len(g.pools); rounds < 6 {
-		pause = 25 * time.Millisecond << rounds
-	}
-	return pause/2 + time.Duration(rand.Int63n(int64(pause/2)))
-}
-
-func shorter(a, b time.Duration) time.Duration {
-	if a < b {
-		return a
-	}
-	return b
-}
-
-// sleep returns early if ctx is done.
-func sleep(ctx context.Context, duration time.Duration) {
-	timer := time.NewTimer(duration)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
+func isUntrusted(err error) bool {
+	return errors.As(err, new(x509.UnknownAuthorityError)) ||
+		errors.As(err, new(x509.HostnameError)) || errors.As(err, new(x509.CertificateInvalidError))
 }

@@ -4,9 +4,12 @@ package pawl_test
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/http"
 	"net/http/httptest"
 	"runtime"
@@ -46,12 +49,18 @@ func deploy(client *pawl.Client, name, tasks string) {
 func TestOptions(t *testing.T) {
 	t.Setenv("PAWL_URL", "")
 	t.Setenv("PAWL_TOKEN", "")
+	t.Setenv("PAWL_TOKEN_FILE", "")
+	source := new(pawl.TokenFunc)
 	for connection, want := range map[pawl.Connection]string{
 		{}:                                "PAWL_URL",
 		{URL: "http://127.0.0.1:1"}:       "PAWL_TOKEN",
 		{URL: "localhost:80", Token: "t"}: "http://HOST:PORT",
 		{URL: "pawl://a:1?secret=hush"}:   "http://HOST:PORT",
 		{URL: "http://a", Token: "a\nb"}:  "invalid characters",
+		{URL: "http://a", Token: "t", TokenSource: source}:                    "either",
+		{URL: "http://a", Token: "t", Headers: &http.Header{"A": {"hush\n"}}}: `header "A"`,
+		{URL: "http://a", Token: "t", Headers: &http.Header{"A b": {"c"}}}:    `header "A b"`,
+		{URL: "http://a", HTTPClient: new(http.Client), TLS: new(tls.Config)}: "no effect",
 	} {
 		_, err := pawl.NewClient(pawl.ClientOptions{Connection: connection})
 		message := wantCode(t, err, "INVALID").Message
@@ -64,21 +73,27 @@ func TestOptions(t *testing.T) {
 
 func TestTLS(t *testing.T) {
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Pawl-Api", "1")
 		w.(http.Flusher).Flush() // a chunked response
-		fmt.Fprintf(w, "%q", r.URL.Path)
+		fmt.Fprintf(w, `{"path": %q}`, r.URL.EscapedPath())
 	}))
 	defer server.Close()
-	options := pawl.ClientOptions{Timeout: 2 * time.Second}
+	options := pawl.ClientOptions{Timeout: time.Hour} // an untrusted certificate is not retried
 	options.URL, options.Token = server.URL+"/prefix", "t"
 	err := must(pawl.NewClient(options)).Request(ctx, "POST", "/a", nil, nil)
 	if wantCode(t, err, "NETWORK").Outcome != pawl.OutcomeNone {
 		t.Fatalf("a request to an untrusted server may have been sent: %v", err)
 	}
-	options.TLS, options.Timeout = server.Client().Transport.(*http.Transport).TLSClientConfig, 0
+	worker := pawl.NewWorker(pawl.WorkerOptions{Connection: options.Connection})
+	pawl.Handle(worker, "any", misbehave)
+	if err := worker.Run(ctx); !errors.As(err, new(x509.UnknownAuthorityError)) || worker.Err() != err {
+		t.Fatalf("got %v and %v, want the error of the certificate", err, worker.Err())
+	}
+	options.TLS = server.Client().Transport.(*http.Transport).TLSClientConfig
 	client := must(pawl.NewClient(options))
-	for _, path := range []string{"/a", "/b"} {
-		var got string
-		if must(0, client.Request(ctx, "GET", path, nil, &got)); got != "/prefix"+path {
+	for _, path := range []string{"/a%2Fb", "/;.."} {
+		var got struct{ Path string }
+		if must(0, client.Request(ctx, "GET", path, nil, &got)); got.Path != "/prefix"+path {
 			t.Fatalf("got %q for %s", got, path)
 		}
 	}
@@ -87,12 +102,21 @@ func TestTLS(t *testing.T) {
 
 type key struct{}
 
-func misbehave(_ context.Context, step pawl.Step[string]) (json.RawMessage, error) {
+func misbehave(ctx context.Context, step pawl.Step[string]) (json.RawMessage, error) {
 	switch step.Input {
 	case "wrapped":
 		return nil, fmt.Errorf("outer: %w", &pawl.StepError{Type: "communication", Detail: "inner"})
 	case "exit":
 		runtime.Goexit()
+	case "deadline":
+		if _, isSet := ctx.Deadline(); isSet {
+			<-ctx.Done()
+		}
+		return nil, ctx.Err()
+	case "caused":
+		return nil, fmt.Errorf("outer: %w", &fs.PathError{Op: "open", Path: "a", Err: fs.ErrClosed})
+	case "nil path":
+		return nil, (*fs.PathError)(nil)
 	case "nil":
 		return nil, (*pawl.StepError)(nil)
 	}
@@ -126,6 +150,7 @@ func TestWorker(t *testing.T) {
 	}
 	for input, want := range map[any]string{
 		7: "validation", "wrapped": "communication inner", "exit": "exited", "nil": "runtime",
+		"nil path": "runtime", "caused": "Caused by: *fs.PathError: open a", "not JSON": "serialised",
 		strings.Repeat("[", 500) + strings.Repeat("]", 500): "runtime",
 	} {
 		_, err := pawl.Execute[any](ctx, client, api.StartRequest{Definition: "misbehave", Input: input})
@@ -133,6 +158,11 @@ func TestWorker(t *testing.T) {
 		if !strings.Contains(problem.Type+" "+problem.Detail, want) {
 			t.Errorf("%.20v: got %+v, want %s", input, problem, want)
 		}
+	}
+	deploy(client, "timed", "{only: {call: misbehave, timeout: {after: PT1S}}}")
+	_, err := pawl.Execute[any](ctx, client, api.StartRequest{Definition: "timed", Input: "deadline"})
+	if problem := wantCode(t, err, "WORKFLOW_FAILED").Problem; !strings.HasSuffix(problem.Type, "timeout") {
+		t.Errorf("got %+v, want a timeout", problem)
 	}
 	group.Wait()
 	stop()
@@ -162,10 +192,16 @@ func TestClient(t *testing.T) {
 		t.Fatal("a number was decoded into a string")
 	}
 
+	must(0, client.Request(ctx, "GET", "/readyz", nil, nil))
+	_, err := client.Start(ctx, api.StartRequest{Definition: "two", Input: strings.Repeat("x", 30<<20)})
+	if wantCode(t, err, "LIMIT").Outcome != pawl.OutcomeNone {
+		t.Fatalf("a start that is too large may have taken effect: %v", err)
+	}
+
 	must(0, workflow.Delete(ctx))
 	kept := must(client.Start(ctx, api.StartRequest{Definition: "two"}))
 	feed := client.Events(pawl.FeedOptions{After: page.Next})
-	_, err := feed.Next(ctx)
+	_, err = feed.Next(ctx)
 	wantCode(t, err, "FEED_MISSING")
 	if event := must(feed.Next(ctx)); event.Run != kept.Run {
 		t.Fatalf("got %+v after the gap", event)
@@ -173,14 +209,14 @@ func TestClient(t *testing.T) {
 }
 
 func TestExecuteReportsThatItStartedTheWorkflow(t *testing.T) {
-	const failed = `{"code":"WORKFLOW_FAILED","outcome":%q,"run":"r"}`
+	const failed = `{"code":"WORKFLOW_FAILED","outcome":%q,"retryable":false,"run":"r"}`
 	for name, start := range map[string]struct {
 		status int
 		body   string
 	}{
 		"in the start":      {424, fmt.Sprintf(failed, "accepted")},
 		"an older gateway":  {424, fmt.Sprintf(failed, "none")},
-		"in the later wait": {202, `{"workflowId":"w","run":"r","status":"running"}`},
+		"in the later wait": {202, `{"workflowId":"w","run":"r","status":"running","existing":false}`},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.Method == http.MethodPost {

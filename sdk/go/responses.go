@@ -14,6 +14,15 @@ type pollResponse struct {
 	LeaseMs int64         `json:"leaseMs"`
 }
 
+func (r *pollResponse) isValid() bool {
+	for _, step := range r.Steps {
+		if step == nil || step.Fence == "" || step.Run == "" || step.Type == "" {
+			return false
+		}
+	}
+	return r.LeaseMs > 0
+}
+
 func (r *pollResponse) scan(s *scanner) {
 	s.object(func(name []byte) {
 		switch string(name) {
@@ -73,11 +82,23 @@ func (a *assignment) scanMember(s *scanner, name []byte) {
 }
 
 type reportResult struct {
-	Retryable bool `json:"retryable"`
+	Fence     string `json:"fence"`
+	Code      string `json:"code"`
+	Retryable bool   `json:"retryable"`
 }
 
 type reportsResponse struct {
 	Results []reportResult `json:"results"`
+}
+
+// answers reports whether the response has a result for each report of the batch.
+func (r *reportsResponse) answers(batch []*task) bool {
+	for i, t := range batch {
+		if i >= len(r.Results) || r.Results[i].Fence != t.Fence || r.Results[i].Code == "" {
+			return false
+		}
+	}
+	return true
 }
 
 func (r *reportsResponse) scan(s *scanner) {
@@ -89,8 +110,15 @@ func (r *reportsResponse) scan(s *scanner) {
 		s.array(func() {
 			var result reportResult
 			s.object(func(name []byte) {
-				if value := s.raw(); string(name) == "retryable" {
-					result.Retryable = string(value) == "true"
+				switch string(name) {
+				case "fence":
+					result.Fence = s.string()
+				case "code":
+					result.Code = s.string()
+				case "retryable":
+					result.Retryable = string(s.raw()) == "true"
+				default:
+					s.raw()
 				}
 			})
 			r.Results = append(r.Results, result)

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"os"
-	"runtime"
 	"sort"
 	"sync"
 	"time"
@@ -22,13 +21,18 @@ const (
 	leaveTimeout = 2 * time.Second
 )
 
-// session is one run of a worker: its polls, its reports and the final leave.
+// session is the work under one token and worker ID: its polls, its reports and the final leave.
 type session struct {
 	tasks
-	gateways *gateways
-	path     string
-	request  pollRequest
-	lease    time.Duration
+	token   string
+	headers http.Header
+	path    string
+	request pollRequest
+	lease   time.Duration
+
+	open  context.Context // done once the session sends no more polls and reports
+	close context.CancelFunc
+	group sync.WaitGroup
 }
 
 type pollRequest struct {
@@ -50,104 +54,148 @@ func (valuesOnly) Deadline() (time.Time, bool) { return time.Time{}, false }
 func (valuesOnly) Done() <-chan struct{}       { return nil }
 func (valuesOnly) Err() error                  { return nil }
 
-func newSession(w *Worker, gateways *gateways) *session {
+func newSession(owner *service, token string, values context.Context) *session {
 	host, _ := os.Hostname()
 	request := pollRequest{
-		Program: w.options.Name, Version: w.options.Version, Host: host, PID: os.Getpid(),
+		Program: owner.options.Name, Version: owner.options.Version, Host: host, PID: os.Getpid(),
 	}
-	for stepType := range w.handlers {
+	for stepType := range owner.handlers {
 		request.Types = append(request.Types, stepType)
 	}
 	sort.Strings(request.Types)
-	return &session{
+	s := &session{
 		tasks: tasks{
-			worker: w, held: map[string]*task{}, released: map[string]bool{},
+			service: owner, values: values, held: map[string]*task{}, released: map[string]bool{},
 			changed: make(chan struct{}, 1), reportable: make(chan struct{}, 1),
+			hasAside: make(chan struct{}, 1),
 		},
-		gateways: gateways, path: "workers/" + newUUID(), request: request, lease: defaultLease,
+		token: token, headers: requestHeaders(owner.gateways.headers, token, "application/json"),
+		path: "workers/" + newUUID(), request: request, lease: defaultLease,
 	}
+	s.open, s.close = context.WithCancel(values)
+	return s
 }
 
-func (s *session) run(serving context.Context) error {
-	s.values = valuesOnly{serving}
-	open, closeSession := context.WithCancel(s.values)
-	defer closeSession()
-	var rejection *Error
-	var group sync.WaitGroup
-	start := func(f func()) {
-		group.Add(1)
-		go func() { defer group.Done(); f() }()
-	}
-	start(func() {
-		defer closeSession()
-		// The parked poll ends with serving, so the cluster learns of a drain immediately.
-		if rejection = s.poll(serving); rejection == nil {
-			s.drain()
-			rejection = s.poll(open)
-		}
-	})
+func (s *session) start(loop func(context.Context)) {
+	s.group.Add(1)
+	go func() { defer s.group.Done(); loop(s.open) }()
+}
+
+// serve takes steps until ctx is done, the source has the next token, or the cluster rejects the
+// worker. The parked poll ends with ctx, so the cluster learns of a drain immediately.
+func (s *session) serve(ctx context.Context) (next string, rejection *Error) {
 	for i := 0; i < reportRequestsMax; i++ {
-		start(func() { s.report(open) })
+		s.start(s.report)
 	}
-	select {
-	case <-serving.Done():
-	case <-open.Done():
+	s.start(s.reportSingly)
+	for hasToken := true; ; {
+		state, _ := s.health()
+		failure := s.poll(ctx, state == WorkerServing)
+		if ctx.Err() != nil {
+			return "", nil
+		}
+		if failure == nil {
+			s.polls = s.gateways.retries()
+			s.notePoll(nil)
+		} else {
+			pause := s.pauseAfter(&s.polls, failure)
+			mayBeRotated := failure.Code == "UNAUTHENTICATED" && s.gateways.tokens.source != nil
+			if (isFinal(failure) && !mayBeRotated) || (s.polls.isUntrusted() && state == WorkerStarting) {
+				return "", failure
+			}
+			if s.polls.isOutage() {
+				s.notePoll(failure)
+			}
+			sleep(ctx, pause)
+		}
+		next, failure = s.gateways.tokens.get(ctx)
+		if failure == nil && next != s.token && ctx.Err() == nil {
+			return next, nil
+		}
+		if failure != nil && hasToken && ctx.Err() == nil {
+			s.options.Logf("pawl: the worker keeps its token: %v", failure)
+		}
+		hasToken = failure == nil
 	}
-	s.drain()
-	isIdle := func() bool { return s.running == 0 }
-	s.await(open, s.worker.options.DrainTimeout, isIdle)
-	s.cancelAll()
-	s.await(s.values, cancelGrace, isIdle)
-	s.await(open, flushTimeout, func() bool { return len(s.held) == s.running })
-	closeSession()
-	group.Wait()
-	if rejection != nil {
-		return rejection
-	}
-	s.leave()
-	return nil
 }
 
-func (s *session) post(route string, body any, timeout time.Duration) attempt {
-	text, _ := json.Marshal(body)
+// isFinal reports whether the cluster would reject further polls in the same way.
+func isFinal(failure *Error) bool {
+	return !failure.Retryable && failure.Code != "STALE" && failure.Code != "INTERNAL"
+}
+
+// pauseAfter returns the pause after a failed poll, which must not cost the lease of held steps.
+func (s *session) pauseAfter(retries *retries, failure *Error) time.Duration {
+	pause := retries.pauseAfter(failure)
+	if s.holdsSteps() {
+		return shorter(pause, s.lease/3)
+	}
+	return pause
+}
+
+// keepLease polls during a drain until ctx is done. It closes the session if that is rejected.
+func (s *session) keepLease(ctx context.Context) {
+	for retries := s.gateways.retries(); ctx.Err() == nil; {
+		switch failure := s.poll(ctx, true); {
+		case failure == nil:
+			retries = s.gateways.retries()
+		case isFinal(failure):
+			if s.holdsSteps() {
+				s.options.Logf("pawl: cannot finish the steps that have started: %v", failure)
+			}
+			s.close()
+		default:
+			sleep(ctx, s.pauseAfter(&retries, failure))
+		}
+	}
+}
+
+// finish completes the steps that have started, and leaves. The drain timeout starts when serving is
+// done.
+func (s *session) finish(serving context.Context, isRejected bool) {
+	s.drain()
+	if isRejected {
+		s.close()
+	}
+	s.start(s.keepLease)
+	untilStopped, cancel := context.WithCancel(serving)
+	defer cancel()
+	go func() { <-s.open.Done(); cancel() }()
+	s.await(untilStopped, func() bool { return len(s.held) == 0 })
+	isIdle := func() bool { return s.running == 0 }
+	s.awaitFor(s.open, s.options.DrainTimeout, isIdle)
+	s.cancelAll()
+	s.awaitFor(s.values, cancelGrace, isIdle)
+	s.awaitFor(s.open, flushTimeout, func() bool { return len(s.held) == s.running })
+	isRejected = s.open.Err() != nil
+	s.close()
+	s.group.Wait()
+	if !isRejected {
+		s.leave()
+	}
+}
+
+func (s *session) post(route string, body []byte, timeout time.Duration) attempt {
 	return attempt{
-		method: http.MethodPost, path: s.path + route, headers: jsonHeader, body: text,
+		method: http.MethodPost, path: s.path + route, headers: s.headers, body: body,
 		timeout: timeout,
 	}
 }
 
-// poll polls until ctx is done, or returns the error with which the cluster rejects the worker.
-func (s *session) poll(ctx context.Context) *Error {
-	for failures := 0; ctx.Err() == nil; {
-		failure := s.pollOnce(ctx)
-		if failure == nil && failures > 2 {
-			s.worker.options.Logf("pawl: the worker has reconnected")
-		}
-		if failure == nil || ctx.Err() != nil {
-			failures = 0
-			continue
-		}
-		// A proxy in front of restarting gateways may answer with any status for a while.
-		code := failure.Code
-		if !failure.Retryable && code != "STALE" && code != "NETWORK" && code != "INTERNAL" {
-			return failure
-		}
-		if failures++; failures == 3 {
-			s.worker.options.Logf("pawl: cannot poll, retrying: %s: %s", code, failure.Message)
-		}
-		sleep(ctx, shorter(s.gateways.backoff(failures), s.lease/10))
-	}
-	return nil
-}
-
-func (s *session) pollOnce(ctx context.Context) *Error {
-	var response pollResponse
+// poll sends one poll and applies its response.
+func (s *session) poll(ctx context.Context, waits bool) *Error {
 	// The bounds leave time to abandon a silent gateway and renew the lease through another.
+	var wait time.Duration
+	if waits {
+		wait = s.gateways.allowedWait(s.lease / 5)
+	}
 	s.request.Sequence++
 	s.request.Held, s.request.Slots = s.beginPoll()
-	s.request.WaitMs = (s.lease / 5).Milliseconds()
-	sent := time.Now()
-	request := s.post("/poll", &s.request, s.lease*45/100)
+	s.request.WaitMs = wait.Milliseconds()
+	body, _ := json.Marshal(&s.request)
+	var response pollResponse
+	request, sent := s.post("/poll", body, s.lease*45/100), time.Now()
+	request.wait, request.members, request.isValid = wait, pollMembers, response.isValid
 	if failure := s.gateways.send(ctx, request, &response); failure != nil {
 		return failure
 	}
@@ -156,81 +204,17 @@ func (s *session) pollOnce(ctx context.Context) *Error {
 	return nil
 }
 
-// report sends batches of reports until ctx is done.
-func (s *session) report(ctx context.Context) {
-	for {
-		select {
-		case <-s.reportable:
-			runtime.Gosched() // handlers that are about to return join this batch
-			s.deliver(ctx, s.takeReports())
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
-// deliver sends reports until each is acknowledged. Only an acknowledgement releases a fence.
-func (s *session) deliver(ctx context.Context, batch []*task) {
-	for failures, replaced := 0, false; len(batch) > 0 && ctx.Err() == nil; failures++ {
-		if failures > 0 {
-			sleep(ctx, s.gateways.backoff(failures))
-		}
-		var failure *Error
-		if batch, failure = s.sendReports(ctx, batch); failure == nil ||
-			(failure.Code != "INVALID" && failure.Code != "LIMIT") {
-			continue
-		}
-		// One report spoils the request. Find it, and fail its step instead.
-		if half := len(batch) / 2; half > 0 {
-			s.deliver(ctx, batch[:half])
-			batch, failures = batch[half:], -1
-		} else if !replaced {
-			problem := problemOf(finalError("the handler's result was rejected: " + failure.Message))
-			s.mu.Lock()
-			batch[0].outcome, batch[0].value, replaced = failed, problem, true
-			s.mu.Unlock()
-		}
-	}
-}
-
-// sendReports returns the reports that must be sent again.
-func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Error) {
-	body := buffers.take()
-	defer buffers.give(body)
-	*body = append(*body, `{"reports":[`...)
-	for _, t := range batch {
-		*body = append(t.appendReport(*body), ',')
-	}
-	request := s.post("/reports", nil, attemptTimeout)
-	request.body = append((*body)[:len(*body)-1], "]}"...)
-	var response reportsResponse
-	if failure := s.gateways.send(ctx, request, &response); failure != nil {
-		return batch, failure
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	var again []*task
-	for i, t := range batch {
-		if i < len(response.Results) && !response.Results[i].Retryable {
-			s.release(t)
-		} else {
-			again = append(again, t)
-		}
-	}
-	return again, nil
-}
-
 // leave ends the session, so that its remaining steps go to other workers and cost no attempt.
 func (s *session) leave() {
 	ctx, cancel := context.WithTimeout(s.values, leaveTimeout)
 	defer cancel()
-	for failures := 1; ctx.Err() == nil; failures++ {
+	for retries := s.gateways.retries(); ctx.Err() == nil; {
 		s.request.Sequence++
-		body := map[string]any{"sequence": s.request.Sequence, "started": s.started()}
+		body, _ := json.Marshal(map[string]any{"sequence": s.request.Sequence, "started": s.started()})
 		failure := s.gateways.send(ctx, s.post("/leave", body, leaveTimeout/2), nil)
 		if failure == nil || !failure.Retryable {
 			return
 		}
-		sleep(ctx, shorter(s.gateways.backoff(failures), leaveTimeout/10))
+		sleep(ctx, shorter(retries.pauseAfter(failure), leaveTimeout/10))
 	}
 }

@@ -3,17 +3,11 @@ package pawl
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"strings"
 	"time"
-	"unicode/utf8"
 )
 
-const (
-	reportBytesMax    = 4 << 20
-	errorTextBytesMax = 8192
-)
+const reportBytesMax = 4 << 20
 
 // StepInfo describes one attempt at a step of a workflow.
 type StepInfo struct {
@@ -48,13 +42,11 @@ type assignment struct {
 	TimeoutMs *int64          `json:"timeoutMs"`
 }
 
-// handler returns the JSON text of the step's output.
-type handler func(context.Context, *assignment) ([]byte, error)
-
-func typed[Input, Output any](f func(context.Context, Step[Input]) (Output, error)) handler {
-	return func(ctx context.Context, assigned *assignment) ([]byte, error) {
-		step := Step[Input]{StepInfo: assigned.StepInfo}
-		if err := decodePayload(assigned.Input, &step.Input); err != nil {
+func typed[Input, Output any](f func(context.Context, Step[Input]) (Output, error)) Handler {
+	return func(ctx context.Context, raw Step[json.RawMessage]) (_ json.RawMessage, err error) {
+		defer catchPanic(&err)
+		step := Step[Input]{StepInfo: raw.StepInfo}
+		if err := decodePayload(raw.Input, &step.Input); err != nil {
 			detail := "the input does not match the handler's type: " + err.Error()
 			return nil, &StepError{Type: "validation", Status: 400, Detail: detail, NonRetryable: true}
 		}
@@ -62,53 +54,33 @@ func typed[Input, Output any](f func(context.Context, Step[Input]) (Output, erro
 		if err != nil {
 			return nil, err
 		}
-		text, err := json.Marshal(&output)
-		if err != nil {
-			return nil, finalError("the handler's result cannot be serialised: " + err.Error())
+		return encodeOutput(&output)
+	}
+}
+
+func encodeOutput(output any) (json.RawMessage, error) {
+	text, err := encode(output)
+	if err != nil {
+		return nil, finalError("the handler's result cannot be serialised: " + err.Error())
+	}
+	if len(text) > reportBytesMax {
+		const format = "the handler's result is too large: %d bytes of JSON"
+		return nil, finalError(fmt.Sprintf(format, len(text)))
+	}
+	return text, nil
+}
+
+// withMiddleware wraps a handler, and checks the output and the panics of the middleware.
+func withMiddleware(handler Handler, middleware []Middleware) Handler {
+	if len(middleware) == 0 {
+		return handler
+	}
+	wrapped := wrap(handler, middleware)
+	return func(ctx context.Context, step Step[json.RawMessage]) (output json.RawMessage, err error) {
+		defer catchPanic(&err)
+		if output, err = wrapped(ctx, step); err != nil {
+			return nil, err
 		}
-		if len(text) > reportBytesMax {
-			const format = "the handler's result is too large: %d bytes of JSON"
-			return nil, finalError(fmt.Sprintf(format, len(text)))
-		}
-		return text, nil
+		return encodeOutput(output)
 	}
-}
-
-// finalError is a failure that another attempt would repeat.
-func finalError(detail string) *StepError {
-	return &StepError{Detail: detail, NonRetryable: true}
-}
-
-// errorText returns valid UTF-8 without NUL that fits into an error.
-func errorText(text string) string {
-	text = strings.ReplaceAll(strings.ToValidUTF8(text, "\uFFFD"), "\x00", "\uFFFD")
-	if len(text) <= errorTextBytesMax {
-		return text
-	}
-	end := errorTextBytesMax - len("...")
-	for !utf8.RuneStart(text[end]) {
-		end--
-	}
-	return text[:end] + "..."
-}
-
-// problemOf returns the JSON text of the problem that reports a handler's error.
-func problemOf(err error) []byte {
-	var failure *StepError
-	if !errors.As(err, &failure) || failure == nil {
-		// Unlike a call of Error, Sprint survives a nil pointer in the interface.
-		failure = &StepError{Status: 500, Title: fmt.Sprintf("%T", err), Detail: fmt.Sprint(err)}
-	}
-	text, _ := json.Marshal(struct {
-		Type         string `json:"type"`
-		Status       int    `json:"status,omitempty"`
-		Title        string `json:"title,omitempty"`
-		Detail       string `json:"detail,omitempty"`
-		Retryable    bool   `json:"retryable"`
-		RetryAfterMs int64  `json:"retryAfterMs,omitempty"`
-	}{
-		errorText(firstOf(failure.Type, "runtime")), failure.Status, errorText(failure.Title),
-		errorText(failure.Detail), !failure.NonRetryable, failure.RetryAfter.Milliseconds(),
-	})
-	return text
 }

@@ -2,9 +2,8 @@ package pawl
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
-	"fmt"
-	"runtime/debug"
 	"strconv"
 	"sync"
 	"time"
@@ -19,15 +18,20 @@ const (
 	revoked    = "revoked"
 )
 
+// How long a step whose handler has met its deadline waits for the cluster to time it out.
+const timeoutGrace = 10 * time.Second
+
 // task is a step from its arrival until its report is acknowledged.
 type task struct {
 	*assignment
-	expires   time.Time          // zero: never
-	ctx       context.Context    // of the handler
-	cancel    context.CancelFunc // set once the handler has started
-	cancelled string             // revoked or handedOver
-	outcome   string             // empty until the step has ended
-	value     []byte             // the output or the problem
+	expires    time.Time          // zero: never
+	ctx        context.Context    // of the handler
+	cancel     context.CancelFunc // set once the handler has started
+	cancelled  string             // revoked or handedOver
+	outcome    string             // empty until the step has ended
+	value      []byte             // the output or the problem
+	isDelayed  bool               // a request with its report has failed
+	isReplaced bool               // the gateway has rejected its first report
 }
 
 // appendPlain appends a JSON string that needs no escapes.
@@ -51,12 +55,14 @@ func (t *task) appendReport(text []byte) []byte {
 
 // tasks holds the steps of one session and runs their handlers.
 type tasks struct {
-	worker *Worker
+	*service
 	values context.Context // the parent of the handlers' contexts; it is never done
 	// changed receives a value when a handler returns or a fence is released.
 	changed chan struct{}
 	// reportable receives a value when unsent is not empty.
 	reportable chan struct{}
+	// hasAside receives a value when aside is not empty.
+	hasAside chan struct{}
 
 	mu   sync.Mutex
 	held map[string]*task
@@ -67,6 +73,8 @@ type tasks struct {
 	starting   []*task // counted as running; each is about to get a goroutine
 	hasSpare   bool    // a goroutine has been started, and has not taken its task yet
 	unsent     []*task
+	aside      []*task // reports that a proxy has rejected
+	delayed    int     // the held tasks with isDelayed
 	running    int
 	leaseUntil time.Time
 	draining   bool
@@ -93,7 +101,16 @@ func (ts *tasks) beginPoll() (fences []string, slots int) {
 	if ts.draining {
 		return fences, 0
 	}
-	return fences, ts.worker.options.Concurrency
+	return fences, ts.slots()
+}
+
+// slots is the concurrency less the handlers of other sessions. The caller holds the lock.
+func (ts *tasks) slots() int { return ts.options.Concurrency - int(ts.busy.Load()) + ts.running }
+
+func (ts *tasks) holdsSteps() bool {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	return len(ts.held) > 0
 }
 
 // endPoll applies the response to a poll.
@@ -101,12 +118,14 @@ func (ts *tasks) endPoll(steps []*assignment, revokedFences []string, leaseUntil
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
 	for _, fence := range revokedFences {
-		if t := ts.held[fence]; t != nil && t.outcome == "" {
-			if t.cancelled = revoked; t.cancel != nil {
-				t.cancel()
-			} else {
-				ts.end(t, revoked, nil)
-			}
+		t := ts.held[fence]
+		if t == nil {
+			continue
+		}
+		if t.cancelled = revoked; t.cancel != nil {
+			t.cancel()
+		} else if t.outcome == "" {
+			ts.end(t, revoked, nil)
 		}
 	}
 	for _, step := range steps {
@@ -132,11 +151,12 @@ func (ts *tasks) advance() {
 		case t.outcome != "":
 		case ts.draining || (!t.expires.IsZero() && now.After(t.expires)):
 			ts.end(t, returned, nil)
-		case now.After(ts.leaseUntil) || ts.running >= ts.worker.options.Concurrency:
+		case now.After(ts.leaseUntil) || ts.running >= ts.slots():
 			return
 		default:
 			t.ctx, t.cancel = context.WithCancel(ts.values)
 			ts.running++
+			ts.busy.Add(1)
 			ts.starting = append(ts.starting, t)
 			ts.keepSpare()
 		}
@@ -176,30 +196,47 @@ func growStack(index int) byte {
 func (ts *tasks) execute() {
 	growStack(0)
 	t := ts.takeStarting()
+	ctx := context.WithValue(t.ctx, stepKey{}, &t.StepInfo)
+	if !t.expires.IsZero() {
+		var release context.CancelFunc
+		ctx, release = context.WithDeadline(ctx, t.expires)
+		defer release()
+	}
 	var value []byte
 	err := errExited
-	defer func() {
-		if cause := recover(); cause != nil {
-			const format = "pawl: step %s of %q panicked: %v\n%s"
-			ts.worker.options.Logf(format, t.Type, t.WorkflowID, cause, debug.Stack())
-			err = &StepError{Status: 500, Title: "panic", Detail: fmt.Sprint(cause)}
+	defer func() { ts.conclude(t, value, err) }()
+	value, err = ts.handlers[t.Type](ctx, Step[json.RawMessage]{t.Input, t.StepInfo})
+}
+
+// conclude ends a task whose handler has returned.
+func (ts *tasks) conclude(t *task, value []byte, err error) {
+	outcome := completed
+	if err != nil {
+		failure := AsStepError(err)
+		if t.ctx.Err() == nil || failure.Title == "panic" {
+			ts.logFailure(t, failure)
 		}
-		t.cancel()
-		outcome := completed
-		if err != nil {
-			outcome, value = failed, problemOf(err)
+		if !t.expires.IsZero() && !time.Now().Before(t.expires) {
+			sleep(t.ctx, timeoutGrace) // the definition must see a timeout, not the context's error
 		}
-		ts.mu.Lock()
-		defer ts.mu.Unlock()
-		if t.cancelled == revoked || (t.cancelled != "" && err != nil) {
-			outcome = t.cancelled
-		}
-		ts.running--
-		ts.end(t, outcome, value)
-		ts.advance()
-		notify(ts.changed)
-	}()
-	value, err = ts.worker.handlers[t.Type](t.ctx, t.assignment)
+		outcome, value = failed, problemOf(failure)
+	}
+	t.cancel()
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	if t.cancelled == revoked || (t.cancelled != "" && err != nil) {
+		outcome = t.cancelled
+	}
+	ts.running--
+	ts.busy.Add(-1)
+	ts.end(t, outcome, value)
+	ts.advance()
+	notify(ts.changed)
+}
+
+func (ts *tasks) logFailure(t *task, failure *StepError) {
+	ts.options.Logf("pawl: step failed: workflowId=%q run=%s stepType=%s attempt=%d: %s",
+		t.WorkflowID, t.Run, t.Type, t.Attempt, errorText(failure.Error(), errorTextBytesMax))
 }
 
 var errExited = errors.New("the handler exited its goroutine")
@@ -217,6 +254,9 @@ func (ts *tasks) end(t *task, outcome string, value []byte) {
 
 // release forgets a task. The caller holds the lock.
 func (ts *tasks) release(t *task) {
+	if t.isDelayed {
+		ts.delayed--
+	}
 	delete(ts.held, t.Fence)
 	ts.released[t.Fence] = true
 	notify(ts.changed)
@@ -259,10 +299,15 @@ func (ts *tasks) cancelAll() {
 	}
 }
 
-// await waits until done returns true under the lock, or until the timeout or the end of ctx.
-func (ts *tasks) await(ctx context.Context, timeout time.Duration, done func() bool) {
+// awaitFor is await with a timeout.
+func (ts *tasks) awaitFor(ctx context.Context, timeout time.Duration, done func() bool) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+	ts.await(ctx, done)
+}
+
+// await waits until done returns true under the lock, or until the end of ctx.
+func (ts *tasks) await(ctx context.Context, done func() bool) {
 	for ctx.Err() == nil {
 		ts.mu.Lock()
 		isDone := done()

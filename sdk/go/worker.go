@@ -6,6 +6,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 )
 
@@ -21,14 +22,16 @@ type WorkerOptions struct {
 	DrainTimeout time.Duration
 	// Name and Version appear in "pawl worker ls". The default name is that of the program.
 	Name, Version string
-	// Logf receives connection problems and the panics of handlers. The default is [log.Printf].
+	// Logf receives connection problems and the failures of steps. The default is [log.Printf].
 	Logf func(format string, args ...any)
 }
 
 // Worker executes the steps of workflows.
 type Worker struct {
-	options  WorkerOptions
-	handlers map[string]handler
+	options    WorkerOptions
+	handlers   map[string]Handler
+	middleware []Middleware
+	latest     atomic.Pointer[service]
 }
 
 // NewWorker returns a worker without handlers. [Worker.Run] validates the options.
@@ -45,15 +48,15 @@ func NewWorker(options WorkerOptions) *Worker {
 	if options.Logf == nil {
 		options.Logf = log.Printf
 	}
-	return &Worker{options: options, handlers: map[string]handler{}}
+	return &Worker{options: options, handlers: map[string]Handler{}}
 }
 
 // Handle registers the handler of a step type. Call it before [Worker.Run]. It panics if the type
 // already has a handler.
 //
-// Each call of a handler has its own goroutine. Its context is cancelled when the step is revoked
-// or the drain times out. Input that cannot be decoded fails the step with a validation error, and
-// a panic with a runtime error.
+// Each call of a handler has its own goroutine. Its context has the step's deadline, and is cancelled
+// when the step is revoked or the drain times out. Input that cannot be decoded fails the step with a
+// validation error, and a panic with a runtime error.
 func Handle[Input, Output any](
 	w *Worker, stepType string, handler func(context.Context, Step[Input]) (Output, error),
 ) {
@@ -66,16 +69,36 @@ func Handle[Input, Output any](
 // Run serves steps until ctx is done, then drains and returns nil. It reconnects after any outage.
 // It returns an [*Error] if the options are invalid or the cluster rejects the worker.
 func (w *Worker) Run(ctx context.Context) error {
+	s := &service{options: w.options, handlers: map[string]Handler{}, state: WorkerStarting}
+	for stepType, handler := range w.handlers {
+		s.handlers[stepType] = withMiddleware(handler, w.middleware)
+	}
+	w.latest.Store(s)
+	var err error
 	if len(w.handlers) == 0 {
-		return invalid("the worker has no handler; call Handle first")
+		err = invalid("the worker has no handler; call Handle first")
+	} else if w.options.Concurrency < 1 || w.options.Concurrency > concurrencyMax {
+		err = invalid(fmt.Sprintf("Concurrency must be from 1 to %d", concurrencyMax))
+	} else {
+		err = s.run(ctx)
 	}
-	if w.options.Concurrency < 1 || w.options.Concurrency > concurrencyMax {
-		return invalid(fmt.Sprintf("Concurrency must be from 1 to %d", concurrencyMax))
-	}
-	gateways, err := w.options.open()
 	if err != nil {
-		return err
+		s.setHealth(WorkerFailed, err)
+	} else {
+		s.setHealth(WorkerStopped, nil)
 	}
-	defer gateways.closeIdle()
-	return newSession(w, gateways).run(ctx)
+	return err
+}
+
+// State returns the state of the worker. It is safe for concurrent use.
+func (w *Worker) State() WorkerState {
+	state, _ := w.latest.Load().health()
+	return state
+}
+
+// Err returns the reason for [WorkerFailed], or the error of the last poll while the worker is
+// starting or reconnecting. Otherwise it returns nil.
+func (w *Worker) Err() error {
+	_, err := w.latest.Load().health()
+	return err
 }

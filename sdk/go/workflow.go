@@ -16,6 +16,14 @@ type Workflow struct {
 	// returning the code "INCIDENT_OPEN".
 	WaitThroughIncidents bool
 
+	// Status is the status when [Client.Start] returned, and is empty in other handles. It is
+	// "faulted" if the run failed immediately, for example because its input violates the schema.
+	Status api.WorkflowStatus
+	// Error is the error of a run that had failed when [Client.Start] returned, or nil.
+	Error *api.WorkflowError
+	// Existing is true if "use-existing" made [Client.Start] return an open workflow.
+	Existing bool
+
 	client *Client
 }
 
@@ -26,14 +34,24 @@ func (w *Workflow) path() string {
 	return "workflows/" + segment(w.ID)
 }
 
-func (w *Workflow) post(action string, body any) call {
-	return call{method: http.MethodPost, path: w.path() + "/" + action, body: body}
+func (w *Workflow) call(operation, method, suffix string) call {
+	return call{
+		operation: operation, method: method, path: w.path() + suffix, members: workflowMembers,
+	}
 }
 
-// Result waits until the workflow completes or ctx is done, and returns the output. If the workflow
-// fails, the [*Error] has the code "WORKFLOW_FAILED" and the workflow's Problem.
+func (w *Workflow) post(action string, body any) call {
+	request := w.call(action, http.MethodPost, "/"+action)
+	request.body = body
+	return request
+}
+
+// Result waits until the workflow completes or ctx is done, through an outage of any length, and
+// returns the output. If the workflow fails, the [*Error] has the code "WORKFLOW_FAILED" and the
+// workflow's Problem.
 func Result[Output any](ctx context.Context, w *Workflow) (output Output, err error) {
-	request := call{method: http.MethodGet, path: w.path() + "/result", wait: longPoll}
+	request := w.call("result", http.MethodGet, "/result")
+	request.wait, request.persistent = longPoll, true
 	if w.WaitThroughIncidents {
 		request.query = queryOf("waitThroughIncidents", "true")
 	}
@@ -45,25 +63,25 @@ func Result[Output any](ctx context.Context, w *Workflow) (output Output, err er
 		if result.Status == api.WorkflowStatusCompleted {
 			return outputOf[Output](result.Output)
 		}
-		// Once the run is known, wait for that run, through an outage of any length.
-		request.path, request.persistent = "runs/"+segment(result.Run)+"/result", true
+		// Once the run is known, wait for that run.
+		request.path = "runs/" + segment(result.Run) + "/result"
 	}
 }
 
 // Show returns the state, data, steps and incidents.
 func (w *Workflow) Show(ctx context.Context) (*api.Workflow, error) {
-	return do[api.Workflow](ctx, w.client, call{method: http.MethodGet, path: w.path()})
+	return do[api.Workflow](ctx, w.client, w.call("show", http.MethodGet, ""))
 }
 
 // Why explains what the workflow is waiting for.
 func (w *Workflow) Why(ctx context.Context) (*api.Explanation, error) {
-	return do[api.Explanation](ctx, w.client, call{method: http.MethodGet, path: w.path() + "/why"})
+	return do[api.Explanation](ctx, w.client, w.call("why", http.MethodGet, "/why"))
 }
 
 // History returns all history events, oldest first.
 func (w *Workflow) History(ctx context.Context) ([]api.HistoryEvent, error) {
 	var events []api.HistoryEvent
-	request := call{method: http.MethodGet, path: w.path() + "/history"}
+	request := w.call("history", http.MethodGet, "/history")
 	for {
 		page, err := do[api.History](ctx, w.client, request)
 		if err != nil {
@@ -81,12 +99,14 @@ func (w *Workflow) History(ctx context.Context) ([]api.HistoryEvent, error) {
 func (w *Workflow) Signal(
 	ctx context.Context, event api.CloudEvent, opts ...CallOption,
 ) (*api.EventReceipt, error) {
-	return do[api.EventReceipt](ctx, w.client, w.post("signals", &event), opts...)
+	request := w.post("signals", &event)
+	request.operation, request.members = "signal", receiptMembers
+	return do[api.EventReceipt](ctx, w.client, request, opts...)
 }
 
 // Delete deletes a finished workflow and its history.
 func (w *Workflow) Delete(ctx context.Context, opts ...CallOption) error {
-	return w.client.do(ctx, call{method: http.MethodDelete, path: w.path()}, nil, opts)
+	return w.client.do(ctx, w.call("delete", http.MethodDelete, ""), nil, opts)
 }
 
 // Cancel runs the compensations, and then finishes the workflow.

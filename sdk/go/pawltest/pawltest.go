@@ -5,6 +5,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"io"
 	"os"
 	"os/exec"
 	"syscall"
@@ -33,12 +34,19 @@ func Start(t testing.TB) pawl.Connection {
 		_ = command.Process.Signal(syscall.SIGTERM)
 		_ = command.Wait()
 	}
-	var ready struct{ URL, Token string }
-	line, _ := bufio.NewReader(stdout).ReadBytes('\n')
-	if json.Unmarshal(line, &ready) != nil || ready.URL == "" {
+	connection, line := readConnection(stdout)
+	if connection.URL == "" {
 		stop()
 		t.Fatalf("pawl dev did not start a gateway: %s%s", line, &stderr)
 	}
 	t.Cleanup(stop)
-	return pawl.Connection{URL: ready.URL, Token: ready.Token, Namespace: "default"}
+	return connection
+}
+
+// readConnection reads the first line of "pawl dev". The URL is empty if that has no gateway.
+func readConnection(stdout io.Reader) (pawl.Connection, []byte) {
+	var ready struct{ URL, Token string }
+	line, _ := bufio.NewReader(stdout).ReadBytes('\n')
+	_ = json.Unmarshal(line, &ready)
+	return pawl.Connection{URL: ready.URL, Token: ready.Token, Namespace: "default"}, line
 }

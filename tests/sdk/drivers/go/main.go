@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log"
+	"net/http"
 	"os"
 	"strconv"
 	"sync"
@@ -19,6 +20,7 @@ type command struct {
 	ID, PageSize, Count                int
 	Op, Source, Definition, WorkflowID string
 	IdempotencyKey, Type, Query, After string
+	OnConflict, Method, Path           string
 	InputJSON, DataJSON                string
 	Types                              []api.HistoryEventType
 }
@@ -61,12 +63,16 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 	case "start":
 		request := api.StartRequest{
 			Definition: c.Definition, WorkflowID: c.WorkflowID, Input: raw(c.InputJSON),
+			OnConflict: c.OnConflict,
 		}
 		started, err := client.Start(ctx, request, pawl.IdempotencyKey(c.IdempotencyKey))
 		if err != nil {
 			return nil, err
 		}
-		return object{"workflowId": started.ID, "run": started.Run}, nil
+		return object{
+			"workflowId": started.ID, "run": started.Run, "status": started.Status,
+			"existing": started.Existing, "error": started.Error,
+		}, nil
 	case "result":
 		output, err := pawl.Result[any](ctx, workflow)
 		text, _ := json.Marshal(output)
@@ -91,6 +97,10 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 		return workflow.Resume(ctx, api.ControlRequest{})
 	case "retry":
 		return workflow.Retry(ctx, api.RetryRequest{})
+	case "request":
+		var answer any
+		err := client.Request(ctx, c.Method, c.Path, nil, &answer)
+		return answer, err
 	case "search":
 		return search(ctx, client, c)
 	case "events":
@@ -99,11 +109,48 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 	return nil, errors.New("unknown op " + c.Op)
 }
 
+func connection() (c pawl.Connection) {
+	var headers map[string]string
+	_ = json.Unmarshal([]byte(os.Getenv("DRIVER_HEADERS")), &headers)
+	c.Headers = &http.Header{}
+	for name, value := range headers {
+		c.Headers.Set(name, value)
+	}
+	if path := os.Getenv("DRIVER_TOKEN_FROM"); path != "" {
+		c.TokenSource = pawl.TokenFunc(func(context.Context) (string, error) {
+			content, err := os.ReadFile(path)
+			return string(content), err
+		})
+	}
+	return c
+}
+
+func sendOperation(next pawl.Invoker) pawl.Invoker {
+	return func(ctx context.Context, call *pawl.Call) error {
+		call.Headers.Set("X-Operation", call.Operation)
+		return next(ctx, call)
+	}
+}
+
+func describe(err error) object {
+	failure := &pawl.Error{Code: "LOCAL", Outcome: pawl.OutcomeNone}
+	errors.As(err, &failure)
+	var cause any
+	if inner := errors.Unwrap(err); inner != nil {
+		cause = inner.Error()
+	}
+	return object{
+		"code": failure.Code, "outcome": failure.Outcome, "message": err.Error(),
+		"problem": failure.Problem, "cause": cause,
+	}
+}
+
 func serveCommands(timeout time.Duration) error {
-	client, err := pawl.NewClient(pawl.ClientOptions{Timeout: timeout})
+	client, err := pawl.NewClient(pawl.ClientOptions{Connection: connection(), Timeout: timeout})
 	if err != nil {
 		return err
 	}
+	client.Use(sendOperation)
 	var printing sync.Mutex
 	for input := json.NewDecoder(os.Stdin); input.More(); {
 		var c command
@@ -114,12 +161,7 @@ func serveCommands(timeout time.Duration) error {
 			value, err := execute(context.Background(), client, c)
 			line := object{"id": c.ID, "ok": value}
 			if err != nil {
-				failure := &pawl.Error{Code: "LOCAL", Outcome: pawl.OutcomeNone}
-				errors.As(err, &failure)
-				line = object{"id": c.ID, "error": object{
-					"code": failure.Code, "outcome": failure.Outcome, "message": err.Error(),
-					"problem": failure.Problem,
-				}}
+				line = object{"id": c.ID, "error": describe(err)}
 			}
 			printing.Lock()
 			defer printing.Unlock()

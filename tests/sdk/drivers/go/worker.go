@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"math"
 	"os"
 	"os/signal"
@@ -17,6 +18,8 @@ import (
 type arguments struct {
 	SleepMs, Bytes, Status              int
 	Type, Title, Detail, Message, Until string
+	Cause, Kind                         string
+	Data                                []byte
 	Retryable, Panic                    bool
 }
 
@@ -43,6 +46,55 @@ func begin(step pawl.StepInfo) {
 	})
 }
 
+func explode(in arguments) error {
+	err := errors.New(in.Message)
+	if in.Cause != "" {
+		err = fmt.Errorf("%s: %w", in.Message, errors.New(in.Cause))
+	}
+	if in.Panic {
+		panic(err)
+	}
+	return err
+}
+
+func wrapOutput(name string) pawl.Middleware {
+	return func(next pawl.Handler) pawl.Handler {
+		return func(ctx context.Context, step pawl.Step[json.RawMessage]) (json.RawMessage, error) {
+			output, err := next(ctx, step)
+			if err != nil || step.Type != "wrapped" {
+				return output, err
+			}
+			return json.Marshal(object{name: output})
+		}
+	}
+}
+
+// recordStates appends the worker's states to a file until stop is called.
+func recordStates(worker *pawl.Worker, path string) (stop func()) {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
+	if err != nil {
+		return func() {}
+	}
+	var last pawl.WorkerState
+	record := func() {
+		if state := worker.State(); state != last {
+			last = state
+			fmt.Fprintln(file, state)
+		}
+	}
+	done := make(chan struct{})
+	go func() {
+		for ticker := time.NewTicker(10 * time.Millisecond); ; record() {
+			select {
+			case <-ticker.C:
+			case done <- struct{}{}:
+				return
+			}
+		}
+	}()
+	return func() { <-done; record() }
+}
+
 func handle(ctx context.Context, step pawl.Step[arguments]) (any, error) {
 	begin(step.StepInfo)
 	switch in := step.Input; step.Type {
@@ -54,10 +106,7 @@ func handle(ctx context.Context, step pawl.Step[arguments]) (any, error) {
 			NonRetryable: !in.Retryable,
 		}
 	case "throw":
-		if in.Panic {
-			panic(in.Message)
-		}
-		return nil, errors.New(in.Message)
+		return nil, explode(in)
 	case "hold", "busy":
 		for _, err := os.Stat(in.Until); err != nil; _, err = os.Stat(in.Until) {
 			if step.Type == "hold" && ctx.Err() != nil {
@@ -67,7 +116,27 @@ func handle(ctx context.Context, step pawl.Step[arguments]) (any, error) {
 			time.Sleep(10 * time.Millisecond)
 		}
 	case "unserialisable":
-		return object{"value": math.NaN()}, nil
+		cycle := object{}
+		cycle["self"] = cycle
+		values := object{
+			"": math.NaN(), "nan": math.NaN(), "set": make(chan int), "cycle": cycle,
+			"date": time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC),
+		}
+		return object{"value": values[in.Kind]}, nil
+	case "bytes":
+		reversed := make([]byte, len(in.Data))
+		for i, value := range in.Data {
+			reversed[len(reversed)-1-i] = value
+		}
+		return object{"data": reversed}, nil
+	case "context":
+		return object{"before": nil}, nil
+	case "wrapped":
+		fields, pairs := object{}, pawl.LogFields(ctx)
+		for i := 0; i < len(pairs); i += 2 {
+			fields[pairs[i].(string)] = pairs[i+1]
+		}
+		return fields, nil
 	case "large":
 		return strings.Repeat("x", in.Bytes), nil
 	}
@@ -78,8 +147,12 @@ func work(path string, concurrency int, drain time.Duration) (err error) {
 	if ledger, err = os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644); err != nil {
 		return err
 	}
-	worker := pawl.NewWorker(pawl.WorkerOptions{Concurrency: concurrency, DrainTimeout: drain})
-	for _, name := range strings.Fields("record fail throw hold busy unserialisable large") {
+	worker := pawl.NewWorker(pawl.WorkerOptions{
+		Connection: connection(), Concurrency: concurrency, DrainTimeout: drain,
+	})
+	worker.Use(wrapOutput("outer"), wrapOutput("inner"))
+	const types = "record fail throw hold busy unserialisable large bytes context wrapped"
+	for _, name := range strings.Fields(types) {
 		pawl.Handle(worker, name, handle)
 	}
 	pawl.Handle(worker, "echo", func(_ context.Context, step pawl.Step[any]) (any, error) {
@@ -88,5 +161,6 @@ func work(path string, concurrency int, drain time.Duration) (err error) {
 	})
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
+	defer recordStates(worker, os.Getenv("DRIVER_STATES"))()
 	return worker.Run(ctx)
 }

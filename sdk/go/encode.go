@@ -1,0 +1,73 @@
+package pawl
+
+import (
+	"bytes"
+	"encoding"
+	"encoding/json"
+	"errors"
+	"reflect"
+	"unicode/utf8"
+)
+
+// A gateway rejects values that are nested more deeply.
+const depthMax = 256
+
+var errInvalidString = errors.New("a string is not valid UTF-8; send bytes as a []byte")
+
+// encode is json.Marshal, but does not replace invalid UTF-8 with U+FFFD.
+func encode(value any) ([]byte, error) {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return nil, err
+	}
+	mayBeAltered := bytes.Contains(text, []byte(`\ufffd`)) || bytes.Contains(text, []byte("\uFFFD"))
+	if !utf8.Valid(text) || (mayBeAltered && hasInvalidString(reflect.ValueOf(value), depthMax)) {
+		return nil, errInvalidString
+	}
+	return text, nil
+}
+
+// hasInvalidString looks at the parts of a value that encoding/json writes by itself.
+func hasInvalidString(value reflect.Value, depth int) bool {
+	if !value.IsValid() || depth == 0 || encodesItself(value) {
+		return false
+	}
+	found := false
+	visit := func(part reflect.Value) { found = found || hasInvalidString(part, depth-1) }
+	switch value.Kind() {
+	case reflect.String:
+		return !utf8.ValidString(value.String())
+	case reflect.Pointer, reflect.Interface:
+		visit(value.Elem())
+	case reflect.Slice, reflect.Array:
+		for i := 0; i < value.Len(); i++ {
+			visit(value.Index(i))
+		}
+	case reflect.Map:
+		for entry := value.MapRange(); entry.Next(); {
+			visit(entry.Key())
+			visit(entry.Value())
+		}
+	case reflect.Struct:
+		for i := 0; i < value.NumField(); i++ {
+			field := value.Type().Field(i)
+			if (field.IsExported() || field.Anonymous) && field.Tag.Get("json") != "-" {
+				visit(value.Field(i))
+			}
+		}
+	}
+	return found
+}
+
+func encodesItself(value reflect.Value) bool {
+	if value.CanAddr() {
+		value = value.Addr()
+	}
+	if value.CanInterface() {
+		switch value.Interface().(type) {
+		case json.Marshaler, encoding.TextMarshaler:
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,144 @@
+package pawl
+
+import (
+	"context"
+	"runtime"
+)
+
+const reportBytesTypical = 160 // without the output or the problem
+
+// report sends batches of reports until ctx is done.
+func (s *session) report(ctx context.Context) {
+	for {
+		select {
+		case <-s.reportable:
+			runtime.Gosched() // handlers that are about to return join this batch
+			s.deliver(ctx, s.takeReports())
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// deliver sends reports until each is acknowledged or set aside. Only an acknowledgement releases a
+// fence.
+func (s *session) deliver(ctx context.Context, batch []*task) {
+	for retries := s.gateways.retries(); len(batch) > 0 && ctx.Err() == nil; {
+		var failure *Error
+		switch batch, failure = s.sendReports(ctx, batch); {
+		case failure == nil:
+		case failure.foreignStatus/100 == 4 && failure.RetryAfter == 0:
+			s.setAside(batch, nil)
+			return
+		case isRejection(failure) && len(batch) > 1: // One report spoils the request. Find it.
+			half := len(batch) / 2
+			s.deliver(ctx, batch[:half])
+			batch = batch[half:]
+		default:
+			sleep(ctx, retries.pauseAfter(failure))
+		}
+	}
+}
+
+func isRejection(failure *Error) bool { return failure.Code == "INVALID" || failure.Code == "LIMIT" }
+
+// reportSingly sends the reports that a proxy has rejected, in turn, until ctx is done. The proxy
+// may object to the size or content of one report, which must not hold back the others.
+func (s *session) reportSingly(ctx context.Context) {
+	for retries := s.gateways.retries(); ctx.Err() == nil; {
+		t := s.takeAside()
+		if t == nil {
+			select {
+			case <-s.hasAside:
+			case <-ctx.Done():
+			}
+		} else if again, failure := s.sendReports(ctx, []*task{t}); failure != nil {
+			s.setAside(nil, again)
+			sleep(ctx, retries.pauseAfter(failure))
+		} else {
+			retries = s.gateways.retries()
+		}
+	}
+}
+
+// sendReports returns the reports that must be sent again, with the reason.
+func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Error) {
+	size := 0
+	for _, t := range batch {
+		size += len(t.value) + reportBytesTypical
+	}
+	body := append(make([]byte, 0, size), `{"reports":[`...)
+	for _, t := range batch {
+		body = append(t.appendReport(body), ',')
+	}
+	request := s.post("/reports", append(body[:len(body)-1], "]}"...), attemptTimeout)
+	request.members = reportsMembers
+	var response reportsResponse
+	request.isValid = func() bool { return response.answers(batch) }
+	if failure := s.gateways.send(ctx, request, &response); failure != nil {
+		s.noteReportFailure(ctx, batch, failure)
+		return batch, failure
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var again []*task
+	for i, t := range batch {
+		if response.Results[i].Retryable {
+			again = append(again, t)
+		} else {
+			s.release(t)
+		}
+	}
+	if again != nil {
+		return again, &Error{Retryable: true}
+	}
+	return nil, nil
+}
+
+// noteReportFailure logs the first failure while reports are delayed. If the gateway has rejected a
+// single report, its step fails instead.
+func (s *session) noteReportFailure(ctx context.Context, batch []*task, failure *Error) {
+	if isRejection(failure) {
+		if t := batch[0]; len(batch) == 1 && !t.isReplaced {
+			replacement := finalError("the handler's result was rejected: " + failure.Message)
+			s.logFailure(t, replacement)
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			t.outcome, t.value, t.isReplaced = failed, problemOf(replacement), true
+		}
+		return
+	}
+	s.mu.Lock()
+	isFirst := s.delayed == 0
+	for _, t := range batch {
+		if !t.isDelayed {
+			t.isDelayed, s.delayed = true, s.delayed+1
+		}
+	}
+	s.mu.Unlock()
+	if isFirst && ctx.Err() == nil {
+		s.options.Logf("pawl: cannot report results, retrying: %v", failure)
+	}
+}
+
+// setAside queues reports for reportSingly. Those that have not failed alone go first.
+func (ts *tasks) setAside(first, last []*task) {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	ts.aside = append(append(append([]*task(nil), first...), ts.aside...), last...)
+	notify(ts.hasAside)
+}
+
+// takeAside returns the next report for reportSingly, or nil. It drops those of revoked steps.
+func (ts *tasks) takeAside() *task {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	for len(ts.aside) > 0 {
+		t := ts.aside[0]
+		if ts.aside = ts.aside[1:]; t.cancelled != revoked {
+			return t
+		}
+		ts.release(t)
+	}
+	return nil
+}
