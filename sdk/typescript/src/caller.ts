@@ -1,12 +1,10 @@
 /** Calls: attempts on the gateways in turn, under one idempotency key, until a deadline. */
-import { randomUUID } from 'node:crypto';
-import { setMaxListeners } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
-
-import { type Connection, segment } from './connection.js';
+import type { Recogniser } from './answers.js';
+import { checkHeaders, type Connection, segment } from './connection.js';
 import { invalid, messageOf, PawlError } from './errors.js';
-import { type Attempt, Gateways } from './gateways.js';
+import { type Attempt, Gateways, Retries } from './gateways.js';
 import { stringify } from './json.js';
+import { type HeaderMap, type Platform, sleep } from './platform.js';
 
 const ATTEMPT_MS = 10_000;
 /** A shorter attempt would only turn an error without effect into an unknown outcome. */
@@ -15,8 +13,8 @@ const ATTEMPT_MS_MIN = 2000;
 const TIMED_KEY_PREFIX = 'pawl.timed.';
 
 /** A new idempotency key for a start. The cluster stores such keys in time order. */
-function timedKey(): string {
-  return `${TIMED_KEY_PREFIX}${Date.now().toString(16).padStart(12, '0')}-${randomUUID()}`;
+function timedKey(id: string): string {
+  return `${TIMED_KEY_PREFIX}${Date.now().toString(16).padStart(12, '0')}-${id}`;
 }
 
 /** The duration of one long poll, in seconds. */
@@ -38,13 +36,46 @@ export interface RequestOptions extends WriteOptions {
   body?: unknown;
 }
 
-export interface Call extends RequestOptions {
-  /** A body that is not JSON; `headers` has its type. */
-  text?: string;
-  headers?: Record<string, string>;
+/** Describes a call of a client to its middleware. */
+export interface Call {
+  /** The name of the method in lower case with hyphens, such as `start` or `give-up`. */
+  readonly operation: string;
+  readonly namespace: string;
+  readonly method: string;
+  /** Relative to the namespace unless it starts with a slash. */
+  readonly path: string;
+  /** Middleware can change the members. */
+  readonly headers: Record<string, string>;
+}
+
+/** Runs once around a call, including its retries, and returns the result of `next`. */
+export type ClientMiddleware = <Answer>(call: Call, next: () => Promise<Answer>) => Promise<Answer>;
+
+export type Logger = Pick<Console, 'warn'>;
+
+export interface Route {
+  operation: string;
+  method: string;
+  /** Without this, the headers of the response identify the answer. */
+  isAnswer?: Recogniser;
+}
+
+export interface CallOptions extends RequestOptions {
+  /** A body that is not JSON. */
+  yaml?: string;
+  traceparent?: string | undefined;
   waitS?: number;
   /** Retry without a deadline. */
   persistent?: boolean;
+}
+
+/** A call that is ready for its attempts. */
+interface Prepared {
+  route: Route;
+  options: CallOptions;
+  target: string;
+  body: string | undefined;
+  key: string | undefined;
 }
 
 function queryText(query: RequestOptions['query'] = {}): string {
@@ -54,74 +85,133 @@ function queryText(query: RequestOptions['query'] = {}): string {
   return pairs.length > 0 ? `?${pairs.join('&')}` : '';
 }
 
-function bodyText({ text, body }: Call): string | undefined {
+function bodyText({ yaml, body }: CallOptions): string | undefined {
   try {
-    return body === undefined ? text : stringify(body);
+    return body === undefined ? yaml : stringify(body);
   } catch (error) {
     throw invalid(`the request cannot be serialised: ${messageOf(error)}`, error);
   }
 }
 
+function finalError(error: PawlError, key: string | undefined, isUnknown: boolean): PawlError {
+  // A gateway of release 0.2.0 reports no effect for a start whose run failed.
+  if (key !== undefined && error.code === 'WORKFLOW_FAILED') error.outcome = 'accepted';
+  if (error.outcome !== 'accepted') error.outcome = isUnknown ? 'unknown' : 'none';
+  error.idempotencyKey = key;
+  return error;
+}
+
 export class Caller {
   readonly gateways: Gateways;
+  readonly middleware: ClientMiddleware[] = [];
+  readonly #connection: Connection;
+  readonly #platform: Platform;
   readonly #base: string;
   readonly #timeoutMs: number;
+  readonly #logger: Logger;
 
-  constructor(connection: Connection, timeoutMs: number) {
-    this.gateways = new Gateways(connection);
+  constructor(connection: Connection, platform: Platform, timeoutMs: number, logger: Logger) {
+    this.gateways = new Gateways(connection.urls, platform);
+    this.#connection = connection;
+    this.#platform = platform;
     this.#base = `/v1/namespaces/${segment(connection.namespace)}/`;
     this.#timeoutMs = timeoutMs;
+    this.#logger = logger;
   }
 
   /** `path` is relative to the namespace unless it starts with a slash. */
-  async call<Response>(method: string, path: string, call: Call = {}): Promise<Response> {
-    const { signal, waitS = 0 } = call;
-    const isStart = method === 'POST' && path === 'workflows';
-    const newKey = isStart ? timedKey : randomUUID;
-    const key = method === 'GET' ? undefined : (call.idempotencyKey ?? newKey());
-    const isTimed = isStart && key?.startsWith(TIMED_KEY_PREFIX);
-    const query = isTimed ? { ...call.query, timedKey: true } : call.query;
-    const headers = { ...call.headers };
-    if (key !== undefined) headers['Idempotency-Key'] = key;
-    if (waitS > 0) headers.Prefer = `wait=${waitS}`;
-    if (!Object.values(headers).every((value) => /^[ -~]+$/.test(value))) {
-      throw invalid('an idempotency key or a traceparent must be printable ASCII');
+  async call<Answer>(route: Route, path: string, options: CallOptions = {}): Promise<Answer> {
+    const prepared = this.#prepare(route, path, options);
+    const { traceparent } = options;
+    const { namespace, headers: extra } = this.#connection;
+    if (this.middleware.length === 0 && !traceparent) {
+      return (await this.#retry(prepared, extra)) as Answer;
     }
-    if (signal) setMaxListeners(0, signal);
+    const headers = traceparent ? checkHeaders({ ...extra, traceparent }) : { ...extra };
+    const call = { operation: route.operation, namespace, method: route.method, path, headers };
+    const enter = async (index: number): Promise<unknown> => {
+      const middleware = this.middleware[index];
+      if (middleware) return middleware(call, () => enter(index + 1));
+      return this.#retry(prepared, checkHeaders(call.headers));
+    };
+    return (await enter(0)) as Answer;
+  }
+
+  #prepare(route: Route, path: string, options: CallOptions): Prepared {
+    const { method } = route;
+    const isStart = method === 'POST' && path === 'workflows';
+    let key = method === 'GET' ? undefined : options.idempotencyKey;
+    if (method !== 'GET') {
+      key ??= isStart ? timedKey(this.#platform.randomUUID()) : this.#platform.randomUUID();
+      if (!/^[ -~]+$/.test(key)) throw invalid('an idempotency key must be printable ASCII');
+    }
+    const isTimed = isStart && key?.startsWith(TIMED_KEY_PREFIX);
+    const query = isTimed ? { ...options.query, timedKey: true } : options.query;
     const target = (path.startsWith('/') ? path : this.#base + path) + queryText(query);
     if (!/^[A-Z]+$/.test(method) || !/^[!-~]+$/.test(target)) {
       throw invalid('the method must be in upper case, and the path must be percent-encoded');
     }
-    const attempt = { method, path: target, headers, body: bodyText(call), signal, timeoutMs: 0 };
-    return (await this.#retry(attempt, call, key)) as Response;
+    return { route, options, target, body: bodyText(options), key };
   }
 
-  async #retry(attempt: Attempt, call: Call, key: string | undefined): Promise<unknown> {
-    const { signal } = call;
-    const waitMs = (call.waitS ?? 0) * 1000;
-    const deadline = performance.now() + (call.persistent ? Infinity : this.#timeoutMs);
-    let unknown = false;
-    for (let failures = 1; ; failures++) {
+  #attempt(call: Prepared, extra: HeaderMap, token: string, leftMs: number): Attempt {
+    const { route, options, target: path, body, key } = call;
+    const headers: HeaderMap = { ...extra, Authorization: `Bearer ${token}` };
+    if (key !== undefined) headers['Idempotency-Key'] = key;
+    if (body) headers['Content-Type'] = options.yaml ? 'application/yaml' : 'application/json';
+    let waitMs = 0;
+    if (options.waitS) {
+      const waitS = Math.floor(this.gateways.allowedWaitMs(options.waitS * 1000) / 1000) || 1;
+      headers.Prefer = `wait=${waitS}`;
+      waitMs = waitS * 1000;
+    }
+    const timeoutMs = Math.min(ATTEMPT_MS, this.#timeoutMs / 3, leftMs) + waitMs;
+    const { method, isAnswer } = route;
+    return { method, path, headers, body, timeoutMs, signal: options.signal, waitMs, isAnswer };
+  }
+
+  async #retry(call: Prepared, extra: HeaderMap): Promise<unknown> {
+    const { key, options } = call;
+    const { signal, persistent } = options;
+    const source = this.#connection.token;
+    let token = typeof source === 'string' ? source : await source();
+    let deadline = performance.now() + this.#timeoutMs;
+    let freeWaitMs = (options.waitS ?? 0) * 1000;
+    let [isUnknown, hasRenewed, hasWarned] = [false, false, false];
+    for (let retries: Retries | undefined; ;) {
+      const sentAt = performance.now();
       try {
         if (signal?.aborted) {
           throw new PawlError('the call was aborted', { code: 'CANCELLED', cause: signal.reason });
         }
-        attempt.timeoutMs = Math.min(ATTEMPT_MS, deadline - performance.now()) + waitMs;
-        return await this.gateways.send(attempt);
+        const leftMs = persistent ? Infinity : deadline - sentAt;
+        return await this.gateways.send(this.#attempt(call, extra, token, leftMs));
       } catch (error) {
         if (!(error instanceof PawlError)) throw error;
-        unknown ||= key !== undefined && error.outcome === 'unknown';
-        const pauseMs = Math.max(this.gateways.backoffMs(failures), error.retryAfterMs ?? 0);
-        const leftMs = deadline - performance.now() - pauseMs;
-        const hasTime = leftMs > Math.min(this.#timeoutMs / 2, ATTEMPT_MS_MIN);
-        if (!error.retryable || error.code === 'QUOTA' || signal?.aborted || !hasTime) {
-          // A gateway of release 0.2.0 reports no effect for a start whose run failed.
-          if (key !== undefined && error.code === 'WORKFLOW_FAILED') error.outcome = 'accepted';
-          if (error.outcome !== 'accepted') error.outcome = unknown ? 'unknown' : 'none';
-          error.idempotencyKey = key;
-          throw error;
+        // The timeout does not count one wait, so that a call can follow up on a wait that broke.
+        const waitedMs = Math.min(performance.now() - sentAt, freeWaitMs);
+        [deadline, freeWaitMs] = [deadline + waitedMs, freeWaitMs - waitedMs];
+        isUnknown ||= key !== undefined && error.outcome === 'unknown';
+        // An idempotency key belongs to a credential. Under another, the call could act twice.
+        const mayRenew = error.code === 'UNAUTHENTICATED' && !isUnknown && !hasRenewed;
+        if (mayRenew && typeof source !== 'string') {
+          const rejected = token;
+          [token, hasRenewed] = [await source().catch(() => rejected), true];
+          if (token !== rejected) continue;
         }
-        await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+        const pauseMs = (retries ??= new Retries(this.gateways)).pauseAfter(error);
+        const leftMs = deadline - performance.now();
+        const hasTime = leftMs - pauseMs > Math.min(this.#timeoutMs / 4, ATTEMPT_MS_MIN);
+        const isTransient = error.retryable && error.code !== 'QUOTA' && !retries.isUntrusted;
+        if (!isTransient || signal?.aborted || !(hasTime || persistent)) {
+          throw finalError(error, key, isUnknown);
+        }
+        if (leftMs < 0 && !hasWarned) {
+          const format = 'pawl: %s keeps waiting for a gateway: %s';
+          this.#logger.warn(format, call.route.operation, error.message);
+          hasWarned = true;
+        }
+        await sleep(pauseMs, signal);
       }
     }
   }

@@ -1,19 +1,31 @@
+import { isDeployment, isReceipt, isSearchPage, isStart } from './answers.js';
 import {
   Caller,
+  type ClientMiddleware,
+  type Logger,
   type ReadOptions,
   type RequestOptions,
   WAIT_S,
   type WriteOptions,
 } from './caller.js';
-import { type ConnectionOptions, resolveConnection } from './connection.js';
+import { type BaseConnectionOptions, resolveConnection } from './connection.js';
 import { invalid, PawlError } from './errors.js';
 import { Feed, type FeedOptions } from './feed.js';
+import type { Platform } from './platform.js';
 import type { Schemas } from './types.js';
 import { type EventOptions, WorkflowHandle } from './workflow.js';
 
-export interface ClientOptions extends ConnectionOptions {
+const DEPLOY = { operation: 'deploy', method: 'POST', isAnswer: isDeployment };
+const START = { operation: 'start', method: 'POST', isAnswer: isStart };
+const EXECUTE = { operation: 'execute', method: 'POST', isAnswer: isStart };
+const PUBLISH = { operation: 'publish', method: 'POST', isAnswer: isReceipt };
+const SEARCH = { operation: 'search', method: 'GET', isAnswer: isSearchPage };
+
+export interface BaseClientOptions extends BaseConnectionOptions {
   /** The time for one call, including its retries. Default: 30,000. */
   timeoutMs?: number;
+  /** Receives a warning when a wait outlasts `timeoutMs` without a gateway. Default: `console`. */
+  logger?: Logger;
 }
 
 export interface StartOptions
@@ -24,29 +36,38 @@ export interface StartOptions
   traceparent?: string | undefined;
 }
 
-/** Starts, inspects and repairs the workflows of one namespace. */
-export class Client {
+/** The methods of a client in any runtime. */
+export class BaseClient {
   readonly #caller: Caller;
 
-  constructor(options: ClientOptions = {}) {
-    const { timeoutMs = 30_000 } = options;
+  constructor(options: BaseClientOptions, platform: Platform) {
+    const { timeoutMs = 30_000, logger = console } = options;
     if (!(timeoutMs > 0)) throw invalid('timeoutMs must be positive');
-    this.#caller = new Caller(resolveConnection(options), timeoutMs);
+    this.#caller = new Caller(resolveConnection(options, platform), platform, timeoutMs, logger);
+  }
+
+  /** Adds middleware around each call. The first is the outermost. */
+  use(middleware: ClientMiddleware): this {
+    if (typeof middleware !== 'function') throw invalid('the middleware is not a function');
+    this.#caller.middleware.push(middleware);
+    return this;
   }
 
   /** Deploys the YAML or JSON text of a definition. */
   deploy(source: string, options: ReadOptions = {}): Promise<Schemas['Deployment']> {
-    const headers = { 'Content-Type': 'application/yaml' };
-    return this.#caller.call('POST', 'definitions', { ...options, text: source, headers });
+    return this.#caller.call(DEPLOY, 'definitions', { ...options, yaml: source });
   }
 
-  /** Starts a workflow. The promise resolves once the start is durable. */
+  /**
+   * Starts a workflow. The promise resolves once the start is durable. The run may have failed
+   * already, so check the handle's `status`.
+   */
   async start<Output = unknown>(
     definition: string,
     options: StartOptions = {},
   ): Promise<WorkflowHandle<Output>> {
-    const { workflowId, run } = await this.#start(definition, options, 0);
-    return this.workflow(workflowId, run);
+    const started = await this.#start(definition, options, 0);
+    return new WorkflowHandle(this.#caller, started.workflowId, started.run, started);
   }
 
   /** Starts a workflow and waits for its output, in one request if it finishes soon. */
@@ -74,7 +95,7 @@ export class Client {
   ): Promise<Schemas['EventReceipt']> {
     const { signal, idempotencyKey, ttlMs, ...attributes } = options;
     const body = { ...attributes, type, data };
-    return this.#caller.call('POST', 'events', { signal, idempotencyKey, query: { ttlMs }, body });
+    return this.#caller.call(PUBLISH, 'events', { signal, idempotencyKey, query: { ttlMs }, body });
   }
 
   /** Yields the runs that match a query, newest first. */
@@ -84,7 +105,7 @@ export class Client {
   ): AsyncGenerator<Schemas['WorkflowSummary'], void> {
     let after: string | undefined;
     do {
-      const page: Schemas['WorkflowList'] = await this.#caller.call('GET', 'workflows', {
+      const page: Schemas['WorkflowList'] = await this.#caller.call(SEARCH, 'workflows', {
         signal,
         query: { q: query, limit, after },
       });
@@ -107,7 +128,7 @@ export class Client {
     path: string,
     options: RequestOptions = {},
   ): Promise<Response> {
-    return this.#caller.call(method, path, options);
+    return this.#caller.call({ operation: 'request', method }, path, options);
   }
 
   /** Closes the idle connections. They do not keep a process alive, so this is optional. */
@@ -122,7 +143,7 @@ export class Client {
   ): Promise<Schemas['StartedWorkflow']> {
     const { signal, idempotencyKey, traceparent, id, ...members } = options;
     const body = { definition, workflowId: id, ...members };
-    const headers: Record<string, string> = traceparent ? { traceparent } : {};
-    return this.#caller.call('POST', 'workflows', { signal, idempotencyKey, headers, body, waitS });
+    const call = { signal, idempotencyKey, traceparent, body, waitS };
+    return this.#caller.call(waitS ? EXECUTE : START, 'workflows', call);
   }
 }

@@ -1,29 +1,44 @@
 import { invalid } from './errors.js';
+import type { HeaderMap, Platform } from './platform.js';
+import { resolveToken, type Token, type TokenFunction } from './token.js';
+import { VERSION } from './version.js';
 
-/** PEM texts for `https` URLs. */
-export interface TlsOptions {
-  /** The authorities to trust. Default: those of Node.js and `NODE_EXTRA_CA_CERTS`. */
-  ca?: string;
-  /** A client certificate and its private key. */
-  cert?: string;
-  key?: string;
-}
+const RESERVED_HEADER =
+  /^(authorization|accept-encoding|content-(length|type)|idempotency-key|prefer|transfer-encoding)$/;
 
-export interface ConnectionOptions {
+export interface BaseConnectionOptions {
   /** One gateway, or several for failover. Default: `PAWL_URL`, separated by commas. */
   url?: string | readonly string[];
-  /** Default: `PAWL_TOKEN`. */
-  token?: string;
+  /** Default: `PAWL_TOKEN`, or else the content of the file `PAWL_TOKEN_FILE` at each call. */
+  token?: string | TokenFunction;
   /** Default: `PAWL_NAMESPACE`, or `default`. */
   namespace?: string;
-  tls?: TlsOptions;
+  /** Added to every request. They cannot replace `Authorization` or the headers of a call. */
+  headers?: Readonly<Record<string, string>>;
 }
 
 export interface Connection {
   urls: string[];
-  token: string;
+  token: Token;
   namespace: string;
-  tls: TlsOptions;
+  /** The extra headers and `User-Agent`. */
+  headers: HeaderMap;
+}
+
+/** Validates headers, and omits those that the SDK controls. The last spelling of a name wins. */
+export function checkHeaders(headers: Readonly<HeaderMap>): HeaderMap {
+  const kept = new Map<string, [string, string]>();
+  for (const [name, value] of Object.entries(headers)) {
+    const isValue = typeof value === 'string' && /^[ -~]*$/.test(value);
+    if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name) || !isValue) {
+      // The value is not repeated, because it can be a secret.
+      throw invalid(
+        `the header ${JSON.stringify(name)} needs a valid name and a printable ASCII value`,
+      );
+    }
+    if (!RESERVED_HEADER.test(name.toLowerCase())) kept.set(name.toLowerCase(), [name, value]);
+  }
+  return Object.fromEntries(kept.values());
 }
 
 function checkUrl(text: string): string {
@@ -38,20 +53,18 @@ function checkUrl(text: string): string {
 }
 
 /** Completes the options from the environment and validates them. */
-export function resolveConnection(options: ConnectionOptions): Connection {
-  const { PAWL_URL = '', PAWL_TOKEN = '', PAWL_NAMESPACE = '' } = process.env;
-  const urls = [options.url ?? PAWL_URL]
+export function resolveConnection(options: BaseConnectionOptions, platform: Platform): Connection {
+  const urls = [options.url ?? platform.variable('PAWL_URL') ?? '']
     .flat()
     .flatMap((list) => list.split(','))
     .map((url) => url.trim())
     .filter(Boolean)
     .map(checkUrl);
   if (urls.length === 0) throw invalid('no gateway URL; set PAWL_URL or pass the option url');
-  const token = (options.token ?? PAWL_TOKEN).trim();
-  if (!token) throw invalid('no token; set PAWL_TOKEN (see pawl auth token) or the option token');
-  if (!/^[!-~]+$/.test(token)) throw invalid('the token contains invalid characters');
-  const namespace = options.namespace ?? (PAWL_NAMESPACE || 'default');
-  return { urls, token, namespace, tls: options.tls ?? {} };
+  const token = resolveToken(options.token, platform);
+  const namespace = options.namespace ?? (platform.variable('PAWL_NAMESPACE') || 'default');
+  const headers = checkHeaders({ 'User-Agent': `pawl-typescript/${VERSION}`, ...options.headers });
+  return { urls, token, namespace, headers };
 }
 
 /** Encodes an ID as one path segment. Proxies remove `.` and `..`, so these get a prefix. */

@@ -24,6 +24,21 @@ export interface PawlErrorDetails {
   cause?: unknown;
 }
 
+/**
+ * Makes `instanceof` accept the errors of the other build, in a process that has loaded both the ES
+ * module and the CommonJS build.
+ */
+function brand(base: abstract new (...parameters: never[]) => Error, name: string): void {
+  const mark = Symbol.for(`pawl.${name}`);
+  Object.defineProperty(base.prototype, mark, { value: true });
+  Object.defineProperty(base, Symbol.hasInstance, {
+    value(this: unknown, value: unknown): boolean {
+      if (this !== base) return Function.prototype[Symbol.hasInstance].call(this, value);
+      return typeof value === 'object' && value !== null && mark in value;
+    },
+  });
+}
+
 /** A call that failed. */
 export class PawlError extends Error {
   override name = 'PawlError';
@@ -91,16 +106,29 @@ export class StepError extends Error {
   }
 }
 
+brand(PawlError, 'PawlError');
+brand(WorkflowFailedError, 'WorkflowFailedError');
+brand(StepError, 'StepError');
+
 export function invalid(message: string, cause?: unknown): PawlError {
   return new PawlError(message, { code: 'INVALID', cause });
 }
 
+/** Under Jest, the errors of Node.js are not instances of the global `Error`. */
+export function isError(value: unknown): value is Error {
+  return value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
+}
+
+export function nameOf(error: unknown): string {
+  return isError(error) ? String(error.name) : 'Error';
+}
+
 export function messageOf(error: unknown): string {
-  if (error instanceof AggregateError && !error.message) {
-    return error.errors.map(messageOf).join('; ');
-  }
   try {
-    return error instanceof Error ? error.message : String(error);
+    if (!isError(error)) return String(error);
+    const { errors } = error as Partial<AggregateError>;
+    if (!error.message && Array.isArray(errors)) return errors.map(messageOf).join('; ');
+    return String(error.message);
   } catch {
     return 'a value without a string form';
   }

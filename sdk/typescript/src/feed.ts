@@ -1,6 +1,9 @@
+import { isFeedPage } from './answers.js';
 import { type Caller, type ReadOptions, WAIT_S } from './caller.js';
 import { PawlError } from './errors.js';
 import type { Schemas } from './types.js';
+
+const EVENTS = { operation: 'events', method: 'GET', isAnswer: isFeedPage };
 
 export interface FeedOptions extends ReadOptions {
   /** A `cursor` of an earlier feed, or `now`. Default: the oldest history event. */
@@ -44,7 +47,7 @@ export class Feed implements AsyncIterable<Schemas['FeedEvent']> {
   async #fetch(): Promise<void> {
     const { signal, types, definition } = this.#options;
     const [after, previous] = [this.cursor, this.#page];
-    const page = await this.#caller.call<Schemas['FeedPage']>('GET', 'events', {
+    const page = await this.#caller.call<Schemas['FeedPage']>(EVENTS, 'events', {
       signal,
       query: { after, types: types?.join(), definition },
       // The first page does not wait: a retry of the wait would move `now`.

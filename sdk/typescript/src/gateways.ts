@@ -1,142 +1,95 @@
-/** Single HTTP attempts. */
-import type { Connection, TlsOptions } from './connection.js';
-import { messageOf, PawlError, type Problem, WorkflowFailedError } from './errors.js';
-import { parse } from './json.js';
-import { Link, type Reply } from './link.js';
+/** Single HTTP attempts, and the pauses between them. */
+import { answerOf, type Recogniser } from './answers.js';
+import { PawlError } from './errors.js';
+import { type HttpRequest, isUntrusted, type Platform, type Transport } from './platform.js';
 
-const CONNECT_TIMEOUT_MS = 5000;
+const RETRY_AFTER_MS_MAX = 60_000;
+/** A proxy's limit on the response time is remembered for this long. */
+const WAIT_LIMIT_LIFETIME_MS = 300_000;
+/** An earlier failure is not taken for such a limit. The limit of one second may be met early. */
+const WAIT_LIMIT_MS_MIN = 900;
 
-/** The caller ensures that no member but `body` contains a control character. */
-export interface Attempt {
-  method: string;
-  path: string;
-  headers?: Record<string, string>;
-  body?: string | undefined;
-  timeoutMs: number;
-  signal?: AbortSignal | undefined;
+export interface Attempt extends HttpRequest {
+  /** How long the gateway may hold the request. */
+  waitMs: number;
+  isAnswer: Recogniser | undefined;
 }
 
-interface Gateway {
-  url: string;
-  address: URL;
-  prefix: string;
-  /** The end of the request line, and the headers that all requests have. */
-  head: string;
-  idle: Link[];
-}
+/** Counts consecutive failures. A round is one attempt on each gateway. */
+export class Retries {
+  readonly #gateways: number;
+  #failures = 0;
+  #untrusted = 0;
+  #retryAfterMs = 0;
 
-function errorOf(url: string, reply: Reply, body: unknown): PawlError {
-  const response = body as Problem | null | undefined;
-  const retryAfterMs = Number(/\nretry-after: *(\d+)/i.exec(reply.head)?.[1]) * 1000 || undefined;
-  if (typeof response?.code !== 'string') {
-    // A proxy answered, or a server that is not a gateway.
-    const transient = reply.status >= 500 || [408, 429].includes(reply.status);
-    return new PawlError(`${url} answered HTTP ${reply.status}, which is not a pawl response`, {
-      code: reply.status === 413 ? 'LIMIT' : 'NETWORK',
-      outcome: reply.status >= 500 || reply.status < 300 ? 'unknown' : 'none',
-      retryable: transient,
-      retryAfterMs,
-    });
+  constructor(gateways: Gateways) {
+    this.#gateways = gateways.count;
   }
-  const Failure = response.code === 'WORKFLOW_FAILED' ? WorkflowFailedError : PawlError;
-  const { outcome } = response;
-  return new Failure(response.detail ?? response.title ?? '', {
-    code: response.code,
-    outcome: outcome === 'none' || outcome === 'accepted' ? outcome : 'unknown',
-    retryable: response.retryable === true,
-    retryAfterMs,
-    response,
-  });
-}
 
-function bodyOf(url: string, reply: Reply): unknown {
-  let body: unknown;
-  try {
-    body = reply.text ? parse(reply.text) : undefined;
-  } catch {
-    throw errorOf(url, reply, undefined);
+  /** Whether every gateway has failed. */
+  get isOutage(): boolean {
+    return this.#failures >= this.#gateways;
   }
-  if (reply.status >= 300) throw errorOf(url, reply, body);
-  return body;
-}
 
-function requestText(gateway: Gateway, { method, path, headers = {}, body = '' }: Attempt): string {
-  let text = `${method} ${gateway.prefix}${path}${gateway.head}`;
-  for (const name in headers) text += `${name}: ${headers[name]}\r\n`;
-  if (body && !headers['Content-Type']) text += 'Content-Type: application/json\r\n';
-  if (body || method !== 'GET') text += `Content-Length: ${Buffer.byteLength(body)}\r\n`;
-  return `${text}\r\n${body}`;
+  /** Whether no gateway has a trusted certificate. */
+  get isUntrusted(): boolean {
+    return this.#untrusted >= this.#gateways;
+  }
+
+  /** Counts a failure, and returns the milliseconds until the next attempt. */
+  pauseAfter(error?: PawlError): number {
+    this.#untrusted = isUntrusted(error?.cause) ? this.#untrusted + 1 : 0;
+    this.#retryAfterMs = Math.max(this.#retryAfterMs, error?.retryAfterMs ?? 0);
+    if (++this.#failures % this.#gateways !== 0) return 0;
+    const requestedMs = Math.min(this.#retryAfterMs, RETRY_AFTER_MS_MAX);
+    const fullMs = Math.min(25 * 2 ** (this.#failures / this.#gateways), 1000);
+    this.#retryAfterMs = 0;
+    return Math.max(requestedMs, fullMs * (0.5 + Math.random() / 2));
+  }
 }
 
 /** The gateways of one client or worker. Requests go to one of them until it fails. */
 export class Gateways {
-  readonly #gateways: Gateway[];
-  readonly #tls: TlsOptions;
+  readonly #all: { url: string; transport: Transport }[];
   #current = 0;
+  #limit = { waitMs: 0, until: 0 };
 
-  constructor({ urls, token, tls }: Connection) {
-    this.#tls = tls;
-    this.#gateways = urls.map((url) => {
-      const address = new URL(url);
-      const head = ` HTTP/1.1\r\nHost: ${address.host}\r\nAuthorization: Bearer ${token}\r\n`;
-      return { url, address, prefix: address.pathname.replace(/\/$/, ''), head, idle: [] };
-    });
+  constructor(urls: readonly string[], platform: Platform) {
+    this.#all = urls.map((url) => ({ url, transport: platform.transport(url) }));
   }
 
-  /** Returns the JSON body of a successful response. Throws a `PawlError` otherwise. */
+  get count(): number {
+    return this.#all.length;
+  }
+
+  /** Returns the answer of a gateway. Throws a `PawlError` otherwise. */
   async send(attempt: Attempt): Promise<unknown> {
     const index = this.#current;
-    const gateway = this.#gateways[index] as Gateway;
+    const { url, transport } = this.#all[index] as { url: string; transport: Transport };
+    const sentAt = performance.now();
     try {
-      return bodyOf(gateway.url, await this.#exchange(gateway, attempt));
+      return answerOf(url, await transport.send(attempt), attempt.isAnswer);
     } catch (error) {
-      if (error instanceof PawlError && error.retryable && error.code !== 'CANCELLED') {
-        if (this.#current === index) this.#current = (index + 1) % this.#gateways.length;
+      if (!(error instanceof PawlError) || !error.retryable || error.code === 'CANCELLED') {
+        throw error;
+      }
+      if (this.#current === index) this.#current = (index + 1) % this.count;
+      const now = performance.now();
+      const wasHeld = error.code === 'NETWORK' && error.outcome === 'unknown' && attempt.waitMs > 0;
+      if (wasHeld && now - sentAt >= WAIT_LIMIT_MS_MIN) {
+        this.#limit = { waitMs: (now - sentAt) / 2, until: now + WAIT_LIMIT_LIFETIME_MS };
       }
       throw error;
     }
   }
 
-  /** The pause after this many consecutive failures. Each gateway is tried once without one. */
-  backoffMs(failures: number): number {
-    const rounds = Math.floor(failures / this.#gateways.length);
-    if (failures % this.#gateways.length !== 0) return 0;
-    return Math.min(25 * 2 ** rounds, 1000) * (0.5 + Math.random() / 2);
+  /** Shortens a wait that a proxy would end. */
+  allowedWaitMs(waitMs: number): number {
+    return performance.now() < this.#limit.until ? Math.min(waitMs, this.#limit.waitMs) : waitMs;
   }
 
   /** Closes the idle connections. */
   close(): void {
-    for (const { idle } of this.#gateways) for (const link of idle.splice(0)) link.close();
-  }
-
-  #link(gateway: Gateway): Link {
-    for (let link; (link = gateway.idle.pop());) if (link.open) return link;
-    return new Link(gateway.address, this.#tls, CONNECT_TIMEOUT_MS);
-  }
-
-  #exchange(gateway: Gateway, attempt: Attempt): Promise<Reply> {
-    const { signal, timeoutMs } = attempt;
-    const link = this.#link(gateway);
-    return new Promise((resolve, reject) => {
-      let code = 'NETWORK';
-      const timer = setTimeout(() => {
-        if (link.connected) code = 'TIMEOUT';
-        link.close(new Error(`no response within ${Math.round(timeoutMs)} ms`));
-      }, timeoutMs);
-      const abort = (): void => {
-        code = 'CANCELLED';
-        link.close(new Error('the call was aborted', { cause: signal?.reason }));
-      };
-      signal?.addEventListener('abort', abort);
-      link.send(requestText(gateway, attempt), (result) => {
-        clearTimeout(timer);
-        signal?.removeEventListener('abort', abort);
-        if (link.open) gateway.idle.push(link);
-        if (!(result instanceof Error)) return resolve(result);
-        const outcome = link.connected ? 'unknown' : 'none';
-        const details = { code, outcome, retryable: true, cause: result } as const;
-        reject(new PawlError(`${gateway.url}: ${messageOf(result)}`, details));
-      });
-    });
+    for (const { transport } of this.#all) transport.close();
   }
 }

@@ -1,10 +1,12 @@
 /** JSON that keeps 64-bit integers, and rejects the values that `JSON.stringify` would alter. */
-import { randomUUID } from 'node:crypto';
+import { randomId } from './platform.js';
 
 // Node.js 20 has no access to the source text of a number, so large integers travel through the
 // native parser and serialiser as strings with a prefix that no input can predict.
-const MARK = `${randomUUID()}:`;
-const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, 'g');
+// It is generated on demand, because some runtimes have no randomness while a module loads.
+let generatedMark: string | undefined;
+const mark = (): string => (generatedMark ??= `${randomId()}:`);
+
 const LONG_NUMBER = /(?:^|[\s:,[-])\d{16}/;
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const LONE_SURROGATE = /\p{Surrogate}/u;
@@ -17,11 +19,42 @@ function isUnsafeInteger(token: string): boolean {
 export function parse(text: string): unknown {
   if (!LONG_NUMBER.test(text)) return JSON.parse(text);
   const marked = text.replace(TOKEN, (token) =>
-    isUnsafeInteger(token) ? `"${MARK}${token}"` : token,
+    isUnsafeInteger(token) ? `"${mark()}${token}"` : token,
   );
   return JSON.parse(marked, (_, value: unknown) =>
-    typeof value === 'string' && value.startsWith(MARK) ? BigInt(value.slice(MARK.length)) : value,
+    typeof value === 'string' && value.startsWith(mark())
+      ? BigInt(value.slice(mark().length))
+      : value,
   );
+}
+
+function kindOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice(8, -1);
+}
+
+function base64(bytes: Uint8Array): string {
+  const { Buffer } = globalThis as Partial<typeof globalThis>;
+  if (Buffer) return Buffer.from(bytes).toString('base64');
+  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+}
+
+/** Returns what to write for an object or null. `toJSON` has already replaced a Buffer or a Date. */
+function replacement(holder: Record<string, unknown>, key: string, value: object | null): unknown {
+  const isConverted = value === null || (value as { type?: unknown }).type === 'Buffer';
+  const original = isConverted ? holder[key] : value;
+  switch (kindOf(original)) {
+    case 'Uint8Array':
+    case 'ArrayBuffer':
+      return base64(new Uint8Array(original as ArrayBuffer));
+    case 'Date':
+      throw unrepresentable('an invalid date', key);
+    default:
+      return value;
+  }
+}
+
+function unrepresentable(what: string, key: string): TypeError {
+  return new TypeError(`JSON cannot represent ${what}${key && ` (at "${key}")`}`);
 }
 
 function objection(value: unknown): string | undefined {
@@ -36,7 +69,7 @@ function objection(value: unknown): string | undefined {
     case 'symbol':
       return `a ${typeof value}`;
     case 'object': {
-      const kind = Object.prototype.toString.call(value).slice(8, -1);
+      const kind = kindOf(value);
       return ['Object', 'Array', 'Null'].includes(kind) ? undefined : `an object of type ${kind}`;
     }
     default:
@@ -44,15 +77,17 @@ function objection(value: unknown): string | undefined {
   }
 }
 
-/** Like `JSON.stringify`, but writes a `bigint` as a number and `undefined` as `null`. */
+/** Like `JSON.stringify`, but a `bigint` is a number, bytes are base64 and `undefined` is `null`. */
 export function stringify(root: unknown): string {
   const large: bigint[] = [];
-  const text = JSON.stringify(root ?? null, (key, value: unknown) => {
+  function replace(this: Record<string, unknown>, key: string, given: unknown): unknown {
+    const value = typeof given === 'object' ? replacement(this, key, given) : given;
     const found = objection(value) ?? objection(key);
-    if (found) throw new TypeError(`JSON cannot represent ${found}${key && ` (at "${key}")`}`);
+    if (found) throw unrepresentable(found, key);
     if (typeof value !== 'bigint') return value;
     large.push(value);
-    return MARK + String(value);
-  });
-  return large.length > 0 ? text.replace(MARKED, '$1') : text;
+    return mark() + String(value);
+  }
+  const text = JSON.stringify(root ?? null, replace);
+  return large.length > 0 ? text.replace(new RegExp(`"${mark()}(-?\\d+)"`, 'g'), '$1') : text;
 }

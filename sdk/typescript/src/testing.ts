@@ -1,12 +1,17 @@
 /** Helpers for the tests of programs that use pawl. They work with any test runner. */
-import { spawn } from 'node:child_process';
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
+import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { Readable, Writable } from 'node:stream';
 
-import type { Step } from './step.js';
+import { Client } from './node/client.js';
+import { moveDefinition } from './node/move.js';
+import type { Schemas } from './types.js';
+import type { Step } from './worker/step.js';
 
 /** Returns a step with which a test can call a handler. */
 export function makeStep<Input>(input: Input, members: Partial<Step<Input>> = {}): Step<Input> {
@@ -34,32 +39,80 @@ export interface DevCluster {
   stop: () => Promise<void>;
 }
 
-/** Starts a private `pawl dev` on free ports. `program` is looked up in `PATH`. */
-export async function startDevCluster(program = 'pawl'): Promise<DevCluster> {
+// Test runners kill their processes, so no handler of ours can be relied on. This script stops the
+// cluster when its standard input closes. It survives the SIGINT of a terminal to clean up.
+const SUPERVISOR = `
+trap : INT
+command -v "$0" >/dev/null || { echo "cannot find $0; install pawl or add it to PATH" >&2; exit; }
+"$0" dev --listen 127.0.0.1:0 -o json &
+exec >&- 2>&-
+read -r _
+kill $!
+wait
+rm -r "$XDG_CONFIG_HOME"`;
+
+type Child = ChildProcessByStdio<Writable, Readable, Readable>;
+
+async function launch(program: string): Promise<[DevCluster, Child]> {
   // With its own configuration directory, it does not change the user's current context.
   const home = await mkdtemp(join(tmpdir(), 'pawl-'));
-  const child = spawn(program, ['dev', '--listen', '127.0.0.1:0', '-o', 'json'], {
-    env: { ...process.env, XDG_CONFIG_HOME: home },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
+  const env = { ...process.env, XDG_CONFIG_HOME: home };
+  const child = spawn('/bin/sh', ['-c', SUPERVISOR, program], { env });
   let output = '';
   child.stderr.on('data', (chunk: Buffer) => (output = (output + chunk.toString()).slice(-4096)));
-  child.on('error', (error) => (output = `${error.message}; install pawl or add it to PATH`));
+  child.on('error', (error) => (output = error.message));
   const closed = new Promise((resolve) => child.on('close', resolve));
-  const kill = (): boolean => child.kill();
-  process.on('exit', kill);
   const stop = async (): Promise<void> => {
-    process.off('exit', kill);
-    kill();
+    child.stdin.destroy();
     await closed;
     await rm(home, { recursive: true, force: true });
   };
-  const firstLine = new Promise<string>((resolve) => {
-    createInterface(child.stdout).once('line', resolve);
+  const line = await new Promise<string>((resolve) => {
+    createInterface(child.stdout)
+      .once('line', resolve)
+      .once('close', () => resolve(''));
   });
-  const line = await Promise.race([firstLine, closed.then(() => '')]);
   const { url, token } = (line.startsWith('{') ? JSON.parse(line) : {}) as Partial<DevCluster>;
-  if (url && token) return { url, token, stop };
+  if (url && token) return [{ url, token, stop }, child];
   await stop();
   throw new Error(`pawl dev did not start a gateway: ${(output || line).trim()}`);
+}
+
+/** Starts a private `pawl dev` on free ports. `program` is looked up in `PATH`. */
+export async function startDevCluster(program = 'pawl'): Promise<DevCluster> {
+  const [cluster] = await launch(program);
+  return cluster;
+}
+
+/** A namespace that belongs to one test. Pass it as the options of a `Worker`. */
+export interface TestNamespace {
+  url: string;
+  token: string;
+  namespace: string;
+  client: Client;
+  /** Replaces the namespace of the document, and the same name in the workflow of each run task. */
+  deploy: (source: string) => Promise<Schemas['Deployment']>;
+}
+
+let shared: Promise<DevCluster> | undefined;
+
+async function startShared(): Promise<DevCluster> {
+  const [cluster, child] = await launch('pawl');
+  for (const handle of [child, child.stdin, child.stdout, child.stderr]) (handle as Socket).unref();
+  return cluster;
+}
+
+/**
+ * Returns a new namespace. By default, the tests of a file share one `pawl dev` from `PATH`, which
+ * starts with the first call and stops when the process exits.
+ */
+export async function testNamespace(
+  cluster?: Pick<DevCluster, 'url' | 'token'>,
+): Promise<TestNamespace> {
+  const { url, token } = cluster ?? (await (shared ??= startShared()));
+  const namespace = `test-${randomUUID()}`;
+  const client = new Client({ url, token, namespace });
+  const deploy = (source: string): Promise<Schemas['Deployment']> =>
+    client.deploy(moveDefinition(source, namespace));
+  return { url, token, namespace, client, deploy };
 }

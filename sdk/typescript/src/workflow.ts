@@ -1,4 +1,5 @@
-import { type Caller, type ReadOptions, WAIT_S, type WriteOptions } from './caller.js';
+import { isReceipt, isWorkflow } from './answers.js';
+import { type Caller, type ReadOptions, type Route, WAIT_S, type WriteOptions } from './caller.js';
 import { segment } from './connection.js';
 import type { Schemas } from './types.js';
 
@@ -12,30 +13,52 @@ export type EventOptions = Omit<Schemas['CloudEvent'], 'type' | 'data'> & WriteO
 type Control<Request extends keyof Schemas> = Schemas[Request] & WriteOptions;
 type Controlled = Promise<Schemas['ControlResult']>;
 
+const SIGNAL = { operation: 'signal', method: 'POST', isAnswer: isReceipt };
+
+function route(operation: string, method = 'GET'): Route {
+  return { operation, method, isAnswer: isWorkflow };
+}
+
 /** One run of a workflow, or the newest run with an ID if `run` is undefined. */
 export class WorkflowHandle<Output = unknown> {
   readonly id: string;
   readonly run: string | undefined;
+  /**
+   * The status when `start` returned, and undefined in other handles. It is `faulted` if the run
+   * failed immediately, for example because its input violates the schema.
+   */
+  readonly status: Schemas['WorkflowStatus'] | undefined;
+  /** The error of a run that had failed when `start` returned. */
+  readonly error: Schemas['WorkflowError'] | undefined;
+  /** True if `use-existing` made `start` return an open workflow. */
+  readonly existing: boolean;
   readonly #caller: Caller;
   readonly #path: string;
 
   /** Use `Client.start` or `Client.workflow` to get a handle. */
-  constructor(caller: Caller, id: string, run?: string) {
+  constructor(caller: Caller, id: string, run?: string, started?: Schemas['StartedWorkflow']) {
     this.#caller = caller;
     this.id = id;
     this.run = run;
+    this.status = started?.status;
+    this.error = started?.error;
+    this.existing = started?.existing ?? false;
     this.#path = run === undefined ? `workflows/${segment(id)}` : `runs/${segment(run)}`;
   }
 
-  /** Waits for the output. Rejects with a `WorkflowFailedError` if there is none. */
+  /**
+   * Waits for the output, through an outage of any length. Rejects with a `WorkflowFailedError` if
+   * there is none.
+   */
   async result({ signal, waitThroughIncidents }: ResultOptions = {}): Promise<Output> {
-    const call = { signal, query: { waitThroughIncidents }, waitS: WAIT_S };
-    // Once the run is known, wait for that run, through an outage of any length.
-    for (let path = this.#path, persistent = false; ; persistent = true) {
-      const answer = await this.#caller.call<Schemas['WorkflowResult']>('GET', `${path}/result`, {
-        ...call,
-        persistent,
-      });
+    const call = { signal, query: { waitThroughIncidents }, waitS: WAIT_S, persistent: true };
+    // Once the run is known, wait for that run.
+    for (let path = this.#path; ;) {
+      const answer: Schemas['WorkflowResult'] = await this.#caller.call(
+        route('result'),
+        `${path}/result`,
+        call,
+      );
       if (answer.status === 'completed') return answer.output as Output;
       path = `runs/${answer.run}`;
     }
@@ -43,18 +66,18 @@ export class WorkflowHandle<Output = unknown> {
 
   /** Returns the state, data, steps and incidents. */
   show(options: ReadOptions = {}): Promise<Schemas['Workflow']> {
-    return this.#caller.call('GET', this.#path, options);
+    return this.#caller.call(route('show'), this.#path, options);
   }
 
   /** Explains what the workflow is waiting for. */
   why(options: ReadOptions = {}): Promise<Schemas['Explanation']> {
-    return this.#caller.call('GET', `${this.#path}/why`, options);
+    return this.#caller.call(route('why'), `${this.#path}/why`, options);
   }
 
   /** Returns all history events, oldest first. */
   async history({ signal }: ReadOptions = {}): Promise<Schemas['HistoryEvent'][]> {
     const read = (path: string, before?: string): Promise<Schemas['History']> =>
-      this.#caller.call('GET', `${path}/history`, { signal, query: { before } });
+      this.#caller.call(route('history'), `${path}/history`, { signal, query: { before } });
     let page = await read(this.#path);
     const pages = [page.events];
     while (page.previous !== null) {
@@ -66,7 +89,7 @@ export class WorkflowHandle<Output = unknown> {
 
   /** Sends an event to this workflow, which keeps it until a `listen` task consumes it. */
   signal(type: string, data?: unknown, options?: EventOptions): Promise<Schemas['EventReceipt']> {
-    return this.#post('signals', { ...options, type, data });
+    return this.#post('signals', { ...options, type, data }, SIGNAL);
   }
 
   /** Runs the compensations, and then finishes the workflow. */
@@ -125,11 +148,19 @@ export class WorkflowHandle<Output = unknown> {
   /** Deletes a finished workflow and its history. */
   delete(options: { reason?: string; dryRun?: boolean } & WriteOptions = {}): Controlled {
     const { signal, idempotencyKey, ...query } = options;
-    return this.#caller.call('DELETE', this.#path, { signal, idempotencyKey, query });
+    return this.#caller.call(route('delete', 'DELETE'), this.#path, {
+      signal,
+      idempotencyKey,
+      query,
+    });
   }
 
-  #post<Response>(action: string, options: object = {}): Promise<Response> {
+  #post<Response>(
+    action: string,
+    options: object = {},
+    via = route(action, 'POST'),
+  ): Promise<Response> {
     const { signal, idempotencyKey, ...body } = options as WriteOptions;
-    return this.#caller.call('POST', `${this.#path}/${action}`, { signal, idempotencyKey, body });
+    return this.#caller.call(via, `${this.#path}/${action}`, { signal, idempotencyKey, body });
   }
 }

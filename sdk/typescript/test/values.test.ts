@@ -28,8 +28,16 @@ describe('JSON', () => {
     ['\ud800', 'surrogate'],
     [{ '\udc00': 1 }, 'surrogate'],
     [cycle, 'circular'],
+    [[new Date('never')], 'invalid date'],
+    [new Float64Array(1), 'Float64Array'],
   ])('rejects value %#', (value, reason) => {
     expect(() => stringifyJson({ value })).toThrow(reason);
+  });
+
+  test('writes bytes as base64', () => {
+    const bytes = new Uint8Array([0, 251, 255]);
+    const values = [Buffer.from(bytes), bytes.buffer, bytes.subarray(1), { type: 'Buffer' }];
+    expect(stringifyJson(values)).toBe('["APv/","APv/","+/8=",{"type":"Buffer"}]');
   });
 
   test('writes undefined and dates as JSON.stringify does', () => {
@@ -43,6 +51,7 @@ describe('JSON', () => {
 test('mistakes in the options are named, and no secret is repeated', async () => {
   vi.stubEnv('PAWL_URL', '');
   vi.stubEnv('PAWL_TOKEN', '');
+  vi.stubEnv('PAWL_TOKEN_FILE', '');
   const url = 'http://127.0.0.1:1';
   expect(() => new Client()).toThrow('PAWL_URL');
   expect(() => new Client({ url })).toThrow('PAWL_TOKEN');
@@ -50,6 +59,10 @@ test('mistakes in the options are named, and no secret is repeated', async () =>
   expect(() => new Client({ url: 'pawl://a:1?secret=hush', token: 't' })).toThrow(/^(?!.*hush)/);
   expect(() => new Client({ url, token: 'a\nb' })).toThrow('invalid characters');
   expect(() => new Client({ url, token: 't' }).workflow('')).toThrow('empty');
+  const headers = { A: 'hush\n' };
+  expect(() => new Client({ url, token: 't', headers })).toThrow(/^(?!.*hush).*header "A"/);
+  vi.stubEnv('PAWL_TOKEN_FILE', 'no-such-file');
+  expect(() => new Client({ url })).toThrow('cannot read the token file no-such-file');
   expect(() => new Worker({ concurrency: 0 })).toThrow('concurrency');
   await expect(new Worker().run()).rejects.toThrow('no handler');
   vi.unstubAllEnvs();

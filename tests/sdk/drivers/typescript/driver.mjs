@@ -1,13 +1,40 @@
 // Runs the TypeScript SDK for the conformance suite; tests/sdk/README.md has the contract.
-import { appendFileSync, existsSync } from 'node:fs';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { Buffer } from 'node:buffer';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
+import { setInterval } from 'node:timers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import * as pawl from '../../../../sdk/typescript/dist/index.js';
 
+const { DRIVER_HEADERS = '{}', DRIVER_TOKEN_FROM, DRIVER_STATES } = process.env;
+const connection = { headers: JSON.parse(DRIVER_HEADERS) };
+if (DRIVER_TOKEN_FROM) connection.token = async () => readFileSync(DRIVER_TOKEN_FROM, 'utf8');
+
+function explode({ message, cause }) {
+  throw new Error(message, cause ? { cause: new Error(cause) } : {});
+}
+
+function unserialisable(kind = 'nan') {
+  const cycle = {};
+  cycle.self = cycle;
+  return { nan: NaN, set: new Set([1]), cycle, date: new Date('never') }[kind];
+}
+
+function recordStates(worker) {
+  let last;
+  const record = () => {
+    if (worker.state !== last) appendFileSync(DRIVER_STATES, `${(last = worker.state)}\n`);
+  };
+  setInterval(record, 10);
+  process.on('exit', record);
+}
+
 async function work(ledger, concurrency, drainTimeoutMs) {
   const write = (line) => appendFileSync(ledger, `${JSON.stringify(line)}\n`);
+  const tenant = new AsyncLocalStorage();
   const handlers = {
     async record({ input, fence }) {
       if (input.sleepMs) await sleep(input.sleepMs);
@@ -17,9 +44,7 @@ async function work(ledger, concurrency, drainTimeoutMs) {
     fail({ input: { detail, ...options } }) {
       throw new pawl.StepError(detail, options);
     },
-    throw({ input }) {
-      throw new Error(input.message);
-    },
+    throw: ({ input }) => explode(input),
     async hold({ input, fence, signal }) {
       signal.addEventListener('abort', () => write({ event: 'cancelled', fence }));
       while (!existsSync(input.until)) await sleep(10, undefined, { signal });
@@ -30,10 +55,20 @@ async function work(ledger, concurrency, drainTimeoutMs) {
       while (!existsSync(input.until)) Atomics.wait(cell, 0, 0, 10);
       return { fence };
     },
-    unserialisable: () => ({ value: NaN }),
+    unserialisable: ({ input }) => ({ value: unserialisable(input.kind) }),
+    bytes: ({ input }) => ({ data: Buffer.from(input.data, 'base64').reverse() }),
+    context({ input }) {
+      const before = tenant.getStore() ?? null;
+      tenant.enterWith(input.tenant);
+      return { before };
+    },
+    wrapped: () => pawl.logFields(),
     large: ({ input }) => 'x'.repeat(input.bytes),
   };
-  const worker = new pawl.Worker({ concurrency, drainTimeoutMs });
+  const worker = new pawl.Worker({ ...connection, concurrency, drainTimeoutMs });
+  for (const name of ['outer', 'inner']) {
+    worker.use(async (step, next) => (step.type === 'wrapped' ? { [name]: await next() } : next()));
+  }
   for (const [type, handler] of Object.entries(handlers)) {
     worker.step(type, (step) => {
       const { workflowId, run, attempt, fence, idempotencyKey, traceparent } = step;
@@ -43,26 +78,37 @@ async function work(ledger, concurrency, drainTimeoutMs) {
       return handler(step);
     });
   }
+  if (DRIVER_STATES) recordStates(worker);
   await worker.run();
 }
 
 async function execute(client, command) {
   const { op, workflowId: id, inputJson, dataJson } = command;
+  const data = dataJson && pawl.parseJson(dataJson);
   switch (op) {
     case 'deploy':
       return client.deploy(command.source);
     case 'start': {
       const input = inputJson && pawl.parseJson(inputJson);
-      const { idempotencyKey } = command;
-      const workflow = await client.start(command.definition, { id, input, idempotencyKey });
-      return { workflowId: workflow.id, run: workflow.run };
+      const { idempotencyKey, onConflict } = command;
+      const options = { id, input, idempotencyKey, onConflict };
+      const {
+        id: workflowId,
+        run,
+        status,
+        existing,
+        error = null,
+      } = await client.start(command.definition, options);
+      return { workflowId, run, status, existing, error };
     }
     case 'result':
       return { outputJson: pawl.stringifyJson(await client.workflow(id).result()) };
     case 'signal':
-      return client.workflow(id).signal(command.type, pawl.parseJson(dataJson));
+      return client.workflow(id).signal(command.type, data);
     case 'publish':
-      return client.publish(command.type, pawl.parseJson(dataJson));
+      return client.publish(command.type, data);
+    case 'request':
+      return client.request(command.method, command.path);
     case 'search': {
       const ids = [];
       for await (const found of client.search(command.query, command)) ids.push(found.workflowId);
@@ -80,14 +126,21 @@ async function execute(client, command) {
 }
 
 async function serveCommands(timeoutMs) {
-  const client = new pawl.Client({ timeoutMs });
+  const client = new pawl.Client({ ...connection, timeoutMs });
+  client.use((call, next) => {
+    call.headers['X-Operation'] = call.operation;
+    return next();
+  });
   const print = (line) => process.stdout.write(`${pawl.stringifyJson(line)}\n`);
   for await (const line of createInterface(process.stdin)) {
     const command = JSON.parse(line);
     execute(client, command).then(
-      (ok) => print({ id: command.id, ok }),
-      ({ code = 'LOCAL', outcome = 'none', message, problem = null }) =>
-        print({ id: command.id, error: { code, outcome, message, problem } }),
+      (ok) => print({ id: command.id, ok: ok ?? null }),
+      ({ code = 'LOCAL', outcome = 'none', message, problem = null, cause }) =>
+        print({
+          id: command.id,
+          error: { code, outcome, message, problem, cause: cause ? String(cause) : null },
+        }),
     );
   }
 }

@@ -1,10 +1,13 @@
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 
-import { type Connection, type ConnectionOptions, resolveConnection } from './connection.js';
-import { invalid } from './errors.js';
-import { type Logger, Runner } from './runner.js';
-import { type Handler, type Schema, validate } from './step.js';
+import type { Logger } from '../caller.js';
+import { resolveConnection } from '../connection.js';
+import { invalid } from '../errors.js';
+import type { ConnectionOptions } from '../node/options.js';
+import { nodePlatform } from '../node/transport.js';
+import { Runner, type RunnerOptions } from './runner.js';
+import { type Handler, type Middleware, type Schema, validate, withMiddleware } from './step.js';
 
 const CONCURRENCY_MAX = 4096;
 const TIMER_MS_MAX = 2 ** 31 - 1;
@@ -18,15 +21,21 @@ export interface WorkerOptions extends ConnectionOptions {
   /** The name and version that `pawl worker ls` shows. Default name: that of the script. */
   name?: string;
   version?: string;
-  /** Receives connection problems and unexpected exceptions of handlers. Default: `console`. */
+  /** Receives connection problems and the failures of steps. Default: `console`. */
   logger?: Logger;
 }
+
+/** Only `serving` means ready. */
+export type WorkerState =
+  'starting' | 'serving' | 'reconnecting' | 'draining' | 'stopped' | 'failed';
 
 /** Executes the steps of workflows. */
 export class Worker {
   readonly #options: WorkerOptions;
   readonly #handlers = new Map<string, Handler>();
+  readonly #middleware: Middleware[] = [];
   #runner: Runner | undefined;
+  #failure: Error | undefined;
 
   /** The environment is read by `run`, so a test can import a module that creates a worker. */
   constructor(options: WorkerOptions = {}) {
@@ -36,6 +45,24 @@ export class Worker {
     }
     if (!(drainTimeoutMs >= 0)) throw invalid('drainTimeoutMs must not be negative');
     this.#options = options;
+  }
+
+  /** For a health check. */
+  get state(): WorkerState {
+    return this.#runner?.state ?? (this.#failure ? 'failed' : 'stopped');
+  }
+
+  /** The reason for `failed`, or the error of the last poll while `starting` or `reconnecting`. */
+  get error(): Error | undefined {
+    return this.#runner?.error ?? this.#failure;
+  }
+
+  /** Adds middleware around each handler. The first is the outermost. */
+  use(middleware: Middleware): this {
+    if (typeof middleware !== 'function') throw invalid('the middleware is not a function');
+    if (this.#runner) throw invalid('add all middleware before the worker runs');
+    this.#middleware.push(middleware);
+    return this;
   }
 
   /** Registers the handler of a step type and returns it. Its input is not checked. */
@@ -69,10 +96,17 @@ export class Worker {
    */
   async run({ signal }: { signal?: AbortSignal } = {}): Promise<void> {
     if (this.#runner) throw invalid('the worker is already running');
-    if (this.#handlers.size === 0) throw invalid('the worker has no handler; call step() first');
-    const connection = resolveConnection(this.#options);
+    this.#failure = undefined;
+    let options;
+    try {
+      options = this.#resolve();
+    } catch (error) {
+      throw (this.#failure = error as Error);
+    }
     if (signal?.aborted) return;
-    const runner = (this.#runner = this.#start(connection));
+    const handlers = new Map(this.#handlers);
+    for (const [type, each] of handlers) handlers.set(type, withMiddleware(each, this.#middleware));
+    const runner = (this.#runner = new Runner(options, handlers, this.#options.logger ?? console));
     let requests = 0;
     const stop = (): void => {
       runner.drain(requests++ === 0 ? this.#drainTimeoutMs() : 0);
@@ -81,10 +115,12 @@ export class Worker {
     else for (const name of STOP_SIGNALS) process.on(name, stop);
     try {
       await runner.done;
+    } catch (error) {
+      throw (this.#failure = error as Error);
     } finally {
+      this.#runner = undefined;
       signal?.removeEventListener('abort', stop);
       for (const name of STOP_SIGNALS) process.off(name, stop);
-      this.#runner = undefined;
     }
   }
 
@@ -98,11 +134,15 @@ export class Worker {
     return Math.min(this.#options.drainTimeoutMs ?? 25_000, TIMER_MS_MAX);
   }
 
-  #start(connection: Connection): Runner {
-    const { concurrency: slots = 16, name, version = '', logger = console } = this.#options;
+  #resolve(): RunnerOptions {
+    if (this.#handlers.size === 0) throw invalid('the worker has no handler; call step() first');
+    const { concurrency: slots = 16, name, version = '', tls = {}, agent } = this.#options;
+    const platform = nodePlatform(this.#options);
+    const connection = resolveConnection(this.#options, platform);
+    for (const url of connection.urls) platform.transport(url); // checks the proxy variables
     const program = name ?? basename(process.argv[1] ?? 'node');
     const identity = { program, version, host: hostname(), pid: process.pid };
     const types = [...this.#handlers.keys()];
-    return new Runner({ connection, types, slots, identity }, this.#handlers, logger);
+    return { ...connection, tls, ...(agent && { agent }), types, slots, identity };
   }
 }

@@ -1,9 +1,13 @@
 /** What a handler receives, and how its result or exception becomes a report. */
-import { messageOf, StepError } from './errors.js';
-import { stringify } from './json.js';
+import { isError, messageOf, nameOf, StepError } from '../errors.js';
+import { stringify } from '../json.js';
 
 export const REPORT_BYTES_MAX = 4 << 20;
 const ERROR_TEXT_BYTES_MAX = 8192;
+const MESSAGE_BYTES_MAX = 2048;
+const CAUSE_BYTES_MAX = 256;
+const CAUSES_MAX = 8;
+const FRAMES_MAX = 20;
 
 /** One attempt at a step of a workflow. */
 export interface Step<Input = unknown> {
@@ -30,6 +34,21 @@ export interface Step<Input = unknown> {
 export type Handler<Input = unknown, Output = unknown> = (
   step: Step<Input>,
 ) => Output | Promise<Output>;
+
+/**
+ * Runs around a handler, and returns the step's output. To change the input, pass a copy of the step
+ * to `next`.
+ */
+export type Middleware = (step: Step, next: (step?: Step) => Promise<unknown>) => unknown;
+
+/** The first middleware is the outermost. */
+export function withMiddleware(handler: Handler, chain: readonly Middleware[]): Handler {
+  return chain.reduceRight<Handler>(
+    (inner, middleware) => (step) =>
+      middleware(step, async (changed = step) => await inner(changed)),
+    handler,
+  );
+}
 
 interface Issue {
   readonly message: string;
@@ -63,18 +82,48 @@ export interface Ending {
   members: string;
 }
 
-/** Returns valid Unicode without NUL that fits into an error. */
-function errorText(text: string | undefined): string | undefined {
+/** Returns valid Unicode without NUL of at most `size` bytes. */
+function errorText(text: string | undefined, size = ERROR_TEXT_BYTES_MAX): string | undefined {
   if (!text) return undefined;
-  const bytes = Buffer.from(text.replaceAll('\0', '\uFFFD'));
-  if (bytes.length <= ERROR_TEXT_BYTES_MAX) return bytes.toString();
-  return `${bytes.toString('utf8', 0, ERROR_TEXT_BYTES_MAX - 6).replace(/\uFFFD$/, '')}...`;
+  const bytes = Buffer.from(String(text).replaceAll('\0', '\uFFFD'));
+  if (bytes.length <= size) return bytes.toString();
+  return `${bytes.toString('utf8', 0, size - 6).replace(/\uFFFD$/, '')}...`;
+}
+
+/** Returns the first errors that led to this one, directly or not. */
+function causesOf(thrown: unknown): unknown[] {
+  const found = new Set([thrown]);
+  for (const each of found) {
+    if (!isError(each)) continue;
+    const { cause, errors } = each as Partial<AggregateError>;
+    for (const inner of [cause, ...(Array.isArray(errors) ? (errors as unknown[]) : [])]) {
+      if (inner !== undefined && inner !== null && found.size <= CAUSES_MAX) found.add(inner);
+    }
+  }
+  return [...found].slice(1);
+}
+
+/** Returns the message, the causes and the stack trace of an unexpected exception. */
+function detailOf(thrown: unknown): string {
+  const message = messageOf(thrown);
+  const causes = causesOf(thrown).map(
+    (cause) =>
+      `\nCaused by: ${nameOf(cause)}: ${errorText(messageOf(cause), CAUSE_BYTES_MAX) ?? ''}`,
+  );
+  // The stack starts with the message, whose lines can look like frames.
+  const stack = isError(thrown) ? String(thrown.stack).replace(message, '') : '';
+  const frames = stack
+    .match(/^ +at .*/gm)
+    ?.slice(0, FRAMES_MAX)
+    .join('\n');
+  return `${errorText(message, MESSAGE_BYTES_MAX) ?? ''}${causes.join('')}${frames ? `\n\n${frames}` : ''}`;
 }
 
 export function failed(thrown: unknown): Ending {
-  const title = thrown instanceof Error ? thrown.name : 'Error';
   const error =
-    thrown instanceof StepError ? thrown : new StepError(messageOf(thrown), { status: 500, title });
+    thrown instanceof StepError
+      ? thrown
+      : new StepError(detailOf(thrown), { status: 500, title: nameOf(thrown) });
   const problem = {
     type: errorText(error.type),
     status: error.status,
@@ -87,20 +136,21 @@ export function failed(thrown: unknown): Ending {
 }
 
 /** A failure that another attempt would repeat. */
-export function failedFinally(detail: string): Ending {
-  return failed(new StepError(detail, { retryable: false }));
+export function finalError(detail: string): StepError {
+  return new StepError(detail, { retryable: false });
 }
 
+/** Throws a `StepError` if the output cannot be sent. */
 export function completed(output: unknown): Ending {
   let text: string;
   try {
     text = stringify(output);
   } catch (error) {
-    return failedFinally(`the handler's result cannot be serialised: ${messageOf(error)}`);
+    throw finalError(`the handler's result cannot be serialised: ${messageOf(error)}`);
   }
   const size = Buffer.byteLength(text);
   if (size > REPORT_BYTES_MAX) {
-    return failedFinally(`the handler's result is too large: ${size} bytes of JSON`);
+    throw finalError(`the handler's result is too large: ${size} bytes of JSON`);
   }
   return { outcome: 'completed', members: `,"output":${text}` };
 }

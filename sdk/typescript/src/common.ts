@@ -1,0 +1,16 @@
+/** The exports that `pawl-sdk` and `pawl-sdk/fetch` share. */
+export type {
+  Call,
+  ClientMiddleware,
+  Logger,
+  ReadOptions,
+  RequestOptions,
+  WriteOptions,
+} from './caller.js';
+export type { StartOptions } from './client.js';
+export { type Outcome, PawlError, type Problem, WorkflowFailedError } from './errors.js';
+export type { Feed, FeedOptions } from './feed.js';
+export { parse as parseJson, stringify as stringifyJson } from './json.js';
+export type { TokenFunction } from './token.js';
+export type { Schemas } from './types.js';
+export type { EventOptions, ResultOptions, WorkflowHandle } from './workflow.js';

@@ -1,0 +1,67 @@
+/** The entry point `pawl-sdk/fetch`: a client for any runtime that has `fetch`. */
+import { BaseClient, type BaseClientOptions } from './client.js';
+import {
+  codesOf,
+  type HttpRequest,
+  type HttpResponse,
+  type Interruption,
+  noResponse,
+  randomId,
+  watch,
+} from './platform.js';
+
+export * from './common.js';
+
+/** The codes with which Node.js reports that it obtained no connection. */
+const UNSENT = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT'];
+
+type Fetch = (url: string, init: RequestInit) => Promise<Response>;
+
+export interface ClientOptions extends BaseClientOptions {
+  /** Sends the requests, with its own settings for TLS and proxies. Default: the global `fetch`. */
+  fetch?: Fetch;
+}
+
+async function send(
+  url: string,
+  request: HttpRequest,
+  custom: Fetch | undefined,
+): Promise<HttpResponse> {
+  const { method, path, headers, body = null } = request;
+  const controller = new AbortController();
+  let interruption: [Interruption, Error] | undefined;
+  const unwatch = watch(request, (reason, cause) => {
+    interruption = [reason, cause];
+    controller.abort(cause);
+  });
+  try {
+    const init = { method, headers, body, redirect: 'manual', signal: controller.signal } as const;
+    const response = await (custom ?? fetch)(url + path, init);
+    const header = (name: string): string | undefined => response.headers.get(name) ?? undefined;
+    return { status: response.status, text: await response.text(), header, mayBeResent: true };
+  } catch (error) {
+    const [reason, cause] = interruption ?? ['NETWORK', error];
+    // The caller's function may have made an earlier attempt.
+    const isUnsent = !custom && codesOf(error).some((code) => UNSENT.includes(code));
+    throw noResponse(url, reason, cause, !isUnsent);
+  } finally {
+    unwatch();
+  }
+}
+
+/** Starts, inspects and repairs the workflows of one namespace. */
+export class Client extends BaseClient {
+  constructor(options: ClientOptions = {}) {
+    super(options, {
+      transport: (url) => ({
+        send: (request) => send(url, request, options.fetch),
+        close: () => undefined,
+      }),
+      randomUUID: randomId,
+      variable: (name) => (globalThis as Partial<typeof globalThis>).process?.env[name],
+      readFile: () => {
+        throw new Error('pawl-sdk/fetch reads no files; pass a function as the option token');
+      },
+    });
+  }
+}

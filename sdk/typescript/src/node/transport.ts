@@ -1,0 +1,149 @@
+/** Requests through `node:http`. */
+import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import http from 'node:http';
+import https from 'node:https';
+import type { Socket } from 'node:net';
+
+import { invalid, messageOf } from '../errors.js';
+import {
+  type HeaderMap,
+  type HttpRequest,
+  type HttpResponse,
+  type Interruption,
+  noResponse,
+  type Platform,
+  type Transport,
+  watch,
+} from '../platform.js';
+import type { ConnectionOptions } from './options.js';
+import {
+  CONNECT_TIMEOUT_MS,
+  hostOf,
+  portOf,
+  proxyAddress,
+  proxyFor,
+  proxyHeaders,
+  TunnelAgent,
+} from './proxy.js';
+
+/** The idle limit is shorter than that of gateways and common proxies. */
+const POOL = { keepAlive: true, maxFreeSockets: 4096, timeout: 15_000 };
+/** More than any response of a gateway, and less than the longest string. */
+const RESPONSE_BYTES_MAX = 500 << 20;
+
+type Options = Pick<ConnectionOptions, 'tls' | 'agent'>;
+
+function whenConnected(socket: Socket, connected: () => void): void {
+  if (!socket.connecting) return connected();
+  const timer = setTimeout(() => {
+    socket.destroy(new Error('connecting timed out'));
+  }, CONNECT_TIMEOUT_MS).unref();
+  socket.once('encrypted' in socket ? 'secureConnect' : 'connect', () => {
+    clearTimeout(timer);
+    connected();
+  });
+}
+
+function responseOf(message: http.IncomingMessage, chunks: Buffer[]): HttpResponse {
+  return {
+    status: message.statusCode ?? 0,
+    text: (chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)).toString(),
+    header: (name) => message.headers[name] as string | undefined,
+    mayBeResent: false,
+  };
+}
+
+class NodeTransport implements Transport {
+  readonly #url: string;
+  /** Its `request` is looked up for each request, because tracers and test doubles replace it. */
+  readonly #module: Pick<typeof https, 'request'>;
+  readonly #address: https.RequestOptions;
+  readonly #prefix: string;
+  readonly #headers: HeaderMap;
+  readonly #ownAgent: http.Agent | undefined;
+
+  constructor(url: string, { tls, agent }: Options) {
+    const gateway = new URL(url);
+    const isSecure = gateway.protocol === 'https:';
+    const proxy = agent ? undefined : proxyFor(gateway);
+    this.#url = url;
+    this.#headers = { Host: gateway.host, 'Accept-Encoding': 'identity' };
+    this.#module = isSecure ? https : http;
+    this.#address = { host: hostOf(gateway), port: portOf(gateway), ...(isSecure && tls) };
+    this.#prefix = gateway.pathname.replace(/\/$/, '');
+    if (proxy && isSecure) {
+      this.#ownAgent = new TunnelAgent(POOL, proxy, gateway);
+    } else if (proxy) {
+      this.#module = proxy.protocol === 'https:' ? https : http;
+      this.#address = proxyAddress(proxy);
+      this.#prefix = url;
+      Object.assign(this.#headers, proxyHeaders(proxy));
+    }
+    if (!agent) this.#ownAgent ??= new (this.#module === https ? https : http).Agent(POOL);
+    this.#address.agent = this.#ownAgent ?? (agent as http.Agent);
+  }
+
+  close(): void {
+    const idle = Object.values(this.#ownAgent?.freeSockets ?? {}).flat();
+    for (const socket of idle) socket?.destroy();
+  }
+
+  send(request: HttpRequest): Promise<HttpResponse> {
+    const outgoing = this.#open(request);
+    return new Promise((resolve, reject) => {
+      let [isConnected, isSettled] = [false, false];
+      const fail = (reason: Interruption, cause: Error): void => {
+        if (isSettled) return;
+        isSettled = true;
+        unwatch();
+        outgoing.destroy();
+        // The idle connections probably lead to the same failed process or firewall.
+        if (reason !== 'CANCELLED') this.close();
+        reject(noResponse(this.#url, reason, cause, isConnected));
+      };
+      const onError = (error: Error): void => fail('NETWORK', error);
+      const unwatch = watch(request, fail);
+      outgoing.on('error', onError);
+      outgoing.on('socket', (socket) => whenConnected(socket, () => (isConnected = true)));
+      outgoing.on('response', (message) => {
+        const chunks: Buffer[] = [];
+        let size = 0;
+        isConnected = true;
+        message.on('error', onError);
+        message.on('data', (chunk: Buffer) => {
+          chunks.push(chunk);
+          if ((size += chunk.length) > RESPONSE_BYTES_MAX) onError(new Error('endless response'));
+        });
+        message.on('end', () => {
+          isSettled = true;
+          unwatch();
+          resolve(responseOf(message, chunks));
+        });
+      });
+      outgoing.end(request.body);
+    });
+  }
+
+  #open({ method, path, headers, body }: HttpRequest): http.ClientRequest {
+    const all: http.OutgoingHttpHeaders = { ...this.#headers, ...headers };
+    // Node.js would send the body of a DELETE without a length.
+    if (body !== undefined) all['Content-Length'] = Buffer.byteLength(body);
+    try {
+      const options = { ...this.#address, method, path: this.#prefix + path, headers: all };
+      return this.#module.request(options);
+    } catch (error) {
+      // Such as an agent for the wrong protocol, or a malformed key
+      throw invalid(`cannot send a request to ${this.#url}: ${messageOf(error)}`, error);
+    }
+  }
+}
+
+export function nodePlatform(options: Options): Platform {
+  return {
+    transport: (url) => new NodeTransport(url, options),
+    randomUUID,
+    variable: (name) => process.env[name],
+    readFile: (path) => readFileSync(path, 'utf8'),
+  };
+}

@@ -1,0 +1,128 @@
+/** What a client needs from its runtime. Only the folders node/ and worker/ import Node.js. */
+import { messageOf, PawlError } from './errors.js';
+
+export type HeaderMap = Record<string, string>;
+
+export interface HttpRequest {
+  method: string;
+  /** Starts with a slash, and is relative to the URL of the gateway. */
+  path: string;
+  headers: HeaderMap;
+  body: string | undefined;
+  timeoutMs: number;
+  signal: AbortSignal | undefined;
+}
+
+export interface HttpResponse {
+  status: number;
+  text: string;
+  /** Takes a name in lower case. */
+  header: (name: string) => string | undefined;
+  /** The HTTP client may have sent the request more than once. */
+  mayBeResent: boolean;
+}
+
+/** The way to one gateway. */
+export interface Transport {
+  /** Rejects with the result of `noResponse`. */
+  send(request: HttpRequest): Promise<HttpResponse>;
+  /** Closes the idle connections. */
+  close(): void;
+}
+
+export interface Platform {
+  transport(url: string): Transport;
+  randomUUID(): string;
+  variable(name: string): string | undefined;
+  readFile(path: string): string;
+}
+
+const UNTRUSTED = /CERT|^UNABLE_TO_VERIFY_LEAF_SIGNATURE$|^INVALID_CA$/;
+
+/** Returns the `code` of each error in a chain of causes. */
+export function codesOf(error: unknown): string[] {
+  const codes = [];
+  for (let depth = 0; error && depth < 8; depth++) {
+    const { code, cause } = error as { code?: unknown; cause?: unknown };
+    if (typeof code === 'string') codes.push(code);
+    error = cause;
+  }
+  return codes;
+}
+
+/** Whether this side rejected the server's certificate. `ERR_SSL_` marks the server's alerts. */
+export function isUntrusted(error: unknown): boolean {
+  return codesOf(error).some((code) => UNTRUSTED.test(code) && !code.startsWith('ERR_SSL_'));
+}
+
+export type Interruption = 'NETWORK' | 'TIMEOUT' | 'CANCELLED';
+
+export function noResponse(
+  url: string,
+  reason: Interruption,
+  cause: unknown,
+  mayBeSent: boolean,
+): PawlError {
+  const inner = reason === 'NETWORK' && (cause as Error | undefined)?.cause;
+  return new PawlError(`${url}: ${messageOf(cause)}${inner ? `: ${messageOf(inner)}` : ''}`, {
+    code: reason === 'TIMEOUT' && !mayBeSent ? 'NETWORK' : reason,
+    outcome: mayBeSent && !isUntrusted(cause) ? 'unknown' : 'none',
+    retryable: true,
+    cause,
+  });
+}
+
+/** Calls `stop` when the request times out or is aborted, until the returned function is called. */
+export function watch(
+  { timeoutMs, signal }: HttpRequest,
+  stop: (reason: Interruption, cause: Error) => void,
+): () => void {
+  const timer = setTimeout(() => {
+    stop('TIMEOUT', new Error(`no response within ${Math.round(timeoutMs)} ms`));
+  }, Math.ceil(timeoutMs));
+  const unsubscribe =
+    signal &&
+    onAbort(signal, () => {
+      stop('CANCELLED', new Error('the call was aborted', { cause: signal.reason }));
+    });
+  return () => {
+    clearTimeout(timer);
+    unsubscribe?.();
+  };
+}
+
+// Node.js warns of a leak if many calls add a listener to one signal.
+const subscribers = new WeakMap<AbortSignal, Set<() => void>>();
+
+function onAbort(signal: AbortSignal, callback: () => void): () => void {
+  const callbacks = subscribers.get(signal) ?? new Set();
+  if (!subscribers.has(signal)) {
+    subscribers.set(signal, callbacks);
+    signal.addEventListener('abort', () => callbacks.forEach((each) => each()));
+  }
+  callbacks.add(callback);
+  return () => callbacks.delete(callback);
+}
+
+/** Resolves early if the signal is aborted. */
+export function sleep(durationMs: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal?.aborted) return resolve();
+    const wake = (): void => {
+      clearTimeout(timer);
+      unsubscribe?.();
+      resolve();
+    };
+    const timer = setTimeout(wake, durationMs);
+    const unsubscribe = signal && onAbort(signal, wake);
+  });
+}
+
+/** Returns 128 random bits in hexadecimal. Node.js 18 has no global `crypto`. */
+export function randomId(): string {
+  type Source = { crypto?: { getRandomValues(bytes: Uint8Array): Uint8Array } };
+  const bytes = new Uint8Array(16);
+  const filled =
+    (globalThis as Source).crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
+  return Array.from(filled, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}

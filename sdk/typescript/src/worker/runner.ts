@@ -1,0 +1,314 @@
+/** One run of a worker: starts the session thread and calls the handlers. */
+import { AsyncResource } from 'node:async_hooks';
+import {
+  MessageChannel,
+  type MessagePort,
+  receiveMessageOnPort,
+  Worker as Thread,
+} from 'node:worker_threads';
+
+import type { Logger } from '../caller.js';
+import { messageOf, PawlError, StepError } from '../errors.js';
+import type { Token } from '../token.js';
+import type { Schemas } from '../types.js';
+import { withLogFields } from './context.js';
+import {
+  type FromService,
+  type SentError,
+  serve,
+  type ServiceOptions,
+  type ToService,
+} from './service.js';
+import { SESSION_SOURCE } from './session-source.js';
+import { now } from './session.js';
+import { completed, type Ending, failed, type Handler, type Step } from './step.js';
+
+/** How long cancelled handlers have to return before the worker leaves without them. */
+const CANCEL_GRACE_MS = 1000;
+
+type AssignedStep = Schemas['AssignedStep'];
+export type RunnerOptions = Omit<ServiceOptions, 'token' | 'canRotate'> & { token: Token };
+
+interface Running {
+  /** Created on demand: most handlers never read their signal, and a controller is expensive. */
+  controller?: AbortController;
+  cancelled?: 'revoked' | 'handed-over';
+}
+
+const RUNNING = Symbol('running');
+
+// All steps share one getter. A getter per step lives in V8's old generation, where it keeps the
+// step's data alive until a full collection.
+const SIGNAL = {
+  enumerable: true,
+  configurable: true,
+  get(this: { [RUNNING]: Running }): AbortSignal {
+    return (this[RUNNING].controller ??= new AbortController()).signal;
+  },
+};
+
+function stepOf(assigned: AssignedStep, running: Running): Step {
+  const { input, type, namespace, workflowId, run, attempt, idempotencyKey, fence } = assigned;
+  const step: Omit<Step, 'signal'> = {
+    input,
+    type,
+    namespace,
+    workflowId,
+    run,
+    attempt,
+    idempotencyKey,
+    fence,
+    deadline: assigned.deadline ? new Date(assigned.deadline) : undefined,
+    traceparent: assigned.traceparent,
+  };
+  Object.defineProperty(step, RUNNING, { value: running });
+  return Object.defineProperty(step, 'signal', SIGNAL) as Step;
+}
+
+function cancel(running: Running, reason: 'revoked' | 'handed-over'): void {
+  running.cancelled = reason;
+  const message = reason === 'revoked' ? 'the step was revoked' : 'the worker is stopping';
+  (running.controller ??= new AbortController()).abort(new DOMException(message, 'AbortError'));
+}
+
+function received({ message, cause, ...details }: SentError): PawlError {
+  const inner = cause && Object.assign(new Error(cause.message), { code: cause.code });
+  return new PawlError(message, { ...details, cause: inner });
+}
+
+export class Runner {
+  /** Settles when the worker has left, or was rejected. */
+  readonly done: Promise<void>;
+  readonly #handlers: ReadonlyMap<string, Handler>;
+  readonly #logger: Logger;
+  readonly #slots: number;
+  readonly #port: MessagePort;
+  readonly #source: Token;
+  /** The context variables of the code that started the worker. Each step starts with a copy. */
+  readonly #context = new AsyncResource('pawl.worker');
+  readonly #waiting = new Map<string, { assigned: AssignedStep; expiresAt: number }>();
+  readonly #running = new Map<string, Running>();
+  #endings: [string, Ending][] = [];
+  #leaseUntil = 0;
+  #state: 'serving' | 'draining' | 'cancelling' | 'leaving' = 'serving';
+  #timer: NodeJS.Timeout | undefined;
+  #finish: (error?: Error) => void = () => undefined;
+  #thread: Thread | undefined;
+  /** Undefined until the first token has been read and the service has started. */
+  #token: string | undefined;
+  #isReadingToken = false;
+  #isSourceFailing = false;
+  #hasServed = false;
+  #pollError: PawlError | undefined;
+
+  constructor(options: RunnerOptions, handlers: ReadonlyMap<string, Handler>, logger: Logger) {
+    this.#handlers = handlers;
+    this.#logger = logger;
+    this.#slots = options.slots;
+    const { port1, port2: port } = new MessageChannel();
+    this.#port = port1;
+    this.#source = options.token;
+    this.done = new Promise<void>((resolve, reject) => {
+      this.#finish = (error) => {
+        this.#state = 'leaving';
+        if (error) reject(error);
+        else resolve();
+      };
+    }).finally(async () => {
+      clearTimeout(this.#timer);
+      for (const running of this.#running.values()) cancel(running, 'revoked');
+      port1.close();
+      await this.#thread?.terminate();
+    });
+    port1.on('message', (message: FromService) => {
+      this.#receive(message);
+      this.#advance();
+    });
+    this.#start(options, port).catch(this.#finish);
+  }
+
+  get state(): 'starting' | 'serving' | 'reconnecting' | 'draining' {
+    if (this.#state !== 'serving') return 'draining';
+    if (!this.#hasServed) return 'starting';
+    return this.#pollError ? 'reconnecting' : 'serving';
+  }
+
+  /** The error of the last poll, while polls fail on every gateway. */
+  get error(): PawlError | undefined {
+    return this.#state === 'serving' ? this.#pollError : undefined;
+  }
+
+  /** Takes no new steps, and cancels the handlers that still run after `timeoutMs`. */
+  drain(timeoutMs: number): void {
+    if (this.#state !== 'serving' && this.#state !== 'draining') return;
+    if (this.#state === 'serving') this.#send({ kind: 'drain' });
+    this.#state = 'draining';
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => {
+      this.#state = 'cancelling';
+      for (const running of this.#running.values()) {
+        cancel(running, running.cancelled ?? 'handed-over');
+      }
+      this.#timer = setTimeout(() => {
+        this.#leave();
+      }, CANCEL_GRACE_MS);
+    }, timeoutMs);
+    this.#advance();
+  }
+
+  async #start(given: RunnerOptions, port: MessagePort): Promise<void> {
+    const source = this.#source;
+    const token = typeof source === 'string' ? source : await source();
+    if (this.#state === 'leaving') return;
+    this.#token = token;
+    const options = { ...given, token, canRotate: typeof source !== 'string' };
+    if (options.agent) return serve(options, port); // an agent cannot pass to another thread
+    this.#thread = new Thread(SESSION_SOURCE, {
+      eval: true,
+      workerData: { options, port },
+      transferList: [port],
+      execArgv: [],
+      resourceLimits: { maxYoungGenerationSizeMb: 6 },
+    }).on('error', this.#finish);
+  }
+
+  /** The source belongs to this thread, so the service polls on with its token in the meantime. */
+  async #readToken(source: () => Promise<string>): Promise<void> {
+    this.#isReadingToken = true;
+    try {
+      const token = await source();
+      if (token !== this.#token) this.#send({ kind: 'token', token });
+      [this.#token, this.#isSourceFailing] = [token, false];
+    } catch (error) {
+      if (!this.#isSourceFailing) this.#warn(`the worker keeps its token: ${messageOf(error)}`);
+      this.#isSourceFailing = true;
+    }
+    this.#isReadingToken = false;
+  }
+
+  #send(message: ToService): void {
+    this.#port.postMessage(message);
+  }
+
+  #warn(message: string): void {
+    this.#logger.warn(`pawl: ${message}`);
+  }
+
+  #receive(message: FromService): void {
+    switch (message.kind) {
+      case 'polled':
+        this.#leaseUntil = message.leaseUntil;
+        for (const assigned of message.steps) {
+          const expiresAt = now() + (assigned.timeoutMs ?? Infinity);
+          this.#waiting.set(assigned.fence, { assigned, expiresAt });
+        }
+        this.#revoke(message.revoked);
+        return this.#notePoll(undefined);
+      case 'unanswered':
+        return this.#notePoll(received(message.error));
+      case 'revoked':
+        return this.#revoke(message.revoked);
+      case 'rotated': // The polls of the next session do not renew the lease of these steps.
+        for (const fence of this.#waiting.keys())
+          this.#end(fence, { outcome: 'returned', members: '' });
+        return this.#waiting.clear();
+      case 'warning':
+        return this.#warn(message.message);
+      case 'rejected':
+        return this.#finish(received(message.error));
+      case 'left':
+        return this.#finish();
+    }
+  }
+
+  #notePoll(error: PawlError | undefined): void {
+    if (error && !this.#pollError) this.#warn(`cannot poll, retrying: ${error.message}`);
+    if (!error && this.#pollError) this.#warn('the worker has reconnected');
+    this.#pollError = error;
+    this.#hasServed ||= !error;
+    const source = this.#source;
+    if (typeof source !== 'string' && !this.#isReadingToken) void this.#readToken(source);
+  }
+
+  #revoke(fences: string[]): void {
+    for (const fence of fences) {
+      const running = this.#running.get(fence);
+      if (running) cancel(running, 'revoked');
+      else if (this.#waiting.delete(fence)) this.#end(fence, { outcome: 'revoked', members: '' });
+    }
+  }
+
+  /** Starts or returns the steps that wait, and leaves once a drain is complete. */
+  #advance(): void {
+    while (this.#waiting.size > 0 && this.#state !== 'leaving') {
+      // A handler may have blocked the loop. Read the revocations that arrived meanwhile.
+      const queued = receiveMessageOnPort(this.#port);
+      if (queued) {
+        this.#receive(queued.message as FromService);
+        continue;
+      }
+      const [next] = this.#waiting.values();
+      if (!next) break;
+      const time = now();
+      const unwanted = this.#state !== 'serving' || time >= next.expiresAt;
+      if (!unwanted && (time >= this.#leaseUntil || this.#running.size >= this.#slots)) break;
+      this.#waiting.delete(next.assigned.fence);
+      if (unwanted) this.#end(next.assigned.fence, { outcome: 'returned', members: '' });
+      else void this.#execute(next.assigned);
+    }
+    if (this.#state !== 'serving' && this.#running.size === 0) this.#leave();
+  }
+
+  async #execute(assigned: AssignedStep): Promise<void> {
+    const running: Running = {};
+    let ending: Ending;
+    this.#running.set(assigned.fence, running);
+    try {
+      ending = completed(await this.#call(stepOf(assigned, running)));
+    } catch (error) {
+      ending = running.cancelled ? { outcome: running.cancelled, members: '' } : failed(error);
+      if (!running.cancelled) this.#logFailure(assigned, error);
+    }
+    if (running.cancelled === 'revoked') ending = { outcome: 'revoked', members: '' };
+    this.#running.delete(assigned.fence);
+    this.#end(assigned.fence, ending);
+    this.#advance();
+  }
+
+  /** Calls a handler in a context of its own. It never throws, so #advance is not re-entered. */
+  #call(step: Step): Promise<unknown> {
+    const { workflowId, run, type: stepType, attempt } = step;
+    const handler = this.#handlers.get(stepType) as Handler;
+    const call = async (): Promise<unknown> => await handler(step);
+    const own = this.#context.runInAsyncScope(() => new AsyncResource('pawl.step'));
+    return own.runInAsyncScope(() => withLogFields({ workflowId, run, stepType, attempt }, call));
+  }
+
+  #logFailure({ workflowId, run, type, attempt }: AssignedStep, error: unknown): void {
+    const format = 'pawl: step failed: workflowId=%j run=%s stepType=%s attempt=%d: %s';
+    const trace = error instanceof StepError ? [] : [error];
+    this.#logger.warn(format, workflowId, run, type, attempt, messageOf(error), ...trace);
+  }
+
+  #end(fence: string, ending: Ending): void {
+    if (this.#endings.push([fence, ending]) > 1) return;
+    // After the promises that are ready now, and before any other handler can block the loop.
+    process.nextTick(() => {
+      this.#flush();
+    });
+  }
+
+  #flush(): void {
+    if (this.#endings.length > 0) this.#send({ kind: 'ended', endings: this.#endings });
+    this.#endings = [];
+  }
+
+  #leave(): void {
+    if (this.#state === 'leaving') return;
+    this.#state = 'leaving';
+    clearTimeout(this.#timer);
+    if (this.#token === undefined) return this.#finish();
+    this.#flush();
+    this.#send({ kind: 'leave', running: [...this.#running.keys()] });
+  }
+}

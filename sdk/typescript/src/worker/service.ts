@@ -1,0 +1,174 @@
+/**
+ * A worker's traffic with the cluster. It runs on a thread of its own, so that a handler that blocks
+ * the event loop does not lose the lease.
+ *
+ * The cluster identifies a worker by its credential, so each token has a session. One session takes
+ * steps, and earlier ones finish theirs.
+ */
+import type { MessagePort } from 'node:worker_threads';
+
+import { messageOf, PawlError, type PawlErrorDetails } from '../errors.js';
+import { Gateways, Retries } from '../gateways.js';
+import type { ConnectionOptions } from '../node/options.js';
+import { nodePlatform } from '../node/transport.js';
+import { codesOf, sleep } from '../platform.js';
+import { type Polled, Session, type SessionOptions } from './session.js';
+import type { Ending } from './step.js';
+
+export interface ServiceOptions extends SessionOptions, Pick<ConnectionOptions, 'tls' | 'agent'> {
+  urls: string[];
+  token: string;
+  canRotate: boolean;
+  slots: number;
+}
+
+export type ToService =
+  | { kind: 'ended'; endings: [fence: string, ending: Ending][] }
+  | { kind: 'token'; token: string }
+  | { kind: 'drain' }
+  | { kind: 'leave'; running: string[] };
+
+/** A `PawlError` in a form that can pass between threads. */
+export interface SentError extends PawlErrorDetails {
+  message: string;
+  cause: { message: string; code: string | undefined } | undefined;
+}
+
+export type FromService =
+  | ({ kind: 'polled' } & Polled)
+  | { kind: 'revoked'; revoked: string[] }
+  | { kind: 'rotated' | 'left' }
+  | { kind: 'warning'; message: string }
+  | { kind: 'unanswered' | 'rejected'; error: SentError };
+
+function sent(error: PawlError): SentError {
+  const { code, retryable, response, cause } = error;
+  const message = error.message.slice(`${code}: `.length);
+  const plain = cause ? { message: messageOf(cause), code: codesOf(cause)[0] } : undefined;
+  return { message, code, retryable, response, cause: plain };
+}
+
+/** Whether the cluster would reject further polls in the same way. */
+function isFinal(error: PawlError): boolean {
+  return !error.retryable && error.code !== 'STALE' && error.code !== 'INTERNAL';
+}
+
+class Service {
+  readonly #options: ServiceOptions;
+  readonly #post: (message: FromService) => void;
+  readonly #gateways: Gateways;
+  readonly #retired = new Set<Session>();
+  #current: Session;
+  #token: string;
+  #interrupt = new AbortController();
+  #isDraining = false;
+
+  constructor(options: ServiceOptions, post: (message: FromService) => void) {
+    this.#options = options;
+    this.#post = post;
+    this.#gateways = new Gateways(options.urls, nodePlatform(options));
+    this.#token = options.token;
+    this.#current = this.#newSession();
+  }
+
+  receive(message: ToService): void {
+    if (message.kind === 'ended') {
+      for (const session of [this.#current, ...this.#retired]) {
+        for (const [fence, ending] of message.endings) session.end(fence, ending);
+      }
+    } else if (message.kind === 'token') {
+      this.#token = message.token;
+    } else if (message.kind === 'drain') {
+      this.#isDraining = true;
+      this.#interrupt.abort(); // so that the cluster learns of the drain immediately
+    } else {
+      const leaves = [this.#current, ...this.#retired].map((each) => each.leave(message.running));
+      void Promise.all(leaves).then(() => this.#post({ kind: 'left' }));
+    }
+  }
+
+  close(): void {
+    for (const session of [this.#current, ...this.#retired]) session.close();
+    this.#interrupt.abort();
+    this.#gateways.close();
+  }
+
+  /** Polls until the worker has left or is rejected. */
+  async run(): Promise<void> {
+    let retries = new Retries(this.#gateways);
+    let [hasServed, isServing] = [false, false];
+    while (this.#current.isOpen) {
+      if (this.#token !== this.#current.token && !this.#isDraining) this.#rotate();
+      if (this.#interrupt.signal.aborted) this.#interrupt = new AbortController();
+      const { signal } = this.#interrupt;
+      try {
+        const polled = await this.#current.poll(this.#slots(), isServing, signal);
+        this.#post({ kind: 'polled', ...polled });
+        [retries, hasServed, isServing] = [new Retries(this.#gateways), true, true];
+      } catch (error) {
+        if (signal.aborted || !this.#current.isOpen) continue;
+        if (!(error instanceof PawlError)) throw error;
+        const pauseMs = this.#current.limitPause(retries.pauseAfter(error));
+        const mayBeRotated = error.code === 'UNAUTHENTICATED' && this.#options.canRotate;
+        if ((isFinal(error) && !mayBeRotated) || (retries.isUntrusted && !hasServed)) {
+          return this.#post({ kind: 'rejected', error: sent(error) });
+        }
+        if (retries.isOutage) {
+          isServing = false;
+          this.#post({ kind: 'unanswered', error: sent(error) });
+        }
+        await sleep(pauseMs, signal);
+      }
+    }
+  }
+
+  #slots(): number {
+    let slots = this.#isDraining ? 0 : this.#options.slots;
+    for (const session of this.#retired) slots -= session.unfinished().length;
+    return Math.max(slots, 0);
+  }
+
+  #newSession(): Session {
+    return new Session(this.#options, this.#token, this.#gateways, (message) => {
+      this.#post({ kind: 'warning', message });
+    });
+  }
+
+  #rotate(): void {
+    const old = this.#current;
+    this.#current = this.#newSession();
+    this.#post({ kind: 'rotated' });
+    this.#retired.add(old);
+    void this.#finish(old).then(() => this.#retired.delete(old));
+  }
+
+  /** Keeps the lease of a session that takes no more steps while it holds any, and then leaves. */
+  async #finish(session: Session): Promise<void> {
+    for (let retries = new Retries(this.#gateways); session.isOpen && session.holdsSteps;) {
+      try {
+        const { steps, revoked } = await session.poll(0, true, session.closed);
+        for (const { fence } of steps) session.end(fence, { outcome: 'returned', members: '' });
+        if (revoked.length > 0) this.#post({ kind: 'revoked', revoked });
+        retries = new Retries(this.#gateways);
+      } catch (error) {
+        if (!(error instanceof PawlError)) throw error;
+        if (isFinal(error)) {
+          const message = `cannot finish the steps that have started: ${error.message}`;
+          this.#post({ kind: 'warning', message });
+          this.#post({ kind: 'revoked', revoked: session.unfinished() });
+          return session.close();
+        }
+        await sleep(session.limitPause(retries.pauseAfter(error)), session.closed);
+      }
+    }
+    await session.leave([]);
+  }
+}
+
+/** Serves the runner at the other end of the port, until that closes it. */
+export async function serve(options: ServiceOptions, port: MessagePort): Promise<void> {
+  const service = new Service(options, (message) => port.postMessage(message));
+  port.on('message', (message: ToService) => service.receive(message));
+  port.on('close', () => service.close());
+  await service.run();
+}

@@ -1,0 +1,280 @@
+/** The work under one token and worker ID: polls, reports and the final leave. */
+import { randomUUID } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
+
+import { ForeignResponse, isPoll, isResultOf, type Recogniser } from '../answers.js';
+import { segment } from '../connection.js';
+import { PawlError } from '../errors.js';
+import { type Attempt, type Gateways, Retries } from '../gateways.js';
+import { type HeaderMap, sleep } from '../platform.js';
+import type { Schemas } from '../types.js';
+import { type Ending, failed, finalError, REPORT_BYTES_MAX } from './step.js';
+
+const LEASE_MS_DEFAULT = 10_000;
+const REPORTS_MAX = 256;
+const REPORT_REQUESTS_MAX = 2;
+const REPORT_TIMEOUT_MS = 10_000;
+const FLUSH_MS = 3000;
+const LEAVE_MS = 2000;
+
+export interface SessionOptions {
+  namespace: string;
+  headers: HeaderMap;
+  types: string[];
+  identity: { program: string; version: string; host: string; pid: number };
+}
+
+export interface Polled {
+  /** Only those that are new. */
+  steps: Schemas['AssignedStep'][];
+  revoked: string[];
+  leaseUntil: number;
+}
+
+/** Monotonic milliseconds that are comparable between threads. */
+export function now(): number {
+  const [seconds, nanoseconds] = process.hrtime();
+  return seconds * 1000 + nanoseconds / 1e6;
+}
+
+interface Held {
+  fence: string;
+  run: string;
+  step: number;
+  /** Set once the step has ended and awaits the acknowledgement of its report. */
+  ending?: Ending;
+  replaced?: boolean;
+  revoked?: boolean;
+}
+
+function reportText({ fence, run, step, ending }: Held): string {
+  const head = JSON.stringify({ fence, run, step, outcome: ending?.outcome });
+  return `${head.slice(0, -1)}${ending?.members ?? ''}}`;
+}
+
+function isRejection(error: PawlError | undefined): boolean {
+  return error?.code === 'INVALID' || error?.code === 'LIMIT';
+}
+
+export class Session {
+  readonly token: string;
+  readonly #options: SessionOptions;
+  readonly #gateways: Gateways;
+  readonly #warn: (message: string) => void;
+  readonly #path: string;
+  readonly #headers: HeaderMap;
+  readonly #held = new Map<string, Held>();
+  /** Released since the current poll was sent; its response may still contain them. */
+  readonly #released = new Set<string>();
+  readonly #unsent: Held[] = [];
+  /** Reports that a proxy has rejected. */
+  readonly #aside: Held[] = [];
+  /** The fences whose reports have been in a request that failed. */
+  readonly #delayed = new Set<string>();
+  readonly #senders = new Set<Promise<void>>();
+  readonly #closing = new AbortController();
+  #singleSender: Promise<void> | undefined;
+  #leaving: Promise<void> | undefined;
+  #leaseMs = LEASE_MS_DEFAULT;
+  #sequence = 0;
+
+  constructor(
+    options: SessionOptions,
+    token: string,
+    gateways: Gateways,
+    warn: (message: string) => void,
+  ) {
+    this.token = token;
+    this.#options = options;
+    this.#gateways = gateways;
+    this.#warn = warn;
+    this.#path = `/v1/namespaces/${segment(options.namespace)}/workers/${randomUUID()}`;
+    const own = { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' };
+    this.#headers = { ...options.headers, ...own };
+  }
+
+  /** Aborted once the session sends no more polls and reports. */
+  get closed(): AbortSignal {
+    return this.#closing.signal;
+  }
+
+  get isOpen(): boolean {
+    return !this.closed.aborted;
+  }
+
+  get holdsSteps(): boolean {
+    return this.#held.size > 0;
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  /** Returns the fences of the steps that have not ended. */
+  unfinished(): string[] {
+    return [...this.#held.values()].filter(({ ending }) => !ending).map(({ fence }) => fence);
+  }
+
+  /** Shortens the pause after a failed poll, so that it does not cost the lease of held steps. */
+  limitPause(pauseMs: number): number {
+    return this.holdsSteps ? Math.min(pauseMs, this.#leaseMs / 3) : pauseMs;
+  }
+
+  async poll(slots: number, waits: boolean, signal: AbortSignal): Promise<Polled> {
+    const { types, identity } = this.#options;
+    this.#released.clear();
+    const sentAt = now();
+    // The bounds leave time to abandon a silent gateway and renew the lease through another.
+    const waitMs = waits ? Math.floor(this.#gateways.allowedWaitMs(this.#leaseMs / 5)) : 0;
+    const held = [...this.#held.keys()];
+    const body = { sequence: ++this.#sequence, types, slots, held, waitMs, ...identity };
+    const attempt = this.#post('poll', JSON.stringify(body), this.#leaseMs * 0.45, isPoll);
+    const response = (await this.#gateways.send({
+      ...attempt,
+      waitMs,
+      signal,
+    })) as Schemas['PollResponse'];
+    const steps = response.steps.filter(
+      ({ fence }) => !this.#held.has(fence) && !this.#released.has(fence),
+    );
+    for (const { fence, run, step } of steps) this.#held.set(fence, { fence, run, step });
+    const { revoked, leaseMs } = response;
+    for (const fence of revoked) Object.assign(this.#held.get(fence) ?? {}, { revoked: true });
+    this.#leaseMs = leaseMs;
+    return { steps, revoked, leaseUntil: sentAt + leaseMs };
+  }
+
+  /** Reports how a step ended, if it belongs to this session. */
+  end(fence: string, ending: Ending): void {
+    const held = this.#held.get(fence);
+    if (!held) return;
+    if (ending.outcome === 'revoked') {
+      this.#release(fence);
+      return;
+    }
+    held.ending = ending;
+    // A sender takes the queue on its next turn, so only the first entry needs to start one.
+    if (this.#unsent.push(held) > 1 || this.#senders.size >= REPORT_REQUESTS_MAX) return;
+    const sender: Promise<void> = this.#sendUnsent(() => this.#senders.delete(sender));
+    this.#senders.add(sender);
+  }
+
+  /** Ends the session, so that its remaining steps go to other workers and cost no attempt. */
+  leave(running: string[]): Promise<void> {
+    return (this.#leaving ??= this.#leave(new Set(running)));
+  }
+
+  #post(route: string, body: string, timeoutMs: number, isAnswer?: Recogniser): Attempt {
+    const [path, headers, signal] = [`${this.#path}/${route}`, this.#headers, this.closed];
+    return { method: 'POST', path, headers, body, timeoutMs, signal, waitMs: 0, isAnswer };
+  }
+
+  #release(fence: string): void {
+    this.#held.delete(fence);
+    this.#delayed.delete(fence);
+    this.#released.add(fence);
+  }
+
+  async #sendUnsent(done: () => void): Promise<void> {
+    await setImmediate();
+    while (this.#unsent.length > 0) {
+      let count = 0;
+      let size = 0;
+      for (const { ending } of this.#unsent) {
+        size += Buffer.byteLength(ending?.members ?? '');
+        if (count === REPORTS_MAX || (count > 0 && size > REPORT_BYTES_MAX)) break;
+        count++;
+      }
+      await this.#deliver(this.#unsent.splice(0, count));
+    }
+    done();
+  }
+
+  /** Sends reports until each is acknowledged or set aside. */
+  async #deliver(reports: Held[]): Promise<void> {
+    for (const retries = new Retries(this.#gateways); reports.length > 0 && this.isOpen;) {
+      const error = await this.#sendReports(reports);
+      reports = reports.filter(({ fence }) => this.#held.has(fence));
+      const isObjection = error instanceof ForeignResponse && Math.floor(error.status / 100) === 4;
+      if (isObjection && !error.retryAfterMs) {
+        this.#aside.unshift(...reports); // before those that have failed alone
+        this.#singleSender ??= this.#sendSingly();
+        return;
+      } else if (isRejection(error) && reports.length > 1) {
+        // One report spoils the request. Find it.
+        await this.#deliver(reports.splice(0, reports.length >> 1));
+      } else if (reports.length > 0) {
+        await sleep(retries.pauseAfter(error), this.closed);
+      }
+    }
+  }
+
+  /** A proxy may object to the size or content of one report, which must not hold back others. */
+  async #sendSingly(): Promise<void> {
+    await setImmediate();
+    let retries = new Retries(this.#gateways);
+    for (let report; this.isOpen && (report = this.#aside.shift());) {
+      if (report.revoked) {
+        this.#release(report.fence);
+        continue;
+      }
+      const error = await this.#sendReports([report]);
+      if (this.#held.has(report.fence)) {
+        this.#aside.push(report);
+        await sleep(retries.pauseAfter(error), this.closed);
+      } else {
+        retries = new Retries(this.#gateways);
+      }
+    }
+    this.#singleSender = undefined;
+  }
+
+  /** Releases the fences that the cluster acknowledges. Returns the error of the request. */
+  async #sendReports(reports: Held[]): Promise<PawlError | undefined> {
+    const body = `{"reports":[${reports.map(reportText).join()}]}`;
+    try {
+      const attempt = this.#post('reports', body, REPORT_TIMEOUT_MS, isResultOf(reports));
+      const { results } = (await this.#gateways.send(attempt)) as Schemas['ReportsResponse'];
+      for (const { fence, retryable } of results) if (!retryable) this.#release(fence);
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof PawlError)) throw error;
+      const [first] = reports as [Held];
+      if (!isRejection(error)) {
+        const isFirst = this.#delayed.size === 0 && this.isOpen;
+        if (isFirst) this.#warn(`cannot report results, retrying: ${error.message}`);
+        for (const { fence } of reports) this.#delayed.add(fence);
+      } else if (reports.length === 1 && !first.replaced) {
+        const detail = `the handler's result was rejected: ${error.message}`;
+        this.#warn(`step failed: run=${first.run}: ${detail}`);
+        first.ending = failed(finalError(detail));
+        first.replaced = true;
+      }
+      return error;
+    }
+  }
+
+  async #leave(running: Set<string>): Promise<void> {
+    const flushed = Promise.all(this.#senders).then(() => this.#singleSender);
+    await Promise.race([flushed, sleep(FLUSH_MS, this.closed)]);
+    if (!this.isOpen) return;
+    this.close();
+    const started = [...this.#held.values()]
+      .filter(({ fence, ending }) => (ending ? ending.outcome !== 'returned' : running.has(fence)))
+      .map(({ fence }) => fence);
+    const end = now() + LEAVE_MS;
+    for (const retries = new Retries(this.#gateways); now() < end;) {
+      try {
+        const body = JSON.stringify({ sequence: ++this.#sequence, started });
+        await this.#gateways.send({
+          ...this.#post('leave', body, LEAVE_MS / 2),
+          signal: undefined,
+        });
+        break;
+      } catch (error) {
+        if (!(error instanceof PawlError && error.retryable)) break;
+        await sleep(Math.min(retries.pauseAfter(error), LEAVE_MS / 10));
+      }
+    }
+  }
+}
