@@ -13,6 +13,9 @@ STAMPED = (
     'package.json',
     'sdk/typescript/package.json',
     'sdk/typescript/package-lock.json',
+    'sdk/typescript/src/version.ts',
+    'sdk/go/version.go',
+    'sdk/go/pawlotel/go.mod',
     'sdk/python/src/pawl/__init__.py',
     'packaging/helm/pawl/Chart.yaml',
 )
@@ -52,7 +55,7 @@ def test_a_new_version_is_detected_and_reaches_every_manifest(copy):
     assert (_script(copy, '--write').returncode, _script(copy, '--check').returncode) == (0, 0)
     assert json.loads(lock.read_text()) == expected  # the dependencies keep their versions
     assert all('41.41.41' in (copy / path).read_text() for path in STAMPED)
-    chart = yaml.safe_load((copy / STAMPED[4]).read_text())
+    chart = yaml.safe_load((copy / STAMPED[-1]).read_text())
     assert chart['version'] == chart['appVersion'] == '41.41.41'
 
 

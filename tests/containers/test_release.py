@@ -19,7 +19,7 @@ from cluster import ROOT
 from images import run
 
 VERSION = run(f'{ROOT}/scripts/version').strip()
-CHART, GO = f'pawl-{VERSION}.tgz', f'pawl-go-{VERSION}.zip'
+CHART, GO, OTEL = f'pawl-{VERSION}.tgz', f'pawl-go-{VERSION}.zip', f'pawl-go-otel-{VERSION}.zip'
 WHEEL, SDIST = f'pawl_sdk-{VERSION}-py3-none-any.whl', f'pawl_sdk-{VERSION}.tar.gz'
 NPM, IMAGE = f'pawl-sdk-{VERSION}.tgz', f'pawl-image-{VERSION}.tar'
 TAG = f'localhost/pawl:{VERSION}'
@@ -107,7 +107,7 @@ def test_the_artifacts_that_need_no_network(checkout):
     check_offline_artifacts(checkout.output)
     again = checkout.release('go')
     assert again.returncode == 1 and f'{checkout.output} exists' in again.stderr
-    check_files(checkout.output, [CHART, GO, WHEEL, SDIST])
+    check_files(checkout.output, [CHART, GO, OTEL, WHEEL, SDIST])
 
 
 def test_wrong_arguments_and_missing_tools_fail_before_any_build(checkout):
@@ -129,7 +129,7 @@ def test_a_dirty_tree_and_a_stale_version_are_rejected(checkout):
     (checkout.root / 'sdk/go/new.go').write_text('package pawl\n')
     checkout.fails('?? sdk/go/new.go', 'go')
     checkout.succeeds('--allow-dirty', '--output', 'new/set', 'go')
-    check_files(checkout.root.parent / 'new/set', [GO])
+    check_files(checkout.root.parent / 'new/set', [GO, OTEL])
     (checkout.root / 'package.json').write_text('{\n  "version": "0.0.1"\n}\n')
     checkout.fails(f'package.json does not have version {VERSION}', '--allow-dirty', 'go')
 
@@ -174,7 +174,7 @@ def test_every_artifact(tmp_path):
     architecture = run('dpkg', '--print-architecture').strip()
     packages = [f'{name}_{VERSION}_{architecture}.deb'
                 for name in ('pawl', 'pawl-kafka', 'libpawl0', 'libpawl-dev')]
-    check_files(output, [CHART, GO, WHEEL, SDIST, NPM, IMAGE, *packages])
+    check_files(output, [CHART, GO, OTEL, WHEEL, SDIST, NPM, IMAGE, *packages])
     check_offline_artifacts(output)
     for package in packages:
         assert run('dpkg-deb', '--field', output / package, 'Version') == f'{VERSION}\n'

@@ -1,17 +1,27 @@
 """The TypeScript and Go SDKs install outside the checkout, and their guides' examples work."""
+import contextlib
+import http.client
 import json
 import os
 import pathlib
 import re
 import shutil
 import subprocess
-import zipfile
 
 import pytest
 
-from cluster import ROOT, wait_until
+from cluster import ROOT, listens, wait_until
 
 TOOLS = f'{ROOT}/sdk/typescript/node_modules'
+FRAMEWORKS = f'{ROOT}/tests/sdk/frameworks/node_modules'
+TSC = (f'{TOOLS}/.bin/tsc', '--strict', '--skipLibCheck', '--target', 'es2022', '--types', 'node')
+# Runs a bundle with the globals of the web platform, and none of Node.js.
+SANDBOX = '''
+const web = { fetch, URL, AbortController, TextEncoder, TextDecoder, performance, btoa, console,
+  setTimeout, clearTimeout, crypto: require('node:crypto').webcrypto };
+require('node:vm').runInNewContext(require('node:fs').readFileSync('edge.js', 'utf8'), web);
+web.edge.greet(process.env.PAWL_URL, process.env.PAWL_TOKEN, 'Ada').then(console.log);
+'''
 pytestmark = pytest.mark.slow
 
 
@@ -65,6 +75,26 @@ def run_hello(test, worker, client):
     assert (serving.wait(), serving.log()) == (0, '')
 
 
+def use_service(test, words, address, logged):
+    service = test.spawn('service', words)
+    wait_until('the service to listen', lambda: listens(address))
+
+    def call(method, path):
+        with contextlib.closing(http.client.HTTPConnection(address)) as connection:
+            connection.request(method, path)
+            response = connection.getresponse()
+            return response.status, json.load(response)
+
+    wait_until('the worker to serve', lambda: call('GET', '/ready') == (200, 'serving'))
+    assert call('PUT', '/greetings/Lin')[0] == 202
+    assert call('GET', '/greetings/Lin') == (200, {'said': 'hello Lin'})
+    assert logged in service.log()
+    assert 'service' in test.pawl_ok('worker', 'ls').out
+    service.terminate()
+    assert service.wait() == 0
+    assert 'service' not in test.pawl_ok('worker', 'ls').out
+
+
 def test_typescript(test, dev):
     repository = make_repository(test, 'package.json', 'sdk/typescript',
                                  'docs/reference/openapi.json')
@@ -75,8 +105,7 @@ def test_typescript(test, dev):
         run(test, project, 'npm', 'install', '--no-audit', source)
         for tool in ('zod', 'vitest', '@types'):
             (project / 'node_modules' / tool).symlink_to(f'{TOOLS}/{tool}')
-        run(test, project, f'{TOOLS}/.bin/tsc', '--strict', '--skipLibCheck', '--target', 'es2022',
-            '--module', 'nodenext', '--types', 'node', 'worker.ts', 'client.ts', 'operate.ts',
+        run(test, project, *TSC, '--module', 'nodenext', 'worker.ts', 'client.ts', 'operate.ts',
             'payments.ts')
         run_hello(test, ['node', project / 'worker.js'], ['node', project / 'client.js'])
 
@@ -88,29 +117,73 @@ def test_typescript(test, dev):
     assert json.loads(report)['numPassedTests'] == 2
 
 
+def test_typescript_in_other_environments(test, dev):
+    assert os.path.isdir(FRAMEWORKS), 'run scripts/build-sdks --check'
+    project = write_examples(test, 'typescript.md', 'commonjs')
+    (project / 'package.json').write_text('{}')
+    tarball = run(test, project, 'npm', 'pack', '--silent', f'{ROOT}/sdk/typescript').strip()
+    run(test, project, 'npm', 'install', '--no-audit', tarball)
+    assert sorted(os.listdir(project / 'node_modules')) == ['.package-lock.json', 'pawl-sdk']
+    assert '"numPassedTests":1,' in run(test, project, f'{FRAMEWORKS}/.bin/jest', '--json',
+                                        '--runInBand', '__tests__')
+
+    def bundle(source, name, *options):
+        run(test, project, f'{TOOLS}/.bin/esbuild', '--bundle', '--minify', source,
+            f'--outfile={test.path(name)}', *options)
+        return ['node', test.path(name)]
+
+    # The bundles are outside the project, where they cannot find the package.
+    (project / 'main.ts').write_text((project / 'worker.ts').read_text().replace('await ', ''))
+    bundle('edge.ts', 'edge.js', '--platform=neutral', '--format=iife', '--global-name=edge')
+    edge = ['node', '--no-warnings', test.write('sandbox.cjs', SANDBOX)]
+    client = bundle('client.ts', 'client.mjs', '--platform=node', '--format=esm')
+    run_hello(test, bundle('worker.ts', 'worker.mjs', '--platform=node', '--format=esm'), client)
+    run_hello(test, bundle('main.ts', 'worker.cjs', '--platform=node', '--format=cjs'), edge)
+
+    for path in (f'{FRAMEWORKS}/express', f'{FRAMEWORKS}/@types', f'{TOOLS}/@opentelemetry'):
+        (project / 'node_modules' / os.path.basename(path)).symlink_to(path)
+    # With `--module commonjs`, the compiler ignores the `exports` of a package.
+    (project / 'all.ts').write_text(''.join(f"export * as {name} from 'pawl-sdk/{name}';"
+                                            for name in ('fetch', 'otel', 'testing')))
+    run(test, project, *TSC, '--module', 'commonjs', 'main.ts', 'all.ts')
+    run(test, project, 'node', 'all.js')
+    (project / 'service.ts').rename(project / 'service.mts')
+    run(test, project, *TSC, '--module', 'nodenext', 'service.mts')
+    address = test.unused_address()
+    test.environment['PORT'] = address.rpartition(':')[2]
+    use_service(test, ['node', project / 'service.mjs'], address, '"workflowId":"Lin"')
+
+
 def test_go(test, dev):
     repository = make_repository(test, 'sdk/go')
-    versions = pathlib.Path(test.path('proxy/pawl.example/pawl/@v'))
-    versions.mkdir(parents=True)
-    (versions / 'list').write_text('v0.2.0\n')
-    (versions / 'v0.2.0.info').write_text('{"Version": "v0.2.0"}')
-    shutil.copy(f'{repository}/sdk/go/go.mod', versions / 'v0.2.0.mod')
-    with zipfile.ZipFile(versions / 'v0.2.0.zip', 'w') as archive:
-        for path in run(test, f'{repository}/sdk/go', 'git', 'ls-files').split():
-            archive.write(f'{repository}/sdk/go/{path}', f'pawl.example/pawl@v0.2.0/{path}')
+    version = run(test, ROOT, 'scripts/version').strip()
+    run(test, ROOT, 'scripts/release', '--allow-dirty', '--output', test.path('release'), 'go')
+    modules = {'': 'pawl-go', '/pawlotel': 'pawl-go-otel'}
+    for folder, artifact in modules.items():
+        versions = pathlib.Path(test.path(f'proxy/pawl.example/pawl{folder}/@v'))
+        versions.mkdir(parents=True)
+        (versions / 'list').write_text(f'v{version}\n')
+        (versions / f'v{version}.info').write_text(json.dumps({'Version': f'v{version}'}))
+        shutil.copy(f'{repository}/sdk/go{folder}/go.mod', versions / f'v{version}.mod')
+        shutil.copy(test.path(f'release/{artifact}-{version}.zip'), versions / f'v{version}.zip')
+    # scripts/build-sdks --check has downloaded OpenTelemetry.
+    downloads = run(test, ROOT, 'go', 'env', 'GOMODCACHE').strip() + '/cache/download'
     test.environment.update(
         GOMODCACHE=test.path('modules'), GOFLAGS='-modcacherw -buildvcs=false', GOSUMDB='off',
-        GOPROXY=f'file://{test.path("proxy")}', GOPRIVATE='git.example', GIT_CONFIG_COUNT='1',
-        GIT_CONFIG_KEY_0=f'url.file://{test.directory}/.insteadOf',
+        GOPROXY=f'file://{test.path("proxy")},file://{downloads}', GOPRIVATE='git.example',
+        GIT_CONFIG_COUNT='1', GIT_CONFIG_KEY_0=f'url.file://{test.directory}/.insteadOf',
         GIT_CONFIG_VALUE_0='https://git.example/', GIT_ALLOW_PROTOCOL='file:https')
 
-    for name, source in (('from-git', 'git.example/pawl.git/sdk/go@main'), ('packed', None),
-                         ('from-path', f'{repository}/sdk/go')):
+    for name, source in (('from-git', 'git.example/pawl.git/sdk/go{}@main'), ('packed', None),
+                         ('from-path', repository + '/sdk/go{}')):
         project = write_examples(test, 'go.md', name)
         run(test, project, 'go', 'mod', 'init', 'example')
         if source:
-            run(test, project, 'go', 'mod', 'edit', '-replace', f'pawl.example/pawl={source}')
+            run(test, project, 'go', 'mod', 'edit',
+                *(f'-replace=pawl.example/pawl{each}={source.format(each)}' for each in modules))
         run(test, project, 'go', 'mod', 'tidy')
         run(test, project, 'go', 'build', '-o', 'bin/', './...')
         run_hello(test, [project / 'bin/worker'], [project / 'bin/starter'])
     assert run(test, project, 'go', 'test', '-v', './worker').count('--- PASS') == 2
+    address = test.unused_address()
+    use_service(test, [project / 'bin/service', '-listen', address], address, 'workflowId Lin')
