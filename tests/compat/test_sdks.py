@@ -110,5 +110,5 @@ def test_todays_sdk_works_with_a_released_gateway(test, release, language):
     _use_client(client)
     _use_worker(test, sdk, client)
     assert str(release) in gateway.process.args[0]
-    if language in drivers.NEW_RULES:  # Any route is recognised by its headers alone.
-        assert len(client.call('request', method='GET', path='definitions')['definitions']) == 5
+    # Any other route is recognised by its headers alone.
+    assert len(client.call('request', method='GET', path='definitions')['definitions']) == 5

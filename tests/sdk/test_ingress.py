@@ -4,12 +4,12 @@ import json
 import pytest
 
 from cluster import wait_until
-from drivers import NEW_RULES, Sdk
+from drivers import LANGUAGES, Sdk
 from gateway import Gateway
 from ingress import CONFIGURATIONS, behind
 
 
-@pytest.mark.parametrize('language', NEW_RULES)
+@pytest.mark.parametrize('language', LANGUAGES)
 def test_short_timeouts_and_an_absent_backend(test, language):
     test.cluster(1).form()
     gateway = Gateway(test).start()

@@ -26,9 +26,9 @@ def pair(client, op, **members):
     return [client.send(op, **members) for _ in range(2)]
 
 
-def test_a_client_takes_no_foreign_response_for_an_answer(test, new_sdk):
-    proxy = Proxy(test, [new_sdk.environment['PAWL_URL']])
-    client = new_sdk.client(30_000, PAWL_URL=proxy.url)
+def test_a_client_takes_no_foreign_response_for_an_answer(test, sdk):
+    proxy = Proxy(test, [sdk.environment['PAWL_URL']])
+    client = sdk.client(30_000, PAWL_URL=proxy.url)
     client.deploy_task('instant', set={'done': True})
     client.deploy_task('rest', wait='PT1H')
     client.start('instant', 'done')
@@ -66,12 +66,12 @@ def test_a_client_takes_no_foreign_response_for_an_answer(test, new_sdk):
             assert part in errors[0].message
 
 
-def test_a_worker_outlasts_foreign_responses_and_keeps_its_results(test, new_sdk):
-    client, proxy = new_sdk.client(), Proxy(test, [new_sdk.environment['PAWL_URL']])
+def test_a_worker_outlasts_foreign_responses_and_keeps_its_results(test, sdk):
+    client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     for name in ('echo', 'large'):
         client.deploy_task(name, call=name, metadata={'pawl': {'atMostOnce': True}})
     proxy.plan = lambda request: FOREIGN[0] if len(proxy.requests) < 5 else 'pass'
-    worker = new_sdk.worker(PAWL_URL=proxy.url)
+    worker = sdk.worker(PAWL_URL=proxy.url)
     client.start('echo', 'first', [0])
     assert client.result('first') == [0]
     polls = proxy.seen('poll')
@@ -100,8 +100,8 @@ def test_a_worker_outlasts_foreign_responses_and_keeps_its_results(test, new_sdk
 
 
 @pytest.mark.parametrize('outage_s', [1, pytest.param(25, marks=pytest.mark.integration)])
-def test_result_waits_through_an_outage_and_a_short_timeout(test, new_sdk, outage_s):
-    direct, proxy = new_sdk.client(), Proxy(test, [new_sdk.environment['PAWL_URL']])
+def test_result_waits_through_an_outage_and_a_short_timeout(test, sdk, outage_s):
+    direct, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     direct.deploy_task('instant', set={'done': True})
     direct.start('instant', 'done')
 
@@ -111,15 +111,15 @@ def test_result_waits_through_an_outage_and_a_short_timeout(test, new_sdk, outag
         is_long = int(request.headers['Prefer'].removeprefix('wait=')) > 10
         return Canned(504, 'Gateway Timeout', after_s=1) if is_long else 'pass'
     proxy.plan = plan
-    client = new_sdk.client(300, PAWL_URL=proxy.url)
+    client = sdk.client(300, PAWL_URL=proxy.url)
     for result in pair(client, 'result', workflowId='done'):
         assert json.loads(result.value()['outputJson']) == {'done': True}
     assert 'Bad Gateway' in client.log() or 'Gateway Timeout' in client.log()
 
 
-def test_dead_connections_cost_one_timeout(test, new_sdk):
-    proxy = Proxy(test, [new_sdk.environment['PAWL_URL']], lambda request: 'delay-response')
-    client, search = new_sdk.client(6000, PAWL_URL=proxy.url), {'query': '', 'pageSize': 1}
+def test_dead_connections_cost_one_timeout(test, sdk):
+    proxy = Proxy(test, [sdk.environment['PAWL_URL']], lambda request: 'delay-response')
+    client, search = sdk.client(6000, PAWL_URL=proxy.url), {'query': '', 'pageSize': 1}
 
     def fill_the_pool():
         proxy.requests.clear()
@@ -134,7 +134,7 @@ def test_dead_connections_cost_one_timeout(test, new_sdk):
     assert [fault for _, fault in proxy.requests].count('silence') == 2
 
 
-def test_retry_after_headers_and_causes(test, new_sdk):
+def test_retry_after_headers_and_causes(test, sdk):
     earliest = {}  # by route, when the proxy allows the next request
 
     def plan(request):
@@ -143,20 +143,20 @@ def test_retry_after_headers_and_causes(test, new_sdk):
         earliest[request.route] = request.time + 1
         date = email.utils.formatdate(time.time() + 2.01, usegmt=True)
         return Canned(429, 'slow down', (('Retry-After', date if request.route == 'why' else '1'),))
-    proxy = Proxy(test, [new_sdk.environment['PAWL_URL']], plan)
+    proxy = Proxy(test, [sdk.environment['PAWL_URL']], plan)
     extra = {'X-Tenant': 'acme', 'authorization': 'Bearer wrong'}
     settings = {'PAWL_URL': proxy.url, 'DRIVER_HEADERS': json.dumps(extra)}
-    new_sdk.worker(**settings)
-    client = new_sdk.client(**settings)
-    unreachable = pair(new_sdk.client(1000, PAWL_URL=f'http://{test.unused_address()}'), 'why',
-                       workflowId='any')
+    sdk.worker(**settings)
+    client = sdk.client(**settings)
+    unreachable = pair(sdk.client(1000, PAWL_URL=f'http://{test.unused_address()}'), 'why',
+                   workflowId='any')
     for pending in [client.send(op, workflowId='missing') for op in ('why', 'history', 'cancel')]:
         assert pending.error().code == 'NOT_FOUND'
     wait_until('a second poll', lambda: proxy.seen('poll')[1:])
     for route in ('why', 'history', 'cancel', 'poll'):
         again = proxy.seen(route)[1]
         assert again.time >= earliest[route], route
-        assert re.fullmatch(rf'pawl-{new_sdk.language}/\d+\.\d+\.\d+', again.headers['User-Agent'])
+        assert re.fullmatch(rf'pawl-{sdk.language}/\d+\.\d+\.\d+', again.headers['User-Agent'])
         assert again.headers['Accept-Encoding']
         assert again.headers['X-Tenant'] == 'acme'
         assert again.headers.get('X-Operation') == (None if route == 'poll' else route)
@@ -165,29 +165,29 @@ def test_retry_after_headers_and_causes(test, new_sdk):
 
 
 @pytest.mark.integration
-def test_retry_after_does_not_cost_a_worker_its_steps(test, new_sdk):
-    client, proxy = new_sdk.client(), Proxy(test, [new_sdk.environment['PAWL_URL']])
-    new_sdk.worker(PAWL_URL=proxy.url)
+def test_retry_after_does_not_cost_a_worker_its_steps(test, sdk):
+    client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
+    sdk.worker(PAWL_URL=proxy.url)
     client.deploy_task('hold', call='hold', metadata={'pawl': {'atMostOnce': True}})
     client.start('hold', 'held', {'until': test.path('go')})
-    fence, later = new_sdk.wait_begin('held')['fence'], Canned(503, '', (('Retry-After', '60'),))
+    fence, later = sdk.wait_begin('held')['fence'], Canned(503, '', (('Retry-After', '60'),))
     proxy.plan = script('poll', later)
     wait_until('the next poll', lambda: later in [fault for _, fault in proxy.requests[:-1]])
     test.write('go', '')
     assert client.result('held') == {'fence': fence}
 
 
-def test_proxy_variables(test, new_sdk):
-    url = new_sdk.environment['PAWL_URL']
+def test_proxy_variables(test, sdk):
+    url = sdk.environment['PAWL_URL']
     proxy = Proxy(test, [url])
     remote = url.replace('127.0.0.1', '0.0.0.0')  # The same gateway, but not a loopback address.
-    for name in [name for name in new_sdk.environment if name.lower().endswith('_proxy')]:
-        del new_sdk.environment[name]
-    new_sdk.worker(PAWL_URL=remote, HTTP_PROXY=proxy.url)
+    for name in [name for name in sdk.environment if name.lower().endswith('_proxy')]:
+        del sdk.environment[name]
+    sdk.worker(PAWL_URL=remote, HTTP_PROXY=proxy.url)
     clients = {
-        'proxied': new_sdk.client(PAWL_URL=remote, http_proxy=proxy.url, no_proxy='example.com'),
-        'exempt': new_sdk.client(PAWL_URL=remote, http_proxy=proxy.url, NO_PROXY='a.b, 0.0.0.0'),
-        'loopback': new_sdk.client(http_proxy=proxy.url),
+        'proxied': sdk.client(PAWL_URL=remote, http_proxy=proxy.url, no_proxy='example.com'),
+        'exempt': sdk.client(PAWL_URL=remote, http_proxy=proxy.url, NO_PROXY='a.b, 0.0.0.0'),
+        'loopback': sdk.client(http_proxy=proxy.url),
     }
     clients['loopback'].deploy_task('echo')
     for name, client in clients.items():

@@ -23,8 +23,8 @@ def wait_state(path, state):
     wait_until(f'the state {state}', lambda: pathlib.Path(path).read_text().split()[-1:] == [state])
 
 
-def test_starts_values_middleware_and_failures(new_sdk):
-    worker, client = new_sdk.worker(concurrency=1), new_sdk.client()
+def test_starts_values_middleware_and_failures(sdk):
+    worker, client = sdk.worker(concurrency=1), sdk.client()
     client.call('deploy', source=json.dumps(STRICT))
     for name in ('faulted', 'faulted too'):
         started = client.start('strict', name)
@@ -66,12 +66,12 @@ def test_starts_values_middleware_and_failures(new_sdk):
     assert len(detail.encode()) <= 8192
 
 
-def test_health(test, new_sdk):
+def test_health(test, sdk):
     down = Canned(404, 'no route')
-    proxy = Proxy(test, [new_sdk.environment['PAWL_URL']], lambda request: down)
+    proxy = Proxy(test, [sdk.environment['PAWL_URL']], lambda request: down)
     states, rejected = test.write('states', ''), test.write('rejected', '')
-    worker = new_sdk.worker(PAWL_URL=proxy.url, DRIVER_STATES=states)
-    unknown, client = new_sdk.worker(PAWL_TOKEN='wrong', DRIVER_STATES=rejected), new_sdk.client()
+    worker = sdk.worker(PAWL_URL=proxy.url, DRIVER_STATES=states)
+    unknown, client = sdk.worker(PAWL_TOKEN='wrong', DRIVER_STATES=rejected), sdk.client()
     wait_until('two polls', lambda: proxy.seen('poll')[1:])
     wait_state(states, 'starting')
     assert json.loads(proxy.seen('poll')[0].body)['waitMs'] == 0
@@ -84,7 +84,7 @@ def test_health(test, new_sdk):
     wait_state(states, 'reconnecting')
     proxy.plan = lambda request: 'pass'
     wait_state(states, 'serving')
-    new_sdk.wait_begin('held')
+    sdk.wait_begin('held')
     worker.terminate()
     wait_state(states, 'draining')
     test.write('go', '')
@@ -93,18 +93,18 @@ def test_health(test, new_sdk):
     wait_state(rejected, 'failed')
 
 
-def test_a_worker_follows_its_token_file(test, new_sdk):
+def test_a_worker_follows_its_token_file(test, sdk):
     tokens = {name: token_of(test, name, 'admin') for name in ('first', 'second', 'third')}
-    client, proxy = new_sdk.client(), Proxy(test, [new_sdk.environment['PAWL_URL']])
+    client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     path, states = replace(test, 'token', f'\ufeff{tokens["first"]}\r\n'), test.write('states', '')
-    worker = new_sdk.worker(PAWL_URL=proxy.url, PAWL_TOKEN='', PAWL_TOKEN_FILE=path,
-                            DRIVER_STATES=states)
-    empty = new_sdk.worker(PAWL_TOKEN='', PAWL_TOKEN_FILE=test.write('empty-token', '\ufeff\n'))
+    worker = sdk.worker(PAWL_URL=proxy.url, PAWL_TOKEN='', PAWL_TOKEN_FILE=path,
+                        DRIVER_STATES=states)
+    empty = sdk.worker(PAWL_TOKEN='', PAWL_TOKEN_FILE=test.write('empty-token', '\ufeff\n'))
     client.deploy_task('hold', call='hold', metadata={'pawl': {'atMostOnce': True}})
 
     def hold(name):
         client.start('hold', name, {'until': test.path(name)})
-        return new_sdk.wait_begin(name)['fence']
+        return sdk.wait_begin(name)['fence']
 
     def wait_request(route, name):
         wait_until(f'{route} with the {name} token', lambda: any(
@@ -128,7 +128,7 @@ def test_a_worker_follows_its_token_file(test, new_sdk):
     wait_state(states, 'reconnecting')
     replace(test, 'token', tokens['third'])
     wait_state(states, 'serving')
-    new_sdk.wait_cancelled(revoked)
+    sdk.wait_cancelled(revoked)
     hold('after')
     assert worker.is_running()
     assert 'UNAUTHENTICATED' in worker.log()
@@ -136,12 +136,12 @@ def test_a_worker_follows_its_token_file(test, new_sdk):
     assert 'empty-token' in empty.log()
 
 
-def test_a_client_follows_its_token(test, new_sdk):
+def test_a_client_follows_its_token(test, sdk):
     tokens = [token_of(test, name, 'admin') for name in ('first', 'second')]
-    proxy, path = Proxy(test, [new_sdk.environment['PAWL_URL']]), replace(test, 'token', tokens[0])
-    clients = [new_sdk.client(PAWL_URL=proxy.url, PAWL_TOKEN='', PAWL_TOKEN_FILE=path),
-               new_sdk.client(PAWL_URL=proxy.url, DRIVER_TOKEN_FROM=path)]
-    fixed = new_sdk.client(PAWL_TOKEN=f'\ufeff{tokens[0]}', PAWL_TOKEN_FILE=test.path('absent'))
+    proxy, path = Proxy(test, [sdk.environment['PAWL_URL']]), replace(test, 'token', tokens[0])
+    clients = [sdk.client(PAWL_URL=proxy.url, PAWL_TOKEN='', PAWL_TOKEN_FILE=path),
+               sdk.client(PAWL_URL=proxy.url, DRIVER_TOKEN_FROM=path)]
+    fixed = sdk.client(PAWL_TOKEN=f'\ufeff{tokens[0]}', PAWL_TOKEN_FILE=test.path('absent'))
     fixed.deploy_task('instant', set={'done': True})
 
     def start(client, token, fault):

@@ -17,7 +17,6 @@ COMMANDS = {
     'go': [f'{ROOT}/build/sdk/go-driver'],
 }
 LANGUAGES = os.environ.get('PAWL_SDKS', ','.join(COMMANDS)).split(',')
-NEW_RULES = [language for language in LANGUAGES if language in ('python',)]
 
 
 class Sdk:
