@@ -106,6 +106,7 @@ class Proxy:
             path = re.sub(r'^http://[^/]*', '', request.path)  # as sent to a forward proxy
             headers = {name: value for name, value in request.headers.items()
                        if name not in ('Content-Length', 'Accept-Encoding')}
+            gateway.response_class = _FinalResponse
             gateway.request(request.method, path, request.body or None, headers)
             yield gateway.getresponse()
 
@@ -126,6 +127,16 @@ class Proxy:
                                     if fence in self.steps]
                 return json.dumps(answer).encode()
         return body
+
+
+class _FinalResponse(http.client.HTTPResponse):
+    """Skips the early hints of HAProxy. http.client skips only the status 100."""
+
+    def begin(self):
+        while self.fp.peek().startswith(b'HTTP/1.1 1'):
+            while self.fp.readline().strip():
+                pass
+        super().begin()
 
 
 class _Server(http.server.ThreadingHTTPServer):
