@@ -1,12 +1,15 @@
-"""The SDKs of every release work with today's gateway, and today's SDKs with every release's,
-through their own conformance drivers."""
+"""Released and current SDKs, gateways and programs work together. The programs are the conformance
+drivers."""
 
+import shutil
+import subprocess
 import sys
+from pathlib import Path
 
 import drivers
 import pytest
 from gateway import Gateway
-from releases import GO_DRIVER, WITH_GATEWAY
+from releases import GO_DRIVER, ROOT, WITH_GATEWAY
 
 DECLINED = {'type': 'https://example.com/declined', 'status': 402, 'title': 'No', 'detail': '0 €'}
 
@@ -84,11 +87,24 @@ def _use_worker(test, sdk, client):
     assert client.result('drained') == {'fence': drained['fence']}
 
 
+def _with_todays_sdks(test, released, language):
+    """Returns a tree that has the release's drivers, unchanged, and today's SDKs."""
+    tree = Path(test.path('tree'))
+    shutil.copytree(released / 'tests/sdk/drivers', tree / 'tests/sdk/drivers')
+    (tree / 'sdk').symlink_to(ROOT / 'sdk')
+    if language == 'go':
+        subprocess.run(['go', 'build', '-buildvcs=false', '-o', tree / GO_DRIVER],
+                       cwd=tree / 'tests/sdk/drivers/go', check=True)
+    return tree
+
+
 @pytest.mark.parametrize('language', ['python', 'typescript', 'go'])
+@pytest.mark.parametrize('sdk_of', ['release', 'today'])
 @pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
-def test_released_sdk_works_with_todays_gateway(test, monkeypatch, release, language):
+def test_released_program_works_with_todays_gateway(test, monkeypatch, release, sdk_of, language):
     tree = release.build()
-    sdk = _released_sdk(test, monkeypatch, tree, language)
+    programs = tree if sdk_of == 'release' else _with_todays_sdks(test, tree, language)
+    sdk = _released_sdk(test, monkeypatch, programs, language)
     client = sdk.client()
     for name in ('listen', 'caught'):
         client.call('deploy', source=(tree / f'tests/sdk/definitions/{name}.yaml').read_text())
