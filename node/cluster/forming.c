@@ -117,6 +117,19 @@ static enum pawl_error make_token(struct forming *forming, struct arena *arena)
     return is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
+/* If the claim cannot be stored, the next call tries again. */
+static void forming_claim(struct forming *forming)
+{
+    static const struct bytes text =
+        BYTES_INITIAL("A running cluster has called this node, so the node founds no new one.\n");
+    if (!forming->is_claimed)
+        say(SAY_WARNING, "a running cluster has a member at this address", "name=\"%.*s\"",
+            TEXT(forming->formation.members[forming->founding.self].name));
+    forming->is_claimed = true;
+    if (!forming->is_claim_stored)
+        forming->is_claim_stored = data_dir_write(forming->dir, claim_name, text, NULL) == PAWL_OK;
+}
+
 enum pawl_error forming_start(struct forming *forming, struct bytes name, struct id128 process,
                               struct wire *wire, const struct data_dir *dir, struct arena *arena,
                               struct pawl_diag *diag)
@@ -142,19 +155,6 @@ enum pawl_error forming_start(struct forming *forming, struct bytes name, struct
         formation->member_count,
         TEXT(formation->is_founded ? BYTES_LITERAL("") : formation->members[0].name));
     return PAWL_OK;
-}
-
-/* If the claim cannot be stored, the next call tries again. */
-void forming_claim(struct forming *forming)
-{
-    static const struct bytes text =
-        BYTES_INITIAL("A running cluster has called this node, so the node founds no new one.\n");
-    if (!forming->is_claimed)
-        say(SAY_WARNING, "a running cluster has a member at this address", "name=\"%.*s\"",
-            TEXT(forming->formation.members[forming->founding.self].name));
-    forming->is_claimed = true;
-    if (!forming->is_claim_stored)
-        forming->is_claim_stored = data_dir_write(forming->dir, claim_name, text, NULL) == PAWL_OK;
 }
 
 void forming_joined(const struct forming *forming)
@@ -191,7 +191,8 @@ static bool answer_join(const struct forming *forming, const struct wire_event *
 }
 
 /* Clients are disconnected, and try another node. */
-bool forming_serve(struct forming *forming, const struct wire_event *event, bool has_cluster)
+bool forming_serve(struct forming *forming, const struct wire_event *event, bool has_cluster,
+                   bool is_dialled)
 {
     if (event->kind == WIRE_MET && !has_cluster &&
         memcmp(&event->peer, &forming->cluster_key.open, KEY_BYTES) == 0)
@@ -202,9 +203,10 @@ bool forming_serve(struct forming *forming, const struct wire_event *event, bool
     }
     if (event->kind != WIRE_MET && event->kind != WIRE_FRAME)
         return false;
-    const bool is_confirmed = event->kind == WIRE_FRAME && event->type == FRAME_PEER_JOIN &&
-                              has_caller(forming, event->connection) &&
-                              answer_join(forming, event, has_cluster || forming->is_claimed);
+    const bool is_confirmed =
+        event->kind == WIRE_FRAME && event->type == FRAME_PEER_JOIN &&
+        has_caller(forming, event->connection) &&
+        answer_join(forming, event, has_cluster || is_dialled || forming->is_claimed);
     wire_close(forming->wire, event->connection);
     if (is_confirmed)
         FAILPOINT("founding-confirmed");

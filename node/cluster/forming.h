@@ -57,12 +57,12 @@ MUST_USE enum pawl_error forming_start(struct forming *forming, struct bytes nam
                                        struct id128 process, struct wire *wire,
                                        const struct data_dir *dir, struct arena *arena,
                                        struct pawl_diag *diag);
-/* Records that a running cluster has called this node. Blocks the first time. */
-void forming_claim(struct forming *forming);
 /* Deletes the stored claim of a node that has joined. `forming` may be NULL. */
 void forming_joined(const struct forming *forming);
-/* Handles an event of the client port. Returns true if this node has sent a confirmation. */
-bool forming_serve(struct forming *forming, const struct wire_event *event, bool has_cluster);
+/* Handles an event of the client port. Returns true if this node has sent a confirmation.
+ * `is_dialled`: some node has just dialled the peer port, which is all that 0.2.0 members do. */
+bool forming_serve(struct forming *forming, const struct wire_event *event, bool has_cluster,
+                   bool is_dialled);
 /* Records and logs the outcome of a join request: `answer`, or NULL and the reason for none.
  * `forming` may be NULL. */
 void forming_record(struct forming *forming, struct bytes address, const struct msg_joined *answer,

@@ -401,9 +401,9 @@ void newcomer_peer_event(struct newcomer *newcomer, const struct wire_event *eve
     if (event->connection == newcomer->connection) {
         dialled_event(newcomer, event, now_us);
     } else if (event->kind == WIRE_CLOSED && event->plane == PLANE_PEER) {
-        if (newcomer->options.forming != NULL && id128_is_none(newcomer->options.identity->cluster))
-            forming_claim(newcomer->options.forming);
         newcomer->claimed_until_us = now_us + (uint64_t)CLAIM_MS * 1000;
+        if (newcomer->options.forming != NULL) /* the dial proves nothing, so it only delays */
+            newcomer->ready_us = newcomer->claimed_until_us;
     }
 }
 
@@ -413,8 +413,8 @@ static void serve_formation(struct newcomer *newcomer, const struct wire_event *
 {
     const struct newcomer_options *options = &newcomer->options;
     const bool has_cluster = !id128_is_none(options->identity->cluster); /* and a full disk */
-    if (forming_serve(options->forming, event, has_cluster) && newcomer->connection != 0 &&
-        newcomer->connection == newcomer->asked_over)
+    if (forming_serve(options->forming, event, has_cluster, now_us < newcomer->claimed_until_us) &&
+        newcomer->connection != 0 && newcomer->connection == newcomer->asked_over)
         judge(newcomer, joining_unanswered(&newcomer->joining, bytes_of(NULL, 0), now_us), now_us);
 }
 
@@ -426,6 +426,10 @@ static const char *waits_for(const struct newcomer *newcomer, uint64_t now_us)
     if (!id128_is_none(newcomer->options.identity->cluster))
         return "free disk space: its disk is full. No data is lost, and the node starts "
                "automatically when space is available";
+    if (newcomer->options.forming != NULL && !newcomer->options.forming->is_claimed &&
+        now_us < newcomer->claimed_until_us)
+        return "an unknown node to stop dialling its peer port. If that node is of this cluster, "
+               "this node rejoins; otherwise stop that node";
     if (newcomer->options.forming != NULL)
         return forming_status(newcomer->options.forming);
     if (newcomer->is_joining)

@@ -48,6 +48,8 @@ void peers_free(struct peers *peers);
  * told so; 0: that is not known. */
 void peers_set(struct peers *peers, const struct msg_member *members, size_t member_count,
                uint64_t index, uint64_t removed_max);
+/* Returns true if the node is this one, or has answered on the current connection. */
+bool peers_reach(struct peers *peers, uint64_t node);
 /* This node is not where its configuration has it. */
 bool peers_is_elsewhere(const struct peers *peers);
 /* Every other voter has heard this process for a while and nobody else for this node, or it has

@@ -16,3 +16,9 @@ struct peer *peers_add(struct peers *peers, uint64_t node)
     *peer = peer_begin(node, peers->now_us);
     return peer;
 }
+
+bool peers_reach(struct peers *peers, uint64_t node)
+{
+    const struct peer *peer = peers_of_node(peers, node);
+    return node == peers->self.node || (peer != NULL && peer->is_up);
+}

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "node/cluster/founder_call.h"
+#include "node/cluster/claim_calls.h"
 #include "node/cluster/newcomer.h"
 #include "node/cluster/peers.h"
 #include "node/daemon/crash_notes.h"
@@ -37,7 +37,7 @@ struct daemon {
     struct zones zones;
     struct links links;
     struct forming *forming; /* NULL: no formation file */
-    struct founder_call founder_call;
+    struct claim_calls claims;
     struct newcomer *newcomer;
     struct http *http; /* NULL: off */
     uint64_t begun_us;
@@ -164,7 +164,7 @@ static enum pawl_error follow_members(struct daemon *daemon, struct pawl_diag *d
     TRY(identity_meet(&daemon->dir, &daemon->identity, members, now.count, &daemon->arena, diag));
     member_addresses_publish(&daemon->dir, members, now.count);
     peers_set(daemon->run.peers, members, now.count, now.index, now.removed_max);
-    founder_call_set(&daemon->founder_call, now.absent_founder, &daemon->identity.cluster_key);
+    claim_calls_set(&daemon->claims, members, now.count, now.absent_founder, &daemon->identity);
     return identity_rise(&daemon->dir, &daemon->identity, now.level, diag);
 }
 
@@ -257,8 +257,8 @@ static void client_event(struct daemon *daemon, const struct wire_event *event, 
 static void peer_event(struct daemon *daemon, const struct wire_event *event, uint64_t now_us)
 {
     uint64_t node;
-    if (event->tag == LINK_FOUNDER_DIAL) {
-        founder_call_event(&daemon->founder_call, event, now_us);
+    if (event->tag == LINK_CLAIM_DIAL) {
+        claim_calls_event(&daemon->claims, event, now_us);
         return;
     }
     if (event->tag == LINK_JOIN_DIAL || daemon->run.peers == NULL) {
@@ -395,7 +395,7 @@ static uint64_t turn(struct daemon *daemon)
     if (error != PAWL_OK)
         daemon->failure = error;
     links_tick(&daemon->links, now_us);
-    founder_call_tick(&daemon->founder_call, daemon->links.wire, LINK_FOUNDER_DIAL, now_us);
+    claim_calls_tick(&daemon->claims, run->peers, daemon->links.wire, LINK_CLAIM_DIAL, now_us);
     if (run->replica != NULL) {
         newcomer_dismiss(daemon->newcomer);
         turn_of_replica(daemon, now_us);
@@ -407,7 +407,7 @@ static uint64_t turn(struct daemon *daemon)
     const uint64_t due_us[] = {notify_deadline_us(&daemon->notify),
                                newcomer_deadline_us(daemon->newcomer),
                                links_deadline_us(&daemon->links),
-                               founder_call_deadline_us(&daemon->founder_call),
+                               claim_calls_deadline_us(&daemon->claims),
                                wire_release(daemon->links.wire, now_us),
                                run->begin_us,
                                run->replica != NULL ? replica_deadline_us(run->replica)

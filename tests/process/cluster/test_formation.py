@@ -293,6 +293,21 @@ def case_a_moved_cluster_is_not_founded_again(test):
     wait_until('its own cluster', lambda: founder.status()['role'] == 'leader')
 
 
+def case_a_node_of_another_cluster_only_delays_a_founding(test):
+    cluster = test.cluster(2)
+    stranger, reused = cluster.nodes
+    cluster.start()
+    test.pawl_ok('cluster', 'init', '--voters', '1', at=stranger)
+    test.pawl_ok('cluster', 'join', stranger.token(), at=reused)
+    _wipe(reused)
+    cluster.nodes = [reused]
+    _prepare(test, cluster).start()
+    _wait_status(reused, 'to stop dialling its peer port')
+    stranger.kill()
+    assert not os.path.exists(reused.path('claimed'))
+    _wait_formed(cluster)
+
+
 def _resolve(test, addresses):
     """Rewrites the file in place, because the nodes have it mounted."""
     test.write('hosts', ''.join(f'{address} {node.name}.pawl.test\n'
