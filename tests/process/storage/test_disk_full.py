@@ -9,6 +9,7 @@ import shutil
 import pytest
 
 from cluster import SUPPORT, Failed, wait_until
+from gateway import Gateway
 from shop import Ledger
 from small_disk import fill, mount
 
@@ -165,6 +166,8 @@ def _run_deletion(test, directory):
     """A third of the workflows is deleted, so a defragmented copy of the store does not fit."""
     node = test.cluster(1, parent=directory).form().nodes[0]
     test.pawl_ok('def', 'deploy', test.write('bulky.yaml', BULKY))
+    gateway = Gateway(test).start()
+    assert 'daysUntilFull' not in gateway.get(f'/v1/nodes/{node.name}').json
     kept = []
 
     def start():
@@ -181,6 +184,9 @@ def _run_deletion(test, directory):
                 and status['cutIndex'] == status['lastIndex'])
     wait_until('the store to fill the disk', is_full, deadline_s=120)
     assert node.status()['daysUntilFull'] == 0
+    assert gateway.get(f'/v1/nodes/{node.name}').json['daysUntilFull'] == 0
+    shown = gateway.get('/v1/cluster').json
+    assert [each['daysUntilFull'] for each in shown['nodes']] == [0], shown
     for workflow in kept[::3]:
         test.pawl_ok('wf', 'delete', workflow, namespace='shop')
     wait_until('a start to be accepted', lambda: start().code == 0)
