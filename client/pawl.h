@@ -310,6 +310,7 @@ enum pawl_act {
     PAWL_ACT_FORK,    /* a new workflow goes on from one of its steps, and has its past */
     PAWL_ACT_GIVE_UP = 20, /* what an incident stops fails for good: a try that has asked a person
                               with its error, anything else with the workflow */
+    PAWL_ACT_DELETE_WITH_CHILDREN, /* delete, also its finished descendants in its namespace */
 };
 
 struct pawl_control {
@@ -351,6 +352,8 @@ struct pawl_control {
  * before, after and how: "goes on", "begins" or "can be undone". Asked again when it is so already,
  * it is harmless. PAWL_E_CONFLICT: it cannot be done now, and the detail says why, and what would
  * help. A pause does not reach children: awaitedChildren lists their namespace and workflowId.
+ * After deleting a workflow with stored children, the answer has deletedChildCount,
+ * remainingChildCount and remainingChildren: up to 1,000, with namespace, workflowId, run, status.
  *
  * fork leaves the workflow as it is. Its answer is of the new one: run, workflowId, status,
  * version; from, the run whose past it has, up to task; and undoneBy, which of the two undoes
@@ -626,6 +629,13 @@ enum pawl_error pawl_definition_list(struct pawl *pawl, const struct pawl_list *
  * earlier release deployed it. */
 enum pawl_error pawl_definition_show(struct pawl *pawl, const char *name, const char *version,
                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* Deletes one version of a definition. request_id: a UUID, to retry an earlier call; or NULL.
+ * Answer: namespace, name, version; latest, the latest version now, or null; scheduled, true if
+ * that version has a schedule. PAWL_E_CONFLICT: a stored run, a schedule or another definition
+ * names the version. PAWL_E_NOT_FOUND. */
+enum pawl_error pawl_definition_delete(struct pawl *pawl, const char *name, const char *version,
+                                       const char *request_id, struct pawl_answer **answer_out,
+                                       struct pawl_diag *diag);
 /* Deploy a definition, YAML or JSON text. Answer: namespace, name, version, existing, warnings,
  * each with text, line and column. */
 enum pawl_error pawl_deploy(struct pawl *pawl, const char *source, struct pawl_answer **answer_out,

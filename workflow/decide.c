@@ -35,6 +35,7 @@ struct id128 command_subject(const struct command *command)
         return id128_is_none(command->publish.run) ? command->request : command->publish.run;
     case CMD_START:
     case CMD_DEPLOY:
+    case CMD_UNDEPLOY:
     case CMD_CREDENTIAL:
     case CMD_REVOKE:
     case CMD_RETAIN:
@@ -66,6 +67,8 @@ static enum pawl_error command_decide(struct decide *decide)
         return wf_report(decide);
     case CMD_DEPLOY:
         return wf_deploy(decide);
+    case CMD_UNDEPLOY:
+        return wf_undeploy(decide);
     case CMD_TIMER_FIRE:
         return wf_timer(decide);
     case CMD_LEASE_LOST:
@@ -143,6 +146,10 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
         error = context->defect == NULL ? command_decide(&decide) : wf_quarantine(&decide);
     if (error == PAWL_OK && context->defect == NULL && !id128_is_none(command->alias))
         error = wf_request_alias_keep(&decide);
+    if (error == PAWL_E_NOT_LOADED && decide.is_version_quarantined) {
+        *decision_out = (struct decision){.has_reached_quarantine = true};
+        return PAWL_OK;
+    }
     if (error == PAWL_E_NOT_LOADED && !id128_is_none(decide.quarantined))
         error = wf_quarantine_defer(&decide);
     if (decide.heavy.wanted != NULL) {

@@ -22,10 +22,12 @@
 #include "workflow/query/scan/census.h"
 #include "workflow/query/scan/deployed.h"
 #include "workflow/query/scan/expired.h"
+#include "workflow/query/scan/version_uses.h"
 #include "workflow/query/why.h"
 #include "workflow/rows/planted.h"
 #include "workflow/rows/state.h" /* the events that a decision tells */
 #include "workflow/run/decision/command.h"
+#include "workflow/run/decision/sum.h"
 
 struct engine *engine_new(void); /* NULL: no memory */
 

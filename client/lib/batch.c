@@ -40,7 +40,8 @@ static enum pawl_error batch_ask(struct pawl *pawl, const struct pawl_batch *bat
                                             .input = buffer_bytes(&values->input),
                                             .map = buffer_bytes(&values->map),
                                             .reason = bytes_string(batch->reason),
-                                            .by = bytes_string(batch->by)},
+                                            .by = bytes_string(batch->by),
+                                            .lists_children = batch->asks == PAWL_ACT_DELETE},
                                 .event = buffer_bytes(&values->event),
                                 .rate = batch->rate,
                                 .rate_s = batch->rate_s};

@@ -245,6 +245,7 @@ static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control 
         .incident = control->incident,
         .seen = bytes_string(control->seen),
         .new_id = bytes_string(control->new_id),
+        .lists_children = control->act == PAWL_ACT_DELETE,
     };
     if (control->run != NULL && !id128_parse(bytes_string(control->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",

@@ -212,6 +212,26 @@ enum pawl_error pawl_definition_show(struct pawl *pawl, const char *name, const 
     return question_wait(pawl, &question, answer_out, diag);
 }
 
+enum pawl_error pawl_definition_delete(struct pawl *pawl, const char *name, const char *version,
+                                       const char *request_id, struct pawl_answer **answer_out,
+                                       struct pawl_diag *diag)
+{
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(text_given_check(name, "the definition name", diag));
+    TRY(text_given_check(version, "the version", diag));
+    if (name == NULL || version == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "missing definition name or version");
+    const struct msg_definition message = {.namespace_name = question_namespace(pawl),
+                                           .name = bytes_string(name),
+                                           .version = bytes_string(version)};
+    const struct question question = {.kind = REQUEST_UNDEPLOY,
+                                      .message = &message,
+                                      .request_id = request_id,
+                                      .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
 enum pawl_error pawl_deploy(struct pawl *pawl, const char *source, struct pawl_answer **answer_out,
                             struct pawl_diag *diag)
 {

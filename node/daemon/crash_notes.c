@@ -37,6 +37,12 @@ static void defect_log(void *self, enum defect_event event, const struct suspect
         note_append(notes_dir, suspect, 0);
         return;
     }
+    if (event == DEFECT_VERSION_QUARANTINED) {
+        say(SAY_ERROR,
+            "quarantined a definition version; pawl cluster unblock lifts the quarantine",
+            "version=\"%s\"", suspect->version);
+        return;
+    }
     if (!id128_is_none(suspect->run))
         id128_format(suspect->run, run);
     say(SAY_ERROR,

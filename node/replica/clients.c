@@ -5,6 +5,7 @@
 #include "node/replica/admin/acts.h"
 #include "node/replica/admin/changes.h"
 #include "node/replica/admin/first_credentials.h"
+#include "node/replica/admin/scanned_commands.h"
 #include "node/replica/admin/status.h"
 #include "node/replica/admin/surveys.h"
 #include "node/replica/admin/transfer.h"
@@ -268,8 +269,8 @@ static void take_command(struct replica *replica, const struct msg_request *requ
         connection_respond(replica, origin, PAWL_E_VERSION,
                            BYTES_LITERAL("not all nodes run this release yet; upgrade them first"),
                            (struct bytes){NULL, 0}, 0);
-    else if (command.kind == CMD_CONTROL && command.control.act == CONTROL_FORK)
-        reads_take(&replica->partition, request, origin); /* forks.c decides it then */
+    else if (scanned_commands_include(&command))
+        scanned_commands_take(&replica->partition, request, &command, origin);
     else
         commands_take(&replica->partition, &command, origin);
 }

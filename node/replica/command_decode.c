@@ -2,6 +2,19 @@
 
 #include "node/replica/base/partition.h"
 
+/* Takes only the names, so that a client cannot supply the result of the scan. */
+static enum pawl_error undeploy_decode(struct bytes body, struct arena *arena, struct undeploy *out)
+{
+    struct msg_definition asked;
+    TRY(codec_decode(&schema_definition, body, arena, &asked, NULL));
+    *out = (struct undeploy){.namespace_name = asked.namespace_name.size > 0
+                                                   ? asked.namespace_name
+                                                   : BYTES_LITERAL("default"),
+                             .name = asked.name,
+                             .version = asked.version};
+    return asked.name.size > 0 && asked.version.size > 0 ? PAWL_OK : PAWL_E_INVALID;
+}
+
 enum pawl_error command_decode(struct replica *replica, const struct msg_request *request,
                                const struct client_connection *connection, struct command *out)
 {
@@ -20,6 +33,9 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
     case REQUEST_DEPLOY:
         out->kind = CMD_DEPLOY;
         return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
+    case REQUEST_UNDEPLOY:
+        out->kind = CMD_UNDEPLOY;
+        return undeploy_decode(request->body, arena, &out->undeploy);
     case REQUEST_CONTROL:
         out->kind = CMD_CONTROL;
         return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
@@ -58,6 +74,10 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
 
 uint32_t command_level(const struct command *command)
 {
+    if (command->kind == CMD_UNDEPLOY ||
+        (command->kind == CMD_CONTROL && command->control.act == CONTROL_DELETE_WITH_CHILDREN) ||
+        (command->kind == CMD_BATCH && command->batch.control.act == CONTROL_DELETE_WITH_CHILDREN))
+        return LEVEL_DELETIONS;
     if (command->kind == CMD_CONTROL && command->control.act == CONTROL_GIVE_UP)
         return LEVEL_INCIDENTS;
     if (command->kind == CMD_CONTROL && command->control.act == CONTROL_MIGRATE)

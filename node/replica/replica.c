@@ -7,6 +7,7 @@
 #include "node/replica/admin/batches.h"
 #include "node/replica/admin/changes.h"
 #include "node/replica/admin/forgetting.h"
+#include "node/replica/admin/scanned_commands.h"
 #include "node/replica/admin/surveys.h"
 #include "node/replica/admin/transfer.h"
 #include "node/replica/base/partition.h"
@@ -34,7 +35,6 @@
 #include "node/replica/requests/commands.h"
 #include "node/replica/requests/computing.h"
 #include "node/replica/requests/defects.h"
-#include "node/replica/requests/forks.h"
 #include "node/replica/requests/leases.h"
 #include "node/replica/requests/outcomes.h"
 #include "node/replica/requests/reads.h"
@@ -319,7 +319,7 @@ void replica_turn(struct replica *replica, const struct replica_input *inputs, s
     surveys_due(partition);
     leases_due(partition);
     remote_requests_due(partition);
-    forks_due(partition);
+    scanned_commands_due(partition);
     commands_due(partition);
     forgetting_due(partition);
     batches_due(partition);

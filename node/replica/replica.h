@@ -29,7 +29,13 @@ struct init_port {
     void (*take)(void *self, uint64_t connection, const struct msg_request *request);
 };
 
-enum defect_event { DEFECT_CONTAINED, DEFECT_CRASHED, DEFECT_QUARANTINED, DEFECT_UNBLOCKED };
+enum defect_event {
+    DEFECT_CONTAINED,
+    DEFECT_CRASHED,
+    DEFECT_QUARANTINED,
+    DEFECT_UNBLOCKED,
+    DEFECT_VERSION_QUARANTINED,
+};
 
 /* Receives reports of defects in the engine, for the log. `report` may be NULL. */
 struct defects_port {

@@ -246,7 +246,7 @@ static const struct field control_fields[] = {
     FIELD(struct msg_control, run, 3, FIELD_ID, .meaning = "or exactly this run"),
     FIELD(struct msg_control, act, 4, FIELD_U8, .is_required = true,
           .meaning = "1 cancel, 2 terminate, 3 pause, 4 resume, 5 retry, 6 skip, 7 delete, 8 set, "
-                     "9 move, 10 migrate, 11 fork, 20 give up"),
+                     "9 move, 10 migrate, 11 fork, 20 give up, 21 delete with children"),
     FIELD(struct msg_control, task, 5, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
           .meaning =
               "retry, skip, set: name or pointer; empty: all, or the only one; move: where to; "
@@ -274,6 +274,8 @@ static const struct field control_fields[] = {
           .meaning = "fork: workflow id of the new run; empty: the same"),
     FIELD(struct msg_control, seen, 16, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "delete: only if its history still ends there; empty: wherever"),
+    FIELD(struct msg_control, lists_children, 24, FIELD_BOOL,
+          .meaning = "delete: list the children that remain"),
 };
 const struct schema schema_control = SCHEMA("control", struct msg_control, control_fields);
 

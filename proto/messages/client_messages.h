@@ -230,6 +230,7 @@ enum control_act {
     CONTROL_MIGRATE,      /* it goes on under another version of its definition */
     CONTROL_FORK,         /* another run goes on from one of its steps, and has its past */
     CONTROL_GIVE_UP = 20, /* what an incident stops is not tried again: the error takes its way */
+    CONTROL_DELETE_WITH_CHILDREN, /* DELETE, also of its finished descendants */
 };
 
 struct msg_control {
@@ -253,6 +254,7 @@ struct msg_control {
     struct bytes new_id;     /* FORK: workflow id of the other run; empty: the same */
     struct bytes seen;       /* DELETE: `next` of its newest history page: nothing has come since;
                                 empty: whatever has */
+    bool lists_children;     /* DELETE: the answer lists the children that remain */
 };
 
 /* An event: for all who listen in a namespace, or for one run alone. */

@@ -59,6 +59,7 @@ enum {
     LEVEL_COMMIT = 10,
     LEVEL_LISTEN_SINCE = 10,
     LEVEL_UNREAD_ITEMS = 10,
+    LEVEL_DELETIONS = 10, /* of definition versions, and of a run with its children */
     RELEASE_LEVEL = 10,
 };
 

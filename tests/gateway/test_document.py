@@ -15,6 +15,7 @@ LOCAL = 'uses only local files or processes'
 # Each command's operations, or the reason why it has none.
 COMMANDS = {
     'def deploy': ['deployDefinition'], 'def ls': ['listDefinitions'],
+    'def delete': ['deleteDefinitionVersion'],
     'def show': ['getDefinition', 'getDefinitionVersion'], 'def lint': ['lintDefinition'],
     'def test': ['testDefinition'], 'def graph': ['graphDefinition'],
     'def diff': ['diffDefinitions'], 'def schema': ['getDefinitionSchema'],

@@ -49,7 +49,10 @@ UNSEEN_FIELDS = {
     'Workflow.variablesOmitted', 'Workflow.omitted', 'WorkflowStep.inputOmitted',
     'Compensation.inputOmitted', 'FeedEvent.valueOmitted', 'NodeStatus.waitingFor',
     'NodeStatus.stoppedReason', 'NodeStatus.quarantineReason', 'NodeStatus.divergence',
-    'NodeStatus.daysUntilFull', 'ClusterNode.daysUntilFull',
+    'NodeStatus.daysUntilFull', 'ClusterNode.daysUntilFull', 'NodeStatus.quarantinedVersions',
+    # Checked in tests/process/engine/test_deletion.py:
+    'ControlResult.deletedChildCount', 'ControlResult.remainingChildCount',
+    'ControlResult.remainingChildren',
 }
 
 
@@ -116,6 +119,9 @@ def deploy_definitions(api):
     assert [page['definitions'][0]['version'] for page in (first, second)] == ['1.0.0', '1.1.0']
     assert api.getDefinition(name='trip')['version'] == '1.1.0'
     assert api.getDefinitionVersion(name='trip', version='1.0.0')['source'] == TRIP
+    api.deleteDefinitionVersion(name='hold', version='1.0.0', status=409)
+    api.deploy(ECHO.replace("'1.0.0'", "'2.0.0'"))
+    assert api.deleteDefinitionVersion(name='echo', version='2.0.0')['latest'] == '1.0.0'
 
 
 def complete_a_trip(api, by):

@@ -143,6 +143,9 @@ def test_every_change_is_applied_once(test):
     created = repeat('createJoinToken', {'nodes': ['n9'], 'ttlMs': 3600000})
     repeat('revokeJoinToken', name=created['name'])
 
+    api.deploy(HEAD % ('unused', '1.0.0') + TASKS)
+    repeat('deleteDefinitionVersion', name='unused', version='1.0.0')
+
     changes = {each.id for each in api.document.operations.values()
                if each.method != 'GET' and each.spec['tags'] != ['authoring']}
     assert changes - WITHOUT_KEY == repeat.repeated

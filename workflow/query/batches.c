@@ -32,7 +32,7 @@ static enum pawl_error one_pack(struct query *query, const struct msg_batch *wan
                          (int)namespace_name.size, (const char *)namespace_name.data);
     TRY(error);
     pack_array(query->scratch, 1);
-    pack_map(query->scratch, BATCH_PAIRS + 2);
+    pack_map(query->scratch, wf_batch_pair_count(&batch) + 2);
     wf_batch_pack(query->scratch, &batch);
     return left_pack(query, &batch);
 }
@@ -46,7 +46,7 @@ static enum pawl_error row_pack(struct query *query, const struct row *stored)
         return PAWL_E_CORRUPT;
     memcpy(id.byte, stored->key.data + at, sizeof id.byte);
     TRY(wf_batch_get(&query->rows, bytes_of(stored->key.data, at - 1), id, &batch));
-    pack_map(query->scratch, BATCH_PAIRS);
+    pack_map(query->scratch, wf_batch_pair_count(&batch));
     wf_batch_pack(query->scratch, &batch);
     return PAWL_OK;
 }

@@ -182,7 +182,7 @@ enum pawl_error query_credentials(struct query *query, const struct msg_list *li
 
 static void act_pack(struct buffer *out, struct bytes number, const struct audit_row *row)
 {
-    pack_map(out, 6);
+    pack_map(out, 6u + (row->reason.size > 0));
     pack_pair_unsigned(out, "number", be64_get(number.data));
     pack_text(out, "at");
     time_pack(row->at_us, out);
@@ -191,6 +191,8 @@ static void act_pack(struct buffer *out, struct bytes number, const struct audit
     key_pack(out, row->key);
     pack_pair_string(out, "act", row->act);
     pack_pair_string(out, "detail", row->detail);
+    if (row->reason.size > 0)
+        pack_pair_string(out, "reason", row->reason);
 }
 
 enum pawl_error query_audit(struct query *query, const struct msg_list *list,

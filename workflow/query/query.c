@@ -3,6 +3,8 @@
 
 #include "workflow/definition/read/problem.h"
 #include "workflow/query/scan/answer.h"
+#include "workflow/query/scan/descendants.h"
+#include "workflow/query/scan/version_uses.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/planted.h"
 #include "workflow/run/eval/cache.h"
@@ -197,6 +199,7 @@ static enum pawl_error control_query(struct query *query, struct bytes body,
     struct msg_control control;
     struct query_run run;
     struct ending ending;
+    uint32_t work = 0;
     TRY(codec_decode(&schema_control, body, query->arena, &control, query->diag));
     const struct msg_target target = {.namespace_name = control.namespace_name.size > 0
                                                             ? control.namespace_name
@@ -207,6 +210,9 @@ static enum pawl_error control_query(struct query *query, struct bytes body,
     if (error == PAWL_E_NOT_FOUND)
         return run_missed(query, &target);
     TRY(error);
+    if (control_needs_descendants(&control))
+        return descendants_find(&query->rows, run.id, control.act == CONTROL_DELETE_WITH_CHILDREN,
+                                &work, answer_out);
     if (control.task.size == 0)
         return diag_fail(query->diag, PAWL_E_INVALID, "missing the step to fork from");
     return query_past(query, &run, control.task, answer_out);
@@ -312,6 +318,8 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
     WF_PLANTED("query", body);
     if (kind == REQUEST_CONTROL)
         return control_query(&query, body, answer_out);
+    if (kind == REQUEST_UNDEPLOY)
+        return query_version_uses(&query, body, answer_out);
     switch (kind) {
     case REQUEST_SHOW:
     case REQUEST_HISTORY:

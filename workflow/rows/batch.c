@@ -18,6 +18,7 @@ static const struct field progress_fields[] = {
     FIELD(struct batch_progress, refused_count, 7, FIELD_U64),
     FIELD(struct batch_progress, refusals, 8, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_refusal),
+    FIELD(struct batch_progress, children, 9, FIELD_MESSAGE, .schema = &schema_descendants),
 };
 const struct schema schema_batch_progress =
     SCHEMA("batch-progress", struct batch_progress, progress_fields);
@@ -40,16 +41,18 @@ static const struct field step_fields[] = {
     FIELD(struct batch_step, is_last, 8, FIELD_BOOL),
     FIELD(struct batch_step, refusal, 9, FIELD_U32),
     FIELD(struct batch_step, is_left, 10, FIELD_BOOL),
+    FIELD(struct batch_step, descendants, 11, FIELD_BINARY),
+    FIELD(struct batch_step, scan_error, 12, FIELD_U32),
 };
 const struct schema schema_batch_step = SCHEMA("batch-step", struct batch_step, step_fields);
 
 const char *batch_verb(const struct msg_batch *asked)
 {
     static const char *const verbs[] = {
-        [CONTROL_CANCEL] = "cancel",  [CONTROL_TERMINATE] = "terminate",
-        [CONTROL_PAUSE] = "pause",    [CONTROL_RESUME] = "resume",
-        [CONTROL_RETRY] = "retry",    [CONTROL_DELETE] = "delete",
-        [CONTROL_MIGRATE] = "migrate"};
+        [CONTROL_CANCEL] = "cancel",   [CONTROL_TERMINATE] = "terminate",
+        [CONTROL_PAUSE] = "pause",     [CONTROL_RESUME] = "resume",
+        [CONTROL_RETRY] = "retry",     [CONTROL_DELETE] = "delete",
+        [CONTROL_MIGRATE] = "migrate", [CONTROL_DELETE_WITH_CHILDREN] = "delete"};
     if (asked->event.size > 0)
         return asked->control.act == 0 ? "signal" : NULL;
     return asked->control.act < sizeof verbs / sizeof verbs[0] ? verbs[asked->control.act] : NULL;

@@ -4,7 +4,7 @@
 #ifndef PAWL_WORKFLOW_ROWS_BATCH_H
 #define PAWL_WORKFLOW_ROWS_BATCH_H
 
-#include "workflow/rows/state.h"
+#include "workflow/rows/deletion.h"
 
 enum batch_state {
     BATCH_IS_ON = 1,
@@ -28,7 +28,8 @@ struct batch_progress {
     uint64_t done_count;
     uint64_t passed_count; /* not as its query wants them any more, or left to their parents */
     uint64_t refused_count;
-    struct list refusals; /* struct batch_refusal */
+    struct list refusals;        /* struct batch_refusal */
+    struct descendants children; /* of all runs that it has deleted */
 };
 
 struct batch_row {
@@ -50,6 +51,8 @@ struct batch_step {
     bool is_last;
     bool is_left;     /* to a run that waits for that one, and ends it when the batch comes there */
     uint32_t refusal; /* enum pawl_error: asking that run came to nothing that could be written */
+    struct bytes descendants; /* of a run that is to be deleted: struct descendants, encoded */
+    uint32_t scan_error;      /* enum pawl_error: why they were not found */
 };
 
 extern const struct schema schema_batch_row, schema_batch_progress, schema_batch_step;

@@ -436,8 +436,11 @@ const struct schema schema_journal_link = {.name = "journal-link",
                                            .is_beginning = true};
 
 static const struct field audit_row_fields[] = {
-    FIELD(struct audit_row, at_us, 1, FIELD_U64),     FIELD(struct audit_row, by, 2, FIELD_STRING),
-    FIELD(struct audit_row, key, 3, FIELD_BINARY),    FIELD(struct audit_row, act, 4, FIELD_STRING),
+    FIELD(struct audit_row, at_us, 1, FIELD_U64),
+    FIELD(struct audit_row, by, 2, FIELD_STRING),
+    FIELD(struct audit_row, key, 3, FIELD_BINARY),
+    FIELD(struct audit_row, act, 4, FIELD_STRING),
     FIELD(struct audit_row, detail, 5, FIELD_STRING),
+    FIELD(struct audit_row, reason, 6, FIELD_STRING),
 };
 const struct schema schema_audit_row = SCHEMA("audit-row", struct audit_row, audit_row_fields);

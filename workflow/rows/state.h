@@ -299,6 +299,7 @@ enum errand_kind {
     ERRAND_UNDO = 4,      /* what it has done is to be undone, and that is a step */
     ERRAND_REPORT = 5,    /* it has ended, and the step with it */
     ERRAND_RETRY = 6,     /* it has had the step before, and is to go on with it */
+    ERRAND_DELETE = 7,    /* `value` has the run IDs of descendants of a deleted run */
 };
 
 /* What one run wants of another: decided for that one as a command of its own, in the same turn. */
@@ -415,6 +416,7 @@ struct audit_row {
     struct bytes key; /* its open half; empty: over the socket of a node */
     struct bytes act; /* "credential-created" and so on */
     struct bytes detail;
+    struct bytes reason; /* as the caller gave it */
 };
 
 struct journal_event {

@@ -30,6 +30,5 @@ export function useDefinition(namespace: string, name: string, version: string) 
   return useApi(
     '/v1/namespaces/{namespace}/definitions/{name}/versions/{version}',
     { path: { namespace, name, version } },
-    { immutable: true },
   );
 }

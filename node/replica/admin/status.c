@@ -12,6 +12,7 @@
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/members.h"
 #include "node/replica/membership/timekeeper.h"
+#include "node/replica/requests/defects.h"
 #include "proto/messages/key_text.h"
 
 const char *replica_role_name(enum raft_role role)
@@ -160,6 +161,16 @@ static void put_store(struct buffer *out, const struct partition *partition)
     pack_bool(out, compacting->is_wanted || compacting->is_under_way);
 }
 
+static void put_quarantined_versions(struct buffer *out, const struct partition *partition)
+{
+    if (partition->defects.version_count == 0)
+        return;
+    pack_text(out, "quarantinedVersions");
+    pack_array(out, (uint32_t)partition->defects.version_count);
+    for (size_t i = 0; i < partition->defects.version_count; i++)
+        pack_text(out, defects_version_name(partition, i));
+}
+
 /* Of the whole cluster, as of its last flush; and what this node has decided since it began. */
 static void put_work(struct buffer *out, const struct partition *partition)
 {
@@ -172,6 +183,7 @@ static void put_work(struct buffer *out, const struct partition *partition)
     pack_pair_unsigned(out, "workflowsEnded",
                        events[EV_WORKFLOW_COMPLETED] + events[EV_WORKFLOW_FAULTED] +
                            events[EV_WORKFLOW_TERMINATED] + events[EV_WORKFLOW_CANCELLED]);
+    put_quarantined_versions(out, partition);
 }
 
 struct bytes status_answer(const struct replica *replica, struct arena *arena)
@@ -184,7 +196,7 @@ struct bytes status_answer(const struct replica *replica, struct arena *arena)
     const bool is_quarantined = status.quarantined.size > 0;
     const bool is_disputed = status.disputed.size > 0;
     pack_map(&out, 47u + (is_stopped || is_waiting) + is_quarantined + is_disputed +
-                       (status.trouble != NULL));
+                       (status.trouble != NULL) + (partition->defects.version_count > 0));
     put_cluster(&out, replica);
     pack_pair_unsigned(&out, "node", replica->options.node);
     pack_pair_string(&out, "name", replica->options.name);

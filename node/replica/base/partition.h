@@ -71,6 +71,7 @@ struct partition {
     struct commands commands;
     struct computing computing;
     struct defects defects;
+    struct undeploys undeploys;
     struct forgetting forgetting;
     struct backlog backlog;
     struct batches batches;

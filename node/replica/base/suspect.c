@@ -68,6 +68,10 @@ static uint64_t command_fingerprint(const struct command *command)
         return hash_start(hash, command->start);
     case CMD_DEPLOY:
         return hash_message(hash, &schema_deploy, &command->deploy);
+    case CMD_UNDEPLOY:
+        return hash_bytes(
+            hash_bytes(hash_bytes(hash, command->undeploy.namespace_name), command->undeploy.name),
+            command->undeploy.version);
     case CMD_CONTROL:
         return hash_message(hash, &schema_control, &command->control);
     case CMD_RETAIN:
@@ -145,24 +149,44 @@ uint64_t suspect_crash_end_us(const struct suspect *suspect, uint64_t unblocked_
 
 /* ---- records ---- */
 
-/* The kind takes the place of the cause's terminator, which no reader looks at. */
-enum { KIND_OFFSET = SUSPECT_RECORD_BYTES - 1 };
+/* The kind takes the place of the cause's terminator, which no reader looks at. The cause of a
+ * crash is short, so its version follows within the same field, where older nodes ignore it. */
+enum {
+    CAUSE_OFFSET = 32,
+    KIND_OFFSET = SUSPECT_RECORD_BYTES - 1,
+    VERSION_OFFSET = KIND_OFFSET - SUSPECT_VERSION_BYTES,
+    SUM_OFFSET = VERSION_OFFSET - 8,
+};
 
-static void cause_copy(struct suspect *suspect, const uint8_t *cause)
+/* Appends as much of the text as fits into a zeroed buffer, up to a NUL. */
+static void text_append(char *buffer, size_t buffer_bytes, struct bytes text)
 {
-    for (size_t i = 0; i < sizeof suspect->cause - 1 && cause[i] != '\0'; i++)
-        suspect->cause[i] = cause[i] == '"'                      ? '\''
-                            : cause[i] >= ' ' && cause[i] <= '~' ? (char)cause[i]
-                                                                 : '?';
+    size_t size = strlen(buffer);
+    for (size_t i = 0; i < text.size && size < buffer_bytes - 1 && text.data[i] != '\0'; i++) {
+        const uint8_t byte = text.data[i];
+        buffer[size++] = (char)(byte == '"' ? '\'' : byte >= ' ' && byte <= '~' ? byte : '?');
+    }
 }
 
 struct suspect suspect_of(const struct engine_work *work, const char *cause)
 {
+    const struct bytes parts[] = {work->version.namespace_name, BYTES_LITERAL("/"),
+                                  work->version.name, BYTES_LITERAL("@"), work->version.version};
     struct suspect suspect = {
         .fingerprint = engine_work_fingerprint(work), .at_us = work->at_us, .run = work->run};
     suspect.kind = engine_work_is_background(work) ? SUSPECT_LASTING : SUSPECT_EXPIRING;
-    cause_copy(&suspect, (const uint8_t *)cause);
+    text_append(suspect.cause, sizeof suspect.cause, bytes_string(cause));
+    if (work->version.name.size == 0)
+        return suspect;
+    suspect.version_sum = wf_version_sum(&work->version);
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
+        text_append(suspect.version, sizeof suspect.version, parts[i]);
     return suspect;
+}
+
+static bool has_room_for_version(const struct suspect *suspect)
+{
+    return CAUSE_OFFSET + strlen(suspect->cause) < SUM_OFFSET;
 }
 
 void suspect_encode(const struct suspect *suspect, uint8_t record_out[SUSPECT_RECORD_BYTES])
@@ -170,8 +194,12 @@ void suspect_encode(const struct suspect *suspect, uint8_t record_out[SUSPECT_RE
     be64_put(record_out, suspect->fingerprint);
     be64_put(record_out + 8, suspect->at_us);
     memcpy(record_out + 16, suspect->run.byte, sizeof suspect->run.byte);
-    memcpy(record_out + 32, suspect->cause, sizeof suspect->cause);
+    memcpy(record_out + CAUSE_OFFSET, suspect->cause, sizeof suspect->cause);
     record_out[KIND_OFFSET] = suspect->kind;
+    if (!has_room_for_version(suspect))
+        return;
+    be64_put(record_out + SUM_OFFSET, suspect->version_sum);
+    memcpy(record_out + VERSION_OFFSET, suspect->version, sizeof suspect->version);
 }
 
 struct suspect suspect_decode(const uint8_t record[SUSPECT_RECORD_BYTES])
@@ -179,6 +207,12 @@ struct suspect suspect_decode(const uint8_t record[SUSPECT_RECORD_BYTES])
     struct suspect suspect = {.fingerprint = be64_get(record), .at_us = be64_get(record + 8)};
     memcpy(suspect.run.byte, record + 16, sizeof suspect.run.byte);
     suspect.kind = record[KIND_OFFSET];
-    cause_copy(&suspect, record + 32);
+    text_append(suspect.cause, sizeof suspect.cause,
+                bytes_of(record + CAUSE_OFFSET, sizeof suspect.cause));
+    if (!has_room_for_version(&suspect))
+        return suspect;
+    suspect.version_sum = be64_get(record + SUM_OFFSET);
+    text_append(suspect.version, sizeof suspect.version,
+                bytes_of(record + VERSION_OFFSET, sizeof suspect.version));
     return suspect;
 }

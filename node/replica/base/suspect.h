@@ -13,13 +13,15 @@ struct engine_work {
     const struct command *command; /* a decision; or NULL */
     struct bytes body;             /* a query: its body and its kind, otherwise 0 */
     enum request_kind request;
-    uint64_t fingerprint; /* of any other work */
-    uint64_t at_us;       /* cluster time */
-    struct id128 run;     /* the run (or batch) that the engine is working on, if any */
-    bool is_background;   /* other work: the node starts it by itself, again and again */
+    uint64_t fingerprint;          /* of any other work */
+    uint64_t at_us;                /* cluster time */
+    struct id128 run;              /* the run (or batch) that the engine is working on, if any */
+    struct msg_definition version; /* of the definition that it is evaluating, if any */
+    bool is_background;            /* other work: the node starts it by itself, again and again */
 };
 
 enum { SUSPECT_CAUSE_BYTES = 160, SUSPECT_RECORD_BYTES = 32 + SUSPECT_CAUSE_BYTES };
+enum { SUSPECT_VERSION_BYTES = 104 };
 
 enum suspect_kind {
     SUSPECT_EXPIRING, /* a crash blocks the work for an hour */
@@ -32,7 +34,9 @@ struct suspect {
     uint64_t fingerprint;
     uint64_t at_us;
     struct id128 run;
-    char cause[SUSPECT_CAUSE_BYTES]; /* printable ASCII without double quotes */
+    char cause[SUSPECT_CAUSE_BYTES];     /* printable ASCII without double quotes */
+    uint64_t version_sum;                /* wf_version_sum; 0: it evaluated no definition */
+    char version[SUSPECT_VERSION_BYTES]; /* namespace/name@version, truncated, like `cause` */
 };
 
 uint64_t engine_work_fingerprint(const struct engine_work *work);

@@ -49,6 +49,8 @@ static bool copy_command(struct arena *arena, struct command *command)
         return codec_own(&schema_report, arena, &command->report);
     case CMD_DEPLOY:
         return codec_own(&schema_deploy, arena, &command->deploy);
+    case CMD_UNDEPLOY:
+        return codec_own(&schema_undeploy, arena, &command->undeploy);
     case CMD_CONTROL:
         return codec_own(&schema_control, arena, &command->control) &&
                copy_bytes(arena, &command->past.detail) && copy_bytes(arena, &command->past.found);

@@ -6,6 +6,7 @@
 #include "node/replica/requests/defects.h"
 #include "node/replica/requests/pressure.h"
 #include "node/replica/requests/timers.h"
+#include "node/replica/requests/undeploys.h"
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 #include "proto/base/random.h"
@@ -19,6 +20,7 @@ struct engine_call {
     struct decision *decision;
     const struct defect *defect; /* NULL: decide the command itself */
     enum pawl_error error;
+    const struct quarantined_versions *quarantined; /* NULL: none */
 };
 
 /* ---- calling the engine ---- */
@@ -64,10 +66,14 @@ static void engine_decide(void *user)
         .arena = arena,
         .computed = attempt->computed,
         .defect = call->defect,
+        .quarantined = call->quarantined,
+        .version_at_work = &attempt->work.version,
         /* A failed quarantine blames no run, or the next attempt would quarantine it again. */
         .run_at_work = call->defect == NULL ? &attempt->work.run : NULL};
     if (command->kind == CMD_TIMER_FIRE && timer_key_is_runless(command->timer_key))
         context.overtaken_us = timers_overtaken_us(partition);
+    if (command->kind == CMD_UNDEPLOY)
+        context.is_scan_current = undeploys_is_current(partition, &command->undeploy);
     arena_reset(arena);
     if (attempt->chance.begun_us == 0) {
         random_seed(partition, attempt->chance.seed);
@@ -107,6 +113,12 @@ static enum pawl_error reject(const struct engine_call *call, const struct suspe
     return PAWL_OK;
 }
 
+static bool advances_run(const struct command *command)
+{
+    return command->kind == CMD_TIMER_FIRE || command->kind == CMD_STEP_REPORT ||
+           command->kind == CMD_LEASE_LOST || command->kind == CMD_DISPATCH;
+}
+
 /* A failed terminate quarantines its run too: a second one then needs no evaluation. */
 static bool can_quarantine(const struct engine_call *call, const struct suspect *suspect)
 {
@@ -115,8 +127,7 @@ static bool can_quarantine(const struct engine_call *call, const struct suspect 
                               command->control.act == CONTROL_TERMINATE;
     return !id128_is_none(suspect->run) &&
            call->partition->members.latest.is.level >= LEVEL_QUARANTINE &&
-           (command->kind == CMD_TIMER_FIRE || command->kind == CMD_STEP_REPORT ||
-            command->kind == CMD_LEASE_LOST || command->kind == CMD_DISPATCH || is_terminate);
+           (advances_run(command) || is_terminate);
 }
 
 static void quarantine_conclude(const struct engine_call *call, const struct suspect *suspect)
@@ -146,6 +157,7 @@ static enum pawl_error suspect_decide(const struct engine_call *asked, struct su
         return reject(&call, &suspect);
     call.defect = &defect;
     call.attempt->work.run = (struct id128){{0}};
+    call.attempt->work.version = (struct msg_definition){.name = {NULL, 0}};
     if (!engine_decide_guarded(&call)) {
         const struct suspect second = assertion_contain(&call);
         defects_remember(call.partition, &second);
@@ -214,14 +226,32 @@ static bool suspects_decide(struct engine_call *call)
     return false;
 }
 
+/* Decides the command, but evaluates no quarantined version. */
+static enum pawl_error screened_decide(const struct engine_call *asked)
+{
+    const struct defects *defects = &asked->partition->defects;
+    const struct quarantined_versions versions = {defects->version_sums, defects->version_count,
+                                                  advances_run(asked->command)};
+    struct engine_call call = *asked;
+    call.quarantined = &versions;
+    if (!engine_decide_guarded(&call))
+        return assertion_decide(asked);
+    if (call.error != PAWL_OK || !call.decision->has_reached_quarantine)
+        return call.error;
+    const struct suspect suspect = suspect_of(&call.attempt->work, QUARANTINED_VERSION_CAUSE);
+    TRY(suspect_decide(asked, suspect));
+    return call.decision->is_defect_obsolete ? reject(asked, &suspect) : PAWL_OK;
+}
+
 enum pawl_error attempt_decide(struct partition *partition, const struct command *command,
                                struct origin origin, uint64_t index, struct attempt *attempt,
                                struct decision *decision_out)
 {
-    struct engine_call call = {partition, command, origin, index, attempt, decision_out, NULL, 0};
+    struct engine_call call = {partition,    command, origin, index, attempt,
+                               decision_out, NULL,    0,      NULL};
     attempt->work.command = command;
     attempt->work.at_us = timekeeper_now_us(partition);
-    if (partition->defects.count > 0 && suspects_decide(&call))
-        return call.error;
+    if (partition->defects.count > 0)
+        return suspects_decide(&call) ? call.error : screened_decide(&call);
     return engine_decide_guarded(&call) ? call.error : assertion_decide(&call);
 }

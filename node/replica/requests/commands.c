@@ -21,6 +21,7 @@
 #include "node/replica/requests/outcomes.h"
 #include "node/replica/requests/pressure.h"
 #include "node/replica/requests/timers.h"
+#include "node/replica/requests/undeploys.h"
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/credentials.h"
@@ -107,6 +108,8 @@ static void adopt(struct partition *partition, const struct decision *decision,
     const uint64_t index = outcome->index;
     tally_decided(partition, decision);
     feeds_decided(partition, decision, index);
+    if (partition->undeploys.count > 0)
+        undeploys_decided(partition, decision, index);
     enum pawl_error error =
         memory_write(partition->memory, index, decision->writes, decision->write_count);
     assert(error == PAWL_OK); /* without memory for its own decisions a node cannot go on */

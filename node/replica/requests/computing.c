@@ -76,7 +76,10 @@ enum pawl_error computing_want(struct partition *partition, struct waiting *wait
     computing->job->work = (struct engine_work){.fingerprint = engine_work_fingerprint(work),
                                                 .at_us = work->at_us,
                                                 .run = work->run,
+                                                .version = work->version,
                                                 .is_background = engine_work_is_background(work)};
+    if (!codec_own(&schema_definition, &computing->job->arena, &computing->job->work.version))
+        return PAWL_E_NO_MEMORY;
     computing->is_out = true;
     computing->count++;
     partition_submit(partition, computing->job);

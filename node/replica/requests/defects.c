@@ -71,6 +71,73 @@ static size_t known_position(const struct defects *defects, const struct suspect
     return at;
 }
 
+/* ---- quarantined versions ---- */
+
+static bool is_crash_in(const struct partition *partition, size_t at, uint64_t version_sum)
+{
+    const struct known_suspect *known = &partition->defects.known[at];
+    return known->is_crash && known->suspect.version_sum == version_sum &&
+           known->suspect.at_us >= partition->defects.unblocked_us;
+}
+
+/* One run or request can crash several leaders, and is no evidence against its version. */
+static bool is_repetition(const struct partition *partition, size_t at)
+{
+    const struct suspect *crash = &partition->defects.known[at].suspect;
+    for (size_t i = 0; i < at; i++) {
+        const struct suspect *earlier = &partition->defects.known[i].suspect;
+        if (is_crash_in(partition, i, crash->version_sum) &&
+            id128_equal(earlier->run, crash->run) &&
+            (!id128_is_none(crash->run) || earlier->fingerprint == crash->fingerprint))
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if this crash is the one that quarantines its version. */
+static bool is_decisive(const struct partition *partition, size_t at)
+{
+    const uint64_t sum = partition->defects.known[at].suspect.version_sum;
+    size_t count = 0;
+    if (sum == 0 || !is_crash_in(partition, at, sum) || is_repetition(partition, at))
+        return false;
+    for (size_t i = 0; i <= at; i++)
+        count += is_crash_in(partition, i, sum) && !is_repetition(partition, i);
+    return count == VERSION_CRASHES;
+}
+
+/* Call this whenever the crashes have changed. */
+static void versions_refresh(struct partition *partition)
+{
+    struct defects *defects = &partition->defects;
+    uint64_t before[SUSPECTS_MAX / VERSION_CRASHES];
+    const size_t before_count = defects->version_count;
+    memcpy(before, defects->version_sums, sizeof before);
+    defects->version_count = 0;
+    for (size_t at = 0; at < defects->count; at++) {
+        const struct suspect *crash = &defects->known[at].suspect;
+        bool is_new = true;
+        if (!is_decisive(partition, at))
+            continue;
+        defects->version_sums[defects->version_count++] = crash->version_sum;
+        for (size_t i = 0; i < before_count; i++)
+            is_new &= before[i] != crash->version_sum;
+        if (is_new)
+            report(partition, DEFECT_VERSION_QUARANTINED, crash);
+    }
+}
+
+const char *defects_version_name(const struct partition *partition, size_t at)
+{
+    const struct defects *defects = &partition->defects;
+    for (size_t i = 0; i < defects->count; i++)
+        if (defects->known[i].suspect.version_sum == defects->version_sums[at])
+            return defects->known[i].suspect.version;
+    return "";
+}
+
+/* ---- learning of defects ---- */
+
 void defects_contained(struct partition *partition, const struct suspect *suspect)
 {
     partition->defects.assertion_count++;
@@ -89,6 +156,7 @@ static void unblock_learn(struct partition *partition, const struct suspect *unb
     partition->defects.unblocked_us = unblock->at_us;
     partition->defects.must_send_unblock = true;
     report(partition, DEFECT_UNBLOCKED, unblock);
+    versions_refresh(partition);
 }
 
 static void crash_learn(struct partition *partition, const struct suspect *suspect)
@@ -96,13 +164,22 @@ static void crash_learn(struct partition *partition, const struct suspect *suspe
     struct defects *defects = &partition->defects;
     const struct known_suspect crash = {*suspect, .is_crash = true};
     const size_t at = known_position(defects, suspect);
-    if (suspect->at_us < defects->unblocked_us)
+    if (suspect->at_us < defects->unblocked_us) {
         defects->must_send_unblock = true;
-    else if (at < defects->count && suspect->kind == SUSPECT_LASTING)
-        defects->known[at].suspect.kind = SUSPECT_LASTING; /* an older node drops the kind */
-    else if (at == defects->count && expiry_us(defects, &crash) > timekeeper_now_us(partition) &&
-             known_add(partition, &crash))
+    } else if (at < defects->count) { /* an older node drops the kind and the version */
+        struct suspect *known = &defects->known[at].suspect;
+        if (suspect->kind == SUSPECT_LASTING)
+            known->kind = SUSPECT_LASTING;
+        if (known->version_sum != 0 || suspect->version_sum == 0)
+            return;
+        known->version_sum = suspect->version_sum;
+        memcpy(known->version, suspect->version, sizeof known->version);
+        versions_refresh(partition);
+    } else if (expiry_us(defects, &crash) > timekeeper_now_us(partition) &&
+               known_add(partition, &crash)) {
         report(partition, DEFECT_CRASHED, suspect);
+        versions_refresh(partition);
+    }
 }
 
 void defects_learn(struct partition *partition, struct bytes records)
@@ -297,9 +374,12 @@ void defects_due(struct partition *partition)
         defects->due_us > partition->replica->now_us)
         return;
     defects->due_us = partition->replica->now_us + REPEAT_US;
+    const size_t count_before = defects->count;
     for (size_t i = defects->count; i-- > 0;)
         if (expiry_us(defects, &defects->known[i]) <= timekeeper_now_us(partition))
             known_remove(defects, i);
+    if (defects->count < count_before)
+        versions_refresh(partition);
     crashes_send(partition);
     defects->must_send_unblock = false;
 }

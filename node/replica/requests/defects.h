@@ -8,6 +8,8 @@
  *    time of the unblock.
  * 3. A suspect that names a run leads to the quarantine of that run (attempt.h), which is
  *    replicated and lasts until an operator lifts it.
+ * 4. VERSION_CRASHES crashes in one definition version quarantine the version, for as long as they
+ *    are suspects. A decision that reaches it is treated like a suspect.
  */
 #ifndef PAWL_NODE_REPLICA_REQUESTS_DEFECTS_H
 #define PAWL_NODE_REPLICA_REQUESTS_DEFECTS_H
@@ -36,6 +38,8 @@ void defects_dismiss(struct partition *partition, const struct suspect *suspect)
 const struct suspect *defects_find(const struct partition *partition, uint64_t fingerprint,
                                    const struct id128 *run);
 size_t defects_crash_count(const struct partition *partition);
+/* Returns the name of the quarantined version at that position of defects.version_sums. */
+const char *defects_version_name(const struct partition *partition, size_t at);
 /* Explains to a client why its request failed, and returns PAWL_E_INTERNAL. */
 enum pawl_error defects_explain(const struct partition *partition, const struct suspect *suspect,
                                 struct pawl_diag *diag);

@@ -178,7 +178,8 @@ static void note_window(struct partition *partition)
 static enum pawl_error prepare_query(struct partition *partition, struct job *job,
                                      const struct reading *reading)
 {
-    const struct bytes body = body_of(reading);
+    const struct bytes body =
+        reading->found != NULL ? reading->found->query.answer : body_of(reading);
     job->query.kind = reading->kind;
     job->query.cluster = partition->replica->options.cluster;
     job->query.token = loads_new_token(partition);
@@ -344,7 +345,8 @@ static bool wants_snapshot(enum request_kind kind)
            kind == REQUEST_DEFINITION_LIST || kind == REQUEST_WHY || kind == REQUEST_INCIDENTS ||
            kind == REQUEST_STEPS || kind == REQUEST_SCHEDULE_LIST || kind == REQUEST_LIMIT_LIST ||
            kind == REQUEST_BATCHES || kind == REQUEST_CREDENTIAL_LIST || kind == REQUEST_AUDIT ||
-           kind == REQUEST_BACKUP || kind == REQUEST_CONTROL || kind == REQUEST_QUOTAS;
+           kind == REQUEST_BACKUP || kind == REQUEST_CONTROL || kind == REQUEST_QUOTAS ||
+           kind == REQUEST_UNDEPLOY;
 }
 
 static bool waits_for_end(const struct reading *reading)
@@ -407,6 +409,11 @@ struct reading *reads_found(struct partition *partition)
     return reading;
 }
 
+void reads_repeat(struct partition *partition, struct reading *reading)
+{
+    go_to_snapshot(partition, reading, reading->index);
+}
+
 void reads_end(struct partition *partition, struct reading *reading)
 {
     reading_free(partition, reading);
@@ -416,7 +423,8 @@ void reads_queried(struct partition *partition, struct job *job)
 {
     struct reading *reading = take_query(partition, job->query.token);
     const bool is_open = job->error == PAWL_E_NOT_READY;
-    if (reading != NULL && reading->kind == REQUEST_CONTROL) {
+    if (reading != NULL && request_rule((uint8_t)reading->kind)->way == WAY_DECIDED) {
+        job_free(reading->found);
         reading->found = job;
         LIST_APPEND(&partition->reads.found, reading, link);
         reads_go_on(partition);

@@ -43,6 +43,8 @@ void reads_take(struct partition *partition, const struct msg_request *request,
 void reads_await_audit(struct partition *partition);
 /* A command for which everything has been read; reads_end frees it. NULL: there is none. */
 struct reading *reads_found(struct partition *partition);
+/* Queries again for a command, with the last answer as the body. */
+void reads_repeat(struct partition *partition, struct reading *reading_take);
 void reads_end(struct partition *partition, struct reading *reading_take);
 /* Answer what is due, as much as one turn may. */
 void reads_answer(struct partition *partition);

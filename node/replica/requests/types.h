@@ -41,7 +41,21 @@ struct timers {
     uint64_t expiry_due_us;    /* of the last expiry that was taken, ranges excepted */
 };
 
-enum { SUSPECTS_MAX = 64 }; /* beyond this, the oldest is dropped, crashes last */
+enum { VERSION_WATCHES_MAX = 16 };
+
+struct undeploys {
+    size_t count;
+    struct version_watch {
+        char namespace_name[NAME_BYTES_MAX + 1], name[NAME_BYTES_MAX + 1];
+        char version[NAME_BYTES_MAX + 1];
+        uint64_t term;
+        uint64_t quiet_after; /* no later entry of that term concerns the version */
+        uint64_t until_us;
+    } watches[VERSION_WATCHES_MAX];
+};
+
+enum { SUSPECTS_MAX = 64 };   /* beyond this, the oldest is dropped, crashes last */
+enum { VERSION_CRASHES = 3 }; /* of different runs or requests quarantine their version */
 
 struct known_suspect {
     struct suspect suspect;
@@ -57,6 +71,8 @@ struct defects {
     bool must_send_unblock;         /* a peer may not know it */
     uint64_t assertion_count, quarantine_count;
     struct known_suspect known[SUSPECTS_MAX];
+    size_t version_count; /* the quarantined versions follow from the known crashes */
+    uint64_t version_sums[SUSPECTS_MAX / VERSION_CRASHES];
 };
 
 struct commands {
@@ -93,7 +109,7 @@ enum { QUERIES_AT_ONCE = 4 };
 struct reads {
     struct reading_queue readings;  /* for their round, oldest first */
     struct reading_queue snapshots; /* for a flush, or for the reader */
-    struct reading_queue found;     /* for their command to be decided (forks.c) */
+    struct reading_queue found;     /* for their command to be decided (scanned_commands.c) */
     struct query_out {              /* that the reader has */
         uint64_t token;             /* of its job */
         struct reading *reading;    /* NULL: it was given up with the role */

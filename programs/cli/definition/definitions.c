@@ -49,6 +49,16 @@ static void warnings_print(const char *path, struct bytes answer)
     }
 }
 
+static void version_print(struct bytes answer)
+{
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("namespace")));
+    putchar('/');
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("name")));
+    putchar('@');
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("version")));
+    putchar('\n');
+}
+
 static void deployed_print(struct session *session, const char *path)
 {
     struct bytes answer = session_value(session);
@@ -58,12 +68,7 @@ static void deployed_print(struct session *session, const char *path)
     }
     warnings_print(path, answer);
     printf("%s ", value_map_is_true(answer, BYTES_LITERAL("existing")) ? "unchanged" : "deployed");
-    text_print(stdout, value_map_string(answer, BYTES_LITERAL("namespace")));
-    putchar('/');
-    text_print(stdout, value_map_string(answer, BYTES_LITERAL("name")));
-    putchar('@');
-    text_print(stdout, value_map_string(answer, BYTES_LITERAL("version")));
-    putchar('\n');
+    version_print(answer);
 }
 
 /* The cluster says no; say where in the file, if that can be found here. */
@@ -231,6 +236,43 @@ enum exit_code definition_show(const struct arguments *arguments)
                           "an earlier release of pawl deployed this version and did not store its "
                           "text; omit --source to see the parsed definition");
     code = session_answered(&session, error, wants_source ? source_print : shown_print);
+    session_close(&session);
+    return code;
+}
+
+static void deleted_print(struct bytes answer)
+{
+    const struct bytes latest = value_map_string(answer, BYTES_LITERAL("latest"));
+    fputs("deleted ", stdout);
+    version_print(answer);
+    if (latest.size == 0) {
+        puts("the definition has no other version");
+        return;
+    }
+    fputs("the latest version is ", stdout);
+    text_print(stdout, latest);
+    puts(value_map_is_true(answer, BYTES_LITERAL("scheduled")) ? ", and its schedule applies" : "");
+}
+
+enum exit_code definition_delete(const struct arguments *arguments)
+{
+    struct session session;
+    char name[NAME_BYTES_MAX * 2 + 4];
+    snprintf(name, sizeof name, "%s", arguments->words[0]);
+    char *at = strrchr(name, '@');
+    if (at == NULL || at == name || at[1] == '\0') {
+        (void)error_print(arguments, PAWL_E_INVALID, "expected NAME@VERSION, such as order@1.0.0",
+                          "pawl def ls lists the deployed versions");
+        return EXIT_USAGE;
+    }
+    *at = '\0';
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error =
+        pawl_definition_delete(session.pawl, name, at + 1, arguments->values[OPTION_REQUEST],
+                               &session.answer, &session.diag);
+    code = session_answered(&session, error, deleted_print);
     session_close(&session);
     return code;
 }

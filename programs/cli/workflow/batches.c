@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "programs/cli/workflow/children.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/event_argument.h"
 #include "programs/common/shell/json_given.h"
@@ -76,6 +77,7 @@ static void batch_print(struct bytes answer)
         printf("%llu skipped: they no longer matched, or finish with their parent workflow\n",
                (unsigned long long)number_of(batch, "passed"));
     refusals_print(batch);
+    deleted_children_print(batch);
 }
 
 static enum exit_code look(const struct arguments *arguments, const char *batch,
@@ -206,6 +208,9 @@ static void begun(struct bytes batch)
 {
     const struct bytes id = value_map_string(batch, BYTES_LITERAL("batch"));
     title_print(batch);
+    if (bytes_equal(value_map_string(batch, BYTES_LITERAL("verb")), BYTES_LITERAL("delete")) &&
+        !value_map_is_true(batch, BYTES_LITERAL("children")))
+        puts("without --children, child workflows remain unless they match the query");
     printf("progress: pawl batch show %.*s\n", (int)id.size, (const char *)id.data);
 }
 
@@ -287,6 +292,8 @@ enum exit_code batch_begin(const struct arguments *arguments)
                                .version = values[OPTION_TO],
                                .reason = values[OPTION_REASON],
                                .request_id = values[OPTION_REQUEST]};
+    if (batch.asks == PAWL_ACT_DELETE)
+        batch.asks = delete_operation(arguments);
     if (arguments->word_count > 0 && batch.asks != 0 && batch.query == NULL)
         return batch_move(arguments); /* pause and resume: a batch, by its id */
     if (batch.query == NULL)

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "programs/cli/workflow/children.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/history.h"
 #include "programs/common/shell/json_given.h"
@@ -78,6 +79,7 @@ static void told(struct bytes answer)
         fputs("; pawl wf retry continues it", stdout);
     putchar('\n');
     children_print(answer);
+    deleted_children_print(answer);
 }
 
 /* A change of data leaves the status as it is. */
@@ -341,8 +343,8 @@ static void earlier_tell(struct session *session, const char *id)
 
 static enum exit_code delete_it(struct session *session, const struct pawl_target *target)
 {
-    const enum exit_code code = ask(session, target, PAWL_ACT_DELETE, &nothing);
     const struct arguments *arguments = session->arguments;
+    const enum exit_code code = ask(session, target, delete_operation(arguments), &nothing);
     if (code == EXIT_OK && target->workflow_id != NULL && !wants_json(arguments) &&
         arguments->values[OPTION_DRY_RUN] == NULL)
         earlier_tell(session, target->workflow_id);

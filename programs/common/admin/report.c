@@ -283,6 +283,21 @@ static void votes_problem(struct scene *scene, bool of_before)
                 lost, voters);
 }
 
+static void version_problems(struct scene *scene)
+{
+    struct value_cursor cursor =
+        value_cursor_of(value_map_part(scene->best, BYTES_LITERAL("quarantinedVersions")));
+    struct value_head head;
+    struct bytes element, version;
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    while (value_take(&cursor, &element) == PAWL_OK && value_string(element, &version))
+        problem(scene,
+                "%.*s is quarantined after repeated crashes; unblock the cluster when the defect "
+                "is fixed",
+                TEXT(version));
+}
+
 static void find_problems(struct scene *scene)
 {
     const uint64_t wanted = number_of(scene->best, "votersWanted");
@@ -293,6 +308,7 @@ static void find_problems(struct scene *scene)
         space_problem(scene, &scene->nodes[i]);
         voters += scene->nodes[i].votes;
     }
+    version_problems(scene);
     if (scene->node_count > 0 && !scene->has_leader)
         problem(scene, "there is no leader; the cluster cannot process requests");
     if (scene->node_count > 0 && !scene->has_leader)

@@ -36,6 +36,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_CLIENT] = {"client", 0, KIND_TEXT, 0, "HOST:PORT"},
     [OPTION_REASON] = {"reason", 0, KIND_TEXT, 0, "TEXT"},
     [OPTION_DRY_RUN] = {"dry-run", 0, KIND_FLAG, 0, NULL},
+    [OPTION_CHILDREN] = {"children", 0, KIND_FLAG, 0, NULL},
     [OPTION_TASK] = {"task", 0, KIND_TEXT, 0, "NAME"},
     [OPTION_RESULT] = {"result", 0, KIND_TEXT, 0, "JSON|@FILE|-"},
     [OPTION_ABANDON] = {"abandon", 0, KIND_TEXT, 0, "CLUSTER"},

@@ -248,6 +248,7 @@ components:
             backup-made: backup-created
             voters-wanted: voters-changed
         detail: {type: string}
+        reason: {type: string, description: The reason that was given for a deletion.}
     AuditRecordList:
       type: object
       required: [records, next]

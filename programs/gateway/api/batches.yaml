@@ -82,6 +82,7 @@ components:
         taskMap: {$ref: '#/components/schemas/TaskMap'}
         input: {description: 'With `migrate`, the input of a task that has to start again.'}
         event: {$ref: '#/components/schemas/CloudEvent'}
+        children: {type: boolean, description: 'With `delete`, also delete finished children.'}
         reason: {type: string, maxLength: 1024, description: The reason to record in the histories.}
         actor: {type: string, maxLength: 128, description: The user on whose behalf you act.}
       example: {operation: retry, query: status = failed and ended > 2h ago, rate: 10/s}
@@ -125,6 +126,16 @@ components:
           type: boolean
           description: '`remaining` is a lower bound.'
           x-from: leftAreMore
+        children: {type: boolean, description: A `delete` includes finished child workflows.}
+        deletedChildCount: {type: integer, format: int64, description: Children deleted so far.}
+        remainingChildCount:
+          type: integer
+          format: int64
+          description: Children of the deleted workflows that remain.
+        remainingChildren:
+          type: array
+          description: The first 20 of the children that remain.
+          items: {$ref: '#/components/schemas/RemainingChild'}
       example: &example
         batchId: 019b5a41-2f60-7a31-9d2b-5a0c6d1f7e42
         namespace: shop

@@ -306,6 +306,10 @@ components:
           type: string
           description: How the node's data differs from that of another node.
           x-from: rowsDisputed
+        quarantinedVersions:
+          type: array
+          description: The definition versions that are not evaluated after repeated crashes.
+          items: {type: string}
       example:
         {clusterId: *id, nodeId: '1', name: n1, role: leader, term: 2, lastIndex: '48113',
          commitIndex: '48113', members: *one}

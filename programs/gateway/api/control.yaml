@@ -257,6 +257,14 @@ components:
           type: array
           description: After a pause, the child workflows that keep running.
           items: {$ref: '#/components/schemas/ChildWorkflow'}
+        deletedChildCount:
+          type: integer
+          description: After deleting a run with stored children, how many were deleted with it.
+        remainingChildCount: {type: integer, description: How many of its children remain.}
+        remainingChildren:
+          type: array
+          description: The first 1,000 of the children that remain.
+          items: {$ref: '#/components/schemas/RemainingChild'}
         version: {type: string, description: The version after a migration.}
         variables: {$ref: '#/components/schemas/ValueChange'}
         input: {$ref: '#/components/schemas/ValueChange'}
@@ -274,6 +282,15 @@ components:
       type: object
       required: [namespace, workflowId]
       properties: {namespace: {type: string}, workflowId: {type: string}}
+    RemainingChild:
+      type: object
+      required: [namespace, workflowId, run]
+      properties:
+        namespace: {type: string}
+        workflowId: {type: string}
+        run: {type: string}
+        status: {$ref: '#/components/schemas/WorkflowStatus'}
+      description: A child of a deleted run. A child in another namespace has no `status`.
     ValueChange:
       type: object
       description: The change that a dry run would make.

@@ -85,6 +85,22 @@ paths:
       summary: Get one version of a definition
       x-permission: read
       responses: *definition
+    delete:
+      operationId: deleteDefinitionVersion
+      tags: [definitions]
+      summary: Delete one version of a definition
+      description: >-
+        The request is rejected with 409 while a stored run, a schedule or another definition names
+        the version. If the version was the latest, the next one takes its place, with its schedule
+        and limits. A deleted version can be deployed again with other content.
+      x-permission: deploy
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        '200':
+          description: The version was deleted.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DefinitionDeletion'}}}
+        default: *problem
 components:
   parameters:
     DefinitionName:
@@ -105,6 +121,16 @@ components:
         existing: {type: boolean, description: The same version was already deployed.}
         warnings: {type: array, items: {$ref: '#/components/schemas/DefinitionWarning'}}
       example: {namespace: shop, name: order, version: 1.0.0, existing: false, warnings: []}
+    DefinitionDeletion:
+      type: object
+      required: [namespace, name, version, latest, scheduled]
+      properties:
+        namespace: {type: string}
+        name: {type: string}
+        version: {type: string}
+        latest: {type: string, nullable: true, description: The latest of the remaining versions.}
+        scheduled: {type: boolean, description: That version has a schedule.}
+      example: {namespace: shop, name: order, version: 1.0.0, latest: 1.1.0, scheduled: false}
     DefinitionWarning:
       type: object
       description: Something that is valid but probably unintended.

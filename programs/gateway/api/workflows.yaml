@@ -126,12 +126,17 @@ paths:
         - &reason
           name: reason
           in: query
-          description: The reason for the deletion.
+          description: The reason to record in the audit log.
           schema: {type: string, maxLength: 1024}
         - &dryRun
           name: dryRun
           in: query
           description: Check the request without changing anything.
+          schema: {type: boolean}
+        - &children
+          name: children
+          in: query
+          description: Also delete the finished child workflows in this namespace, at any depth.
           schema: {type: boolean}
       responses:
         '200':
@@ -215,6 +220,7 @@ paths:
         - *unchangedSince
         - *reason
         - *dryRun
+        - *children
   /v1/namespaces/{namespace}/runs/{run}/result:
     parameters: *run
     get: {<<: *result, operationId: getRunResult}

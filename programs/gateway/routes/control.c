@@ -56,6 +56,8 @@ void route_delete_workflow(struct request *request)
     control.reason = request_text(request, "reason");
     control.seen = request_text(request, "unchangedSince");
     control.is_dry_run = request_flag(request, "dryRun");
+    if (request_flag(request, "children"))
+        control.act = PAWL_ACT_DELETE_WITH_CHILDREN;
     REQUEST_CALL(request, request_relay, pawl_control, &control);
 }
 
@@ -201,13 +203,16 @@ static void read_rate(const char *text, struct pawl_batch *batch)
     batch->rate_s = slash[1] == 'h' ? 3600 : slash[1] == 'm' ? 60 : 1;
 }
 
-static enum pawl_error check_batch(const struct pawl_batch *batch, struct pawl_diag *diag)
+static enum pawl_error check_batch(const struct pawl_batch *batch, bool has_children,
+                                   struct pawl_diag *diag)
 {
     const bool is_signal = batch->asks == 0, is_migration = batch->asks == PAWL_ACT_MIGRATE;
     if (is_signal && batch->event == NULL)
         return diag_fail(diag, PAWL_E_INVALID, "the operation signal requires 'event'");
     if (!is_signal && batch->event != NULL)
         return diag_fail(diag, PAWL_E_INVALID, "'event' applies only to the operation signal");
+    if (has_children && batch->asks != PAWL_ACT_DELETE)
+        return diag_fail(diag, PAWL_E_INVALID, "'children' applies only to the operation delete");
     if (is_migration && batch->version == NULL)
         return diag_fail(diag, PAWL_E_INVALID, "the operation migrate requires 'version'");
     if (!is_migration &&
@@ -234,11 +239,14 @@ void route_start_batch(struct request *request)
                                .by = body_text(request, "actor")};
     if (rate != NULL)
         read_rate(rate, &batch);
-    const enum pawl_error error = check_batch(&batch, &request->diag);
+    const bool has_children = value_map_is_true(request->body, BYTES_LITERAL("children"));
+    const enum pawl_error error = check_batch(&batch, has_children, &request->diag);
     if (error != PAWL_OK) {
         route_fail(request, error);
         return;
     }
+    if (has_children)
+        batch.asks = PAWL_ACT_DELETE_WITH_CHILDREN;
     REQUEST_CALL(request, request_relay, pawl_batch, &batch);
 }
 

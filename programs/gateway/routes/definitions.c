@@ -139,3 +139,9 @@ void route_get_definition(struct request *request)
     REQUEST_CALL(request, request_relay, pawl_definition_show, request_text(request, "name"),
                  request_text(request, "version"));
 }
+
+void route_delete_definition(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_definition_delete, request_text(request, "name"),
+                 request_text(request, "version"), NULL);
+}

@@ -238,6 +238,8 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.events = {.namespace_name = space}};
     case REQUEST_DEFINITION_SHOW:
         return (union body){.definition = {.namespace_name = space, .name = one}};
+    case REQUEST_UNDEPLOY:
+        return (union body){.definition = {space, one, BYTES_LITERAL("9.0.0")}};
     case REQUEST_CREDENTIAL_LIST:
     case REQUEST_AUDIT:
     case REQUEST_BACKUP:

@@ -507,3 +507,22 @@ size_t single_held(const struct single *single, enum job_kind kind)
         count += job->kind == kind;
     return count;
 }
+
+struct job *single_read_held(struct single *single)
+{
+    struct job **at = &single->jobs;
+    while (*at != NULL && (*at)->kind != JOB_QUERY)
+        at = &(*at)->next;
+    struct job *job = *at;
+    assert(job != NULL);
+    *at = job->next;
+    if (single->jobs_last_next == &job->next)
+        single->jobs_last_next = at;
+    run(single, job);
+    return job;
+}
+
+void single_deliver(struct single *single, struct job *job_take)
+{
+    turn(single, &(struct replica_input){.kind = REPLICA_JOB_DONE, .job = job_take}, 1);
+}

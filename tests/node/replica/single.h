@@ -103,5 +103,8 @@ void single_request(struct single *single, uint64_t connection, uint64_t attachm
 void single_deploy(struct single *single, uint8_t number, const char *text);
 /* How many jobs of a kind are held. */
 size_t single_held(const struct single *single, enum job_kind kind);
+/* Runs the first held query now, and returns its job. single_deliver passes that to the loop. */
+struct job *single_read_held(struct single *single);
+void single_deliver(struct single *single, struct job *job_take);
 
 #endif

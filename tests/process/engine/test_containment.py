@@ -38,10 +38,10 @@ class Supervised:
             node.within = ['prlimit', '--core=0']
         self.cluster.form()
 
-    def deploy(self, *names):
+    def deploy(self, *names, version='1.0.0', tasks=None):
         for name in names:
-            head = f"{{ dsl: '1.0.3', namespace: default, name: {name}, version: '1.0.0' }}"
-            text = f'document: {head}\ndo: [ {DEFINITIONS[name]} ]\n'
+            head = f"{{ dsl: '1.0.3', namespace: default, name: {name}, version: '{version}' }}"
+            text = f'document: {head}\ndo: [ {tasks or DEFINITIONS[name]} ]\n'
             if name == 'scheduled':
                 text += 'schedule: { every: PT1S }\n'
             self.pawl_ok('def', 'deploy', self.test.write(f'{name}.yaml', text))
@@ -152,6 +152,64 @@ def case_a_timer_quarantines_its_run(test, action, count):
     nodes.repair()
     nodes.pawl_ok('wf', 'retry', 'bad')
     assert 'true' in nodes.pawl_ok('wf', 'result', 'bad')
+
+
+@pytest.mark.parametrize('count', [1, 3])
+def case_repeated_crashes_quarantine_a_version(test, count):
+    nodes = Supervised(test, count)
+    hear = ('{ idle: { if: "${ .idle }", listen: { to: { one: { with: { type: more } } } } } }, '
+            '{ hear: { listen: { to: { one: { with: { type: go } } } } } }, ')
+    nodes.deploy('good')
+    nodes.deploy('bad', tasks=hear + DEFINITIONS['at-start'])
+    nodes.deploy('bad', version='2.0.0-fix', tasks=hear + DEFINITIONS['good'])
+    for number in range(20):
+        nodes.pawl_ok('wf', 'start', 'bad', '--id', f'run-{number}')
+    nodes.pawl_ok('wf', 'start', 'bad', '--id', 'idle', '-i', '{"idle": true}')
+    nodes.plant('task', 'segv', 'poison')
+    nodes.pawl_ok('event', 'publish', 'go')
+    nodes.wait_until('all runs to be quarantined',
+                     lambda: nodes.pawl_ok('wf', 'count', 'status = paused').strip() == '20')
+    deaths = len(nodes.deaths)
+    assert 3 <= deaths <= 4 * count  # the request that publishes also reaches the first run
+    nodes.wait_until('all nodes to know',
+                     lambda: nodes.metric('defects_quarantined_versions') == [1] * count)
+    assert 'default/bad@1.0.0 is quarantined' in nodes.pawl('cluster', 'status')[1]
+    assert 'msg="quarantined a definition version' in nodes.cluster.nodes[0].log()
+    for words in (('start', 'bad'), ('retry', 'run-0')):
+        assert "version 1.0.0 of 'bad' is quarantined" in nodes.pawl('wf', *words)[1]
+    nodes.pawl_ok('wf', 'start', 'good', '--wait')
+    nodes.pawl_ok('wf', 'terminate', 'run-0')
+    nodes.pawl_ok('wf', 'migrate', 'idle', '--to', '2.0.0-fix')
+    nodes.pawl_ok('wf', 'signal', 'idle', 'more')
+    nodes.pawl_ok('wf', 'result', 'idle')
+    assert len(nodes.deaths) == deaths
+
+    nodes.repair()
+    nodes.pawl_ok('cluster', 'unblock')
+    assert 'quarantined' not in nodes.pawl('cluster', 'status')[1]
+    nodes.pawl_ok('batch', 'retry', '--query', 'status = paused', '--yes')
+    nodes.wait_until('the runs to complete', lambda: nodes.pawl_ok(
+        'wf', 'count', 'definition = bad and status = completed').strip() == '20')
+
+
+def case_crashing_starts_quarantine_a_version_with_its_idle_runs(test):
+    nodes = Supervised(test, 1)
+    heavy = "{ heavy: { if: '${ .heavy }', set: '${ last(range(100001)) }' } }, "
+    nodes.deploy('bad', tasks=heavy + DEFINITIONS['works'])
+    for workflow in ('ended', 'paused', 'dispatched'):
+        nodes.pawl_ok('wf', 'start', 'bad', '--id', workflow)
+    nodes.plant('compute', 'segv', '100001')
+    for number in range(5):
+        assert nodes.pawl('wf', 'start', 'bad', '--id', f'{number}', '-i', '{"heavy": true}')[0]
+    assert len(nodes.deaths) == 3
+    assert nodes.cluster.nodes[0].status()['quarantinedVersions'] == ['default/bad@1.0.0']
+    nodes.plant('compile', 'segv', 'heavy')  # the node has not compiled it since its restart
+    assert 'is terminated' in nodes.pawl_ok('wf', 'terminate', 'ended')
+    nodes.pawl_ok('wf', 'pause', 'paused')
+    test.spawn('worker', test.words('run', '--type', 'a.work', '--', 'cat'))
+    nodes.wait_until('two incidents', lambda: nodes.cluster.nodes[0].status()[
+        'incidentsWaiting'] == 2)
+    assert len(nodes.deaths) == 3
 
 
 @BOTH_KINDS

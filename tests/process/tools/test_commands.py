@@ -84,6 +84,8 @@ def _definitions_and_workflows(story):
     story(f'def deploy {hold} {os.path.join(SUPPORT, "ask.yaml")}', 'hold')
     story('def ls', 'hold +1.0.0')
     story('def show hold', 'payment.charge')
+    story('def delete ask@1.0.0', 'deleted shop/ask@1.0.0')
+    story(f'def deploy {os.path.join(SUPPORT, "ask.yaml")}', 'deployed')
     for name in ('one', 'two', 'three'):
         story(f'wf start hold --id {name}')
     story('wf why one', "no worker serves 'payment.charge'")

@@ -136,3 +136,11 @@ int version_compare(struct bytes a, struct bytes b)
     int order = pre_release_compare(part_take(&rest_a, "+"), part_take(&rest_b, "+"));
     return order != 0 ? order : bytes_compare(a, b);
 }
+
+bool version_is_later(struct bytes version, struct bytes latest)
+{
+    const bool is_release = version_is_release(version);
+    if (is_release != version_is_release(latest))
+        return is_release;
+    return version_compare(version, latest) > 0;
+}

@@ -8,7 +8,9 @@
 bool version_is_valid(struct bytes text);
 /* Of a valid one: not a pre-release such as 2.0.0-rc.1. */
 bool version_is_release(struct bytes text);
-/* <0, 0, >0 for two valid versions; 0 only for the same text. */
+/* <0, 0, >0 for two valid versions; 0 only for the same text. Exported for tests. */
 int version_compare(struct bytes a, struct bytes b);
+/* Returns true if `version` takes precedence as the latest. Any release precedes a pre-release. */
+bool version_is_later(struct bytes version, struct bytes latest);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "proto/base/array.h"
 #include "workflow/query/scan/candidates.h"
+#include "workflow/query/scan/descendants.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/planted.h"
 
@@ -167,6 +168,17 @@ static enum pawl_error is_left(struct chase *chase, struct id128 run, bool *is_l
     return error == PAWL_E_NOT_FOUND || error == PAWL_E_CORRUPT ? PAWL_OK : error;
 }
 
+/* A failure concerns only this run, so its decision gets it. */
+static void descendants_note(struct chase *chase, struct batch_step *step)
+{
+    const struct msg_control *control = &chase->row->asked.control;
+    const struct changes rows = {.view = chase->search.view, .arena = chase->search.arena};
+    if (control_needs_descendants(control))
+        step->scan_error =
+            descendants_find(&rows, step->run, control->act == CONTROL_DELETE_WITH_CHILDREN,
+                             &chase->search.looked_at, &step->descendants);
+}
+
 /* Where no run is wanted the batch goes on without one. */
 static enum pawl_error batch_follow(struct planning *planning, struct chase *chase,
                                     struct batch_step step)
@@ -185,6 +197,7 @@ static enum pawl_error batch_follow(struct planning *planning, struct chase *cha
         if (step.attributes.size != chased.attributes.size)
             return PAWL_E_NO_MEMORY;
         TRY(is_left(chase, chased.run, &step.is_left));
+        descendants_note(chase, &step);
         TRY(step_add(planning, &step));
         step.from = step.to;
         step.at_us += step.is_left ? 0 : interval_us;
@@ -192,7 +205,7 @@ static enum pawl_error batch_follow(struct planning *planning, struct chase *cha
     if (is_found || step.is_last)
         return PAWL_OK;
     step.run = (struct id128){{0}};
-    step.attributes = bytes_of(NULL, 0);
+    step.attributes = step.descendants = bytes_of(NULL, 0);
     step.to = chase->next;
     step.is_last = chase->is_over;
     return step_add(planning, &step);

@@ -107,12 +107,23 @@ void wf_batch_pack(struct buffer *out, const struct batch *batch)
     pack_pair_unsigned(out, "refused", progress->refused_count);
     refusals_pack(out, &progress->refusals);
     time_pair_pack(out, "nextAt", progress->state == BATCH_IS_ON ? progress->due_us : 0);
+    if (!control_needs_descendants(&asked->control))
+        return;
+    pack_text(out, "children");
+    pack_bool(out, asked->control.act == CONTROL_DELETE_WITH_CHILDREN);
+    descendants_pack(out, &progress->children);
+}
+
+uint32_t wf_batch_pair_count(const struct batch *batch)
+{
+    const bool has_children = control_needs_descendants(&batch->row.asked.control);
+    return BATCH_PAIRS + (has_children ? 1 + DESCENDANTS_PAIRS : 0);
 }
 
 static enum pawl_error answer_make(struct decide *decide, const struct batch *batch)
 {
     const size_t begin = decide->scratch->size;
-    pack_map(decide->scratch, BATCH_PAIRS);
+    pack_map(decide->scratch, wf_batch_pair_count(batch));
     wf_batch_pack(decide->scratch, batch);
     TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
     return wf_request_answer_keep(decide);
@@ -208,9 +219,12 @@ static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace
     TRY(changes_put_row(&decide->changes, TABLE_BATCH, batch.key, &schema_batch_row, &batch.row,
                         true));
     TRY(wf_batch_put(decide, &batch));
-    TRY(wf_audit(decide, "batch-begun",
-                 wf_text(decide, "%s: %.*s", batch_verb(asked), (int)asked->query.size,
-                         (const char *)asked->query.data)));
+    /* Other batches record their reason in the histories. */
+    TRY(wf_audit_with_reason(decide, "batch-begun",
+                             wf_text(decide, "%s: %.*s", batch_verb(asked), (int)asked->query.size,
+                                     (const char *)asked->query.data),
+                             control_needs_descendants(&asked->control) ? asked->control.reason
+                                                                        : bytes_of(NULL, 0)));
     return answer_make(decide, &batch);
 }
 

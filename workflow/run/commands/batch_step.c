@@ -87,6 +87,8 @@ static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
         return wf_decide_if_allowed(decide, &command, run_signal, refusal_out);
     }
     command.control.run = step->run;
+    command.past.found = step->descendants;
+    command.past.error = step->scan_error;
     return wf_decide_if_allowed(decide, &command,
                                 command.control.act == CONTROL_RETRY ? run_retry : wf_control_once,
                                 refusal_out);
@@ -135,6 +137,26 @@ static struct bytes reason_take(struct decide *decide, enum pawl_error refusal)
     return reason;
 }
 
+/* Adds the children of a deleted run. The row is rewritten for each run, so it lists only a few. */
+static enum pawl_error children_count(struct decide *decide, struct descendants *all)
+{
+    enum { LISTED_MAX = 20 };
+    const struct descendants *found = decide->descendants;
+    const struct child_run *earlier = all->remaining.elements, *added = found->remaining.elements;
+    struct child_run *listed = arena_array(decide->arena, LISTED_MAX, sizeof *listed);
+    size_t count = 0;
+    if (listed == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < all->remaining.count && count < LISTED_MAX; i++)
+        listed[count++] = earlier[i];
+    for (size_t i = 0; i < found->remaining.count && count < LISTED_MAX; i++)
+        listed[count++] = added[i];
+    all->remaining = (struct list){listed, count};
+    all->remaining_count += found->remaining_count;
+    all->deleted_count += found->deleted_count;
+    return PAWL_OK;
+}
+
 static enum pawl_error run_take(struct decide *decide, struct batch *batch)
 {
     struct batch_progress *progress = &batch->progress;
@@ -153,7 +175,7 @@ static enum pawl_error run_take(struct decide *decide, struct batch *batch)
     if (refusal != PAWL_OK)
         return refusal_count(decide, progress, reason_take(decide, refusal));
     progress->done_count++;
-    return PAWL_OK;
+    return decide->descendants != NULL ? children_count(decide, &progress->children) : PAWL_OK;
 }
 
 /* Whatever was found before the batch moved, or was told to wait, comes to nothing. */

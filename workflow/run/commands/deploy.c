@@ -120,22 +120,13 @@ static enum pawl_error definition_put(struct decide *decide, const struct defini
     return wf_audit(decide, "definition-deployed", what);
 }
 
-/* A release before every pre-release, which nobody gets who does not ask for it. */
-static bool is_newer(struct bytes version, struct bytes latest)
-{
-    const bool is_release = version_is_release(version);
-    if (is_release != version_is_release(latest))
-        return is_release;
-    return version_compare(version, latest) > 0;
-}
-
 /* The newest version is the highest release, whenever it came. */
 static enum pawl_error latest_put(struct decide *decide, const struct definition *definition)
 {
     struct bytes key = key_name(decide->arena, definition->namespace_name, definition->name);
     struct bytes latest = {NULL, 0};
     enum pawl_error error = changes_get(&decide->changes, TABLE_LATEST, key, &latest);
-    if (error == PAWL_OK && !is_newer(definition->version, latest))
+    if (error == PAWL_OK && !version_is_later(definition->version, latest))
         return PAWL_OK;
     if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
         return error;

@@ -2,6 +2,7 @@
 #include "workflow/run/commands/errand.h"
 
 #include "workflow/rows/find.h"
+#include "workflow/run/control/children.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -363,6 +364,8 @@ enum pawl_error wf_errand(struct decide *decide, const struct errand *errand)
         return retry_take(decide, errand);
     case ERRAND_REPORT:
         return report_take(decide, errand);
+    case ERRAND_DELETE:
+        return wf_children_delete(decide, errand->value);
     }
     return PAWL_OK;
 }

@@ -33,6 +33,7 @@ static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
     struct run run;
     *is_out_out = false;
     TRY(ready_open(decide, ready, &run, &token));
+    TRY(wf_version_enter(decide, &run));
     WF_PLANTED("dispatch", run.row.workflow_id);
     struct step_row step = token->row.awaited;
     if (!dispatch_pick(decide->context->dispatch, decide->command->type, &decide->decision->draft,

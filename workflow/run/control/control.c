@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "workflow/rows/find.h"
-#include "workflow/run/control/forget.h"
+#include "workflow/run/control/children.h"
 #include "workflow/run/control/quarantine.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -17,7 +17,6 @@
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/state/fault.h"
-#include "workflow/run/state/retention.h"
 #include "workflow/time/time.h"
 
 static const struct act {
@@ -37,6 +36,7 @@ static const struct act {
     [CONTROL_MOVE] = {"move", wf_move, 0, FAILED_GOES_ON},
     [CONTROL_MIGRATE] = {"migrate", wf_migrate, 0, FAILED_STAYS},
     [CONTROL_GIVE_UP] = {"give up", wf_give_up, 0, FAILED_REFUSED},
+    [CONTROL_DELETE_WITH_CHILDREN] = {"delete", NULL, RUN_FORGOTTEN, FAILED_REFUSED},
 };
 
 static enum pawl_error control_check(struct decide *decide)
@@ -151,7 +151,7 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     const bool has_children = run->told_count > 0;
     const uint32_t unpaused = unpaused_count(decide, run);
     pack_map(out, 5u + has_variables + has_input + has_version + has_mapping + has_children +
-                      (unpaused > 0));
+                      (unpaused > 0) + (decide->descendants != NULL ? DESCENDANTS_PAIRS : 0u));
     pack_pair_id(out, "run", run->id);
     pack_pair_string(out, "workflowId", run->row.workflow_id);
     pack_text(out, "status");
@@ -166,6 +166,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
         pack_pair_unsigned(out, "children", run->told_count);
     if (unpaused > 0)
         unpaused_pack(out, run, unpaused);
+    if (decide->descendants != NULL)
+        descendants_pack(out, decide->descendants);
     if (has_variables)
         setting_pack(out, "variables", &run->variables_set);
     if (has_input)
@@ -213,10 +215,9 @@ static enum pawl_error run_delete(struct decide *decide, struct run *run)
     if (is_needed)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "its parent workflow may still compensate it; delete the parent first");
-    TRY(wf_audit(decide, "workflow-deleted", run->row.workflow_id)); /* its history goes with it */
-    TRY(wf_run_forget(decide, run->id, &run->row));
-    TRY(wf_header_put(decide, run->id, &run->row, false));
-    return wf_expiry_put(decide, run->id, decide->context->now_us);
+    TRY(wf_audit_with_reason(decide, "workflow-deleted", run->row.workflow_id,
+                             decide->command->control.reason)); /* its history goes with it */
+    return wf_run_delete(decide, run);
 }
 
 bool wf_has_fault(const struct run *run)
@@ -318,8 +319,10 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
                                   .by = wf_asker(decide, control->by),
                                   .session = decide->command->session,
                                   .detail = control->reason};
-    if (control->act == CONTROL_DELETE)
+    if (act->ends_as == RUN_FORGOTTEN)
         return run_delete(decide, run);
+    if (control->act == CONTROL_TERMINATE || control->act == CONTROL_PAUSE)
+        TRY(wf_quarantine_with_version(decide, run));
     if (run->row.is_quarantined)
         return wf_quarantine_control(decide, run, &event);
     const bool has_failed = run->row.status == RUN_FAULTED && run->failed.count > 0;

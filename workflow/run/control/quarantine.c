@@ -1,5 +1,6 @@
 #include "workflow/run/control/quarantine.h"
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/parked.h"
 #include "workflow/run/decision/decision.h"
@@ -46,13 +47,13 @@ static enum pawl_error step_hold(struct decide *decide, struct run *run, struct 
     return wf_step_put(decide, run, token, &step);
 }
 
-static enum pawl_error run_quarantine(struct decide *decide, struct run *run)
+static enum pawl_error run_quarantine(struct decide *decide, struct run *run, const char *cause)
 {
     struct token whole_run = {.frame_count = 0}; /* the incident belongs to no single token */
     const struct bytes detail = wf_text(decide,
                                         "the run is quarantined because of a defect in pawl (%s); "
                                         "retry the run to lift the quarantine, or terminate it",
-                                        decide->context->defect->cause);
+                                        cause);
     if (detail.data == NULL)
         return PAWL_E_NO_MEMORY;
     for (struct token *token = run->tokens; token != NULL; token = token->next)
@@ -113,10 +114,18 @@ enum pawl_error wf_quarantine(struct decide *decide)
     if (run.row.is_quarantined && !is_parkable(decide->command))
         return obsolete_if(decide, incident.raised_us + CLOCK_LAG_US >= defect->at_us);
     if (!run.row.is_quarantined)
-        TRY(run_quarantine(decide, &run));
+        TRY(run_quarantine(decide, &run, defect->cause));
     if (is_parkable(decide->command))
         TRY(wf_timer_park(decide, &run));
     return wf_run_finish(decide, &run);
+}
+
+enum pawl_error wf_quarantine_with_version(struct decide *decide, struct run *run)
+{
+    if (run->row.is_quarantined || !run_status_is_open(run->row.status) ||
+        decide->context->level < LEVEL_QUARANTINE || !wf_version_is_quarantined(decide, &run->row))
+        return PAWL_OK;
+    return run_quarantine(decide, run, QUARANTINED_VERSION_CAUSE);
 }
 
 enum pawl_error wf_quarantine_defer(struct decide *decide)

@@ -19,6 +19,8 @@
  * decision->is_defect_obsolete and writes nothing if the run was quarantined, lifted or finished
  * after the defect. Returns PAWL_E_INTERNAL if the run cannot be quarantined. */
 MUST_USE enum pawl_error wf_quarantine(struct decide *decide);
+/* Quarantines an open run if its definition version is quarantined. The caller writes the run. */
+MUST_USE enum pawl_error wf_quarantine_with_version(struct decide *decide, struct run *run);
 /* Concludes a decision that stopped at the run decide->quarantined: parks a timer, and rejects any
  * other command with PAWL_E_WAITS_FOR_PERSON. */
 MUST_USE enum pawl_error wf_quarantine_defer(struct decide *decide);

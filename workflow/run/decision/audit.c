@@ -19,6 +19,12 @@ enum pawl_error wf_audit_put(struct decide *decide, const struct audit_row *row)
 
 enum pawl_error wf_audit(struct decide *decide, const char *act, struct bytes detail)
 {
+    return wf_audit_with_reason(decide, act, detail, bytes_of(NULL, 0));
+}
+
+enum pawl_error wf_audit_with_reason(struct decide *decide, const char *act, struct bytes detail,
+                                     struct bytes reason)
+{
     const struct credential_row *by = decide->context->by;
     if (by == NULL)
         return PAWL_OK;
@@ -26,5 +32,6 @@ enum pawl_error wf_audit(struct decide *decide, const char *act, struct bytes de
                                                     .by = by->name,
                                                     .key = decide->context->by_key,
                                                     .act = bytes_string(act),
-                                                    .detail = detail});
+                                                    .detail = detail,
+                                                    .reason = reason});
 }

@@ -6,6 +6,8 @@
 
 /* What this command does is on record, with who asks for it; nothing when it is the replica. */
 MUST_USE enum pawl_error wf_audit(struct decide *decide, const char *act, struct bytes detail);
+MUST_USE enum pawl_error wf_audit_with_reason(struct decide *decide, const char *act,
+                                              struct bytes detail, struct bytes reason);
 MUST_USE enum pawl_error wf_audit_put(struct decide *decide, const struct audit_row *row);
 
 #endif

@@ -49,6 +49,7 @@ enum command_kind {
     CMD_BATCH_STEP,   /* internal: it comes to the next of them */
     CMD_QUOTA,        /* what a namespace may use */
     CMD_CENSUS,       /* internal: what some of its runs use that are older than that */
+    CMD_UNDEPLOY,     /* deletes a definition version */
 };
 
 struct command {
@@ -57,7 +58,7 @@ struct command {
     struct id128 request; /* mutating requests of clients */
     struct id128 alias;   /* a second ID under which the answer is kept; optional */
     struct id128 session; /* whose request this is; none: internal */
-    struct {              /* CMD_CONTROL, FORK: what a reader has answered (query/scan/past.c) */
+    struct {              /* CMD_CONTROL, FORK and DELETE: what a reader has answered */
         uint32_t error;   /* enum pawl_error */
         struct bytes detail, found;
     } past;
@@ -97,6 +98,7 @@ struct command {
         struct ended ended;
         struct msg_quota quota;
         struct census_range census;
+        struct undeploy undeploy;
     };
 };
 
@@ -106,6 +108,15 @@ struct defect {
     uint64_t at_us;
     const char *cause;
 };
+
+/* Definition versions that have crashed nodes repeatedly, and that no decision evaluates. */
+struct quarantined_versions {
+    const uint64_t *sums; /* wf_version_sum */
+    size_t count;
+    bool aborts; /* reaching one sets decision.has_reached_quarantine instead of a rejection */
+};
+
+#define QUARANTINED_VERSION_CAUSE "its definition version has crashed nodes repeatedly"
 
 struct command_context {
     uint64_t now_us; /* cluster clock, microseconds since 1970 UTC */
@@ -125,6 +136,9 @@ struct command_context {
     uint64_t overtaken_us;
     struct id128 *run_at_work;   /* receives the run to blame for a defect; may be NULL */
     const struct defect *defect; /* not NULL: quarantine its run instead of deciding the command */
+    struct msg_definition *version_at_work;         /* like run_at_work */
+    const struct quarantined_versions *quarantined; /* NULL: none */
+    bool is_scan_current; /* CMD_UNDEPLOY: no entry since its scan concerns the version */
 };
 
 struct decision_handout {
@@ -172,6 +186,7 @@ struct decision {
     bool is_plain;           /* the type is (dispatch.h) */
     bool has_quarantined;    /* context.defect: its run was quarantined by this decision */
     bool is_defect_obsolete; /* context.defect: nothing was decided; decide without it */
+    bool has_reached_quarantine; /* context.quarantined: nothing was decided */
     size_t opened_count;     /* circuit breakers that it has opened */
     struct dispatch_draft draft;
 };

@@ -54,8 +54,10 @@ struct decide {
     uint32_t event_count;  /* that were given a number */
     uint32_t fence_count;  /* drawn for hand-outs, also those that were taken back */
     size_t handout_capacity, release_capacity, readied_capacity, closed_capacity;
-    struct bytes unbounded;   /* a namespace that was found to have no quota */
-    struct id128 quarantined; /* the run at whose quarantine the decision stopped, if any */
+    struct bytes unbounded;      /* a namespace that was found to have no quota */
+    struct id128 quarantined;    /* the run at whose quarantine the decision stopped, if any */
+    bool is_version_quarantined; /* the decision stopped at one */
+    const struct descendants *descendants; /* of the run that it deletes; NULL: there are none */
     struct fault fault;
 };
 

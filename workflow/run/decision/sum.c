@@ -31,3 +31,8 @@ void wf_event_sum(struct bytes event, uint64_t sum_out[2])
     for (uint64_t i = 0; i < 2; i++)
         sum_out[i] = wf_sum(wf_sum(i + 1, parts[0]), parts[1]);
 }
+
+uint64_t wf_version_sum(const struct msg_definition *version)
+{
+    return wf_sum(wf_sum(wf_sum(0, version->namespace_name), version->name), version->version) | 1;
+}

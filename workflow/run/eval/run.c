@@ -1,10 +1,12 @@
 #include "workflow/run/eval/run.h"
 
 #include "proto/messages/peer_messages.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/quota.h"
+#include "workflow/run/decision/sum.h"
 #include "workflow/run/eval/attributes.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/heavy.h"
@@ -88,12 +90,53 @@ enum pawl_error wf_version_get(struct decide *decide, const struct run_row *row,
                      (int)row->version.size, (const char *)row->version.data);
 }
 
+static struct msg_definition version_of(const struct run_row *row)
+{
+    return (struct msg_definition){row->namespace_name, row->definition, row->version};
+}
+
+bool wf_version_is_quarantined(const struct decide *decide, const struct run_row *row)
+{
+    const struct quarantined_versions *quarantined = decide->context->quarantined;
+    const struct msg_definition version = version_of(row);
+    for (size_t i = 0; quarantined != NULL && i < quarantined->count; i++)
+        if (quarantined->sums[i] == wf_version_sum(&version))
+            return true;
+    return false;
+}
+
+/* An operator can still migrate a run to another version. */
+static enum pawl_error version_screen(struct decide *decide, const struct run *run)
+{
+    const struct command *command = decide->command;
+    if (!wf_version_is_quarantined(decide, &run->row) ||
+        (command->kind == CMD_CONTROL && command->control.act == CONTROL_MIGRATE))
+        return PAWL_OK;
+    decide->is_version_quarantined = decide->context->quarantined->aborts;
+    if (decide->is_version_quarantined)
+        return PAWL_E_NOT_LOADED; /* no caller handles this error; wf_decide concludes */
+    return diag_fail(
+        &decide->decision->diag, PAWL_E_INTERNAL,
+        "version %.*s of '%.*s' is quarantined after repeated crashes; the request "
+        "was not applied; use another version, or have an operator unblock the cluster",
+        TEXT_OF(run->row.version), TEXT_OF(run->row.definition));
+}
+
+enum pawl_error wf_version_enter(struct decide *decide, const struct run *run)
+{
+    const struct command_context *context = decide->context;
+    if (context->version_at_work != NULL)
+        *context->version_at_work = version_of(&run->row);
+    return context->quarantined != NULL ? version_screen(decide, run) : PAWL_OK;
+}
+
 enum pawl_error wf_run_define(struct decide *decide, struct run *run)
 {
     if (run->row.is_quarantined) { /* no caller handles this error; wf_decide concludes */
         decide->quarantined = run->id;
         return PAWL_E_NOT_LOADED;
     }
+    TRY(wf_version_enter(decide, run));
     TRY(wf_version_get(decide, &run->row, &run->definition));
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         for (uint32_t i = 0; i < token->frame_count; i++)

@@ -67,6 +67,11 @@ MUST_USE enum pawl_error wf_run_load(struct decide *decide, struct id128 id, str
  * says so. */
 MUST_USE enum pawl_error wf_version_get(struct decide *decide, const struct run_row *row,
                                         const struct definition **definition_out);
+/* Returns true if the run's version is among context->quarantined. */
+bool wf_version_is_quarantined(const struct decide *decide, const struct run_row *row);
+/* Blames the run's version for a crash from here on, or stops the decision if the version is
+ * quarantined. wf_run_define calls this. */
+MUST_USE enum pawl_error wf_version_enter(struct decide *decide, const struct run *run);
 /* The run as it is loaded, with its definition. */
 MUST_USE enum pawl_error wf_run_define(struct decide *decide, struct run *run);
 /* Its tokens, from its header. */

@@ -1,0 +1,24 @@
+/* Forks and deletions need rows that only the store has. The store is scanned first (reads.h), and
+ * they are then decided like any other command. */
+#ifndef PAWL_NODE_REPLICA_ADMIN_SCANNED_COMMANDS_H
+#define PAWL_NODE_REPLICA_ADMIN_SCANNED_COMMANDS_H
+
+#include "node/replica/sessions/types.h"
+#include "workflow/engine.h"
+
+struct partition;
+
+static inline bool scanned_commands_include(const struct command *command)
+{
+    return command->kind == CMD_UNDEPLOY ||
+           (command->kind == CMD_CONTROL &&
+            (command->control.act == CONTROL_FORK || control_needs_descendants(&command->control)));
+}
+
+/* Starts the scan for `command`, which was decoded from `request`. */
+void scanned_commands_take(struct partition *partition, const struct msg_request *request,
+                           const struct command *command, struct origin origin);
+/* Decides the commands whose scan is complete. */
+void scanned_commands_due(struct partition *partition);
+
+#endif

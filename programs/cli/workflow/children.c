@@ -1,0 +1,42 @@
+#include "programs/cli/workflow/children.h"
+
+#include <stdio.h>
+
+#include "programs/common/shell/session.h"
+#include "proto/value/value.h"
+
+enum pawl_act delete_operation(const struct arguments *arguments)
+{
+    return arguments->values[OPTION_CHILDREN] != NULL ? PAWL_ACT_DELETE_WITH_CHILDREN
+                                                      : PAWL_ACT_DELETE;
+}
+
+static long long count_of(struct bytes answer, const char *key)
+{
+    int64_t count = 0;
+    (void)value_integer(value_map_part(answer, bytes_string(key)), &count);
+    return count;
+}
+
+void deleted_children_print(struct bytes answer)
+{
+    static const struct column columns[] = {{"NAMESPACE", "namespace"},
+                                            {"WORKFLOW", "workflowId"},
+                                            {"STATUS", "status"},
+                                            {"RUN", "run"},
+                                            {0}};
+    const long long deleted = count_of(answer, "deletedChildCount");
+    const long long remaining = count_of(answer, "remainingChildCount");
+    const struct bytes listed = value_map_part(answer, BYTES_LITERAL("remainingChildren"));
+    struct value_cursor cursor = value_cursor_of(listed);
+    struct value_head head;
+    if (deleted > 0)
+        printf("%lld child workflow%s deleted as well\n", deleted, deleted == 1 ? " is" : "s are");
+    if (remaining == 0 || value_next(&cursor, &head) != PAWL_OK)
+        return;
+    printf("%lld child workflow%s; to delete a finished one: pawl wf delete RUN --children\n",
+           remaining, remaining == 1 ? " remains" : "s remain");
+    table_print(listed, columns);
+    if (remaining > head.count)
+        printf("and %lld more\n", remaining - head.count);
+}

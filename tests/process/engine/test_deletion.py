@@ -1,0 +1,193 @@
+"""Deleting definition versions and workflows with children, and what stays on disk."""
+import pathlib
+import uuid
+
+from cluster import wait_until
+from gateway import Gateway, token_of
+
+DONE = 'do: [done: {set: {text: %s}}]'
+IDLE = 'do: [idle: {wait: P1D}]'
+
+
+def deploy(test, name, body, version='1.0.0', namespace='default', pawl='{}'):
+    head = (f"{{dsl: '1.0.3', namespace: {namespace}, name: {name}, version: '{version}', "
+            f'metadata: {{pawl: {pawl}}}}}')
+    test.pawl_ok('def', 'deploy', test.write('definition.yaml', f'document: {head}\n{body}\n'))
+
+
+def child(name, version='1.0.0', namespace='default', wait='true'):
+    return (f'{name}: {{run: {{await: {wait}, workflow: '
+            f"{{namespace: {namespace}, name: {name}, version: '{version}'}}}}}}")
+
+
+def finish(test, definition, workflow, *options):
+    return test.pawl_ok('wf', 'start', definition, '--id', workflow, '--wait', *options).out
+
+
+def assert_kept(test, version, reason):
+    outcome = test.pawl('def', 'delete', version)
+    assert 'PAWL_CONFLICT' in outcome.err and reason in outcome.err, outcome
+    test.pawl_ok('def', 'show', version)
+
+
+def audit(test, operation):
+    return [record for record in test.pawl_ok('-o', 'json', 'audit').json['acts']
+            if record['act'] == operation]
+
+
+def case_only_unused_versions_are_deleted(test):
+    test.cluster(1).form()
+    for version in ('1.0.0', '1.1.0', '1.10.0', '2.0.0-rc.1'):
+        deploy(test, 'job', IDLE, version)
+    assert test.pawl('def', 'delete', 'job').code == 2
+    assert test.pawl('def', 'delete', 'job@9.0.0').code == 3
+    test.pawl_ok('wf', 'start', 'job', '--version', '1.0.0', '--id', 'one')
+    test.pawl_ok('wf', 'migrate', 'one', '--to', '1.1.0')
+    test.pawl_ok('wf', 'terminate', 'one')
+    assert_kept(test, 'job@1.0.0', 'has used it')
+    assert_kept(test, 'job@1.1.0', 'has used it')
+    test.pawl_ok('wf', 'delete', 'one')
+
+    request = ('--request', str(uuid.uuid4()))
+    for _ in range(2):
+        assert test.pawl_ok('def', 'delete', 'job@1.10.0', *request).out == (
+            'deleted default/job@1.10.0\nthe latest version is 1.1.0\n')
+    assert 'another version' in test.pawl('def', 'delete', 'job@1.1.0', *request).err
+    assert [record['detail'] for record in audit(test, 'definition-deleted')] == [
+        'default/job 1.10.0']
+
+    deploy(test, 'fixed', f'do: [{child("job")}]')
+    deploy(test, 'loose', f'do: [{child("job", "latest")}]')
+    deploy(test, 'foreign', f'do: [{child("job")}]', namespace='other')  # without consent
+    assert_kept(test, 'job@1.0.0', "version 1.0.0 of 'fixed' runs it")
+    assert 'no other version' in test.pawl_ok('def', 'delete', 'fixed@1.0.0').out
+    test.pawl_ok('def', 'delete', 'job@1.1.0')
+    assert_kept(test, 'job@1.0.0', "of 'loose' runs it")
+    test.pawl_ok('def', 'delete', 'loose@1.0.0')
+    assert 'is 2.0.0-rc.1' in test.pawl_ok('def', 'delete', 'job@1.0.0').out
+    assert 'has no release yet' in test.pawl('wf', 'start', 'job').err
+    deploy(test, 'job', f'do: [{child("job")}]', pawl='{runBy: [other]}')
+    assert_kept(test, 'job@1.0.0', "namespace 'other' runs it")
+    test.pawl_ok('def', 'delete', 'foreign@1.0.0', namespace='other')
+    test.pawl_ok('def', 'delete', 'job@1.0.0')  # although it runs itself
+
+    def limit():
+        return test.pawl_ok('-o', 'json', 'limit', 'ls').out
+
+    work = 'do: [work: {call: a.work}]'
+    deploy(test, 'timed', f'schedule: {{every: P1D}}\n{work}',
+           pawl='{limits: {a.work: {running: 17}}}')
+    assert_kept(test, 'timed@1.0.0', 'its schedule uses it')
+    deploy(test, 'timed', work, '2.0.0', pawl='{limits: {a.work: {running: 23}}}')
+    assert 'its schedule applies' in test.pawl_ok('def', 'delete', 'timed@2.0.0').out
+    assert 'timed' in test.pawl_ok('schedule', 'ls').out and '"running":17' in limit()
+    deploy(test, 'timed', work, '2.0.0', pawl='{limits: {a.work: {running: 23}}}')
+    test.pawl_ok('def', 'delete', 'timed@1.0.0')
+    test.pawl_ok('def', 'delete', 'timed@2.0.0')
+    assert 'a.work' not in limit()
+
+
+def case_every_node_runs_the_text_that_was_deployed_last(test):
+    cluster = test.cluster(3).form()
+    for text in ('old', 'new'):
+        deploy(test, 'job', DONE % text)
+        for node in cluster.nodes:
+            test.pawl_ok('cluster', 'transfer', node.name)
+            assert text in finish(test, 'job', 'one')
+            test.pawl_ok('wf', 'delete', 'one')
+        test.pawl_ok('def', 'delete', 'job@1.0.0')
+
+
+def case_children_are_listed_or_deleted(test):
+    test.cluster(1).form()
+    deploy(test, 'leaf', DONE % 'leaf')
+    deploy(test, 'kid', f'do: [{child("leaf")}]')
+    deploy(test, 'open', IDLE)
+    deploy(test, 'far', DONE % 'far', namespace='other', pawl='{runBy: [default]}')
+    tasks = [child('open', wait='false'), child('kid'), child('far', namespace='other')]
+    deploy(test, 'top', f'do: [{", ".join(tasks)}]')
+    for workflow in 'abcde':
+        finish(test, 'top', workflow)
+
+    def count(definition):
+        return int(test.pawl_ok('wf', 'count', f'definition = {definition}').out)
+
+    def statuses(answer):
+        return sorted((each['namespace'], each.get('status', ''))
+                      for each in answer['remainingChildren'])
+
+    left = [('default', 'waiting'), ('other', '')]
+    preview = test.pawl_ok('wf', 'delete', 'a', '--children', '--dry-run').out
+    assert '2 child workflows are deleted as well\n2 child workflows remain' in preview
+    listed = test.pawl_ok('-o', 'json', 'wf', 'delete', 'a', '--reason', 'asked for').json
+    assert statuses(listed) == [('default', 'completed'), *left] and count('leaf') == 5
+    assert audit(test, 'workflow-deleted')[0]['reason'] == 'asked for'
+    assert 'asked for' in test.pawl_ok('audit').out
+    kid = next(each for each in listed['remainingChildren'] if each.get('status') == 'completed')
+    test.pawl_ok('wf', 'delete', kid['run'], '--children')
+    assert (count('kid'), count('leaf')) == (4, 4)
+
+    gateway = Gateway(test).start()
+    path = '/v1/namespaces/default/workflows/b?children=true&reason=again'
+    assert gateway.delete(path, token=token_of(test, 'reader', 'read')).status == 403
+    first, second = (gateway.delete(path, headers={'Idempotency-Key': 'k'}).json for _ in range(2))
+    assert first == second and first['deletedChildCount'] == 2 and statuses(first) == left
+    assert gateway.get('/v1/audit').json['records'][1]['reason'] == 'again'
+    assert (count('kid'), count('leaf'), count('open')) == (3, 3, 5)
+    batches = '/v1/namespaces/default/batches'
+    assert gateway.post(batches, {'operation': 'pause', 'query': 'id = c',
+                                  'children': True}).status == 400
+
+    def run_batch(workflow, **more):
+        batch = gateway.post(batches, {'operation': 'delete', 'query': f'id = {workflow}', **more})
+        path = f'{batches}/{batch.json["batchId"]}'
+        wait_until('the batch', lambda: gateway.get(path).json['state'] == 'completed')
+        return gateway.get(path).json
+
+    plain = run_batch('c', reason='old')
+    assert (plain['deletedChildCount'], plain['remainingChildCount']) == (0, 3)
+    assert '3 child workflows remain' in test.pawl_ok('batch', 'show', plain['batchId']).out
+    assert audit(test, 'batch-begun')[0]['reason'] == 'old'
+    whole = run_batch('d', children=True)
+    assert whole['deletedChildCount'] == 2 and statuses(whole) == left
+    assert (count('kid'), count('leaf')) == (2, 2)
+
+    test.pawl_ok('retention', 'set', '10s', '--definition', 'top')
+    wait_until('the retention', lambda: count('top') == 0)
+    assert (count('kid'), count('leaf')) == (2, 2)
+
+
+def case_what_stays_after_an_erasure(test):
+    """Follows docs/guides/erasure.md."""
+    node = test.cluster(1).form().nodes[0]
+    secret = 'ada.lovelace@example.com'
+    deploy(test, 'mail', DONE % "'${ .email }'")
+    deploy(test, 'signup', f'do: [{child("mail")}]',
+           pawl="{attributes: {customer: '${ .customer }'}}")
+    finish(test, 'signup', 'one', '-i', f'{{"customer": 4711, "email": "{secret}"}}')
+    backups = (test.path(f'{number}.pawl') for number in range(10000))
+
+    def holds(path):
+        path = pathlib.Path(path)
+        return any(secret.encode() in file.read_bytes()
+                   for file in [path, *path.rglob('*')] if file.is_file())
+
+    def restored():
+        node.flush()
+        backup = next(backups)
+        test.pawl_ok('backup', 'create', backup)
+        test.pawl_ok('backup', 'restore', backup, '--data', f'{backup}.data')
+        return f'{backup}.data'
+
+    assert holds(restored())
+    test.pawl_ok('batch', 'cancel', '--query',
+                 'customer = 4711 and status in (running, waiting, paused)', '--yes')
+    test.pawl_ok('batch', 'delete', '--query', 'customer = 4711', '--children', '--yes')
+    wait_until('the deletion', lambda: test.pawl_ok('wf', 'count').out.strip() == '0')
+    wait_until('a backup without the data', lambda: not holds(restored()), every_s=0.5)
+    assert secret not in test.pawl_ok('-o', 'json', 'events').out
+    assert 'customer = 4711' in test.pawl_ok('audit').out
+    assert 'customer = 4711' in test.pawl_ok('batch', 'ls').out
+    test.pawl_ok('node', 'compact', node.name)
+    wait_until('the defragmentation', lambda: 'defragmented' in node.said())
+    assert not holds(node.path('store', 'data.mdb'))
