@@ -260,7 +260,8 @@ static void take_command(struct replica *replica, const struct msg_request *requ
     enum pawl_error error = command_decode(replica, request, connection, &command);
     if (error == PAWL_OK && id128_is_none(request->request))
         error = PAWL_E_INVALID;
-    const bool is_work = request_rule(request->kind)->verb != VERB_ADMIN;
+    const bool is_work =
+        request_rule(request->kind)->verb != VERB_ADMIN && request->kind != REQUEST_RECEIPT;
     if (error == PAWL_OK && is_work && !replica->partition.members.latest.is.is_formed)
         answer_unformed(replica, origin);
     else if (error != PAWL_OK)

@@ -54,6 +54,9 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
     case REQUEST_BATCH:
         out->kind = CMD_BATCH;
         return codec_decode(&schema_batch, request->body, arena, &out->batch, NULL);
+    case REQUEST_RECEIPT:
+        out->kind = CMD_RECEIPT;
+        return codec_decode(&schema_receipt, request->body, arena, &out->receipt, NULL);
     case REQUEST_QUOTA:
         out->kind = CMD_QUOTA;
         return codec_decode(&schema_quota, request->body, arena, &out->quota, NULL);
@@ -96,6 +99,8 @@ uint32_t command_level(const struct command *command)
         return LEVEL_LIMITS;
     if (command->kind == CMD_BATCH)
         return LEVEL_BATCHES;
+    if (command->kind == CMD_RECEIPT)
+        return LEVEL_RECEIPTS;
     if (command->kind == CMD_QUOTA)
         return LEVEL_QUOTAS;
     return command->kind == CMD_RETAIN ? 2 : 0;

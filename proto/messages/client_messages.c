@@ -339,6 +339,14 @@ static const struct field quota_fields[] = {
 };
 const struct schema schema_quota = SCHEMA("quota", struct msg_quota, quota_fields);
 
+static const struct field receipt_fields[] = {
+    FIELD(struct msg_receipt, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_receipt, answer, 2, FIELD_VALUE, .max = RECEIPT_BYTES_MAX,
+          .meaning = "stored unless the request has one; absent: only look it up"),
+};
+const struct schema schema_receipt = SCHEMA("receipt", struct msg_receipt, receipt_fields);
+
 static const struct field batch_fields[] = {
     FIELD(struct msg_batch, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "empty: default; of BATCHES: all"),
@@ -566,15 +574,13 @@ static const struct field goodbye_fields[] = {
 const struct schema schema_goodbye = SCHEMA("goodbye", struct msg_goodbye, goodbye_fields);
 
 const struct schema *const client_schemas[] = {
-    &schema_fence,     &schema_hello,     &schema_workers,    &schema_incidents,
-    &schema_events,    &schema_member,    &schema_welcome,    &schema_leader,
-    &schema_attach,    &schema_attached,  &schema_request,    &schema_cancel,
-    &schema_response,  &schema_start,     &schema_fault,      &schema_report,
-    &schema_deploy,    &schema_target,    &schema_list,       &schema_definition,
-    &schema_init,      &schema_join_at,   &schema_members,    &schema_transfer,
-    &schema_drain,     &schema_backup,    &schema_handout,    &schema_handouts,
-    &schema_withdrawn, &schema_heartbeat, &schema_goodbye,    &schema_control,
-    &schema_retention, &schema_right,     &schema_credential, &schema_revoke,
-    &schema_compact,   &schema_status,    &schema_publish,    &schema_schedule,
-    &schema_limit_act, &schema_batch,     &schema_quota,      NULL,
+    &schema_fence,     &schema_hello,   &schema_workers,   &schema_incidents, &schema_events,
+    &schema_member,    &schema_welcome, &schema_leader,    &schema_attach,    &schema_attached,
+    &schema_request,   &schema_cancel,  &schema_response,  &schema_start,     &schema_fault,
+    &schema_report,    &schema_deploy,  &schema_target,    &schema_list,      &schema_definition,
+    &schema_init,      &schema_join_at, &schema_members,   &schema_transfer,  &schema_drain,
+    &schema_backup,    &schema_handout, &schema_handouts,  &schema_withdrawn, &schema_heartbeat,
+    &schema_goodbye,   &schema_control, &schema_retention, &schema_right,     &schema_credential,
+    &schema_revoke,    &schema_compact, &schema_status,    &schema_publish,   &schema_schedule,
+    &schema_limit_act, &schema_batch,   &schema_quota,     &schema_receipt,   NULL,
 };

@@ -310,6 +310,14 @@ struct msg_quota {
     struct bytes document; /* value; empty: it has no quota any more */
 };
 
+/* Stores the answer to an operation that is no command under the request's ID, for the retry
+ * horizon. An answer that is already stored stays, and is returned instead. */
+enum { RECEIPT_BYTES_MAX = 256 << 10 };
+struct msg_receipt {
+    struct bytes namespace_name; /* in which the caller needs the permission */
+    struct bytes answer;         /* value; empty: only look it up */
+};
+
 /* One thing that is asked of many runs, one after the other. */
 enum batch_act {
     BATCH_BEGIN = 1,
@@ -469,7 +477,7 @@ extern const struct schema schema_fence, schema_hello, schema_member, schema_wel
     schema_limit_act, schema_batch, schema_credential, schema_revoke, schema_compact, schema_status,
     schema_members, schema_transfer, schema_drain, schema_backup, schema_handout, schema_handouts,
     schema_withdrawn, schema_workers, schema_incidents, schema_events, schema_heartbeat,
-    schema_goodbye, schema_quota, schema_cancel;
+    schema_goodbye, schema_quota, schema_cancel, schema_receipt;
 
 /* Every schema of client and peer messages, NULL at the end; for the reference page and for tests.
  */

@@ -20,6 +20,7 @@
     X(DECIDED, DEPLOY, 3, &schema_deploy, TIMED, DEPLOY)     /* {namespace, name, version, ..} */  \
     X(DECIDED, CONTROL, 20, &schema_control, TIMED, CONTROL) /* {run, workflowId, status, ..} */   \
     X(DECIDED, UNDEPLOY, 34, &schema_definition, TIMED, DEPLOY)  /* {name, version, latest, ..} */ \
+    X(DECIDED, RECEIPT, 35, &schema_receipt, TIMED, CONTROL)     /* the stored answer, or null */  \
     X(DECIDED, CREDENTIAL, 21, &schema_credential, TIMED, ADMIN) /* {name, expiresAt} */           \
     X(DECIDED, REVOKE, 22, &schema_revoke, TIMED, ADMIN)         /* {name} */                      \
     X(DECIDED, RETENTION_SET, 30, &schema_retention, TIMED,                                        \

@@ -6,6 +6,7 @@ import re
 import pytest
 
 from cluster import SHIPPED, SUPPORT, Failed, wait_until
+from gateway import Gateway
 from releases import RELEASES
 from shop import SERVICES, Shop
 
@@ -54,6 +55,15 @@ def _restart_with(node, release, kill=False):
         node.stop()
     node.pawld = release.pawld
     node.start()
+
+
+def case_older_nodes_serve_operations_that_have_a_key(test, old, new):
+    _begin(test, old, new, 1)
+    gateway = Gateway(test).start()
+    for path, body in (('cluster/members', {'voters': 1}), ('cluster/transfer', {'node': 'n1'}),
+                       ('nodes/n1/resume', None)):
+        response = gateway.post(f'/v1/{path}', body, headers={'Idempotency-Key': 'k'})
+        assert response.status == 200, response
 
 
 def case_node_by_node(test, old, new):

@@ -4,17 +4,20 @@ import hashlib
 import json
 import uuid
 
+import pytest
+
+from cluster import wait_until
 from contract import Api
+from gateway import Gateway, token_of
 from serving import SHOP, check_problem, open_shop, start
 
 HEAD = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '%s'}\n"
 TASKS = 'do: [first: {call: a.first}, second: {call: a.second}]\n'
 DATA = {'b': [1, {'y': 'é', 'x': None}], 'a': 2}
 EVENT = {'type': 'ping', 'data': DATA}
-# These change no stored data, or set a state that a repetition sets again.
-WITHOUT_KEY = {'logIn', 'logOut', 'changeMembers', 'transferLeadership', 'unblockCluster',
-               'drainNode', 'resumeNode', 'defragmentNode', 'drainWorker', 'resumeWorker',
-               'pollSteps', 'reportSteps', 'leaveWorker'}
+# These change no stored data, or have a sequence number or a fence.
+WITHOUT_KEY = {'logIn', 'logOut', 'pollSteps', 'reportSteps', 'leaveWorker'}
+IN_A_CLUSTER = {'drainNode', 'transferLeadership'}  # need several nodes
 
 
 def respelled(value):
@@ -87,6 +90,23 @@ def repeat_on_workflows(repeat, api, by):
     on_new('delete_', prepare=lambda run: api.terminateRun(run=run))
 
 
+def repeat_administration(repeat, api):
+    node, worker = {'node': api.getCluster()['leader']}, str(uuid.uuid4())
+    api.pollSteps({'sequence': 1, 'types': ['no.such'], 'slots': 1, 'waitMs': 0}, workerId=worker)
+    for kind, where, observe in (
+            ('Node', node, lambda: api.getNode(**node)['drained']),
+            ('Worker', {'worker': worker},
+             lambda: api.listWorkers(worker=worker)['workers'][0]['state'])):
+        for one, other in (('drain', 'resume'), ('resume', 'drain')):
+            if (one, kind) != ('drain', 'Node'):  # the only voter remains the leader
+                repeat(one + kind, None, lambda name=other + kind, w=where: api.request(name, **w),
+                       observe, **where)
+    api.resumeNode(**node)
+    repeat('defragmentNode', **node)
+    repeat('unblockCluster')
+    repeat('changeMembers', {'voters': 1})
+
+
 def test_every_change_is_applied_once(test):
     repeat = Retrier(test)
     api = repeat.api
@@ -146,9 +166,67 @@ def test_every_change_is_applied_once(test):
     api.deploy(HEAD % ('unused', '1.0.0') + TASKS)
     repeat('deleteDefinitionVersion', name='unused', version='1.0.0')
 
+    repeat_administration(repeat, api)
+
     changes = {each.id for each in api.document.operations.values()
                if each.method != 'GET' and each.spec['tags'] != ['authoring']}
-    assert changes - WITHOUT_KEY == repeat.repeated
+    assert changes - WITHOUT_KEY - IN_A_CLUSTER == repeat.repeated
+
+
+def test_retries_of_cluster_operations_on_another_gateway(test):
+    cluster = test.cluster(3).form()
+    api, other = (Api(Gateway(test).start()) for _ in range(2))
+
+    def keyed(key):
+        return {'headers': {'Idempotency-Key': key}}
+
+    def leadership():
+        status = api.getNode(node=api.getCluster()['leader'])
+        return status['name'], status['term']
+
+    def interrupt(operation, body, key):
+        """Kills the gateway after the operation has taken effect, before it has a receipt."""
+        test.failpoints.exit_at('before-receipt')
+        with pytest.raises(ConnectionError):
+            other.request(operation, body, **keyed(key))
+        other.gateway.wait()
+        other.gateway.start()
+
+    first = api.transferLeadership({}, **keyed('a'))
+    interrupt('transferLeadership', {}, 'b')
+    moved = leadership()
+    assert moved[0] != first['leader']
+    assert api.transferLeadership({}, **keyed('"b"'))['leader'] == moved[0]
+    assert other.transferLeadership({}, **keyed('a')) == first
+    assert leadership() == moved
+    control = token_of(test, 'operator', 'control')
+    assert 'admin' in api.transferLeadership({}, **keyed('a'), token=control, status=403)['detail']
+
+    leader = next(node for node in cluster.nodes if node.name == moved[0])
+    follower, third = (node for node in cluster.nodes if node is not leader)
+    drained = api.drainNode(node=follower.name, **keyed('a'))
+    api.resumeNode(node=follower.name)
+    assert other.drainNode(node=follower.name, **keyed('a')) == drained
+    assert not follower.status()['drained']
+
+    for node in (leader, third):
+        node.kill()
+    wait_until('the loss of the leader', lambda: api.request('getCluster').json.get('leader', 1)
+               is None)
+    assert api.drainNode(node=follower.name, **keyed('without a leader'))['drained']
+    for node in (leader, third):
+        node.start()
+    wait_until('a healthy cluster', lambda: api.getCluster()['failureTolerance'] == 1)
+
+    # The leader is among the removed nodes, so it first transfers the leadership.
+    api.resumeNode(node=follower.name)
+    removal = {'remove': [leader.name, third.name], 'voters': 1}
+    interrupt('changeMembers', removal, 'c')
+    members = api.changeMembers(respelled(removal), **keyed('"c"'))
+    assert [member['name'] for member in members['members']] == [follower.name]
+    api.changeMembers({'voters': 1})
+    assert other.changeMembers(removal, **keyed('c')) == members
+    api.changeMembers(removal, **keyed('d'), status=404)
 
 
 def test_other_content_under_a_known_key(test):

@@ -266,14 +266,15 @@ static enum pawl_error change(struct partition *partition, const struct msg_requ
     struct msg_members members;
     TRY(codec_decode(&schema_members, request->body, &partition->replica->turn_arena, &members,
                      diag));
-    if (!id128_equal(next.change, request->request)) { /* else it is asked again */
+    const struct id128 id = id128_is_none(request->alias) ? request->request : request->alias;
+    if (!id128_equal(next.change, id)) { /* else it is asked again */
         if (!is_settled(partition))
             return PAWL_E_BUSY;
         look(partition, seen);
         TRY(configuration_change(&next, &members, seen, diag));
         if (!configuration_votes(&next, partition->replica->options.node))
             return transfer_within(partition, &next, origin, diag);
-        next.change = request->request;
+        next.change = id;
         if (!note_change(partition, origin, &members))
             return PAWL_E_BUSY;
         TRY(propose(partition, &next));

@@ -15,8 +15,10 @@ paths:
       operationId: changeMembers
       tags: [cluster]
       summary: Remove nodes or change the number of voters
-      description: A change that would lose the quorum is rejected. Repeating it is harmless.
+      description: A change that would lose the quorum is rejected.
       x-permission: admin
+      parameters: &key
+        - $ref: '#/components/parameters/AnyIdempotencyKey'
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/MembersRequest'}}}
@@ -31,6 +33,7 @@ paths:
       tags: [cluster]
       summary: Transfer leadership to another node
       x-permission: admin
+      parameters: *key
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/TransferRequest'}}}
       responses:
@@ -45,6 +48,7 @@ paths:
       summary: Allow requests and background work that crashed a node to run again
       description: Quarantined runs stay quarantined until you retry or resume them.
       x-permission: admin
+      parameters: *key
       responses:
         '200':
           description: The work is unblocked on all nodes.
@@ -74,6 +78,7 @@ paths:
       tags: [cluster]
       summary: Keep a node from being the leader, before maintenance
       x-permission: admin
+      parameters: *key
       responses:
         '200':
           description: The drain state, which lasts until the node restarts.
@@ -89,6 +94,7 @@ paths:
       tags: [cluster]
       summary: Defragment a node's store to free disk space
       x-permission: admin
+      parameters: *key
       responses:
         '202':
           description: The work has started. The node's status shows when it is finished.

@@ -27,6 +27,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Namespace'
         - {<<: *worker, in: path, required: true}
+        - $ref: '#/components/parameters/AnyIdempotencyKey'
       responses: *workers
   /v1/namespaces/{namespace}/workers/{worker}/resume:
     post:

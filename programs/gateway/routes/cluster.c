@@ -1,6 +1,8 @@
 /* Cluster health, membership and node maintenance. */
+#include "client/lib/receipts.h"
 #include "programs/common/admin/members.h"
 #include "programs/common/admin/report.h"
+#include "programs/gateway/routes/once.h"
 #include "programs/gateway/routes/route.h"
 
 static void on_cluster_status(struct request *request, struct pawl_answer *answer)
@@ -23,23 +25,68 @@ void route_get_cluster(struct request *request)
     REQUEST_CALL(request, on_cluster_status, pawl_cluster_status);
 }
 
-void route_change_members(struct request *request)
+static void members_change(struct request *request)
 {
     struct pawl_members members = {
         .size = sizeof members,
         .voters = (uint32_t)request_member_integer(request->body, "voters", 0)};
     members.remove = body_texts(request, "remove", &members.remove_count);
-    REQUEST_CALL(request, request_relay, pawl_change_members, &members);
+    REQUEST_CALL(request, once_relay, pawl_change_members, &members);
+}
+
+void route_change_members(struct request *request)
+{
+    once_begin(request, ONCE_NEEDS_LEADER, members_change);
+}
+
+/* The choice of a successor has its own receipt, so that all attempts transfer to the same node. */
+static const struct call_options successor_receipt = {.id_salt = "successor"};
+
+static void on_successor_receipt(struct request *request, struct pawl_answer *answer);
+
+static void on_successor_chosen(struct request *request, struct pawl_answer *answer)
+{
+    if (request_relay_error(request, answer))
+        return;
+    request_next_call(request, &successor_receipt);
+    REQUEST_CALL(request, on_successor_receipt, receipt_ask, answer_value(answer));
+}
+
+static void on_successor_receipt(struct request *request, struct pawl_answer *answer)
+{
+    if (request_relay_error(request, answer))
+        return;
+    const char *successor = request_member_text(request, answer_value(answer), "successor");
+    if (successor == NULL)
+        REQUEST_CALL(request, on_successor_chosen, successor_ask);
+    else
+        REQUEST_CALL(request, once_relay, pawl_transfer, successor);
+}
+
+static void leadership_transfer(struct request *request)
+{
+    const char *node = body_text(request, "node");
+    if (node != NULL || !once_is_remembered(request)) {
+        REQUEST_CALL(request, once_relay, pawl_transfer, node);
+        return;
+    }
+    request_next_call(request, &successor_receipt);
+    REQUEST_CALL(request, on_successor_receipt, receipt_ask, bytes_of(NULL, 0));
 }
 
 void route_transfer_leadership(struct request *request)
 {
-    REQUEST_CALL(request, request_relay, pawl_transfer, body_text(request, "node"));
+    once_begin(request, ONCE_NEEDS_LEADER, leadership_transfer);
+}
+
+static void cluster_unblock(struct request *request)
+{
+    REQUEST_CALL(request, once_relay, pawl_unblock);
 }
 
 void route_unblock_cluster(struct request *request)
 {
-    REQUEST_CALL(request, request_relay, pawl_unblock);
+    once_begin(request, ONCE_NEEDS_LEADER, cluster_unblock);
 }
 
 /* ---- one node ---- */
@@ -87,7 +134,7 @@ static void on_node_operated(struct request *request, struct pawl_answer *answer
     if (pawl_answer_error(answer) == PAWL_E_NO_LEADER) /* the request was never sent */
         fail_unreachable(request);
     else
-        request_relay(request, answer);
+        once_relay(request, answer);
 }
 
 /* The request goes to the node itself, at the address that the cluster has for it. */
@@ -109,7 +156,12 @@ static void on_node_located(struct request *request, struct pawl_answer *answer)
                      route_action_is(request, "resume"));
 }
 
-void route_operate_node(struct request *request)
+static void node_operate(struct request *request)
 {
     REQUEST_CALL(request, on_node_located, pawl_status);
+}
+
+void route_operate_node(struct request *request)
+{
+    once_begin(request, ONCE_LEADER_OPTIONAL, node_operate);
 }

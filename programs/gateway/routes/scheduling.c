@@ -1,4 +1,5 @@
 /* What decides when work starts: schedules, workers, queues and limits. */
+#include "programs/gateway/routes/once.h"
 #include "programs/gateway/routes/route.h"
 #include "workflow/time/timestamp.h"
 
@@ -62,10 +63,15 @@ void route_list_workers(struct request *request)
     REQUEST_CALL(request, request_relay, pawl_workers, request_text(request, "worker"));
 }
 
+static void worker_drain(struct request *request)
+{
+    REQUEST_CALL(request, once_relay, pawl_worker_drain, request_text(request, "worker"),
+                 route_action_is(request, "resume"));
+}
+
 void route_drain_worker(struct request *request)
 {
-    REQUEST_CALL(request, request_relay, pawl_worker_drain, request_text(request, "worker"),
-                 route_action_is(request, "resume"));
+    once_begin(request, ONCE_NEEDS_LEADER, worker_drain);
 }
 
 void route_list_queues(struct request *request)

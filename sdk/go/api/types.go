@@ -62,11 +62,17 @@ type ControlResult struct {
 	AffectedChildren int64 `json:"affectedChildren,omitempty"`
 	// After a pause, the child workflows that keep running.
 	AwaitedChildren []ChildWorkflow `json:"awaitedChildren,omitempty"`
-	Input           *ValueChange    `json:"input,omitempty"`
+	// After deleting a run with stored children, how many were deleted with it.
+	DeletedChildCount int64        `json:"deletedChildCount,omitempty"`
+	Input             *ValueChange `json:"input,omitempty"`
 	// The number of compensations that run before the workflow finishes.
-	PendingCompensations int64          `json:"pendingCompensations"`
-	Run                  string         `json:"run"`
-	Status               WorkflowStatus `json:"status"`
+	PendingCompensations int64 `json:"pendingCompensations"`
+	// How many of its children remain.
+	RemainingChildCount int64 `json:"remainingChildCount,omitempty"`
+	// The first 1,000 of the children that remain.
+	RemainingChildren []RemainingChild `json:"remainingChildren,omitempty"`
+	Run               string           `json:"run"`
+	Status            WorkflowStatus   `json:"status"`
 	// In a dry run of a migration, the counterpart of each affected task.
 	Tasks []TaskMigration `json:"tasks,omitempty"`
 	// When the first timeout expires. Timeouts continue during a pause.
@@ -402,6 +408,15 @@ type Problem struct {
 	Type string `json:"type"`
 	// The workflow that failed or is blocked.
 	WorkflowID string `json:"workflowId,omitempty"`
+}
+
+// RemainingChild is a schema of the HTTP API. A child of a deleted run. A child in another
+// namespace has no "status".
+type RemainingChild struct {
+	Namespace  string         `json:"namespace"`
+	Run        string         `json:"run"`
+	Status     WorkflowStatus `json:"status,omitempty"`
+	WorkflowID string         `json:"workflowId"`
 }
 
 // RetryRequest is a schema of the HTTP API.

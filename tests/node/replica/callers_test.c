@@ -125,6 +125,7 @@ union body {
     struct msg_schedule schedule;
     struct msg_limit limit;
     struct msg_quota quota;
+    struct msg_receipt receipt;
     struct msg_batch batch;
     struct msg_credential credential;
     struct msg_revoke revoke;
@@ -202,6 +203,8 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.limit = {.namespace_name = space, .type = one, .act = LIMIT_PAUSE}};
     case REQUEST_QUOTA:
         return (union body){.quota = {.namespace_name = space, .document = value_empty_map}};
+    case REQUEST_RECEIPT:
+        return (union body){.receipt = {.namespace_name = space, .answer = value_empty_map}};
     case REQUEST_BATCH:
         return (union body){.batch = pausing};
     case REQUEST_BATCHES:

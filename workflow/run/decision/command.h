@@ -50,6 +50,7 @@ enum command_kind {
     CMD_QUOTA,        /* what a namespace may use */
     CMD_CENSUS,       /* internal: what some of its runs use that are older than that */
     CMD_UNDEPLOY,     /* deletes a definition version */
+    CMD_RECEIPT,      /* stores or returns the answer to an operation that is no command */
 };
 
 struct command {
@@ -99,6 +100,7 @@ struct command {
         struct msg_quota quota;
         struct census_range census;
         struct undeploy undeploy;
+        struct msg_receipt receipt;
     };
 };
 

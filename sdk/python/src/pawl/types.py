@@ -14,6 +14,13 @@ class ChildWorkflow(TypedDict):
     workflowId: str
 
 
+class RemainingChild(TypedDict):
+    namespace: str
+    workflowId: str
+    run: str
+    status: NotRequired[WorkflowStatus]
+
+
 class ValueChange(TypedDict):
     before: Any
     after: Any
@@ -33,6 +40,9 @@ class ControlResult(TypedDict):
     timeoutAt: str | None
     affectedChildren: NotRequired[int]
     awaitedChildren: NotRequired[list[ChildWorkflow]]
+    deletedChildCount: NotRequired[int]
+    remainingChildCount: NotRequired[int]
+    remainingChildren: NotRequired[list[RemainingChild]]
     version: NotRequired[str]
     variables: NotRequired[ValueChange]
     input: NotRequired[ValueChange]

@@ -1,0 +1,21 @@
+#include "client/lib/receipts.h"
+
+#include "client/lib/question.h"
+
+enum pawl_error receipt_ask(struct pawl *pawl, struct bytes answer, struct pawl_answer **answer_out,
+                            struct pawl_diag *diag)
+{
+    const struct msg_receipt message = {question_namespace(pawl), answer};
+    const struct question question = {
+        .kind = REQUEST_RECEIPT, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
+enum pawl_error successor_ask(struct pawl *pawl, struct pawl_answer **answer_out,
+                              struct pawl_diag *diag)
+{
+    const struct msg_transfer message = {.node = {NULL, 0}};
+    const struct question question = {
+        .kind = REQUEST_TRANSFER, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
