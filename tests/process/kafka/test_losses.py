@@ -170,7 +170,7 @@ def test_lost_and_unreadable_records_are_counted_and_stop_only_their_partition(t
     kafka.produce('bulky', [{'value': {'id': 'bulky', 'pad': 'x' * 900_000}}],
                   **{'compression.type': 'zstd'})
     kafka.produce('bulky', orders('after'))
-    kafka.forbid('missing')
+    kafka.hide('missing')
     rules = f'''in: [ {{ topic: expired, if: .id, event: {{}} }}, {START % 'bulky'},
                       {START % 'other'}, {START % 'missing'} ]'''
     bridge = Bridge(test, kafka, rules, **{'message.max.bytes': 100_000, 'fetch.max.bytes': 100_000,

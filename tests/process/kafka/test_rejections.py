@@ -126,9 +126,9 @@ def test_the_export_starts_at_its_cursor_and_waits_for_its_topics(test):
         more = ', { topic: audit, history: [ workflow-started ] }' * (name == 'now')
         bridge = bridges[name] = Bridge(
             test, kafka, f'out: [ {{ topic: {name}, history: [ workflow-started ] }}{more} ]', name,
-            '*/read', **REFRESH)
+            '*/read', **REFRESH, **{'topic.metadata.propagation.max.ms': 500})
         bridge.head = f'name: {name}\nnamespace: shop\ncursorTopic: cursor-of-{name}\n'
-    kafka.forbid('audit')
+    kafka.hide('audit')
     for bridge in bridges.values():
         bridge.start()
     assert bridges['foreign'].wait() != 0 and 'its own cursorTopic' in bridges['foreign'].log()
@@ -150,7 +150,7 @@ def test_the_export_starts_at_its_cursor_and_waits_for_its_topics(test):
     run(test, 'plain', 'fourth', 1)
     third, fourth = (int(event['id'].split('-')[0]) for event in feed(test, 'workflow-started')[2:])
     assert [record['key'] for record in kafka.consume('now')] == ['third'] and stored() < third
-    kafka.forbid('audit', False)
+    kafka.hide('audit', False)
     wait_until('the cursor', lambda: stored() >= fourth)
     for topic in ('now', 'audit'):
         assert [record['key'] for record in kafka.consume(topic)] == ['third', 'fourth']

@@ -16,7 +16,7 @@ PRODUCER, CONSUMER = 0, 1
 TOPIC, PARTITION, VALUE, KEY, FLAGS, HEADER = 1, 3, 4, 5, 7, 9  # rd_kafka_vtype_t
 COPY_AND_BLOCK = 0x6
 PRODUCE_REQUEST = 0
-TOO_LARGE, NOT_AUTHORIZED = 10, 29  # error codes of the Kafka protocol
+UNKNOWN_TOPIC, TOO_LARGE, NOT_AUTHORIZED = 3, 10, 29  # error codes of the Kafka protocol
 
 
 class _Field(ctypes.Structure):
@@ -133,9 +133,10 @@ class MockKafka(Kafka):
     def create(self, topic, partition_count=1):
         assert _call('mock_topic_create', self.mock, topic, partition_count, 1, returns=c_int) == 0
 
-    def forbid(self, topic, is_forbidden=True):
-        """Clients notice at their next request for metadata."""
-        _call('mock_topic_set_error', self.mock, topic, NOT_AUTHORIZED if is_forbidden else 0)
+    def hide(self, topic, is_hidden=True):
+        """Clients notice at their next request for metadata. With any other error, the mock lists
+        the partitions, unlike Kafka, and that crashes a client of librdkafka 2.8."""
+        _call('mock_topic_set_error', self.mock, topic, UNKNOWN_TOPIC if is_hidden else 0)
 
     def reject_writes(self, error, count=1):
         _call('mock_push_request_errors_array', self.mock, PRODUCE_REQUEST, c_size_t(count),
