@@ -85,3 +85,25 @@ def test_binary_mode(test):
     check_problem(read_response(send(
         gateway, f'POST {SHOP}/events HTTP/1.1', 'Host: localhost', 'ce-type: a', 'CE-Type: b',
         f'Authorization: Bearer {gateway.token}')), 400, 'INVALID', 'CE-Type is repeated')
+
+
+def test_a_retry_of_what_release_0_2_0_read_differently_is_replayed(test):
+    """Each first request is the structured form of that release's reading."""
+    gateway = open_collector(test)
+    cases = (({}, b'{"a":1}', {'data_base64': 'eyJhIjoxfQ=='}),
+             ({}, b'text', {'data_base64': 'dGV4dA=='}),
+             ({'ce-subject': '"a%20b"'}, None, {'subject': '"a b"'}))
+
+    def signal(signals):
+        for path in (signals, f'{SHOP}/events'):
+            for number, (headers, body, reading) in enumerate(cases):
+                key = {'Idempotency-Key': f'"k{number}"' if number else 'k'}
+                kind = 'ping' if path == signals else 'other'
+                first = gateway.post(path, {'type': kind, **reading}, headers=key)
+                headers = {'ce-type': kind, **headers, **key}
+                again = gateway.post(path, body=body, headers=headers)
+                assert (again.status, again.json) == (200, first.json), again
+                check_problem(gateway.post(path, body=b'other', headers=headers), 409, 'CONFLICT',
+                              'different request')
+
+    assert len(collected(gateway, signal)) == len(cases)

@@ -15,6 +15,7 @@ struct binary_event {
     struct buffer pairs;
     uint32_t pair_count;
     bool has_version; /* as from an SDK, whose known deviations from the binding are accepted */
+    bool is_legacy;   /* read as release 0.2.0 did: quotes stay, and data needs a type */
     enum pawl_error error;
 };
 
@@ -62,6 +63,8 @@ static enum pawl_error value_decode(const struct binary_event *event, const char
                                     const char **value_out)
 {
     struct arena *arena = &event->request->arena;
+    if (event->is_legacy)
+        return percent_decode(bytes_string(line), false, arena, value_out);
     struct bytes text = field_unquote(text_trim(bytes_string(line)), arena);
     if (event->has_version && !utf8_is_valid(text))
         text = latin1_decode(text, arena);
@@ -173,7 +176,7 @@ static enum pawl_error add_data(struct binary_event *event)
     if (type.size > 0)
         pack_pair_string(&event->pairs, "datacontenttype", type);
     event->pair_count += type.size > 0 ? 2 : 1;
-    const bool is_unknown = is_type_unknown(event, type);
+    const bool is_unknown = !event->is_legacy && is_type_unknown(event, type);
     if (is_unknown ? is_json(request->raw_body)
                    : has_suffix(media_type, "/json") || has_suffix(media_type, "+json")) {
         pack_text(&event->pairs, "data");
@@ -189,10 +192,12 @@ static enum pawl_error add_data(struct binary_event *event)
     return PAWL_OK;
 }
 
-static enum pawl_error read_binary(struct request *request, struct buffer *event_out)
+static enum pawl_error read_binary(struct request *request, bool is_legacy,
+                                   struct buffer *event_out)
 {
     struct binary_event event = {.request = request,
-                                 .has_version = request_header(request, "ce-specversion") != NULL};
+                                 .has_version = request_header(request, "ce-specversion") != NULL,
+                                 .is_legacy = is_legacy};
     request_each_header(request, on_header, &event);
     if (event.error == PAWL_OK)
         event.error = add_data(&event);
@@ -241,6 +246,35 @@ static void reject_media_type(struct request *request)
         &(struct problem){.error = PAWL_E_INVALID, .status = 415, .detail = request->diag.text});
 }
 
+static void event_send(struct request *request, struct buffer *event, request_continuation sent)
+{
+    const char *event_json = route_take_json(request, event);
+    if (event_json == NULL)
+        return;
+    const struct pawl_publish publish = {.size = sizeof publish,
+                                         .event_json = event_json,
+                                         .workflow_id = request_text(request, "workflowId"),
+                                         .run = request_text(request, "run"),
+                                         .keep_ms = (uint64_t)request_integer(request, "ttlMs", 0)};
+    REQUEST_CALL(request, sent, pawl_publish, &publish);
+}
+
+/* If the key is known with another event, a gateway of release 0.2.0 may have read this request
+ * differently. The cluster then replays that reading, or else repeats the conflict. */
+static void binary_sent(struct request *request, struct pawl_answer *answer)
+{
+    struct buffer event = {0};
+    if (pawl_answer_error(answer) == PAWL_E_CONFLICT &&
+        bytes_have_prefix(bytes_string(pawl_answer_detail(answer)),
+                          BYTES_LITERAL("the request id was used for a different request")) &&
+        read_binary(request, true, &event) == PAWL_OK) {
+        event_send(request, &event, request_relay);
+        return;
+    }
+    buffer_done(&event);
+    request_relay(request, answer);
+}
+
 void route_send_event(struct request *request)
 {
     const enum content_mode mode = content_mode_of(request);
@@ -249,20 +283,12 @@ void route_send_event(struct request *request)
         reject_media_type(request);
         return;
     }
-    const enum pawl_error error =
-        mode == MODE_BINARY ? read_binary(request, &event) : read_structured(request, &event);
+    const enum pawl_error error = mode == MODE_BINARY ? read_binary(request, false, &event)
+                                                      : read_structured(request, &event);
     if (error != PAWL_OK) {
         buffer_done(&event);
         route_fail(request, error);
         return;
     }
-    const char *event_json = route_take_json(request, &event);
-    if (event_json == NULL)
-        return;
-    const struct pawl_publish publish = {.size = sizeof publish,
-                                         .event_json = event_json,
-                                         .workflow_id = request_text(request, "workflowId"),
-                                         .run = request_text(request, "run"),
-                                         .keep_ms = (uint64_t)request_integer(request, "ttlMs", 0)};
-    REQUEST_CALL(request, request_relay, pawl_publish, &publish);
+    event_send(request, &event, mode == MODE_BINARY ? binary_sent : request_relay);
 }
