@@ -144,7 +144,7 @@ static const char *part_decode(struct arena *arena, const char *begin, const cha
         return "";
     int size = 0;
     char *decoded = curl_easy_unescape(NULL, begin, (int)(end - begin), &size);
-    const struct bytes text = bytes_of(decoded, (size_t)size);
+    const struct bytes text = text_unmarked(bytes_of(decoded, (size_t)size));
     bool is_valid = decoded != NULL && utf8_is_valid(text);
     for (size_t i = 0; is_valid && i < text.size; i++)
         is_valid = !iscntrl(text.data[i]);

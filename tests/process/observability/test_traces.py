@@ -353,7 +353,8 @@ def case_settings_and_answers_of_the_collector(test):
     exporter = Traces(
         test, f'{receiver.url}/overridden', '--after', 'now',
         OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=f'{receiver.url}/exact?key=hunter2',
-        OTEL_EXPORTER_OTLP_HEADERS='Authorization=Basic%20hunter2==, x-team = a b,',
+        OTEL_EXPORTER_OTLP_HEADERS='\ufeffAuthorization=Basic%20hunter2==, x-team = a b,'
+                                   'x-key=\ufeffk-42,',
         OTEL_EXPORTER_OTLP_PROTOCOL='http/protobuf', OTEL_EXPORTER_OTLP_COMPRESSION='gzip',
         OTEL_EXPORTER_OTLP_CERTIFICATE=certificate, OTEL_EXPORTER_OTLP_CLIENT_KEY=key,
         OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE=certificate, OTEL_SERVICE_NAME='flows',
@@ -382,7 +383,7 @@ def case_settings_and_answers_of_the_collector(test):
     assert 'hunter2' not in exporter.log()
     request = receiver.requests()[0]
     assert request['path'] == '/exact?key=hunter2'
-    assert {'Authorization': 'Basic hunter2==', 'x-team': 'a b',
+    assert {'Authorization': 'Basic hunter2==', 'x-team': 'a b', 'x-key': 'k-42',
             'Content-Encoding': 'gzip'}.items() <= request['headers'].items()
     assert request['spans'][0]['resource'] == {'service.name': 'flows', 'region': 'Köln'}
 
