@@ -57,7 +57,12 @@ bool handle_submit(struct pawl *pawl, struct submission *submission)
 void call_end(struct pawl *pawl, struct call *call, enum pawl_error error)
 {
     const struct bytes none = {NULL, 0};
-    answer_set(&pawl->answer, error, none, none, 0);
+    struct pawl_diag diag = {.line = 0};
+    if (error == PAWL_E_LIMIT)
+        (void)diag_fail(&diag, error,
+                        "the request is too large; the limit is %zu MiB; nothing was sent",
+                        FRAME_BYTES_MAX >> 20);
+    answer_set(&pawl->answer, error, bytes_string(diag.text), none, 0);
     call->answered(pawl, call, &pawl->answer);
 }
 

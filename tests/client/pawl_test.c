@@ -20,6 +20,7 @@
 #include "client/pawl.h"
 #include "fake_node.h"
 #include "proto/base/limits.h"
+#include "proto/value/value.h"
 
 struct bed {
     struct fake_node *node;
@@ -225,6 +226,29 @@ static void test_bad_arguments_are_refused_before_they_travel(void **state)
     const struct pawl_target nothing = {.size = sizeof nothing};
     assert_int_equal(pawl_show(bed.pawl, &nothing, &answer, &diag), PAWL_E_INVALID);
     assert_int_equal(fake_node_counts(bed.node).starts, 0);
+    bed_close(&bed);
+}
+
+static void test_a_request_beyond_one_frame_names_the_limit(void **state)
+{
+    (void)state;
+    static const char id[] = "00000000-0000-4000-8000-000000000001";
+    static const uint8_t zeros[VALUE_BYTES_MAX - 16];
+    struct pawl_remote_report reports[9];
+    struct buffer output = {0};
+    struct pawl_diag diag;
+    struct bed bed;
+    bed_open(&bed, NULL);
+    pack_string(&output, bytes_of(zeros, sizeof zeros));
+    for (size_t i = 0; i < 9; i++)
+        reports[i] = (struct pawl_remote_report){.size = sizeof *reports,
+                                                 .run = id,
+                                                 .outcome = PAWL_STEP_COMPLETED,
+                                                 .output_msgpack = output.data,
+                                                 .output_bytes = output.size};
+    assert_int_equal(pawl_remote_report(bed.pawl, id, reports, 9, NULL, &diag), PAWL_E_LIMIT);
+    assert_non_null(strstr(diag.text, "the limit is 8 MiB"));
+    buffer_done(&output);
     bed_close(&bed);
 }
 
@@ -682,6 +706,7 @@ int main(void)
         cmocka_unit_test(test_call_is_never_slept_on),
         cmocka_unit_test(test_refused_start_says_why),
         cmocka_unit_test(test_bad_arguments_are_refused_before_they_travel),
+        cmocka_unit_test(test_a_request_beyond_one_frame_names_the_limit),
         cmocka_unit_test(test_options_of_other_versions_are_taken),
         cmocka_unit_test(test_no_node_times_out_with_the_trouble),
         cmocka_unit_test(test_close_cancels_what_waits),

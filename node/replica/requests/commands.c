@@ -197,6 +197,11 @@ static size_t entry_of(struct partition *partition, const struct command *comman
         refusal = PAWL_E_LIMIT; /* no follower could take it */
     if (refusal != PAWL_OK) {
         *decision = (struct decision){.rejection = refusal}; /* nothing remains but why */
+        if (refusal == PAWL_E_LIMIT)
+            (void)diag_fail(&decision->diag, refusal,
+                            "the request would write %zu rows and %zu bytes; the limit is %d rows "
+                            "and %zu bytes; nothing was changed",
+                            (size_t)entry.write_count, bytes, DECISION_WRITES_MAX, ENTRY_BYTES_MAX);
         return 0;
     }
     uint8_t *room = entry_cache_room(&partition->cache, bytes);

@@ -79,9 +79,14 @@ size_t connection_encode_response(struct origin origin, enum pawl_error error, s
 {
     const struct bytes none = {NULL, 0};
     const size_t bytes = encode_response(origin, error, detail, answer, index, out);
-    return bytes > 0 ? bytes
-                     : encode_response(origin, error != PAWL_OK ? error : otherwise, none, none,
-                                       index, out);
+    if (bytes > 0)
+        return bytes;
+    if (error != PAWL_OK)
+        return encode_response(origin, error, none, none, index, out);
+    struct pawl_diag diag;
+    (void)diag_fail(&diag, otherwise, "cannot send a response of %zu bytes; the limit is %zu MiB",
+                    answer.size, FRAME_BYTES_MAX >> 20);
+    return encode_response(origin, otherwise, bytes_string(diag.text), none, index, out);
 }
 
 static void part_store(struct reply_part *part, struct bytes frame)

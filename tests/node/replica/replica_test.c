@@ -468,6 +468,8 @@ static void test_response_that_no_receiver_would_take_says_only_its_error(void *
         assert_int_equal(response.error, rows[i].answered);
         assert_int_equal(response.answer.size, 0);
         assert_true(response.detail.size > 0);
+        if (rows[i].error == PAWL_OK)
+            assert_non_null(strstr(arena_string(&arena, response.detail), "the limit is 8 MiB"));
         arena_done(&arena);
         buffer_done(&out);
     }

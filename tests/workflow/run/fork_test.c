@@ -87,6 +87,7 @@ static void refused_past(size_t steps, size_t bytes)
         complete(bytes);
     assert_int_equal(fork_at_last()->rejection, PAWL_E_LIMIT);
     assert_non_null(strstr(world.decision.diag.text, "move"));
+    assert_non_null(strstr(world.decision.diag.text, "; the limit is "));
     world_done(&world);
 }
 

@@ -298,8 +298,9 @@ static enum pawl_error size_check(struct decide *decide)
     if (count < DECISION_WRITES_MAX && bytes < ENTRY_BYTES_MAX)
         return PAWL_OK;
     return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
-                     "the history before that step is too large to fork; choose an earlier step, "
-                     "or move the run");
+                     "the history before that step is too large to fork; the limit is %d rows and "
+                     "%zu KiB; choose an earlier step, or move the run",
+                     DECISION_WRITES_MAX - 1, ENTRY_BYTES_MAX >> 10);
 }
 
 /* The request's answer is kept as long as the run, as that of a start is. */
