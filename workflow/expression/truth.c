@@ -50,6 +50,15 @@ enum truth expression_truth(struct bytes text)
     return truth;
 }
 
+bool expression_is_empty_list(struct bytes text)
+{
+    const char *expected = "[]";
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] > ' ' && text.data[i] != (uint8_t)*expected++)
+            return false;
+    return *expected == '\0';
+}
+
 struct field_search {
     bool (*is_wanted)(const void *user, struct bytes name);
     const void *user;

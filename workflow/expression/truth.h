@@ -14,6 +14,9 @@ enum truth {
 /* Returns TRUTH_UNKNOWN for a jq program that reads its input or a variable, or that fails. */
 enum truth expression_truth(struct bytes text);
 
+/* Returns true for the program `[]`, whatever its spacing. */
+bool expression_is_empty_list(struct bytes text);
+
 enum { FIELD_NAME_BYTES = 65 };
 
 /* Finds a field that a condition reads from its input without a fallback, and for which `is_wanted`

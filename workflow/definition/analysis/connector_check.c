@@ -75,6 +75,17 @@ static enum pawl_error endpoint_check(struct compile *compile, struct bytes endp
     return PAWL_OK;
 }
 
+/* Returns true if a literal string has a character that no method or header name can have. */
+static bool has_separator(struct bytes text)
+{
+    size_t begin, end;
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] <= ' ' || text.data[i] > '~' ||
+            strchr("\"(),/:;<=>?@[\\]{}", text.data[i]))
+            return !text_expression_find(text, 0, &begin, &end);
+    return false;
+}
+
 static enum pawl_error http_check(struct compile *compile, struct bytes with)
 {
     const struct bytes body = part_of(with, "body");
@@ -83,9 +94,13 @@ static enum pawl_error http_check(struct compile *compile, struct bytes with)
     if (is_one_of(literal_of(part_of(with, "method")), WORDS("head")) && body.size > 0 &&
         value_kind_of(body) != VALUE_NULL)
         TRY(reject(compile, node_key(with, "body"), "a HEAD request cannot have a body"));
+    if (has_separator(literal_of(part_of(with, "method"))))
+        TRY(reject(compile, part_of(with, "method"), "a method is one word, such as 'get'"));
     while (node_pair_next(&headers, &header))
-        if (is_one_of(header.key,
-                      WORDS("connection", "content-length", "transfer-encoding", "te", "upgrade")))
+        if (has_separator(header.key))
+            TRY(reject(compile, header.key, "this is not a valid header name"));
+        else if (is_one_of(header.key, WORDS("connection", "content-length", "transfer-encoding",
+                                             "te", "upgrade")))
             TRY(reject(compile, header.key, "it sets this header itself"));
     return endpoint_check(compile, part_of(with, "endpoint"));
 }

@@ -15,6 +15,9 @@ static bool is_kind(const struct task *task, const char *key)
 
 static bool is_empty_list(struct bytes node)
 {
+    struct bytes text;
+    if (node.size > 0 && value_string(node, &text))
+        return expression_is_empty_list(text_expression(text));
     return node.size > 0 && value_kind_of(node) == VALUE_ARRAY && node_elements_of(node).left == 0;
 }
 
