@@ -55,6 +55,7 @@ enum {
     LEVEL_ORDERED_EVENT_IDS = 9,
     LEVEL_EVENT_RANGES = 9, /* one timer for many events, and for many of their IDs */
     LEVEL_COMPUTED_BASE_URI = 10,
+    LEVEL_VALUE_SUMS = 10, /* a request's row has the sum of its payload's meaning, not its bytes */
     LEVEL_COMPENSATION_INCIDENTS = 10,
     LEVEL_COMMIT = 10,
     LEVEL_LISTEN_SINCE = 10,

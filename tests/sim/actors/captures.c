@@ -1,6 +1,6 @@
 /* Starts runs in which something fails between the effect of a step and its record, and cancels
- * them. Two clients send each start under one request ID, and each attempt spells the input
- * differently. */
+ * them. Two clients send each start, under one request ID or one alias, and each attempt spells the
+ * input differently. */
 #include <stdio.h>
 
 #include "tests/sim/actors/definitions.h"
@@ -22,14 +22,19 @@ void workload_add_captures(struct workload *workload, const struct random *root,
             .request = random_id(&random),
             .at_us = random_between(&random, plan->start_from_us, plan->start_until_us)};
         snprintf(intent.workflow_id, sizeof intent.workflow_id, "capture-%u", (unsigned)i);
+        if (i % 2 == 1)
+            intent.alias = random_id(&random);
         *intent_add(workload) = intent;
         intent.starter = (i + 1) % plan->starter_count;
         intent.spelling = 2;
+        if (!id128_is_none(intent.alias))
+            intent.request = random_id(&random);
         intent.at_us += random_below(&random, TWIN_US_MAX);
         *intent_add(workload) = intent;
         intent.kind = REQUEST_CONTROL;
         intent.act = CONTROL_CANCEL;
         intent.spelling = 0;
+        intent.alias = (struct id128){{0}};
         intent.after = workload->intent_count;
         intent.request = random_id(&random);
         intent.at_us += random_below(&random, CANCEL_US_MAX);

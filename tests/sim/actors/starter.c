@@ -46,6 +46,7 @@ static void timer(void *self, uint64_t number)
     const struct client_request request = {
         .kind = intent->kind,
         .request = intent->request,
+        .alias = intent->alias,
         .body = buffer_bytes(&body),
         .deadline_ms = host_now_ms(host) + random_between(&host->random, 500, 8000),
     };
@@ -105,7 +106,8 @@ static void answer(void *self, const struct client_output *answer)
     if (intent->kind == REQUEST_LIMIT && answer->error == PAWL_OK)
         totals_count(&sim->totals, TOTAL_LIMITS_SET);
     trace(host, intent, answer);
-    if (intent->spelling > 0 && answer->error == PAWL_E_CONFLICT)
+    if (intent->spelling > 0 &&
+        (answer->error == PAWL_E_CONFLICT || answer->error == PAWL_E_EXISTS))
         sim_fail(sim, "P2", "a retry of the start of %s with an equal input is a conflict",
                  intent->workflow_id);
     if (intent->kind == REQUEST_DEPLOY && answer->error != PAWL_OK)

@@ -33,6 +33,7 @@ struct intent {
     bool is_signal;           /* of an event: for the workflow alone */
     uint32_t rate;            /* of a batch, runs a second */
     uint32_t spelling;        /* of a start whose retries spell the input differently; else 0 */
+    struct id128 alias;       /* of a start that is also sent under another request ID */
     bool is_done;
 };
 

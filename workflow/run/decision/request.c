@@ -1,13 +1,12 @@
 #include "workflow/run/decision/request.h"
 
+#include "proto/messages/peer_messages.h"
 #include "proto/value/value_sum.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
 
 enum { EXPIRIES_MAX = 256 }; /* answers forgotten by one decision */
-/* From this cluster version on, a row has the sum of its payload's meaning, not of its bytes. */
-enum { LEVEL_VALUE_SUMS = 10 };
 
 static struct bytes or_else(struct bytes said, struct bytes usual)
 {
@@ -152,7 +151,8 @@ enum pawl_error wf_request_find(struct decide *decide, struct request_row *row_o
     if (id128_is_none(command->request))
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "the request has no request id");
     enum pawl_error error = row_get(decide, command->request, row_out);
-    if (error == PAWL_E_NOT_FOUND && !id128_is_none(command->alias))
+    if (error == PAWL_E_NOT_FOUND && !id128_is_none(command->alias) &&
+        !WF_MUTANT(SPELLING_ALIAS_LOST))
         error = alias_get(decide, row_out);
     if (error == PAWL_E_NOT_FOUND || WF_MUTANT(REQUEST_FORGOTTEN))
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;

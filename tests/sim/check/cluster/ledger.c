@@ -102,6 +102,7 @@ size_t ledger_invoke(struct sim *sim, uint32_t host, const struct client_request
         .host = host,
         .kind = request->kind,
         .request = request->request,
+        .alias = request->alias,
         .fence = request->fence,
         .invoked_us = sim->events.now_us,
         .floor_index = ledger->heard_index,
@@ -129,8 +130,10 @@ static void start_accepted(struct sim *sim, struct operation *operation,
                  operation->workflow_id, (ull)answer->index);
     for (size_t i = 0; i < ledger->operation_count; i++) {
         const struct operation *other = &ledger->operations[i];
-        if (other->kind == REQUEST_START && !id128_is_none(other->run) &&
-            id128_equal(other->request, operation->request) &&
+        const bool is_same =
+            id128_equal(other->request, operation->request) ||
+            (!id128_is_none(other->alias) && id128_equal(other->alias, operation->alias));
+        if (other->kind == REQUEST_START && !id128_is_none(other->run) && is_same &&
             !id128_equal(other->run, operation->run))
             sim_fail(sim, "P2", "one request to start %s was answered with two runs",
                      operation->workflow_id);

@@ -23,7 +23,7 @@ struct sim;
 struct operation {
     uint32_t host;
     enum request_kind kind;
-    struct id128 request;
+    struct id128 request, alias;
     struct id128 session;             /* of its host, in the life in which it was invoked */
     struct msg_fence fence;           /* of a report */
     uint64_t invoked_us, answered_us; /* answered_us 0: not yet, or never */
