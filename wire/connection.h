@@ -82,6 +82,7 @@ struct connection {
     LIST_LINK(struct connection) deferred_link;
     struct connection_list *list;         /* it stands in; NULL: none */
     LIST_LINK(struct connection) reading; /* in that */
+    size_t large_input_bytes;             /* of its block, if that holds a large frame */
     bool is_uncut;                        /* its block holds what a receive brought */
     uint32_t skip_count, skip_next;       /* looks before a receive is armed; see look_is_due */
 

@@ -162,6 +162,7 @@ static bool block_change(struct connection *connection, size_t cut)
     if (begun > 0)
         memcpy(next->memory, before->memory + cut, begun);
     connection->block = next;
+    connection->large_input_bytes = next->capacity > BLOCK_BYTES_LARGE ? next->capacity : 0;
     connection->filled_bytes -= cut;
     if (cut > 0)
         block_lend(blocks, before);

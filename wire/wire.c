@@ -287,6 +287,12 @@ void wire_flush(struct wire *wire)
     wire->staged_count = kept_count;
 }
 
+size_t wire_buffered(struct wire *wire, uint64_t connection)
+{
+    struct connection *found = connection_find(wire, connection);
+    return found != NULL ? atomic_load(&found->output_bytes) + found->large_input_bytes : 0;
+}
+
 void wire_close(struct wire *wire, uint64_t connection)
 {
     struct connection *closing = connection_find(wire, connection);

@@ -110,6 +110,8 @@ bool wire_defer(struct wire *wire, uint64_t connection, uint8_t type, struct byt
 uint64_t wire_release(struct wire *wire, uint64_t now_us);
 /* Hand what was queued since the last flush to nng: one write per connection that has any. */
 void wire_flush(struct wire *wire);
+/* Returns the bytes of unsent output, and of a large frame that is being received. */
+size_t wire_buffered(struct wire *wire, uint64_t connection);
 /* End a connection: what was queued is handed to the stream first, WIRE_CLOSED follows. Unknown:
  * nothing happens. */
 void wire_close(struct wire *wire, uint64_t connection);

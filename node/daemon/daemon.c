@@ -82,6 +82,12 @@ static bool client_defer(void *self, uint64_t connection, uint8_t type, struct b
     return wire_defer(daemon->links.wire, connection, type, body, daemon->gather.defer_until_us);
 }
 
+static size_t client_buffered(void *self, uint64_t connection)
+{
+    const struct daemon *daemon = self;
+    return wire_buffered(daemon->links.wire, connection);
+}
+
 static void client_close(void *self, uint64_t connection)
 {
     const struct daemon *daemon = self;
@@ -109,11 +115,13 @@ static enum pawl_error open_replica(struct daemon *daemon, const struct replica_
                                                 .peer_send = peer_send,
                                                 .client_send = client_send,
                                                 .client_defer = client_defer,
+                                                .client_buffered = client_buffered,
                                                 .client_close = client_close,
                                                 .client_dial = client_dial},
                                       .init = {.self = daemon, .take = init_take},
                                       .defects = crash_notes_log,
                                       .serves_metrics = daemon->options.http_address[0] != '\0',
+                                      .client_count_max = daemon->client_count_max,
                                       .stopped = daemon->stopped};
     running_configure(&daemon->run, &daemon->options, &options);
     forming_configure(daemon->forming, &daemon->identity, &options);
@@ -565,14 +573,6 @@ static void close_all(struct daemon *daemon)
     data_dir_close(&daemon->dir);
 }
 
-static void listen_where_reached(struct daemon_options *options)
-{
-    if (options->peer_listen[0] == '\0')
-        options->peer_listen = options->peer_address;
-    if (options->client_listen[0] == '\0')
-        options->client_listen = options->client_address;
-}
-
 enum pawl_error daemon_run(const struct daemon_options *options, int stop_fd,
                            struct pawl_diag *diag)
 {
@@ -582,7 +582,7 @@ enum pawl_error daemon_run(const struct daemon_options *options, int stop_fd,
                             .stopping.handover_us = timing_handover_us(&options->timing),
                             .begun_us = system_now_us(),
                             .client_count_max = descriptors_clients_max(descriptor_count)};
-    listen_where_reached(&daemon.options);
+    links_default_listen(&daemon.options);
     heap_tune();
     notify_begin(&daemon.notify);
     TRY(system_begin(diag));

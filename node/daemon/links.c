@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "node/daemon/daemon.h"
 #include "node/daemon/plaintext_client.h"
 #include "node/daemon/wrong_port.h"
 #include "node/host/records_openssl.h"
@@ -111,9 +112,10 @@ static bool take_at_client_port(struct links *links, const struct wire_event *ev
 {
     if (event->kind == WIRE_ACCEPTED) {
         links->client_count++;
-        if (links->client_count > links->options.client_count_max ||
-            !arrivals_add(&links->clients, event->connection, now_us))
+        if (!arrivals_add(&links->clients, event->connection, now_us))
             wire_close(links->wire, event->connection);
+        else if (links->client_count > links->options.client_count_max)
+            wire_close(links->wire, arrivals_take_first(&links->clients)); /* silent the longest */
         return true;
     }
     if (event->kind == WIRE_MET) {
@@ -176,4 +178,12 @@ uint64_t links_deadline_us(const struct links *links)
     const uint64_t clients_us = arrivals_deadline_us(&links->clients);
     const uint64_t peers_us = arrivals_deadline_us(&links->peers);
     return clients_us < peers_us ? clients_us : peers_us;
+}
+
+void links_default_listen(struct daemon_options *options)
+{
+    if (options->peer_listen[0] == '\0')
+        options->peer_listen = options->peer_address;
+    if (options->client_listen[0] == '\0')
+        options->client_listen = options->client_address;
 }

@@ -41,6 +41,10 @@ struct links {
     struct arrivals clients, peers;
 };
 
+struct daemon_options;
+
+/* Without a listen address, a node listens where it is reached. */
+void links_default_listen(struct daemon_options *options);
 /* Listening begins. Errors of wire_listen. links_close follows in any case. */
 MUST_USE enum pawl_error links_open(struct links *links, const struct links_options *options,
                                     struct pawl_diag *diag);

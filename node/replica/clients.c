@@ -21,6 +21,7 @@
 #include "node/replica/requests/commands.h"
 #include "node/replica/requests/leases.h"
 #include "node/replica/requests/reads.h"
+#include "node/replica/sessions/admission.h"
 #include "node/replica/sessions/attaching.h"
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
@@ -74,6 +75,13 @@ void replica_close_clients(struct replica *replica)
         refuse(replica, replica->connections.all.first);
 }
 
+/* Returns the next connection that remains if this one ends. Forwarded ones end in pairs. */
+static struct client_connection *next_unpaired(const struct client_connection *connection)
+{
+    struct client_connection *next = connection->link.next;
+    return next != NULL && next->number == connection->passed_to ? next->link.next : next;
+}
+
 void clients_expel(struct replica *replica)
 {
     struct connections *connections = &replica->connections;
@@ -84,13 +92,26 @@ void clients_expel(struct replica *replica)
     connections->expelled_of = partition->credentials.change_count;
     for (struct client_connection *c = connections->all.first; c != NULL; c = next) {
         const bool is_known = caller_committed(partition, c)->name.size > 0;
-        next = c->link.next;
-        if (next != NULL && next->number == c->passed_to)
-            next = next->link.next; /* the two end together */
+        next = next_unpaired(c);
+        if (is_known)
+            admission_identify(replica, c);
         if (c->is_known && !is_known)
             refuse(replica, c);
         else
             c->is_known = is_known;
+    }
+}
+
+void clients_shed(struct replica *replica)
+{
+    if (!admission_is_due(replica))
+        return;
+    for (struct client_connection *c = replica->connections.all.first, *next; c != NULL; c = next) {
+        next = c->link.next;
+        if (admission_measure(replica, c))
+            continue;
+        next = next_unpaired(c);
+        refuse(replica, c);
     }
 }
 
@@ -165,16 +186,18 @@ static bool is_own_cluster(const struct replica *replica, const struct msg_hello
             hello->term < replica->partition.role.term);
 }
 
-/* Whoever makes keys of his own must not take the places of those who have a credential. A few may
- * wait: for a node that has not heard of theirs yet. */
-static bool are_strangers_many(const struct replica *replica)
+/* Tells a known caller why its connection is about to be closed. */
+static enum pawl_error admit(struct replica *replica, struct client_connection *connection,
+                             uint32_t count)
 {
-    enum { STRANGERS_MAX = 256 };
-    size_t count = 0;
-    for (const struct client_connection *c = replica->connections.all.first; c != NULL;
-         c = c->link.next)
-        count += c->is_greeted && !c->is_known;
-    return count >= STRANGERS_MAX;
+    const struct msg_welcome welcome = {
+        .error = PAWL_E_BUSY,
+        .detail = BYTES_LITERAL("the credential has reached its share of this node's connections")};
+    if (admission_connect(replica, connection, count))
+        return PAWL_OK;
+    if (caller_is_known(&replica->partition, &connection->caller))
+        connection_send(replica, connection->number, FRAME_WELCOME, &schema_welcome, &welcome);
+    return PAWL_E_BUSY;
 }
 
 /* What hinders that is told; the client closes. */
@@ -182,6 +205,7 @@ static enum pawl_error pass_on(struct replica *replica, struct client_connection
                                const struct msg_hello *hello)
 {
     struct pawl_diag diag = {0};
+    TRY(admit(replica, connection, 2));
     const enum pawl_error error = passing_begin(replica, connection, hello, &diag);
     const struct msg_welcome welcome = {.error = (uint32_t)error,
                                         .detail = bytes_string(diag.text)};
@@ -211,8 +235,7 @@ static enum pawl_error greet(struct replica *replica, struct client_connection *
                                   .term = replica->partition.role.term};
     struct msg_member members[MEMBERS_MAX];
     connection->is_known = caller_committed(&replica->partition, connection)->name.size > 0;
-    if (!connection->is_known && are_strangers_many(replica))
-        return PAWL_E_BUSY;
+    TRY(admit(replica, connection, 1));
     if (connection->is_known)
         welcome.members =
             (struct list){.elements = members, .count = members_list(&replica->partition, members)};

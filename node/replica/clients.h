@@ -17,6 +17,8 @@ void clients_frame(struct replica *replica, uint64_t connection, uint8_t type, s
 void clients_closed(struct replica *replica, uint64_t connection);
 /* Whose credential is deleted or over has no connection any more. */
 void clients_expel(struct replica *replica);
+/* Closes the connections whose buffers exceed their credential's share. */
+void clients_shed(struct replica *replica);
 /* Who leads, to everybody. */
 void clients_announce(struct replica *replica);
 /* The same once a turn, when others belong to the cluster than it was told last. */

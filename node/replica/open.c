@@ -31,6 +31,7 @@
 #include "node/replica/requests/outcomes.h"
 #include "node/replica/requests/reads.h"
 #include "node/replica/requests/timers.h"
+#include "node/replica/sessions/admission.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/credentials.h"
 #include "node/replica/sessions/sessions.h"
@@ -71,6 +72,7 @@ static void defaults(struct replica_options *options)
                                             .cut_keep = 1024,
                                             .cut_bytes = (uint64_t)16 << 20,
                                             .lag_bytes_max = (uint64_t)256 << 20,
+                                            .client_count_max = CLIENT_CONNECTIONS_MAX,
                                             .free_bytes_low = (uint64_t)128 << 20};
 #define DEFAULT(field)                                                                             \
     if (options->field == 0)                                                                       \
@@ -103,6 +105,7 @@ static void defaults(struct replica_options *options)
     DEFAULT(cut_keep);
     DEFAULT(cut_bytes);
     DEFAULT(lag_bytes_max);
+    DEFAULT(client_count_max);
     DEFAULT(free_bytes_low);
 #undef DEFAULT
     if (options->flush_bytes > options->window_bytes_busy / 2)
@@ -233,6 +236,7 @@ enum pawl_error replica_new(const struct replica_options *options,
     options->entropy.fill(options->entropy.self, replica->seed, sizeof replica->seed);
     options->entropy.fill(options->entropy.self, &map_seed, sizeof map_seed);
     connections_init(replica, map_seed);
+    admission_init(replica);
     const struct replica_restored own = own_part(options, restored);
     enum pawl_error error = partition_open(replica, &own, map_seed);
     if (error != PAWL_OK) {

@@ -329,6 +329,7 @@ void replica_turn(struct replica *replica, const struct replica_input *inputs, s
     consensus_read_round(partition);
     release_answers(partition);
     clients_expel(replica);
+    clients_shed(replica);
     flush_due(partition);
     scrubbing_due(partition);
     comparing_due(partition);
@@ -355,7 +356,8 @@ uint64_t replica_deadline_us(const struct replica *replica)
         feeds_deadline_us(partition),      batches_deadline_us(partition),
         backlog_deadline_us(partition),    remote_requests_deadline_us(partition)};
     const bool is_due = reads_are_due(partition) || window_is_remembering(partition);
-    uint64_t deadline_us = is_due ? 0 : UINT64_MAX;
+    const uint64_t resume_us = partition->reads.resume_us;
+    uint64_t deadline_us = is_due ? 0 : resume_us != 0 ? resume_us : UINT64_MAX;
     for (size_t i = 0; i < sizeof due_us / sizeof due_us[0]; i++)
         if (due_us[i] < deadline_us)
             deadline_us = due_us[i];

@@ -106,6 +106,7 @@ struct replica_options {
     size_t scrub_bytes;           /* in one piece of them, about; 0: 256 KiB */
     uint32_t scrub_quick_ms;      /* a node that starts waits so long at most for its first round
                                    before it campaigns; 0: ten seconds */
+    size_t client_count_max;      /* connections; 0: CLIENT_CONNECTIONS_MAX */
     uint64_t free_bytes_low;      /* disk space below which new starts are refused; 0: 128 MiB */
 };
 

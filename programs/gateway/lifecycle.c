@@ -11,9 +11,10 @@
 
 #include "programs/common/shell/print.h"
 #include "programs/gateway/base/fields.h"
+#include "programs/gateway/base/tls.h"
 #include "programs/gateway/bindings.h"
+#include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/server.h"
-#include "programs/gateway/http/tls.h"
 #include "programs/gateway/openapi/document.h"
 #include "programs/gateway/service/console.h"
 #include "proto/base/text_place.h"
@@ -225,6 +226,7 @@ static enum pawl_error process_open(struct process *process, struct pawl_diag *d
     TRY(loop_watch(&gateway->loop, &process->cluster, EPOLLIN));
     callers_init(&gateway->callers, gateway->config, &gateway->loop, gateway->pawl_loop);
     TRY(addresses_check(gateway, diag));
+    bounds_init(gateway);
     return server_open(gateway, diag);
 }
 

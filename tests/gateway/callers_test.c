@@ -158,7 +158,7 @@ static void test_a_token_is_not_accepted_without_an_answer(void **state)
     (void)state;
     answer(PAWL_E_TIMEOUT);
     assert_int_equal(world.decisions[use], PAWL_OK); /* the cluster checks each of its calls */
-    assert_false(callers_trust(&world.callers, caller_secret(&world.uses[use])));
+    assert_null(caller_name(&world.uses[use]));
     assert_int_equal(decision_of(1), UNDECIDED);
 }
 

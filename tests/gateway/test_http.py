@@ -97,7 +97,7 @@ def test_framing_and_sizes(test):
     assert gateway.stop() == 0
 
 
-def test_slow_and_surplus_clients(test):
+def test_slow_clients(test):
     gateway = open_shop(test)
     parked = start(gateway, 'await', 'one', wait=60)
     strict = Gateway(test, '--read-timeout', '3s', '--idle-timeout', '1s').start()
@@ -119,13 +119,6 @@ def test_slow_and_surplus_clients(test):
     parked.hang_up()
     gateway.wait_parked(0)
     assert gateway.metric('requests_total{operation="startWorkflow",status="499"') == 1
-
-    small = Gateway(test, '--max-connections', '2').start()
-    held = [send(small, 'GET /livez HTTP/1.1', 'Host: localhost') for _ in range(2)]
-    assert [read_response(connection).status for connection in held] == [200, 200]
-    check_problem(small.get('/livez'), 429, 'BUSY', 'connection limit')
-    held[0].close()
-    wait_until('a free connection', lambda: small.get('/livez').status == 200)
 
 
 def test_authentication_and_rate_limits(test):

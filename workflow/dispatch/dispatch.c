@@ -16,6 +16,7 @@
 
 #include "proto/base/array.h"
 #include "proto/base/list.h"
+#include "proto/base/shares.h"
 #include "workflow/rows/mutant.h"
 
 enum { OWED_AFTER = 16 }; /* steps in each slot: dispatch.h, 5 */
@@ -36,6 +37,7 @@ struct type_row {
     bool is_offer;
     uint64_t offer_number; /* when it was taken last, by dispatch->offer_count */
     LIST_LINK(struct type_row) offer;
+    struct share_claim share; /* of the credential that served it first */
 };
 
 struct session {
@@ -98,6 +100,7 @@ static void session_free(struct session *session)
 static void type_free(struct type_row *type)
 {
     free((void *)(uintptr_t)type->name.data);
+    share_release(&type->share);
     free(type->members);
     free(type->freedoms);
     free(type);
@@ -351,13 +354,13 @@ static void session_settle(struct dispatch *dispatch, struct session *session)
     }
 }
 
-static bool is_room_for(const struct dispatch *dispatch, const struct bytes *types,
-                        size_t type_count)
+static size_t types_count_new(const struct dispatch *dispatch, const struct bytes *types,
+                              size_t type_count)
 {
     size_t new_count = 0;
     for (size_t i = 0; i < type_count; i++)
         new_count += type_find(dispatch, types[i]) == NULL;
-    return dispatch->type_count + new_count <= TYPES_SERVED_MAX;
+    return new_count;
 }
 
 static enum pawl_error types_put(struct dispatch *dispatch, struct session *session,
@@ -396,7 +399,7 @@ enum pawl_error dispatch_session_put(struct dispatch *dispatch, struct id128 id,
     for (size_t i = 0; i < type_count; i++)
         if (types[i].size == 0 || types[i].size > STEP_TYPE_NAME_BYTES_MAX)
             return PAWL_E_INVALID;
-    if (!is_room_for(dispatch, types, type_count))
+    if (dispatch->type_count + types_count_new(dispatch, types, type_count) > TYPES_SERVED_MAX)
         return PAWL_E_LIMIT;
     struct session *session = session_find(dispatch, id);
     if (session == NULL)
@@ -409,6 +412,22 @@ enum pawl_error dispatch_session_put(struct dispatch *dispatch, struct id128 id,
         return PAWL_OK;
     types_remove(dispatch, session);
     return types_put(dispatch, session, types, type_count);
+}
+
+enum pawl_error dispatch_session_put_for(struct dispatch *dispatch, struct id128 id,
+                                         const struct bytes *types, size_t type_count,
+                                         uint32_t credit, struct share_holder *holder,
+                                         unsigned pool)
+{
+    if (!share_admit(holder, pool, types_count_new(dispatch, types, type_count)))
+        return PAWL_E_LIMIT;
+    TRY(dispatch_session_put(dispatch, id, types, type_count, credit));
+    for (size_t i = 0; i < type_count; i++) {
+        struct type_row *type = type_find(dispatch, types[i]);
+        if (type->share.holder == NULL)
+            share_force(&type->share, holder, pool, 1);
+    }
+    return PAWL_OK;
 }
 
 void dispatch_session_remove(struct dispatch *dispatch, struct id128 id)

@@ -29,6 +29,8 @@ struct bytes step_type_name(struct bytes namespace_name, struct bytes type,
                             uint8_t room[STEP_TYPE_NAME_BYTES_MAX]);
 struct dispatch;
 
+struct share_holder;
+
 struct dispatch *dispatch_new(void); /* NULL: no memory */
 void dispatch_free(struct dispatch *dispatch);
 /* Forget all sessions. */
@@ -39,6 +41,12 @@ void dispatch_clear(struct dispatch *dispatch);
 MUST_USE enum pawl_error dispatch_session_put(struct dispatch *dispatch, struct id128 session,
                                               const struct bytes *types, size_t type_count,
                                               uint32_t credit);
+/* The same, but the types that no session serves yet are claimed from the holder's share of a pool
+ * (proto/base/shares.h). PAWL_E_LIMIT if they do not fit. */
+MUST_USE enum pawl_error dispatch_session_put_for(struct dispatch *dispatch, struct id128 session,
+                                                  const struct bytes *types, size_t type_count,
+                                                  uint32_t credit, struct share_holder *holder,
+                                                  unsigned pool);
 void dispatch_session_remove(struct dispatch *dispatch, struct id128 session);
 /* Somebody serves the type. */
 bool dispatch_serves(const struct dispatch *dispatch, struct bytes type);

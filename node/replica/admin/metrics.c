@@ -307,6 +307,37 @@ static void write_gate_shut(const char *name, const struct partition *partition,
     write_types(name, gates_of(partition), "heldBy", out);
 }
 
+static void print_pool(const char *name, const struct share_pool *pool, uint64_t value,
+                       struct buffer *out)
+{
+    print(out, "pawl_%s{resource=\"%s\"}", name, pool->name);
+    print_value(out, (double)value);
+}
+
+static void write_share_used(const char *name, const struct partition *partition,
+                             struct buffer *out)
+{
+    const struct share_pool *pools = partition->replica->shares.pools;
+    for (size_t i = 0; i < POOL_COUNT; i++)
+        print_pool(name, &pools[i], pools[i].used, out);
+}
+
+static void write_share_limit(const char *name, const struct partition *partition,
+                              struct buffer *out)
+{
+    const struct share_pool *pools = partition->replica->shares.pools;
+    for (size_t i = 0; i < POOL_COUNT; i++)
+        print_pool(name, &pools[i], pools[i].limit, out);
+}
+
+static void write_share_rejections(const char *name, const struct partition *partition,
+                                   struct buffer *out)
+{
+    const struct share_pool *pools = partition->replica->shares.pools;
+    for (size_t i = 0; i < POOL_COUNT; i++)
+        print_pool(name, &pools[i], pools[i].rejection_count, out);
+}
+
 static void write_refusals(const char *name, const struct partition *partition, struct buffer *out)
 {
     static const enum pawl_error errors[] = {

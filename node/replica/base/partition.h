@@ -91,6 +91,7 @@ struct replica {
     struct id128 former_clusters[FORMER_CLUSTERS_MAX]; /* whose clients are taken for its own */
     struct partition partition;
     struct connections connections;
+    struct shares shares;        /* by enum pool */
     struct arena turn_arena;     /* reset at the end of each turn */
     struct arena decision_arena; /* reset before each decision */
     struct arena scratch;        /* reset by whoever uses it */

@@ -38,6 +38,8 @@ struct links_port {
     /* client_send for a frame that nothing waits for: it may be delayed by some milliseconds, to
      * leave with the connection's next frame. NULL: use client_send. */
     bool (*client_defer)(void *self, uint64_t connection, uint8_t type, struct bytes body);
+    /* Returns the bytes that a connection has in memory. May be NULL. */
+    size_t (*client_buffered)(void *self, uint64_t connection);
 };
 
 /* Where a node that is filled puts the rows, beside the store in use. Blocks; the store's thread.

@@ -11,6 +11,8 @@ void waiting_init(struct waiting_list *list, uint64_t seed)
 
 static void waiting_free(struct waiting *waiting)
 {
+    share_release(&waiting->count_share);
+    share_release(&waiting->bytes_share);
     arena_done(&waiting->arena);
     free(waiting);
 }
@@ -152,6 +154,22 @@ struct waiting *waiting_add(struct waiting_list *list, const struct command *com
     if (waiting->ahead != NULL && waiting->ahead->is_aside)
         waiting_set_aside(list, waiting);
     return waiting;
+}
+
+/* The size of a command is known only once it is copied, so the last one may exceed the share. */
+enum pawl_error waiting_add_for(struct waiting_list *list, const struct command *command,
+                                struct origin origin, struct share_holder *holder,
+                                struct waiting **waiting_out)
+{
+    if (!share_admit(holder, POOL_COMMANDS, 1) ||
+        !share_admit(holder, POOL_COMMAND_BYTES, sizeof(struct waiting)))
+        return PAWL_E_BUSY;
+    struct waiting *waiting = *waiting_out = waiting_add(list, command, origin);
+    if (waiting == NULL)
+        return PAWL_E_NO_MEMORY;
+    share_force(&waiting->count_share, holder, POOL_COMMANDS, 1);
+    share_force(&waiting->bytes_share, holder, POOL_COMMAND_BYTES, weight(waiting));
+    return PAWL_OK;
 }
 
 const struct waiting *waiting_youngest(const struct waiting_list *list, struct id128 subject)

@@ -36,6 +36,7 @@ struct waiting {
     uint64_t load; /* token of the load it waits for; 0: none */
     struct chance chance;
     bool is_aside;
+    struct share_claim count_share, bytes_share; /* empty for an internal command */
 };
 
 /* A load of one row, remembered while others may miss the same one. */
@@ -46,6 +47,7 @@ struct row_load {
     uint8_t key[ROW_KEY_BYTES_MAX];
 };
 
+enum { COMMANDS_WAITING_MAX = 16384, COMMANDS_WAITING_BYTES_MAX = 64 << 20 };
 enum { ROW_LOADS_KEPT = 8 };
 enum { TIMER_LINE_EXPIRY = 1 }; /* the number of the line of TIMER_EXPIRY_NAMESPACE */
 
@@ -71,6 +73,10 @@ void waiting_clear(struct waiting_list *list);
 /* A copy of the command, last of its subject; it loads nothing yet. NULL: no memory. */
 struct waiting *waiting_add(struct waiting_list *list, const struct command *command,
                             struct origin origin);
+/* The same, within the holder's share. Returns PAWL_E_BUSY or PAWL_E_NO_MEMORY. */
+MUST_USE enum pawl_error waiting_add_for(struct waiting_list *list, const struct command *command,
+                                         struct origin origin, struct share_holder *holder,
+                                         struct waiting **waiting_out);
 /* It was decided: it is the oldest of its subject, and not awake. The next one wakes. */
 void waiting_remove(struct waiting_list *list, struct waiting *waiting);
 /* The last that waits of a subject; NULL: none does. */

@@ -18,6 +18,7 @@ struct leave_request {
     LIST_LINK(struct leave_request) link;
     struct id128 session;
     struct origin origin;
+    struct share_claim share;
 };
 
 void leaves_init(struct partition *partition, uint64_t map_seed)
@@ -84,6 +85,8 @@ enum pawl_error leaves_take(struct partition *partition, const struct client_con
                          "sequence %" PRIu64 " is older than poll %" PRIu64
                          " of this worker; the worker has not left",
                          leave->sequence, session->remote->sequence);
+    if (!share_admit(connection->share.holder, POOL_RESPONSES, sizeof(struct leave_request)))
+        return PAWL_E_BUSY;
     TRY(departure_add(leaves, id, leave->sequence));
     if (session != NULL)
         TRY(session_end(partition, session, leave));
@@ -91,6 +94,7 @@ enum pawl_error leaves_take(struct partition *partition, const struct client_con
     if (request == NULL)
         return PAWL_E_NO_MEMORY;
     *request = (struct leave_request){.session = id, .origin = origin};
+    share_force(&request->share, connection->share.holder, POOL_RESPONSES, sizeof *request);
     LIST_APPEND(&leaves->waiting, request, link);
     return PAWL_OK;
 }
@@ -99,6 +103,7 @@ static struct origin request_finish(struct leaves *leaves, struct leave_request 
 {
     const struct origin origin = request->origin;
     LIST_REMOVE(&leaves->waiting, request, link);
+    share_release(&request->share);
     free(request);
     return origin;
 }

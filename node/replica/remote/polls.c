@@ -29,7 +29,8 @@ enum {
 /* ---- arrival ---- */
 
 static enum pawl_error poll_check(const struct partition *partition, struct id128 id,
-                                  uint64_t sequence, struct pawl_diag *diag)
+                                  uint64_t sequence, struct share_holder *holder,
+                                  struct pawl_diag *diag)
 {
     const struct client_session *session = session_find(partition, id);
     TRY(leaves_check_poll(partition, id, sequence, diag));
@@ -40,11 +41,12 @@ static enum pawl_error poll_check(const struct partition *partition, struct id12
                          "poll %" PRIu64 " is not newer than poll %" PRIu64
                          " of this worker; poll again with a higher sequence",
                          sequence, session->remote->sequence);
-    if (session == NULL && partition->remote.count >= REMOTE_WORKERS_MAX)
+    if (session == NULL && !share_admit(holder, POOL_REMOTE, 1))
         return diag_fail(diag, PAWL_E_QUOTA,
-                         "the cluster has reached its limit of %d HTTP workers; stop some, and "
-                         "make sure that each keeps one worker ID while it runs",
-                         REMOTE_WORKERS_MAX);
+                         "the credential has reached its limit of %" PRIu64
+                         " HTTP workers; stop some, and make sure that each keeps one worker ID "
+                         "while it runs",
+                         holder->held[POOL_REMOTE]);
     return PAWL_OK;
 }
 
@@ -94,10 +96,12 @@ enum pawl_error polls_take(struct partition *partition, const struct client_conn
                                        .until_us = remote_timer_us(partition, wait_ms * 1000),
                                        .index = raft_last_index(partition->raft)};
     const struct id128 id = remote_session_id(partition->replica, connection, &poll->worker);
-    TRY(poll_check(partition, id, poll->sequence, diag));
+    TRY(poll_check(partition, id, poll->sequence, connection->share.holder, diag));
     struct remote_worker *worker = worker_get(partition, id, &connection->caller);
     if (worker == NULL)
         return PAWL_E_NO_MEMORY;
+    if (worker->session->share.holder != connection->share.holder)
+        share_force(&worker->session->share, connection->share.holder, POOL_REMOTE, 1);
     TRY(offer_keep(partition, worker, poll));
     if (!remote_poll_open(partition, worker, &poll->held, &opened))
         return PAWL_E_NO_MEMORY;
@@ -158,7 +162,7 @@ static void admit(struct partition *partition, struct remote_worker *worker)
         worker->poll.state = POLL_ADMITTED;
     else if (error == PAWL_E_LIMIT)
         remote_poll_fail(partition, worker, PAWL_E_QUOTA,
-                         "the cluster's workers serve too many different step types; stop some");
+                         "the credential's workers serve too many different step types; stop some");
     else
         remote_poll_fail(partition, worker, error, NULL);
 }

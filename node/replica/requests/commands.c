@@ -126,7 +126,7 @@ static void adopt(struct partition *partition, const struct decision *decision,
 /* The answer changed nothing: it leaves when what it read is committed and this node is known to
  * lead still. False: no memory. */
 static bool answer_quietly(struct partition *partition, struct origin origin,
-                           const struct decision *decision)
+                           const struct decision *decision, enum pawl_error overflow)
 {
     const bool is_mutant = NODE_MUTANT(REJECT_WITHOUT_READ_ROUND);
     struct outcome *outcome =
@@ -136,7 +136,7 @@ static bool answer_quietly(struct partition *partition, struct origin origin,
         return false;
     if (!is_mutant)
         rounds_want(partition);
-    outcomes_add_quiet(partition, outcome);
+    outcomes_add_quiet(partition, outcome, overflow);
     partition->commands.rejection_count++;
     tally_refused(partition, decision->rejection);
     return true;
@@ -156,7 +156,8 @@ void commands_answer(struct partition *partition, struct origin origin, enum paw
 {
     struct decision decision = {.answer = error == PAWL_OK ? value_empty_map : value_null};
     decision.rejection = diag_fail(&decision.diag, error, "%s", detail);
-    if (!answer_quietly(partition, origin, &decision))
+    const enum pawl_error overflow = error == PAWL_OK ? PAWL_E_UNKNOWN_OUTCOME : PAWL_E_BUSY;
+    if (!answer_quietly(partition, origin, &decision, overflow))
         respond(partition, origin, PAWL_E_NO_MEMORY, NULL);
 }
 
@@ -243,7 +244,7 @@ static bool conclude(struct partition *partition, const struct command *command,
     if (command->kind == CMD_STEP_REPORT)
         withdrawn_reported(partition, command->session, &command->report.fence);
     if (payload_bytes == 0 && origin.connection != 0)
-        return answer_quietly(partition, origin, decision);
+        return answer_quietly(partition, origin, decision, PAWL_E_BUSY);
     struct outcome *outcome = NULL;
     if (payload_bytes > 0) {
         outcome = outcome_new(partition, origin, decision, next_index(partition), 0);
@@ -299,9 +300,16 @@ static enum decided decide(struct partition *partition, const struct command *co
 static struct waiting *wait_add(struct partition *partition, const struct command *command,
                                 struct origin origin)
 {
-    struct waiting *waiting = waiting_add(&partition->commands.waiting, command, origin);
+    struct waiting_list *list = &partition->commands.waiting;
+    struct waiting *waiting = NULL;
+    enum pawl_error error = PAWL_E_NO_MEMORY;
+    if (origin.connection == 0)
+        waiting = waiting_add(list, command, origin);
+    else
+        error = waiting_add_for(list, command, origin,
+                                connection_holder(partition->replica, origin.connection), &waiting);
     if (waiting == NULL)
-        give_up(partition, command, origin, PAWL_E_NO_MEMORY);
+        give_up(partition, command, origin, error);
     else if (command->kind == CMD_LEASE_LOST)
         session_loss_waits(partition, command->lease.session, true);
     return waiting;

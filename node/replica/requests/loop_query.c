@@ -58,3 +58,10 @@ enum pawl_error loop_query_why(struct loop_query *query, struct bytes found)
     TRY(registry_list(query->partition, scratch, &call.workers));
     return call_guarded(query, why_call, &call);
 }
+
+bool loop_query_is_settled(const struct partition *partition, const struct memory_reader *reader)
+{
+    return reader->missing_count > 0 && reader->missing[0].table != TABLE_WORKFLOW &&
+           reader->missing[0].table != TABLE_REQUEST &&
+           reader->newest_index <= partition->window.flushed_index;
+}

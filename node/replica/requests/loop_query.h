@@ -25,5 +25,9 @@ MUST_USE enum pawl_error loop_query_memory(struct loop_query *query);
 /* Completes the answer to REQUEST_WHY, of which the reader thread has found the stored part, with
  * what the leader knows about workers. */
 MUST_USE enum pawl_error loop_query_why(struct loop_query *query, struct bytes found);
+/* The run that the query is about stands in the store as it stands in memory: its rows change only
+ * together with its header, which was got or missed. Behind an id that was missed, a workflow's or
+ * that of the request which serves as one, may be any run. */
+bool loop_query_is_settled(const struct partition *partition, const struct memory_reader *reader);
 
 #endif

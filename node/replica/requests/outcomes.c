@@ -123,9 +123,18 @@ void outcomes_add(struct partition *partition, struct outcome *outcome)
     append_to(&partition->outcomes.decided, outcome);
 }
 
-void outcomes_add_quiet(struct partition *partition, struct outcome *outcome)
+void outcomes_add_quiet(struct partition *partition, struct outcome *outcome,
+                        enum pawl_error overflow)
 {
-    append_to(&partition->outcomes.quiet, outcome);
+    struct share_holder *holder = connection_holder(partition->replica, outcome->origin.connection);
+    if (share_take(&outcome->share, holder, POOL_RESPONSES,
+                   sizeof *outcome + outcome->frames.capacity)) {
+        append_to(&partition->outcomes.quiet, outcome);
+        return;
+    }
+    connection_respond(partition->replica, outcome->origin, overflow, bytes_of(NULL, 0),
+                       bytes_of(NULL, 0), 0);
+    outcome_free(partition, outcome);
 }
 
 static struct outcome *take_first(struct outcome_queue *queue)
@@ -172,8 +181,10 @@ void outcomes_release(struct partition *partition)
         leave(partition, take_first(decided));
     }
     while (quiet->first != NULL && quiet->first->index <= committed &&
-           quiet->first->round <= partition->rounds.confirmed)
+           quiet->first->round <= partition->rounds.confirmed) {
+        share_release(&quiet->first->share);
         leave(partition, take_first(quiet));
+    }
 }
 
 static void fail_queue(struct partition *partition, struct outcome_queue *queue,
@@ -181,6 +192,7 @@ static void fail_queue(struct partition *partition, struct outcome_queue *queue,
 {
     while (queue->first != NULL) {
         struct outcome *outcome = take_first(queue);
+        share_release(&outcome->share);
         connection_respond(partition->replica, outcome->origin, error, (struct bytes){NULL, 0},
                            (struct bytes){NULL, 0}, 0);
         outcome_free(partition, outcome);

@@ -20,6 +20,7 @@ struct outcome {
     uint64_t round;       /* ... and, when not 0, this read round is confirmed */
     struct buffer frames; /* the response, unless nobody asked, then each hand-out's */
     size_t response_bytes;
+    struct share_claim share; /* of one without a log entry */
     struct outgoing {
         struct id128 session;
         uint64_t attachment; /* under which its frame is encoded */
@@ -39,7 +40,9 @@ struct outcome *outcome_new(struct partition *partition, struct origin origin,
                             const struct decision *decision, uint64_t index, uint64_t round);
 /* It waits behind the others: of what was written, or (quiet) of what changed nothing. */
 void outcomes_add(struct partition *partition, struct outcome *outcome_take);
-void outcomes_add_quiet(struct partition *partition, struct outcome *outcome_take);
+/* Responds with `overflow` instead if the response exceeds its credential's share. */
+void outcomes_add_quiet(struct partition *partition, struct outcome *outcome_take,
+                        enum pawl_error overflow);
 void outcomes_release(struct partition *partition);
 void outcomes_fail_all(struct partition *partition);
 void outcomes_done(struct partition *partition);

@@ -6,8 +6,6 @@
 
 enum {
     UNCOMMITTED_BYTES_MAX = 16 << 20,
-    WAITING_MAX = 16384,
-    WAITING_BYTES_MAX = 64 << 20,
     TIMERS_UNCOMMITTED_BYTES_MAX = 256 << 10,
     TIMERS_ASIDE_SHARES = 128,
     TIMER_BYTES_PER_PUBLISHED_BYTE = 3,
@@ -22,14 +20,15 @@ bool pressure_holds_decisions(const struct partition *partition)
 bool pressure_is_overloaded(const struct partition *partition)
 {
     const struct waiting_list *waiting = &partition->commands.waiting;
-    return pressure_holds_decisions(partition) || waiting->count > WAITING_MAX ||
-           waiting->bytes > WAITING_BYTES_MAX;
+    return pressure_holds_decisions(partition) || waiting->count > COMMANDS_WAITING_MAX ||
+           waiting->bytes > COMMANDS_WAITING_BYTES_MAX;
 }
 
 bool pressure_is_crowded(const struct partition *partition)
 {
     const struct waiting_list *waiting = &partition->commands.waiting;
-    return waiting->count > WAITING_MAX / 4 || waiting->bytes > WAITING_BYTES_MAX / 2;
+    return waiting->count > COMMANDS_WAITING_MAX / 4 ||
+           waiting->bytes > COMMANDS_WAITING_BYTES_MAX / 2;
 }
 
 bool pressure_holds_steps(const struct partition *partition)

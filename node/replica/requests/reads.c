@@ -15,12 +15,15 @@
 #include "node/replica/requests/defects.h"
 #include "node/replica/requests/loop_query.h"
 #include "node/replica/requests/result_waits.h"
+#include "node/replica/sessions/admission.h"
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/registry.h"
 
 /* Answers of one turn; the rest waits for the next, so that heartbeats leave in time. */
 enum { ANSWER_BYTES_PER_TURN = 256 << 10, ANSWER_BYTES_MIN = 512 };
+
+enum { READ_WEIGHT_BYTES = 8 << 10, RESUME_US = 10 * 1000 }; /* a larger read counts as several */
 
 static const struct bytes none = {NULL, 0};
 
@@ -53,6 +56,7 @@ static void reading_free(struct partition *partition, struct reading *reading)
                       cancel_key(origin->connection, origin->correlation));
     if (reading->kind == REQUEST_EVENTS)
         feeds_end(partition, reading);
+    share_release(&reading->share);
     job_free(reading->found);
     free(reading);
 }
@@ -80,11 +84,10 @@ void reads_take(struct partition *partition, const struct msg_request *request,
     const enum request_kind kind = (enum request_kind)request->kind;
     const struct bytes body = request->body;
     const struct reads *reads = &partition->reads;
-    const size_t feed_count = partition->feeds.count;
-    const bool is_full =
-        kind == REQUEST_EVENTS
-            ? feed_count >= FEEDS_MAX
-            : reads->count - partition->result_waits.count - feed_count >= READS_WAITING_MAX;
+    struct share_holder *holder = connection_holder(partition->replica, origin.connection);
+    const enum pool pool = kind == REQUEST_EVENTS ? POOL_FEEDS : POOL_READS;
+    const size_t weight = 1 + body.size / READ_WEIGHT_BYTES;
+    const bool is_full = !share_admit(holder, pool, weight);
     struct reading *reading = is_full ? NULL : malloc(sizeof *reading + body.size);
     if (reading == NULL) {
         connection_respond(partition->replica, origin, is_full ? PAWL_E_BUSY : PAWL_E_NO_MEMORY,
@@ -105,6 +108,7 @@ void reads_take(struct partition *partition, const struct msg_request *request,
     if (body.size > 0)
         memcpy(reading->body, body.data, body.size);
     reading->is_settled = kind == REQUEST_BACKUP && backups_go_on(body);
+    share_force(&reading->share, holder, pool, weight);
     partition->reads.count++;
     if (kind == REQUEST_EVENTS)
         feeds_begin(partition);
@@ -139,9 +143,16 @@ static bool is_near_store(const struct partition *partition, const struct readin
            can_lie_over || NODE_MUTANT(QUERY_BEFORE_FLUSH);
 }
 
-static bool can_query(const struct partition *partition, const struct reading *reading)
+/* A read waits for a congested connection, unless it is one of events: all feeds would wait too. */
+static bool can_query(struct partition *partition, const struct reading *reading)
 {
-    return partition->reads.query_count < QUERIES_AT_ONCE && is_near_store(partition, reading);
+    if (partition->reads.query_count >= QUERIES_AT_ONCE || !is_near_store(partition, reading))
+        return false;
+    if (reading->kind == REQUEST_EVENTS ||
+        !admission_is_congested(partition->replica, reading->origin.connection))
+        return true;
+    partition->reads.resume_us = partition->replica->now_us + RESUME_US;
+    return false;
 }
 
 /* The entries that the store does not have, as far as the query sees: they stay in the cache until
@@ -221,7 +232,11 @@ static void go_to_snapshot(struct partition *partition, struct reading *reading,
         submit_query(partition, reading);
         return;
     }
-    LIST_APPEND(&partition->reads.snapshots, reading, link);
+    const struct reading *last = partition->reads.snapshots.last;
+    if (last != NULL && admission_overtakes(reading->share.holder, last->share.holder))
+        LIST_PREPEND(&partition->reads.snapshots, reading, link);
+    else
+        LIST_APPEND(&partition->reads.snapshots, reading, link);
     if (!is_near_store(partition, reading))
         flush_want(partition, index);
 }
@@ -230,6 +245,7 @@ void reads_go_on(struct partition *partition)
 {
     struct reading_queue *snapshots = &partition->reads.snapshots;
     struct reading *next;
+    partition->reads.resume_us = 0;
     for (struct reading *reading = snapshots->first;
          reading != NULL && partition->reads.query_count < QUERIES_AT_ONCE; reading = next) {
         next = reading->link.next;
@@ -329,16 +345,6 @@ static void expire_results(struct partition *partition)
 
 /* ---- answering ---- */
 
-/* The run that the query is about stands in the store as it stands in memory: its rows change only
- * together with its header, which was got or missed. Behind an id that was missed, a workflow's or
- * that of the request which serves as one, may be any run. */
-static bool is_run_settled(const struct partition *partition, const struct memory_reader *reader)
-{
-    return reader->missing_count > 0 && reader->missing[0].table != TABLE_WORKFLOW &&
-           reader->missing[0].table != TABLE_REQUEST &&
-           reader->newest_index <= partition->window.flushed_index;
-}
-
 static bool wants_snapshot(enum request_kind kind)
 {
     return kind == REQUEST_LIST || kind == REQUEST_FIND || kind == REQUEST_HISTORY ||
@@ -368,8 +374,11 @@ static size_t answer_from_memory(struct partition *partition, struct reading *re
     struct loop_query query = {
         .partition = partition, .kind = reading->kind, .body = body_of(reading)};
     const enum pawl_error error = loop_query_memory(&query);
-    reading->is_settled = error == PAWL_E_NOT_LOADED && is_run_settled(partition, &query.reader);
-    if (error == PAWL_E_NOT_LOADED)
+    reading->is_settled =
+        error == PAWL_E_NOT_LOADED && loop_query_is_settled(partition, &query.reader);
+    if (error == PAWL_E_NOT_LOADED ||
+        (query.answer.size > READ_WEIGHT_BYTES &&
+         admission_is_congested(partition->replica, reading->origin.connection)))
         go_to_snapshot(partition, reading, index);
     else if (error == PAWL_E_NOT_READY && waits_for_end(reading))
         watch(partition, reading, query.run);
@@ -512,6 +521,8 @@ void reads_follow(struct partition *partition)
     if (partition->result_waits.count > 0 &&
         partition->replica->now_us >= partition->reads.sweep_us)
         expire_results(partition);
+    if (partition->reads.resume_us != 0 && partition->replica->now_us >= partition->reads.resume_us)
+        reads_go_on(partition);
     while ((reading = feeds_wake(partition)) != NULL) {
         reading->round = 0; /* what has happened is committed, and may be read as of now */
         LIST_PREPEND(&partition->reads.readings, reading, link);

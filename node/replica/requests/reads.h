@@ -31,6 +31,7 @@ struct reading {
     struct id128 alias;         /* CONTROL: of its request */
     struct id128 request;       /* CONTROL: of the command that needs to know this ... */
     struct job *found;          /* ... and what was found; or NULL */
+    struct share_claim share;
     size_t body_bytes;
     uint8_t body[];
 };

@@ -27,7 +27,7 @@ enum pawl_error result_waits_add(struct partition *partition, struct client_conn
 {
     struct result_waits *waits = &partition->result_waits;
     struct reading_queue of_run = {.first = id_map_get(&waits->by_run, run)};
-    if (waits->count >= RESULTS_WAITING_MAX)
+    if (!share_take(&reading->share, reading->share.holder, POOL_RESULTS, reading->share.amount))
         return PAWL_E_BUSY;
     if (!id_map_put(&waits->by_run, run, reading))
         return PAWL_E_NO_MEMORY;

@@ -118,6 +118,7 @@ struct reads {
     } queries[QUERIES_AT_ONCE];
     size_t query_count;
     struct id_map cancellable; /* connection and correlation -> a reading that may wait */
+    uint64_t resume_us;        /* when to retry those of congested connections; 0: none waits */
     uint64_t sweep_us;         /* when to look for expired RESULTs next */
     size_t count;              /* including those that wait */
     uint64_t audit_index;      /* of this leader's newest audit entry; later reads wait for it */

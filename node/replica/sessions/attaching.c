@@ -14,8 +14,6 @@
 #include "node/replica/sessions/registry.h"
 #include "node/replica/sessions/withdrawn.h"
 
-enum { SESSIONS_MAX = 4096 };
-
 /* What an attach said, until it is answered. */
 struct attach_copy {
     struct arena arena;
@@ -202,7 +200,8 @@ void attaching_take(struct partition *partition, const struct msg_attach *attach
         return;
     }
     struct client_session *session = session_find(partition, attach->session);
-    if (session == NULL && partition->sessions.count - partition->remote.count < SESSIONS_MAX)
+    struct share_holder *holder = connection->share.holder;
+    if (session == NULL && share_admit(holder, POOL_SESSIONS, 1))
         session = session_new(partition, attach->session);
     if (session == NULL) {
         refuse(partition, connection->number, attach, PAWL_E_BUSY);
@@ -212,6 +211,7 @@ void attaching_take(struct partition *partition, const struct msg_attach *attach
         refuse(partition, connection->number, attach, PAWL_E_STALE);
         return;
     }
+    share_force(&session->share, holder, POOL_SESSIONS, 1);
     session_attaches(session, connection->number, attach->attachment);
     attaching_forget(partition, session);
     const uint64_t round = rounds_next(partition);

@@ -11,6 +11,13 @@ struct client_connection *connection_find(const struct replica *replica, uint64_
     return id_map_get(&replica->connections.map, id_of_number(number));
 }
 
+struct share_holder *connection_holder(struct replica *replica, uint64_t number)
+{
+    const struct client_connection *connection = connection_find(replica, number);
+    return connection != NULL && connection->share.holder != NULL ? connection->share.holder
+                                                                  : &replica->shares.anonymous;
+}
+
 struct client_connection *client_connection_new(struct replica *replica, uint64_t number,
                                                 const struct caller *caller)
 {
@@ -30,6 +37,8 @@ void client_connection_free(struct replica *replica, struct client_connection *c
 {
     LIST_REMOVE(&replica->connections.all, connection, link);
     id_map_remove(&replica->connections.map, id_of_number(connection->number));
+    share_release(&connection->share);
+    share_release(&connection->buffer_share);
     free(connection);
 }
 

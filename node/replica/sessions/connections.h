@@ -33,11 +33,14 @@ struct client_connection {
     bool awaits_welcome; /* passed on, and the other node has not answered yet */
     LIST_OF(struct reading) watching; /* reads.c: its RESULTs of runs that have not ended */
     LIST_LINK(struct client_connection) link;
+    struct share_claim share, buffer_share; /* admission.c */
 };
 
 void connections_init(struct replica *replica, uint64_t map_seed);
 /* NULL: it is closed. */
 struct client_connection *connection_find(const struct replica *replica, uint64_t number);
+/* Returns the anonymous holder for a connection that is closed or has not said hello. */
+struct share_holder *connection_holder(struct replica *replica, uint64_t number);
 /* NULL: no memory. */
 struct client_connection *client_connection_new(struct replica *replica, uint64_t number,
                                                 const struct caller *caller);

@@ -11,13 +11,15 @@ void heartbeats_take(struct partition *partition, const struct msg_heartbeat *me
                      const struct client_connection *connection)
 {
     struct heartbeats *heartbeats = &partition->heartbeats;
-    if (!session_renew(partition, connection, message->term, message->attachment))
+    if (!session_renew(partition, connection, message->term, message->attachment) ||
+        !share_admit(connection->share.holder, POOL_HEARTBEATS, 1))
         return;
     struct heartbeat *heartbeat = malloc(sizeof *heartbeat);
     if (heartbeat == NULL)
         return; /* the next one is answered */
     *heartbeat = (struct heartbeat){
         .connection = connection->number, .round = rounds_next(partition), .message = *message};
+    share_force(&heartbeat->share, connection->share.holder, POOL_HEARTBEATS, 1);
     LIST_APPEND(&heartbeats->waiting, heartbeat, link);
     rounds_want(partition);
 }
@@ -26,6 +28,7 @@ static struct heartbeat *take_first(struct heartbeats *heartbeats)
 {
     struct heartbeat *heartbeat = heartbeats->waiting.first;
     LIST_REMOVE(&heartbeats->waiting, heartbeat, link);
+    share_release(&heartbeat->share);
     return heartbeat;
 }
 

@@ -15,6 +15,7 @@ struct heartbeat {
     LIST_LINK(struct heartbeat) link;
     uint64_t connection, round;
     struct msg_heartbeat message;
+    struct share_claim share;
 };
 
 void heartbeats_take(struct partition *partition, const struct msg_heartbeat *message,

@@ -153,7 +153,8 @@ static enum pawl_error offer(struct partition *partition, const struct client_se
     struct bytes types[SESSION_TYPES_MAX];
     const uint32_t credit = session->worker.is_drained ? 0 : places_of(attach);
     TRY(types_name(attach, arena, types));
-    TRY(dispatch_session_put(partition->dispatch, session->id, types, attach->types.count, credit));
+    TRY(dispatch_session_put_for(partition->dispatch, session->id, types, attach->types.count,
+                                 credit, session->share.holder, POOL_TYPES));
     for (size_t i = 0; i < attach->types.count && credit > 0; i++)
         dispatch_type_waits(partition->dispatch, types[i], 0);
     return PAWL_OK;

@@ -57,6 +57,7 @@ void session_free(struct partition *partition, struct client_session *session)
     id_map_remove(&partition->sessions.map, session->id);
     dispatch_session_remove(partition->dispatch, session->id);
     assert(session->attach == NULL && session->withdrawn.at == NULL);
+    share_release(&session->share);
     free(session->begun);
     free(session);
 }

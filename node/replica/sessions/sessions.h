@@ -20,10 +20,11 @@ struct client_session {
     uint64_t attachment; /* the newest seen */
     uint64_t expires_us; /* monotonic; silent until then, it loses its leases */
     bool is_attached;
-    bool is_lost;            /* its hand-outs are being taken back */
-    uint32_t losses_waiting; /* commands that take one back and wait for rows */
-    struct fences *begun;    /* leases.c: when it has left, all that it may have begun; NULL: not
+    bool is_lost;             /* its hand-outs are being taken back */
+    uint32_t losses_waiting;  /* commands that take one back and wait for rows */
+    struct fences *begun;     /* leases.c: when it has left, all that it may have begun; NULL: not
                                    known */
+    struct share_claim share; /* empty until its client has attached or polled */
     struct remote_worker *remote; /* remote.c; NULL: no poll has arrived for it */
     struct attach_copy *attach;   /* attaching.c: that is not answered yet; NULL: none */
     struct {

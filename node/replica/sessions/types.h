@@ -10,10 +10,28 @@
 #include "node/store/memory/memory.h"
 #include "proto/base/limits.h"
 #include "proto/base/list.h"
+#include "proto/base/shares.h"
 #include "proto/messages/client_messages.h"
 #include "proto/messages/credential.h"
 #include "proto/messages/rows.h"
 #include "workflow/engine.h"
+
+/* What all credentials share: see admission.h. */
+enum pool {
+    POOL_CONNECTIONS,
+    POOL_BUFFERS,
+    POOL_SESSIONS,
+    POOL_REMOTE,
+    POOL_TYPES,
+    POOL_HEARTBEATS,
+    POOL_COMMANDS,
+    POOL_COMMAND_BYTES,
+    POOL_RESPONSES,
+    POOL_READS,
+    POOL_FEEDS,
+    POOL_RESULTS,
+    POOL_COUNT,
+};
 
 /* Collects the responses to the commands of one request. */
 struct reply_group {
@@ -85,7 +103,8 @@ struct connections {
     struct id_map map; /* by number */
     LIST_OF(struct client_connection) all;
     uint64_t
-        expelled_of; /* clients.c: all of them are known after so many changes of credentials */
+        expelled_of;     /* clients.c: all of them are known after so many changes of credentials */
+    uint64_t measure_us; /* when their buffers are measured next */
     uint64_t members_told; /* see replica_member_changes */
 };
 

@@ -16,13 +16,13 @@
 
 #include "programs/gateway/authoring/child.h"
 #include "programs/gateway/base/loop.h"
-#include "programs/gateway/http/request.h"
+#include "programs/gateway/http/bounds.h"
 #include "programs/gateway/openapi/operation.h"
 #include "proto/base/limits.h"
 
 #include "programs/gateway/authoring/handlers.def"
 
-enum { CHILDREN_MAX = 4, WAITING_MAX = 64 };
+enum { CHILDREN_MAX = 4 };
 
 /* A child outlives its request if the client hangs up; it keeps the slot until it is reaped. */
 struct child {
@@ -34,7 +34,7 @@ struct child {
 };
 
 static struct child children[CHILDREN_MAX];
-static struct request *waiting[WAITING_MAX];
+static struct request *waiting[AUTHORING_REQUESTS_MAX];
 static size_t waiting_count;
 
 static void waiting_remove(size_t index)
@@ -179,12 +179,24 @@ static int child_start(struct child *child, struct request *request)
     return error;
 }
 
+/* Returns the oldest request of the credential that has the fewest. */
+static size_t waiting_next(void)
+{
+    size_t next = 0;
+    for (size_t i = 1; i < waiting_count; i++)
+        if (waiting[i]->holder->held[RESOURCE_AUTHORING] <
+            waiting[next]->holder->held[RESOURCE_AUTHORING])
+            next = i;
+    return next;
+}
+
 static void waiting_start(void)
 {
     for (size_t i = 0; i < CHILDREN_MAX; i++) {
         while (children[i].pid == 0 && waiting_count > 0) {
-            struct request *request = waiting[0];
-            waiting_remove(0);
+            const size_t next = waiting_next();
+            struct request *request = waiting[next];
+            waiting_remove(next);
             const int error = child_start(&children[i], request);
             if (error != 0)
                 request_fail(request, PAWL_E_BUSY, "cannot start the authoring process: %s",
@@ -195,6 +207,7 @@ static void waiting_start(void)
 
 static void request_ended(struct request *request)
 {
+    share_release(request->state);
     for (size_t i = 0; i < waiting_count; i++)
         if (waiting[i] == request)
             waiting_remove(i);
@@ -210,9 +223,15 @@ static void authenticated(struct request *request, struct pawl_answer *answer)
 {
     if (request_relay_error(request, answer))
         return;
-    if (waiting_count == WAITING_MAX) {
-        request_fail(request, PAWL_E_BUSY, "%d authoring requests are already waiting; retry later",
-                     WAITING_MAX);
+    request->state = request_alloc(request, sizeof(struct share_claim));
+    if (request->state == NULL) {
+        request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
+        return;
+    }
+    if (!share_take(request->state, request->holder, RESOURCE_AUTHORING, 1)) {
+        request_fail(request, PAWL_E_BUSY,
+                     "too many authoring requests of this credential are already waiting; retry "
+                     "later");
         return;
     }
     request_on_end(request, request_ended);

@@ -4,6 +4,7 @@
 #include <sodium.h>
 
 #include "programs/gateway/base/fields.h"
+#include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/browser.h"
 #include "runtime/clock.h"
 
@@ -29,11 +30,23 @@ static void failure_reply(struct exchange *exchange, const char *detail)
                           &(struct problem){.error = PAWL_E_UNAUTHENTICATED, .detail = detail});
 }
 
+bool authenticate_admit(struct exchange *exchange, const struct caller_use *use)
+{
+    if (bounds_identify(exchange, use))
+        return true;
+    if (exchange->phase == PHASE_HANDLING) /* an earlier response closes it anyway */
+        request_add_header(&exchange->request, "Connection", "close");
+    throttle(exchange, 0,
+             "the credential has reached its share of the gateway's connection limit; close some "
+             "of its connections, or retry later");
+    return false;
+}
+
 static void decided(struct caller_use *use, enum pawl_error error, const char *detail)
 {
     struct exchange *exchange = use->user;
     const request_handler next = exchange->on_authenticated;
-    if (next == NULL)
+    if (next == NULL || (error == PAWL_OK && !authenticate_admit(exchange, use)))
         return;
     const uint64_t wait_ms = error == PAWL_OK ? caller_count_request(use) : 0;
     if (error == PAWL_E_UNAUTHENTICATED)
@@ -90,14 +103,12 @@ void authenticate(struct exchange *exchange, request_handler next)
         acquire(exchange, ticket.secret, next);
 }
 
-bool authenticate_is_trusted(struct exchange *exchange)
+void authenticate_early(struct exchange *exchange, struct caller_use *use)
 {
     struct request *request = &exchange->request;
     const struct bytes token = field_bearer(request_header(request, "Authorization"));
     struct ticket ticket;
-    const bool is_trusted =
-        (token.size > 0 ? key_parse(token, ticket.secret) : session_read(request, &ticket)) &&
-        callers_trust(&request->gateway->callers, ticket.secret);
+    if (token.size > 0 ? key_parse(token, ticket.secret) : session_read(request, &ticket))
+        callers_acquire(&request->gateway->callers, ticket.secret, exchange->client, use);
     sodium_memzero(&ticket, sizeof ticket);
-    return is_trusted;
 }

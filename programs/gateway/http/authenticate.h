@@ -8,7 +8,9 @@
 void authenticate(struct exchange *exchange, request_handler next);
 /* The same for a token that a handler has found. */
 void authenticate_token(struct exchange *exchange, struct bytes token, request_handler next);
-/* Returns whether the cluster has accepted the request's credential before. */
-bool authenticate_is_trusted(struct exchange *exchange);
+/* Starts to verify the request's token, if it has one, without replying to the request. */
+void authenticate_early(struct exchange *exchange, struct caller_use *use);
+/* Charges the request to the credential. Returns false after replying with the problem. */
+bool authenticate_admit(struct exchange *exchange, const struct caller_use *use);
 
 #endif

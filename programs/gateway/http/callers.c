@@ -316,13 +316,6 @@ void caller_release(struct caller_use *use)
         caller_rest(caller);
 }
 
-bool callers_trust(const struct callers *callers, const uint8_t secret[KEY_BYTES])
-{
-    uint8_t digest[DIGEST_BYTES];
-    const struct caller *caller = caller_find(callers, secret, digest);
-    return caller != NULL && caller->state == CALLER_ACCEPTED;
-}
-
 struct pawl *caller_handle(const struct caller_use *use)
 {
     return use->caller != NULL ? use->caller->handle : NULL;

@@ -65,7 +65,6 @@ MUST_USE enum pawl_error callers_open(struct callers *callers, const uint8_t sec
 void callers_acquire(struct callers *callers, const uint8_t secret[KEY_BYTES], const char *address,
                      struct caller_use *use);
 void caller_release(struct caller_use *use);
-bool callers_trust(const struct callers *callers, const uint8_t secret[KEY_BYTES]);
 /* Counts a failed authentication. Returns 0, or the milliseconds for which the address is over its
  * limit. */
 uint64_t callers_count_failure(struct callers *callers, const char *address);

@@ -7,8 +7,9 @@
 #include <unistd.h>
 
 #include "programs/gateway/base/fields.h"
+#include "programs/gateway/http/bounds.h"
 
-enum { LINGER_MS = 5000, STREAM_BLOCK_BYTES = 256 };
+enum { LINGER_MS = 5000, STREAM_BLOCK_BYTES = 256, ROOM_CHECK_MS = 250 };
 
 void connection_suspend(struct connection *connection)
 {
@@ -73,6 +74,7 @@ static void early_send(struct exchange *exchange)
     buffer_done(&text);
     (void)shutdown(connection->hang_up.fd, SHUT_WR);
     connection->is_dead = true;
+    connection_resume(connection); /* it may wait for its token's verification */
     loop_timer_start(&connection->gateway->loop, &connection->deadline, LINGER_MS);
 }
 
@@ -116,6 +118,8 @@ void response_send_file(struct exchange *exchange, int fd, uint64_t size)
     struct MHD_Response *response = MHD_create_response_from_fd64(size, fd);
     if (response == NULL)
         close(fd);
+    exchange->has_file = true;
+    gateway->file_count++;
     exchange->status = MHD_HTTP_OK;
     exchange_finish(exchange);
     loop_timer_start(&gateway->loop, &exchange->connection->deadline,
@@ -130,6 +134,7 @@ static ssize_t stream_read(void *user, uint64_t position, char *out, size_t size
     if (exchange->out_sent == exchange->out.size && !exchange->out.is_failed) {
         const request_handler on_empty = exchange->on_empty;
         buffer_done(&exchange->out);
+        share_release(&exchange->response_share);
         exchange->out_sent = 0;
         exchange->on_empty = NULL;
         if (on_empty != NULL)
@@ -170,7 +175,41 @@ void stream_flush(struct exchange *exchange, request_handler on_empty)
     if (exchange->phase != PHASE_STREAMING)
         return;
     exchange->on_empty = on_empty;
+    bounds_response_force(exchange);
     connection_resume(exchange->connection);
+}
+
+static void room_check(struct timer *timer)
+{
+    struct exchange *exchange = timer->user;
+    struct request *request = &exchange->request;
+    if (exchange->phase != PHASE_STREAMING)
+        return;
+    if (request->gateway->is_draining) {
+        stream_end(exchange, false);
+    } else if (share_fits(request->holder, RESOURCE_RESPONSES, exchange->deferred.bytes)) {
+        /* Otherwise all deferred streams would fetch their content for the same room. */
+        share_force(&exchange->response_share, request->holder, RESOURCE_RESPONSES,
+                    exchange->deferred.bytes);
+        exchange->deferred.on_room(request);
+    } else {
+        loop_timer_start(request->loop, timer, ROOM_CHECK_MS);
+    }
+}
+
+bool stream_defer(struct exchange *exchange, size_t bytes, request_handler on_room)
+{
+    struct request *request = &exchange->request;
+    if (bytes <= SMALL_BYTES ||
+        share_take(&exchange->response_share, request->holder, RESOURCE_RESPONSES, bytes))
+        return false;
+    share_release(&exchange->response_share);
+    exchange->deferred.bytes = bytes;
+    exchange->deferred.on_room = on_room;
+    exchange->deferred.timer.fired = room_check;
+    exchange->deferred.timer.user = exchange;
+    loop_timer_start(request->loop, &exchange->deferred.timer, ROOM_CHECK_MS);
+    return true;
 }
 
 void stream_end(struct exchange *exchange, bool is_complete)
@@ -178,6 +217,7 @@ void stream_end(struct exchange *exchange, bool is_complete)
     if (exchange->phase != PHASE_STREAMING)
         return;
     exchange->is_stream_complete = is_complete;
+    bounds_response_force(exchange);
     exchange_finish(exchange);
     connection_resume(exchange->connection);
 }

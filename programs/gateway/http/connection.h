@@ -22,6 +22,9 @@ void response_send_file(struct exchange *exchange, int fd, uint64_t size);
 void stream_begin(struct exchange *exchange);
 /* Sends exchange->out, then calls on_empty once. A slow client therefore slows the producer. */
 void stream_flush(struct exchange *exchange, request_handler on_empty);
+/* Call before appending about `bytes`. Returns true if they exceed the credential's share.
+ * The producer then discards them, and fetches them again in on_room. */
+MUST_USE bool stream_defer(struct exchange *exchange, size_t bytes, request_handler on_room);
 /* Sends the rest. An incomplete stream is closed without its last chunk, so the client notices. */
 void stream_end(struct exchange *exchange, bool is_complete);
 

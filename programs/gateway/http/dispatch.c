@@ -7,15 +7,14 @@
 
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/http/authenticate.h"
+#include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/browser.h"
 #include "programs/gateway/http/call.h"
+#include "programs/gateway/http/connection.h"
 #include "runtime/clock.h"
 
 enum {
     CLIENT_CLOSED_REQUEST = 499,
-    SMALL_BODY_BYTES = 16 << 10, /* the most that a request without a token may have */
-    UNTRUSTED_BODIES_BYTES = 64 << 20,
-    ALL_BODIES_BYTES = 512 << 20,
     SPARE_EXCHANGES_MAX = 256,
     SPARE_ARENA_BYTES = 4096, /* its first chunk */
 };
@@ -78,6 +77,7 @@ struct exchange *exchange_new(struct connection *connection, const char *target)
     copy[path_size] = '\0';
     *exchange = (struct exchange){.request = {.gateway = gateway,
                                               .loop = &gateway->loop,
+                                              .holder = &gateway->shares.anonymous,
                                               .body = value_empty_map,
                                               .arena = arena},
                                   .connection = connection,
@@ -187,28 +187,71 @@ void exchange_take_head(struct exchange *exchange, const char *method)
                "Content-Type or Last-Event-ID is repeated with another value");
     else if (head.length != NULL && strtoull(head.length, NULL, 10) > BODY_BYTES_MAX)
         body_too_large(exchange);
-    else if (exchange->connection->is_surplus)
-        reject(exchange, PAWL_E_BUSY, MHD_HTTP_TOO_MANY_REQUESTS,
-               "the gateway has reached its connection limit; retry later");
 }
 
-void exchange_take_body(struct exchange *exchange, struct bytes part)
+/* A request whose token is not accepted stays anonymous. It gets its error when it is complete. */
+static void sender_decided(struct caller_use *use, enum pawl_error error, const char *detail)
 {
-    struct gateway *gateway = exchange->request.gateway;
-    const size_t size = exchange->received.size + part.size;
+    struct exchange *exchange = use->user;
+    (void)detail;
     if (exchange->phase != PHASE_BODY)
         return;
-    if (size > BODY_BYTES_MAX) {
-        body_too_large(exchange);
-    } else if (size > SMALL_BODY_BYTES && gateway->body_bytes > UNTRUSTED_BODIES_BYTES &&
-               (gateway->body_bytes > ALL_BODIES_BYTES || !authenticate_is_trusted(exchange))) {
-        reject(exchange, PAWL_E_BUSY, MHD_HTTP_TOO_MANY_REQUESTS,
-               "the gateway is receiving too many large requests; retry later");
-    } else {
-        buffer_append(&exchange->received, part.data, part.size);
-        exchange->received_bytes += part.size;
-        gateway->body_bytes += part.size;
+    if (error == PAWL_OK)
+        (void)authenticate_admit(exchange, use);
+    connection_resume(exchange->connection);
+}
+
+/* Returns false while the cluster verifies the token. */
+static bool sender_find(struct exchange *exchange)
+{
+    if (exchange->sender.decided == NULL) {
+        exchange->sender = (struct caller_use){.decided = sender_decided, .user = exchange};
+        authenticate_early(exchange, &exchange->sender);
     }
+    return !exchange->sender.is_waiting;
+}
+
+/* A declared length is claimed whole, so that uploads cannot all stall half way. */
+static void memory_claim(struct exchange *exchange, size_t size)
+{
+    struct request *request = &exchange->request;
+    const char *length = request_header(request, "Content-Length");
+    const uint64_t declared = length != NULL ? strtoull(length, NULL, 10) : 0;
+    if (share_take(&exchange->body_share, request->holder, RESOURCE_BODIES,
+                   declared > size ? declared : size))
+        return;
+    request_fail_with(request,
+                      &(struct problem){.error = PAWL_E_BUSY,
+                                        .status = MHD_HTTP_TOO_MANY_REQUESTS,
+                                        .detail =
+                                            "the caller's large requests in progress have used its "
+                                            "share of the gateway's memory; retry later"});
+}
+
+bool exchange_take_body(struct exchange *exchange, struct bytes part)
+{
+    const size_t size = exchange->received.size + part.size;
+    if (exchange->phase == PHASE_BODY && size > BODY_BYTES_MAX)
+        body_too_large(exchange);
+    if (exchange->phase == PHASE_BODY && size > SMALL_BYTES && !sender_find(exchange))
+        return false;
+    if (exchange->phase == PHASE_BODY && size > SMALL_BYTES && size > exchange->body_share.amount)
+        memory_claim(exchange, size);
+    if (exchange->phase == PHASE_BODY)
+        buffer_append(&exchange->received, part.data, part.size);
+    else
+        request_body_release(&exchange->request);
+    return true;
+}
+
+void request_body_release(struct request *request)
+{
+    struct exchange *exchange = exchange_of(request);
+    request->body = value_empty_map;
+    request->raw_body = BYTES_LITERAL("");
+    buffer_done(&exchange->input.body);
+    buffer_done(&exchange->received);
+    share_release(&exchange->body_share);
 }
 
 static const char *header_find(void *user, const char *name)
@@ -290,7 +333,7 @@ void exchange_dispatch(struct exchange *exchange)
         unrouted_answer(exchange);
     else if (!request->operation->is_public)
         authenticate(exchange, handler_run);
-    else if (request->raw_body.size > SMALL_BODY_BYTES)
+    else if (request->raw_body.size > SMALL_BYTES)
         reject(exchange, PAWL_E_LIMIT, 0, "the body is larger than 16 KiB");
     else if (is_open_to_any_host(exchange) || browser_admit(exchange))
         handler_run(request);
@@ -335,11 +378,14 @@ void exchange_free(struct exchange *exchange)
     metrics_count(&gateway->metrics, request->operation, status, duration_us);
     access_log(exchange, status, duration_us);
     caller_release(&exchange->use);
+    caller_release(&exchange->sender);
     LIST_REMOVE(&gateway->exchanges, exchange, link);
     gateway->metrics.request_count--;
-    gateway->body_bytes -= exchange->received_bytes;
+    gateway->file_count -= exchange->has_file;
+    loop_timer_stop(&gateway->loop, &exchange->deferred.timer);
+    share_release(&exchange->response_share);
+    request_body_release(request);
     input_done(&exchange->input);
-    buffer_done(&exchange->received);
     buffer_done(&exchange->out);
     spare_give(gateway, exchange);
 }

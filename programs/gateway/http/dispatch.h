@@ -8,7 +8,9 @@
 struct exchange *exchange_new(struct connection *connection, const char *target);
 /* Checks the headers, and rejects a request that must not be read any further. */
 void exchange_take_head(struct exchange *exchange, const char *method);
-void exchange_take_body(struct exchange *exchange, struct bytes part);
+/* Appends a part, or rejects the request. Returns false if the token has to be verified first; the
+ * connection is then resumed, and the same part has to be offered again. */
+MUST_USE bool exchange_take_body(struct exchange *exchange, struct bytes part);
 /* Routes, authenticates and validates the complete request, and calls its handler. */
 void exchange_dispatch(struct exchange *exchange);
 void exchange_free(struct exchange *exchange);

@@ -20,8 +20,10 @@ struct connection {
     bool is_in_handshake;
     char address[INET6_ADDRSTRLEN];
     bool is_suspended;
-    bool is_dead;    /* the client has gone, or the gateway has given up on it */
-    bool is_surplus; /* beyond the connection limit */
+    bool is_dead; /* the client has gone, or the gateway has given up on it */
+    bool is_anonymous;
+    LIST_LINK(struct connection) anonymous_link;
+    struct share_claim share; /* of the credential that used it last */
 };
 
 enum phase {
@@ -51,7 +53,8 @@ struct exchange {
     struct bytes path, query; /* each is followed by a NUL */
     const char *client;       /* its address */
     struct buffer received;
-    size_t received_bytes; /* counted in gateway->body_bytes */
+    struct share_claim body_share;
+    struct caller_use sender; /* verified before a large body is read */
     struct route route;
     struct input input;
 
@@ -72,6 +75,13 @@ struct exchange {
     size_t out_sent;          /* of a stream */
     request_handler on_empty; /* of a stream, until it has been called */
     bool is_stream_complete;
+    bool has_file;
+    struct share_claim response_share;
+    struct {
+        struct timer timer;
+        size_t bytes;
+        request_handler on_room;
+    } deferred; /* by stream_defer */
 };
 
 static inline struct exchange *exchange_of(struct request *request)

@@ -130,3 +130,23 @@ void metrics_write(const struct metrics *metrics, uint32_t connection_count, uin
                       "Requests with an unknown, revoked or malformed token", NULL,
                       (double)metrics->authentication_failures);
 }
+
+#define SHARE_USED       "pawl_gateway_share_used"
+#define SHARE_LIMIT      "pawl_gateway_share_limit"
+#define SHARE_REJECTIONS "pawl_gateway_share_rejections_total"
+
+void metrics_write_shares(const struct shares *shares, struct buffer *out)
+{
+    const struct share_pool *first = shares->pools, *end = first + shares->pool_count;
+    prometheus_family(out, SHARE_USED, "gauge", "Use of a resource by all credentials");
+    for (const struct share_pool *at = first; at < end; at++)
+        prometheus_sample(out, SHARE_USED, LABELS("resource", at->name), (double)at->used);
+    prometheus_family(out, SHARE_LIMIT, "gauge", "Limit of a resource for all credentials");
+    for (const struct share_pool *at = first; at < end; at++)
+        prometheus_sample(out, SHARE_LIMIT, LABELS("resource", at->name), (double)at->limit);
+    prometheus_family(out, SHARE_REJECTIONS, "counter",
+                      "Times that a caller exceeded its share of a resource");
+    for (const struct share_pool *at = first; at < end; at++)
+        prometheus_sample(out, SHARE_REJECTIONS, LABELS("resource", at->name),
+                          (double)at->rejection_count);
+}

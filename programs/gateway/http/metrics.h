@@ -3,6 +3,7 @@
 #define PAWL_GATEWAY_METRICS_H
 
 #include "programs/gateway/openapi/operation.h"
+#include "proto/base/shares.h"
 
 struct operation_metrics;
 
@@ -21,5 +22,6 @@ void metrics_count(struct metrics *metrics, const struct operation *operation, u
 /* Appends the text exposition format. */
 void metrics_write(const struct metrics *metrics, uint32_t connection_count, uint32_t handle_count,
                    struct buffer *out);
+void metrics_write_shares(const struct shares *shares, struct buffer *out);
 
 #endif

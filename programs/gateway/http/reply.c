@@ -6,6 +6,7 @@
 
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
+#include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/connection.h"
 #include "programs/gateway/openapi/project.h"
 #include "programs/gateway/openapi/validate.h"
@@ -87,6 +88,12 @@ void request_fail_with(struct request *request, const struct problem *problem)
         return;
     buffer_reset(&exchange->out);
     problem_write(request, problem, &exchange->out);
+    if (!bounds_response_take(exchange)) { /* only its further members can be large */
+        struct problem shorter = *problem;
+        shorter.members = value_empty_map;
+        buffer_done(&exchange->out);
+        problem_write(request, &shorter, &exchange->out);
+    }
     if (exchange->out.is_failed) {
         connection_drop(exchange->connection);
         return;
@@ -114,6 +121,48 @@ void request_fail(struct request *request, enum pawl_error error, const char *fo
     request_fail_with(request, &(struct problem){.error = error, .detail = detail});
 }
 
+static const char *repeat_advice(struct request *request)
+{
+    const struct operation *operation = request->operation;
+    for (uint32_t i = 0; i < operation->parameter_count; i++)
+        if (strcmp(operation->parameters[i].name, "Idempotency-Key") == 0)
+            return request_text(request, "Idempotency-Key") != NULL
+                       ? "repeat the request with the same Idempotency-Key"
+                       : "the request had no Idempotency-Key, so a retry can apply it twice";
+    return "repeat the request";
+}
+
+/* Clients that leave public documents unread must not keep the metrics from being scraped. */
+static void anonymous_responses_drop(struct exchange *exchange)
+{
+    const struct gateway *gateway = exchange->request.gateway;
+    const struct share_holder *anonymous = &gateway->shares.anonymous;
+    const size_t bytes = exchange->out.size > SMALL_BYTES ? exchange->out.size : 0;
+    for (struct exchange *at = gateway->exchanges.first;
+         at != NULL && !share_fits(anonymous, RESOURCE_RESPONSES, bytes); at = at->link.next)
+        if (at->response_share.holder == anonymous && at->response_share.amount > 0) {
+            share_release(&at->response_share);
+            connection_drop(at->connection);
+        }
+}
+
+/* A request that is not a read has taken effect by now, so it must not look rejected. */
+static void out_discard(struct exchange *exchange)
+{
+    struct request *request = &exchange->request;
+    const bool is_read = list_has("GET,HEAD", bytes_string(exchange->method));
+    (void)diag_fail(&request->diag, PAWL_E_BUSY,
+                    "the response of %zu bytes was discarded, because the caller's unread "
+                    "responses have used its share of the gateway's memory; read or close them, "
+                    "then %s",
+                    exchange->out.size, is_read ? "repeat the request" : repeat_advice(request));
+    buffer_done(&exchange->out);
+    request_fail_with(request,
+                      &(struct problem){.error = is_read ? PAWL_E_BUSY : PAWL_E_UNKNOWN_OUTCOME,
+                                        .status = is_read ? MHD_HTTP_TOO_MANY_REQUESTS : 0,
+                                        .detail = request->diag.text});
+}
+
 static void out_send(struct exchange *exchange, unsigned status, const char *content_type)
 {
     if (exchange->out.is_failed || exchange->has_no_memory) {
@@ -121,6 +170,13 @@ static void out_send(struct exchange *exchange, unsigned status, const char *con
             &exchange->request,
             &(struct problem){.error = PAWL_E_UNKNOWN_OUTCOME,
                               .detail = "the gateway has no memory for the response"});
+        return;
+    }
+    if (text_is(exchange->path, "/metrics")) {
+        anonymous_responses_drop(exchange);
+        bounds_response_force(exchange);
+    } else if (!bounds_response_take(exchange)) {
+        out_discard(exchange);
         return;
     }
     reply_headers_add(&exchange->request, content_type);
@@ -228,17 +284,6 @@ static void conflict_describe(struct bytes answer, struct problem *problem, stru
     pack_pair_string(members, "run", value_map_string(answer, BYTES_LITERAL("run")));
     if (!members->is_failed)
         problem->members = buffer_bytes(members);
-}
-
-static const char *repeat_advice(struct request *request)
-{
-    const struct operation *operation = request->operation;
-    for (uint32_t i = 0; i < operation->parameter_count; i++)
-        if (strcmp(operation->parameters[i].name, "Idempotency-Key") == 0)
-            return request_text(request, "Idempotency-Key") != NULL
-                       ? "repeat the request with the same Idempotency-Key"
-                       : "the request had no Idempotency-Key, so a retry can apply it twice";
-    return "repeat the request";
 }
 
 /* The cluster's remedies name the request ID. An HTTP caller can repeat that ID only by having sent

@@ -16,19 +16,21 @@
 #include "proto/value/value.h"
 
 struct gateway;
+struct share_holder;
 
 struct request {
     const struct operation *operation;
     struct gateway *gateway;
     struct loop *loop;
-    struct arena arena;         /* freed when the request ends */
-    const char *namespace_name; /* of the path; NULL if the path has none, or "-" */
-    struct bytes body;          /* the validated JSON body as a value, or an empty map */
-    struct bytes raw_body;      /* as received, followed by a NUL */
-    const char *media_type;     /* of the body, in lower case, without parameters; "" if none */
-    bool has_taken_effect;      /* set by the handler: any later problem is `accepted` */
-    void *state;                /* for the handler */
-    struct pawl_diag diag;      /* for the handler and REQUEST_CALL */
+    struct share_holder *holder; /* whose share of the gateway the request uses */
+    struct arena arena;          /* freed when the request ends */
+    const char *namespace_name;  /* of the path; NULL if the path has none, or "-" */
+    struct bytes body;           /* the validated JSON body as a value, or an empty map */
+    struct bytes raw_body;       /* as received, followed by a NUL */
+    const char *media_type;      /* of the body, in lower case, without parameters; "" if none */
+    bool has_taken_effect;       /* set by the handler: any later problem is `accepted` */
+    void *state;                 /* for the handler */
+    struct pawl_diag diag;       /* for the handler and REQUEST_CALL */
 };
 
 typedef void (*request_handler)(struct request *request);
@@ -62,6 +64,9 @@ const char *request_json(struct request *request, struct bytes value);
 void *request_alloc(struct request *request, size_t size);
 /* Returns a copy in the arena. */
 struct bytes request_keep(struct request *request, struct bytes bytes);
+
+/* Frees request->body and request->raw_body, before a long wait. */
+void request_body_release(struct request *request);
 
 /* Registers the handler's clean-up. It is called once, before the arena is freed: after the reply
  * has been sent, or when the client has gone. */

@@ -7,16 +7,16 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "programs/gateway/base/tls.h"
+#include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/call.h"
 #include "programs/gateway/http/connection.h"
 #include "programs/gateway/http/dispatch.h"
 #include "programs/gateway/http/handshake.h"
 #include "programs/gateway/http/listener.h"
-#include "programs/gateway/http/tls.h"
 
 enum {
     CONNECTION_BYTES = 16 << 10, /* the head of a request, 64 bytes per line, and buffers */
-    SURPLUS_MS = 1000,
 };
 
 /* Only forward-secret key exchanges and AEAD ciphers. */
@@ -70,8 +70,9 @@ static struct connection *connection_new(struct gateway *gateway, struct MHD_Con
         (struct connection){.gateway = gateway,
                             .handle = handle,
                             .hang_up = {.fd = fd, .ready = socket_ready, .user = connection},
-                            .deadline = {.fired = deadline_fired, .user = connection},
-                            .is_surplus = ++gateway->connection_count > config->connections_max};
+                            .deadline = {.fired = deadline_fired, .user = connection}};
+    gateway->connection_count++;
+    bounds_connection_add(connection);
     address_write(MHD_get_connection_info(handle, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr,
                   connection->address);
     if (gateway->tls != NULL)
@@ -81,8 +82,7 @@ static struct connection *connection_new(struct gateway *gateway, struct MHD_Con
     connection->is_dead = loop_watch(&gateway->loop, &connection->hang_up, EPOLLRDHUP) != PAWL_OK;
     if (gateway->tls != NULL)
         handshake_continue(connection);
-    loop_timer_start(&gateway->loop, &connection->deadline,
-                     connection->is_surplus ? SURPLUS_MS : config->read_timeout_ms);
+    loop_timer_start(&gateway->loop, &connection->deadline, config->read_timeout_ms);
     return connection;
 }
 
@@ -97,6 +97,7 @@ static void connection_changed(void *user, struct MHD_Connection *handle, void *
         loop_unwatch(&gateway->loop, &connection->hang_up);
         loop_timer_stop(&gateway->loop, &connection->deadline);
         handshake_end(connection);
+        bounds_connection_remove(connection);
         tls_release(connection->tls);
         gateway->connection_count--;
         free(connection);
@@ -119,8 +120,8 @@ static void *request_began(void *user, const char *target, struct MHD_Connection
         MHD_get_connection_info(handle, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
     if (connection == NULL || connection->is_dead || target == NULL)
         return NULL;
-    if (!connection->is_surplus)
-        loop_timer_start(&gateway->loop, &connection->deadline, gateway->config->read_timeout_ms);
+    bounds_connection_renew(connection);
+    loop_timer_start(&gateway->loop, &connection->deadline, gateway->config->read_timeout_ms);
     cookies_hide(handle, target);
     connection->exchange = exchange_new(connection, target);
     return connection->exchange;
@@ -143,8 +144,10 @@ static enum MHD_Result request_advanced(void *user, struct MHD_Connection *handl
         return MHD_YES;
     }
     if (*part_size > 0) {
-        exchange_take_body(exchange, bytes_of(part, *part_size));
-        *part_size = 0;
+        if (exchange_take_body(exchange, bytes_of(part, *part_size)))
+            *part_size = 0;
+        else
+            connection_suspend(connection);
         return MHD_YES;
     }
     if (exchange->phase == PHASE_BODY) {
@@ -243,12 +246,38 @@ int server_timeout_ms(struct gateway *gateway)
     return timeout_ms < INT_MAX ? (int)timeout_ms : INT_MAX;
 }
 
+/* Returns whether the connection has a request that no handler has seen. */
+static bool has_unhandled_request(const struct connection *connection)
+{
+    const struct exchange *exchange = connection->exchange;
+    return exchange != NULL && !connection->is_dead &&
+           (exchange->phase < PHASE_HANDLING ||
+            (exchange->phase == PHASE_HANDLING && exchange->use.is_waiting));
+}
+
+static void anonymous_evict(struct gateway *gateway)
+{
+    for (struct connection *at; (at = bounds_connection_evict(gateway)) != NULL;) {
+        if (has_unhandled_request(at)) {
+            at->exchange->phase = PHASE_BODY; /* so that the response is written immediately */
+            request_fail_with(
+                &at->exchange->request,
+                &(struct problem){.error = PAWL_E_BUSY,
+                                  .status = MHD_HTTP_TOO_MANY_REQUESTS,
+                                  .detail = "the gateway has reached its connection limit for "
+                                            "unauthenticated clients; retry later"});
+        }
+        connection_drop(at);
+    }
+}
+
 void server_run(struct gateway *gateway)
 {
     if (!gateway->needs_run)
         return;
     gateway->needs_run = false;
     (void)MHD_run(gateway->daemon);
+    anonymous_evict(gateway);
     handshakes_suspend(gateway);
 }
 

@@ -4,9 +4,6 @@
 
 #include "programs/gateway/http/state.h"
 
-/* Connections beyond the limit that are still accepted, to be answered with 429. */
-enum { SURPLUS_CONNECTIONS = 256 };
-
 MUST_USE enum pawl_error server_open(struct gateway *gateway, struct pawl_diag *diag);
 /* Drops all connections. Also after a failed server_open. */
 void server_close(struct gateway *gateway);

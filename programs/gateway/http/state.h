@@ -8,6 +8,7 @@
 #include "programs/gateway/http/metrics.h"
 #include "programs/gateway/http/request.h"
 #include "proto/base/limits.h"
+#include "proto/base/shares.h"
 #include "runtime/log.h"
 
 struct connection;
@@ -53,7 +54,10 @@ struct gateway {
     char url[NAME_BYTES_MAX + 32];
     bool is_loopback;
     uint32_t connection_count;
-    size_t body_bytes; /* of all request bodies in memory */
+    struct shares shares;
+    LIST_OF(struct connection) anonymous; /* the longest without a new request first */
+    uint32_t anonymous_count;
+    uint32_t file_count; /* being sent */
     LIST_OF(struct exchange) exchanges, spare_exchanges;
     uint32_t spare_exchange_count;
     bool is_stopping; /* /readyz fails */

@@ -29,6 +29,8 @@ static void chunk_answered(struct request *request, struct pawl_answer *answer)
     }
     const struct bytes data = value_map_binary(chunk, BYTES_LITERAL("data"));
     const struct bytes next = value_map_binary(chunk, BYTES_LITERAL("place"));
+    if (stream_defer(exchange, data.size, chunk_ask))
+        return;
     buffer_append(&exchange->out, data.data, data.size);
     buffer_reset(cursor);
     buffer_append(cursor, next.data, next.size);

@@ -274,6 +274,8 @@ static void stream_answered(struct request *request, struct pawl_answer *answer)
     const enum pawl_error error = pawl_answer_error(answer);
     if (error == PAWL_OK) {
         stream_open(request);
+        if (stream_defer(exchange, answer_value(answer).size, stream_continue))
+            return;
         page_take(request, answer_value(answer));
         stream_flush(exchange, stream_continue);
     } else if (pawl_error_is_retryable(error)) {

@@ -36,6 +36,7 @@ void service_metrics(struct request *request)
     const struct gateway *gateway = request->gateway;
     struct buffer text = {0};
     metrics_write(&gateway->metrics, gateway->connection_count, gateway->callers.open_count, &text);
+    metrics_write_shares(&gateway->shares, &text);
     buffer_reply(request, PROMETHEUS_CONTENT_TYPE, &text);
 }
 

@@ -6,16 +6,15 @@
 #include <unistd.h>
 
 #include "programs/gateway/base/members.h"
-#include "programs/gateway/http/state.h"
+#include "programs/gateway/http/bounds.h"
 
 #include "programs/gateway/service/handlers.def"
-
-enum { QUERIES_MAX = 32 };
 
 /* A query outlives its request if the client hangs up, and the gateway if that exits. */
 struct query {
     struct request *request; /* NULL after a hang-up */
     struct loop *loop;
+    struct share_claim share;
     struct watch finished;
     pthread_t thread;
     const char *address, *key_path;
@@ -26,8 +25,6 @@ struct query {
     struct pawl_diag diag;
 };
 
-static uint32_t query_count;
-
 static void query_free(struct query *query)
 {
     if (query->request != NULL)
@@ -37,8 +34,8 @@ static void query_free(struct query *query)
         close(query->finished.fd);
     buffer_done(&query->content);
     buffer_done(&query->reply);
+    share_release(&query->share);
     free(query);
-    query_count--;
 }
 
 static void *query_run(void *user)
@@ -98,12 +95,16 @@ static void content_pack(struct request *request, struct buffer *out)
 static void query_start(struct request *request)
 {
     const struct config *config = request->gateway->config;
-    struct query *query = query_count < QUERIES_MAX ? malloc(sizeof *query) : NULL;
-    if (query == NULL) {
-        request_fail(request, PAWL_E_BUSY, "too many statistics queries are running; retry later");
+    if (!share_admit(request->holder, RESOURCE_STATISTICS, 1)) {
+        request_fail(request, PAWL_E_BUSY,
+                     "too many statistics queries of this credential are running; retry later");
         return;
     }
-    query_count++;
+    struct query *query = malloc(sizeof *query);
+    if (query == NULL) {
+        request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
+        return;
+    }
     *query = (struct query){
         .request = request,
         .loop = request->loop,
@@ -111,6 +112,7 @@ static void query_start(struct request *request)
         .address = config->stats_address,
         .key_path = config->stats_key_path,
         .timeout_ms = config->request_timeout_ms};
+    share_force(&query->share, request->holder, RESOURCE_STATISTICS, 1);
     memcpy(query->key, config->stats_key, sizeof query->key);
     content_pack(request, &query->content);
     request->state = query;

@@ -199,6 +199,7 @@ static void started(struct request *request, struct pawl_answer *answer)
     } else if (has_failed(*kept)) {
         started_conclude(request, status, *kept);
     } else {
+        request_body_release(request);
         request_next_call(request, &(struct call_options){.on_drain = started_stop_waiting});
         REQUEST_CALL(request, started_waited, pawl_await, &target, wait_ms);
     }

@@ -1,4 +1,4 @@
-#include "programs/gateway/http/tls.h"
+#include "programs/gateway/base/tls.h"
 
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
