@@ -3,56 +3,12 @@
 #include <assert.h>
 #include <stdio.h>
 
-#include "programs/stats/tally.h"
-#include "workflow/time/timestamp.h"
+#include "programs/stats/tasks.h"
 
 #define MINUTES_KEPT_MS (2 * DAY_MS)
 
 /* Of each table, for each page. A page adds far fewer rows on average. */
 enum { EXPIRED_ROWS_MAX = 20000 };
-
-/* These numbers are stored. */
-enum run_state {
-    RUN_UNKNOWN = 0, /* it has closed for good, or has not started */
-    RUN_OPEN = 1,
-    RUN_FORKED = 2,  /* open; its duration would cover only a part of the work */
-    RUN_FAULTED = 3, /* an operator can reopen it */
-    RUN_FORK_FAULTED = 4,
-    RUN_RECALLED = 5, /* a completed child that its parent is compensating */
-};
-
-struct event {
-    struct bytes name, time, run, task, type, detail, version, attributes, value, step;
-    struct subject subject;
-};
-
-struct fold {
-    const struct fold_options *options;
-    const struct rows *rows;
-    struct progress progress;
-    struct event event;
-    struct id128 run;
-    struct key run_key;
-    enum run_state state;
-    struct buffer stored, written; /* the run's row: state, size of version, version, attributes */
-    struct tally tally;
-};
-
-static enum pawl_error event_time(const struct event *event, uint64_t *ms_out)
-{
-    int64_t us;
-    if (timestamp_parse(event->time, &us) != NULL || us < 0)
-        return PAWL_E_INVALID;
-    *ms_out = (uint64_t)us / 1000;
-    return PAWL_OK;
-}
-
-static enum pawl_error elapsed_since(const struct fold *fold, uint64_t since_ms, uint64_t *ms_out)
-{
-    TRY(event_time(&fold->event, ms_out));
-    *ms_out = *ms_out > since_ms ? *ms_out - since_ms : 0;
-    return PAWL_OK;
-}
 
 /* Removes up to `limit` rows that have `prefix` and sort before `end`, unless that is empty. */
 static enum pawl_error range_remove(const struct rows *rows, struct bytes prefix, struct bytes end,
@@ -116,11 +72,6 @@ static bool is_faulted(const struct fold *fold)
     return fold->state == RUN_FAULTED || fold->state == RUN_FORK_FAULTED;
 }
 
-static bool is_open(const struct fold *fold)
-{
-    return fold->state == RUN_OPEN || fold->state == RUN_FORKED;
-}
-
 static enum pawl_error run_begin(struct fold *fold, struct bytes version, struct bytes attributes,
                                  enum run_state state)
 {
@@ -137,6 +88,7 @@ static enum pawl_error run_migrate(struct fold *fold, struct bytes version)
 {
     if (version.size == 0 || bytes_equal(version, fold->tally.version))
         return PAWL_OK;
+    TRY(fold_first_version_save(fold, fold->tally.version));
     for (int sign = -1; sign <= 1; sign += 2) {
         TRY(tally_run(&fold->tally, SLOT_STARTED, sign));
         if (is_faulted(fold))
@@ -149,6 +101,7 @@ static enum pawl_error run_migrate(struct fold *fold, struct bytes version)
 static enum pawl_error run_reopen(struct fold *fold)
 {
     TRY(tally_run(&fold->tally, SLOT_FAULTED, -1));
+    TRY(fold_reopening_save(fold));
     return run_save(fold, fold->state == RUN_FAULTED ? RUN_OPEN : RUN_FORKED);
 }
 
@@ -158,20 +111,50 @@ static enum pawl_error on_started(struct fold *fold, enum slot slot)
     return run_begin(fold, fold->event.version, fold->event.attributes, RUN_OPEN);
 }
 
+/* A fork to another version inherits compensations from the version of its source. */
+static enum pawl_error source_version_save(struct fold *fold)
+{
+    const struct bytes value = fold->event.value;
+    struct id128 source;
+    struct bytes run;
+    if (value_map_string(value, BYTES_LITERAL("to")).size == 0 ||
+        !id128_parse(value_map_string(value, BYTES_LITERAL("from")), &source))
+        return PAWL_OK;
+    const enum pawl_error error = fold->options->describe_run(fold->options->user, source, &run);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    return fold_first_version_save(fold, value_map_string(run, BYTES_LITERAL("version")));
+}
+
+/* A large page of the feed omits the event's value. */
+static enum pawl_error on_migrated(struct fold *fold)
+{
+    struct bytes run;
+    if (fold->event.value.size > 0)
+        return run_migrate(fold, value_map_string(fold->event.value, BYTES_LITERAL("to")));
+    const enum pawl_error error = fold->options->describe_run(fold->options->user, fold->run, &run);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    return run_migrate(fold, value_map_string(run, BYTES_LITERAL("version")));
+}
+
 static enum pawl_error on_operation(struct fold *fold, enum slot slot)
 {
     const struct event *event = &fold->event;
     struct bytes run;
     (void)slot;
     if (bytes_equal(event->type, BYTES_LITERAL("migrate")) && (is_open(fold) || is_faulted(fold)))
-        return run_migrate(fold, value_map_string(event->value, BYTES_LITERAL("to")));
+        return on_migrated(fold);
     if (!bytes_equal(event->type, BYTES_LITERAL("fork")) || fold->state != RUN_UNKNOWN)
         return PAWL_OK;
     const enum pawl_error error = fold->options->describe_run(fold->options->user, fold->run, &run);
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-    return run_begin(fold, value_map_string(run, BYTES_LITERAL("version")),
-                     value_map_part(run, BYTES_LITERAL("attributes")), RUN_FORKED);
+    const struct bytes to = value_map_string(event->value, BYTES_LITERAL("to"));
+    TRY(run_begin(fold, to.size > 0 ? to : value_map_string(run, BYTES_LITERAL("version")),
+                  value_map_part(run, BYTES_LITERAL("attributes")), RUN_FORKED));
+    TRY(fold_reopening_save(fold));
+    return source_version_save(fold);
 }
 
 /* Completed runs have no row, and only those resume without one. */
@@ -193,92 +176,20 @@ static enum pawl_error on_closed(struct fold *fold, enum slot outcome)
         fold->tally.attributes = fold->event.attributes;
         TRY(tally_run(&fold->tally, SLOT_COMPLETED, -1));
     }
-    TRY(run_migrate(fold, fold->event.version));
+    if (outcome != SLOT_FAULTED) /* the event can have the version of a later migration */
+        TRY(run_migrate(fold, fold->event.version));
     TRY(tally_run(&fold->tally, outcome, 1));
     if (outcome == SLOT_COMPLETED && fold->state == RUN_OPEN) {
         TRY(elapsed_since(fold, fold->tally.started_ms, &duration_ms));
         TRY(tally_duration(&fold->tally, duration_ms));
     }
-    TRY(range_remove(fold->rows, key_bytes(&fold->run_key), bytes_of(NULL, 0), SIZE_MAX));
+    struct key kept = {.size = 0};
+    if (outcome == SLOT_FAULTED)
+        run_part_key(fold, STEP_VERSIONS, &kept);
+    TRY(range_remove(fold->rows, key_bytes(&fold->run_key), key_bytes(&kept), SIZE_MAX));
     if (outcome != SLOT_FAULTED)
         return PAWL_OK;
     return run_save(fold, fold->state == RUN_OPEN ? RUN_FAULTED : RUN_FORK_FAULTED);
-}
-
-/* Tasks and steps */
-
-static enum pawl_error on_task(struct fold *fold, enum slot slot)
-{
-    if (!is_open(fold) || fold->event.task.size == 0)
-        return PAWL_OK;
-    return tally_task(&fold->tally, fold->event.task, bytes_of(NULL, 0), slot);
-}
-
-/* The detail is the case that a switch chose. */
-static enum pawl_error on_task_completed(struct fold *fold, enum slot slot)
-{
-    TRY(on_task(fold, slot));
-    if (!is_open(fold) || fold->event.detail.size == 0)
-        return PAWL_OK;
-    return tally_task(&fold->tally, fold->event.task, fold->event.detail, slot);
-}
-
-static void step_key(const struct fold *fold, struct key *key)
-{
-    int64_t step = 0;
-    uint8_t number[4];
-    (void)value_integer(fold->event.step, &step);
-    be32_put(number, (uint32_t)step);
-    key_of_run(key, fold->run);
-    key_append(key, bytes_of(number, sizeof number));
-}
-
-static enum pawl_error step_save(struct fold *fold, const struct key *key)
-{
-    uint64_t now_ms;
-    uint8_t since[8];
-    TRY(event_time(&fold->event, &now_ms));
-    le64_put(since, now_ms);
-    return fold->rows->put(fold->rows->self, key_bytes(key), bytes_of(since, sizeof since));
-}
-
-/* A compensation has the task of the step that it undoes, and must not add to that task's times. */
-static enum pawl_error on_step_scheduled(struct fold *fold, enum slot slot)
-{
-    struct key key;
-    if (!is_open(fold) || bytes_equal(fold->event.detail, BYTES_LITERAL("undo")))
-        return PAWL_OK;
-    TRY(on_task(fold, slot));
-    step_key(fold, &key);
-    return step_save(fold, &key);
-}
-
-/* Ends the step's current phase, which is a sample if `slot` is a histogram. */
-static enum pawl_error step_advance(struct fold *fold, enum slot slot, bool is_finished)
-{
-    struct key key;
-    struct bytes since;
-    uint64_t ms;
-    step_key(fold, &key);
-    TRY(rows_get(fold->rows, &key, &since));
-    if (since.size != 8)
-        return since.size == 0 ? PAWL_OK : PAWL_E_CORRUPT;
-    if (slot >= SLOT_DURATION) {
-        TRY(elapsed_since(fold, le64_get(since.data), &ms));
-        TRY(tally_task_time(&fold->tally, fold->event.task, slot, ms));
-    }
-    return is_finished ? fold->rows->remove(fold->rows->self, key_bytes(&key))
-                       : step_save(fold, &key);
-}
-
-static enum pawl_error on_step_moved(struct fold *fold, enum slot slot)
-{
-    return step_advance(fold, slot, false);
-}
-
-static enum pawl_error on_step_finished(struct fold *fold, enum slot slot)
-{
-    return step_advance(fold, slot, true);
 }
 
 /* Events */
@@ -288,14 +199,14 @@ static const struct rule {
     enum pawl_error (*apply)(struct fold *fold, enum slot slot);
     enum slot slot;
 } rules[] = {
-    {BYTES_INITIAL("step-scheduled"), on_step_scheduled, SLOT_COUNT},
-    {BYTES_INITIAL("step-handed-out"), on_step_moved, SLOT_QUEUE_TIME},
-    {BYTES_INITIAL("step-completed"), on_step_finished, SLOT_WORK_TIME},
-    {BYTES_INITIAL("step-failed"), on_step_finished, SLOT_WORK_TIME},
-    {BYTES_INITIAL("step-abandoned"), on_step_finished, 0},
-    {BYTES_INITIAL("step-returned"), on_step_moved, 0},
-    {BYTES_INITIAL("step-handed-over"), on_step_moved, 0},
-    {BYTES_INITIAL("lease-lost"), on_step_moved, 0},
+    {BYTES_INITIAL("step-scheduled"), fold_on_step_scheduled, SLOT_COUNT},
+    {BYTES_INITIAL("step-handed-out"), fold_on_step_dispatched, SLOT_QUEUE_TIME},
+    {BYTES_INITIAL("step-completed"), fold_on_step_completed, SLOT_WORK_TIME},
+    {BYTES_INITIAL("step-failed"), fold_on_step_failed, SLOT_WORK_TIME},
+    {BYTES_INITIAL("step-abandoned"), fold_on_step_abandoned, 0},
+    {BYTES_INITIAL("step-returned"), fold_on_step_moved, 0},
+    {BYTES_INITIAL("step-handed-over"), fold_on_step_moved, 0},
+    {BYTES_INITIAL("lease-lost"), fold_on_step_moved, 0},
     {BYTES_INITIAL("workflow-started"), on_started, 0},
     {BYTES_INITIAL("workflow-completed"), on_closed, SLOT_COMPLETED},
     {BYTES_INITIAL("workflow-faulted"), on_closed, SLOT_FAULTED},
@@ -303,12 +214,13 @@ static const struct rule {
     {BYTES_INITIAL("workflow-terminated"), on_closed, SLOT_TERMINATED},
     {BYTES_INITIAL("workflow-resumed"), on_resumed, 0},
     {BYTES_INITIAL("asked-for"), on_operation, 0},
-    {BYTES_INITIAL("task-completed"), on_task_completed, SLOT_COUNT},
-    {BYTES_INITIAL("task-faulted"), on_task, SLOT_FAILURES},
-    {BYTES_INITIAL("wait-started"), on_task, SLOT_COUNT},
-    {BYTES_INITIAL("listen-started"), on_task, SLOT_COUNT},
-    {BYTES_INITIAL("event-emitted"), on_task, SLOT_COUNT},
-    {BYTES_INITIAL("undo-completed"), on_task, SLOT_COMPENSATIONS},
+    {BYTES_INITIAL("task-completed"), fold_on_task_completed, SLOT_COUNT},
+    {BYTES_INITIAL("task-faulted"), fold_on_task, SLOT_FAILURES},
+    {BYTES_INITIAL("wait-started"), fold_on_task, SLOT_COUNT},
+    {BYTES_INITIAL("listen-started"), fold_on_task, SLOT_COUNT},
+    {BYTES_INITIAL("event-emitted"), fold_on_task, SLOT_COUNT},
+    {BYTES_INITIAL("compensation-captured"), fold_on_captured, 0},
+    {BYTES_INITIAL("undo-completed"), fold_on_compensated, SLOT_COMPENSATIONS},
 };
 enum { RULE_COUNT = sizeof rules / sizeof rules[0] };
 
@@ -444,6 +356,7 @@ enum pawl_error fold_page(const struct fold_options *options, struct bytes page,
     const enum pawl_error error = page_apply(&fold, page, now_ms);
     buffer_done(&fold.stored);
     buffer_done(&fold.written);
+    buffer_done(&fold.copy);
     tally_done(&fold.tally);
     return error;
 }

@@ -4,7 +4,11 @@
  *   key                                               value
  *   p                                                 struct progress
  *   r RUN                                             an open or faulted run
- *   r RUN STEP                                        since when an open step is queued or running
+ *   r RUN STEP                                        since when an open step is queued or running,
+ *                                                     and the version and task that it counts for
+ *   r RUN STEP_REOPENED                               when the run was forked, or last reopened
+ *   r RUN STEP_VERSIONS                               the first version of a migrated run
+ *   r RUN STEP_VERSIONS hash(TASK)                    the version of a later compensation
  *   m MINUTE NAMESPACE KIND DEFINITION hash(LABEL)    LABEL and sums
  *   h HOUR NAMESPACE KIND DEFINITION hash(LABEL)      the same
  *   n NAMESPACE DEFINITION                            attribute names, each followed by a NUL
@@ -24,6 +28,10 @@
 #define DAY_MS    (24 * HOUR_MS)
 
 enum { ATTRIBUTE_VALUES_MAX = 100, ATTRIBUTE_VALUE_BYTES_MAX = 256, HASH_BYTES = 16 };
+
+/* No step has these numbers. */
+#define STEP_REOPENED 0
+#define STEP_VERSIONS UINT32_MAX
 
 enum table {
     TABLE_PROGRESS = 'p',

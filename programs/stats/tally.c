@@ -13,7 +13,7 @@ void tally_done(struct tally *tally)
     buffer_done(&tally->row);
 }
 
-static void hash_of(struct bytes text, uint8_t hash_out[HASH_BYTES])
+void tally_hash(struct bytes text, uint8_t hash_out[HASH_BYTES])
 {
     static const uint8_t seed[crypto_shorthash_siphashx24_KEYBYTES];
     (void)crypto_shorthash_siphashx24(hash_out, text.data, text.size, seed);
@@ -68,7 +68,7 @@ static enum pawl_error delta_add(struct tally *tally, unsigned kind)
     uint8_t hash[HASH_BYTES];
     if (tally->label.is_failed || tally->delta.is_failed)
         return PAWL_E_NO_MEMORY;
-    hash_of(buffer_bytes(&tally->label), hash);
+    tally_hash(buffer_bytes(&tally->label), hash);
     TRY(row_add(tally, TABLE_HOURS, HOUR_MS, kind, hash));
     return tally->has_minutes ? row_add(tally, TABLE_MINUTES, MINUTE_MS, kind, hash) : PAWL_OK;
 }
@@ -94,7 +94,7 @@ static enum pawl_error value_admit(struct tally *tally, unsigned kind, struct by
     struct key key;
     struct bytes stored;
     uint8_t hash[HASH_BYTES];
-    hash_of(value, hash);
+    tally_hash(value, hash);
     key_at_time(&key, TABLE_VALUES, tally->started_ms / DAY_MS * DAY_MS);
     key_append_subject(&key, &tally->subject, kind);
     TRY(rows_get(tally->rows, &key, &stored));
@@ -192,14 +192,14 @@ enum pawl_error tally_duration(struct tally *tally, uint64_t ms)
 }
 
 enum pawl_error tally_task(struct tally *tally, struct bytes task, struct bytes branch,
-                           enum slot slot)
+                           enum slot slot, int sign)
 {
     label_begin(tally);
     pack_string(&tally->label, task);
     if (branch.size > 0)
         pack_string(&tally->label, branch);
     buffer_reset(&tally->delta);
-    sums_append(&tally->delta, slot, 1);
+    sums_append(&tally->delta, slot, sign);
     return delta_add(tally, SUMS_OF_TASKS);
 }
 

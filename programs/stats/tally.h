@@ -17,13 +17,15 @@ struct tally {
 };
 
 void tally_done(struct tally *tally);
+/* Computes the hash that stands for a text in a key. */
+void tally_hash(struct bytes text, uint8_t hash_out[HASH_BYTES]);
 
 /* Adds 1 or -1 to SLOT_STARTED or an outcome: in total, and for each of the run's attributes. */
 MUST_USE enum pawl_error tally_run(struct tally *tally, enum slot slot, int sign);
 MUST_USE enum pawl_error tally_duration(struct tally *tally, uint64_t ms);
-/* Adds 1 to a task, or to its switch case if `branch` is not empty. */
+/* Adds 1 or -1 to a task, or to its switch case if `branch` is not empty. */
 MUST_USE enum pawl_error tally_task(struct tally *tally, struct bytes task, struct bytes branch,
-                                    enum slot slot);
+                                    enum slot slot, int sign);
 MUST_USE enum pawl_error tally_task_time(struct tally *tally, struct bytes task,
                                          enum slot histogram, uint64_t ms);
 

@@ -240,6 +240,66 @@ static void test_a_migrated_run_moves_and_its_tasks_stay(void **state)
     EXPECT("tasks.1.task", "\"/do/1/rest\"");
 }
 
+static void test_a_fault_that_is_read_after_a_migration_moves_no_task(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1);
+    event(0, 1, "workflow-faulted", V2);
+    event(0, 2, "workflow-resumed", "");
+    event(0, 3, "step-scheduled", CHARGE);
+    event(0, 4, "asked-for", "\"type\":\"migrate\",\"value\":{\"to\":\"2.0.0\"}");
+    fold_and_ask();
+    EXPECT("versions.0.version", "\"2.0.0\"");
+    EXPECT("tasks.0.version", "\"1.0.0\"");
+}
+
+static void test_a_step_that_an_operator_retries_counts_again(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1);
+    event(0, 0, "step-scheduled", CHARGE);
+    for (uint64_t at = 0; at <= 200; at += 100) {
+        if (at > 0)
+            event(0, at, "workflow-resumed", "");
+        event(0, at + 4, "step-handed-out", CHARGE);
+        event(0, at + 14, at < 200 ? "step-failed" : "step-completed", CHARGE);
+        if (at < 200) {
+            event(0, at + 14, "task-faulted", "\"task\":\"/do/0/charge\"");
+            event(0, at + 14, "workflow-faulted", V1);
+        }
+    }
+    event(0, 300, "step-scheduled", "\"task\":\"/do/0/charge\",\"step\":2,\"detail\":\"undo\"");
+    for (uint64_t at = 400; at <= 500; at += 100) {
+        event(0, at, "step-handed-out", "\"task\":\"/do/0/charge\",\"step\":2");
+        event(0, at + 50, "step-failed", "\"task\":\"/do/0/charge\",\"step\":2");
+    }
+    event(0, 600, "workflow-terminated", V1);
+    fold_and_ask();
+    EXPECT("tasks.0.count", "3");
+    EXPECT("tasks.0.failures", "2");
+    EXPECT("tasks.0.queueTime.count", "3");
+    EXPECT("tasks.0.queueTime.meanMs", "4");
+    EXPECT("tasks.0.workTime.meanMs", "10");
+    assert_int_equal(rows_in(TABLE_RUNS), 0);
+}
+
+static void test_a_retried_step_that_times_out_counts_and_a_move_does_not(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1);
+    event(0, 0, "step-scheduled", CHARGE);
+    for (uint64_t at = 50; at <= 250; at += 200) {
+        event(0, at, "step-abandoned", CHARGE);
+        event(0, at, "task-faulted", "\"task\":\"/do/0/charge\"");
+        event(0, at, "workflow-faulted", V1);
+        event(0, at + 100, "workflow-resumed", "");
+    }
+    event(0, 350, "step-abandoned", CHARGE);
+    fold_and_ask();
+    EXPECT("tasks.0.count", "2");
+    EXPECT("tasks.0.failures", "2");
+}
+
 static void test_only_a_fork_has_no_duration(void **state)
 {
     (void)state;
@@ -376,6 +436,11 @@ int main(void)
         cmocka_unit_test_teardown(test_each_kind_of_task_is_counted, teardown),
         cmocka_unit_test_teardown(test_a_step_without_a_report_has_no_work_time, teardown),
         cmocka_unit_test_teardown(test_a_migrated_run_moves_and_its_tasks_stay, teardown),
+        cmocka_unit_test_teardown(test_a_fault_that_is_read_after_a_migration_moves_no_task,
+                                  teardown),
+        cmocka_unit_test_teardown(test_a_step_that_an_operator_retries_counts_again, teardown),
+        cmocka_unit_test_teardown(test_a_retried_step_that_times_out_counts_and_a_move_does_not,
+                                  teardown),
         cmocka_unit_test_teardown(test_only_a_fork_has_no_duration, teardown),
         cmocka_unit_test_teardown(test_a_value_has_up_to_256_bytes_and_numbers_add_up, teardown),
         cmocka_unit_test_teardown(test_the_cap_on_values_is_for_each_day, teardown),

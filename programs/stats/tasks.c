@@ -1,0 +1,243 @@
+#include "programs/stats/tasks.h"
+
+/* Like rows_get, but the value stays valid while rows change, until the next call. */
+static enum pawl_error row_copy(struct fold *fold, const struct key *key, struct bytes *value_out)
+{
+    TRY(rows_get(fold->rows, key, value_out));
+    if (value_out->size == 0)
+        return PAWL_OK;
+    buffer_reset(&fold->copy);
+    buffer_append(&fold->copy, value_out->data, value_out->size);
+    value_out->data = fold->copy.data;
+    return fold->copy.is_failed || value_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+enum pawl_error fold_reopening_save(struct fold *fold)
+{
+    struct key key;
+    uint64_t now_ms;
+    uint8_t since[8];
+    TRY(event_time(&fold->event, &now_ms));
+    le64_put(since, now_ms);
+    run_part_key(fold, STEP_REOPENED, &key);
+    return fold->rows->put(fold->rows->self, key_bytes(&key), bytes_of(since, sizeof since));
+}
+
+/* Returns 0 if the run is no fork and has not been reopened. */
+static enum pawl_error reopening_get(const struct fold *fold, uint64_t *ms_out)
+{
+    struct key key;
+    struct bytes since;
+    run_part_key(fold, STEP_REOPENED, &key);
+    TRY(rows_get(fold->rows, &key, &since));
+    *ms_out = since.size == 8 ? le64_get(since.data) : 0;
+    return PAWL_OK;
+}
+
+enum pawl_error fold_first_version_save(struct fold *fold, struct bytes version)
+{
+    struct key key;
+    struct bytes known;
+    run_part_key(fold, STEP_VERSIONS, &key);
+    TRY(rows_get(fold->rows, &key, &known));
+    return known.size > 0 || version.size == 0
+               ? PAWL_OK
+               : fold->rows->put(fold->rows->self, key_bytes(&key), version);
+}
+
+enum pawl_error fold_on_task(struct fold *fold, enum slot slot)
+{
+    if (!is_open(fold) || fold->event.task.size == 0)
+        return PAWL_OK;
+    return tally_task(&fold->tally, fold->event.task, bytes_of(NULL, 0), slot, 1);
+}
+
+/* The detail is the case that a switch chose. */
+enum pawl_error fold_on_task_completed(struct fold *fold, enum slot slot)
+{
+    TRY(fold_on_task(fold, slot));
+    if (!is_open(fold) || fold->event.detail.size == 0)
+        return PAWL_OK;
+    return tally_task(&fold->tally, fold->event.task, fold->event.detail, slot, 1);
+}
+
+/* The history names a compensation by its task's path in the version that captured it. */
+static void capture_key(const struct fold *fold, struct key *key)
+{
+    uint8_t hash[HASH_BYTES];
+    tally_hash(fold->event.task, hash);
+    run_part_key(fold, STEP_VERSIONS, key);
+    key_append(key, bytes_of(hash, sizeof hash));
+}
+
+enum pawl_error fold_on_captured(struct fold *fold, enum slot slot)
+{
+    struct key key;
+    struct bytes first;
+    (void)slot;
+    run_part_key(fold, STEP_VERSIONS, &key);
+    TRY(rows_get(fold->rows, &key, &first));
+    if (first.size == 0)
+        return PAWL_OK;
+    capture_key(fold, &key);
+    return fold->rows->put(fold->rows->self, key_bytes(&key), fold->tally.version);
+}
+
+enum pawl_error fold_on_compensated(struct fold *fold, enum slot slot)
+{
+    struct key key;
+    struct bytes version;
+    capture_key(fold, &key);
+    TRY(row_copy(fold, &key, &version));
+    run_part_key(fold, STEP_VERSIONS, &key);
+    if (version.size == 0)
+        TRY(row_copy(fold, &key, &version));
+    if (version.size > 0)
+        fold->tally.version = version;
+    return fold_on_task(fold, slot);
+}
+
+/* An open step. */
+struct step {
+    struct key key;
+    bool is_stored;
+    uint64_t since_ms;          /* 0: it is not timed */
+    struct bytes version, task; /* that it counts for */
+};
+
+/* A row of release 0.2 has only the time. */
+static enum pawl_error step_load(struct fold *fold, struct step *step)
+{
+    int64_t number = 0;
+    struct bytes row;
+    (void)value_integer(fold->event.step, &number);
+    *step = (struct step){.version = fold->tally.version, .task = fold->event.task};
+    run_part_key(fold, (uint32_t)number, &step->key);
+    TRY(row_copy(fold, &step->key, &row));
+    step->is_stored = row.size > 0;
+    if (row.size == 0)
+        return PAWL_OK;
+    if (row.size != 8 && (row.size < 12 || le32_get(row.data + 8) > row.size - 12))
+        return PAWL_E_CORRUPT;
+    step->since_ms = le64_get(row.data);
+    if (row.size == 8)
+        return PAWL_OK;
+    step->version = bytes_of(row.data + 12, le32_get(row.data + 8));
+    step->task = bytes_of(row.data + 12 + step->version.size, row.size - 12 - step->version.size);
+    return PAWL_OK;
+}
+
+static enum pawl_error step_save(struct fold *fold, const struct step *step)
+{
+    uint8_t head[12];
+    le64_put(head, step->since_ms);
+    le32_put(head + 8, (uint32_t)step->version.size);
+    buffer_reset(&fold->written);
+    buffer_append(&fold->written, head, sizeof head);
+    buffer_append(&fold->written, step->version.data, step->version.size);
+    buffer_append(&fold->written, step->task.data, step->task.size);
+    if (fold->written.is_failed)
+        return PAWL_E_NO_MEMORY;
+    return fold->rows->put(fold->rows->self, key_bytes(&step->key), buffer_bytes(&fold->written));
+}
+
+/* A compensation has the task of the step that it undoes, and must not add to that task's times.
+ * It needs a row only where a step without one would pass for a repeated step. */
+enum pawl_error fold_on_step_scheduled(struct fold *fold, enum slot slot)
+{
+    struct step step;
+    uint64_t reopened_ms;
+    if (!is_open(fold))
+        return PAWL_OK;
+    TRY(step_load(fold, &step));
+    step = (struct step){.key = step.key, .version = fold->tally.version, .task = fold->event.task};
+    if (bytes_equal(fold->event.detail, BYTES_LITERAL("undo"))) {
+        TRY(reopening_get(fold, &reopened_ms));
+        return reopened_ms != 0 ? step_save(fold, &step) : PAWL_OK;
+    }
+    TRY(fold_on_task(fold, slot));
+    TRY(event_time(&fold->event, &step.since_ms));
+    return step_save(fold, &step);
+}
+
+/* After a migration, moves the step's count to the version in which it runs or fails. */
+static enum pawl_error step_follow(struct fold *fold, struct step *step)
+{
+    const struct bytes version = fold->tally.version;
+    if (step->since_ms == 0 || bytes_equal(step->version, version))
+        return PAWL_OK;
+    fold->tally.version = step->version;
+    TRY(tally_task(&fold->tally, step->task, bytes_of(NULL, 0), SLOT_COUNT, -1));
+    fold->tally.version = step->version = version;
+    step->task = fold->event.task;
+    return fold_on_task(fold, SLOT_COUNT);
+}
+
+/* Ends the step's current phase, which is a sample if `slot` is a histogram. */
+static enum pawl_error step_advance(struct fold *fold, struct step *step, enum slot slot,
+                                    bool is_finished)
+{
+    uint64_t ms;
+    if (step->since_ms == 0)
+        return PAWL_OK;
+    if (slot >= SLOT_DURATION) {
+        fold->tally.version = step->version;
+        TRY(elapsed_since(fold, step->since_ms, &ms));
+        TRY(tally_task_time(&fold->tally, step->task, slot, ms));
+    }
+    TRY(event_time(&fold->event, &step->since_ms));
+    return is_finished ? fold->rows->remove(fold->rows->self, key_bytes(&step->key))
+                       : step_save(fold, step);
+}
+
+/* A reopened run and a fork queue their unfinished steps without scheduling them again. */
+enum pawl_error fold_on_step_dispatched(struct fold *fold, enum slot slot)
+{
+    struct step step;
+    TRY(step_load(fold, &step));
+    if (!step.is_stored)
+        TRY(reopening_get(fold, &step.since_ms));
+    if (!step.is_stored && step.since_ms != 0)
+        TRY(fold_on_task(fold, SLOT_COUNT));
+    TRY(step_follow(fold, &step));
+    return step_advance(fold, &step, slot, false);
+}
+
+enum pawl_error fold_on_step_moved(struct fold *fold, enum slot slot)
+{
+    struct step step;
+    TRY(step_load(fold, &step));
+    return step_advance(fold, &step, slot, false);
+}
+
+enum pawl_error fold_on_step_completed(struct fold *fold, enum slot slot)
+{
+    struct step step;
+    TRY(step_load(fold, &step));
+    return step_advance(fold, &step, slot, true);
+}
+
+enum pawl_error fold_on_step_failed(struct fold *fold, enum slot slot)
+{
+    struct step step;
+    TRY(step_load(fold, &step));
+    TRY(step_follow(fold, &step));
+    return step_advance(fold, &step, slot, true);
+}
+
+/* A move of a faulted run abandons the step as the run reopens, which is no further attempt. A step
+ * that a migration itself abandons still has its old path. */
+enum pawl_error fold_on_step_abandoned(struct fold *fold, enum slot slot)
+{
+    struct step step;
+    uint64_t reopened_ms, now_ms;
+    TRY(step_load(fold, &step));
+    if (!step.is_stored) {
+        TRY(reopening_get(fold, &reopened_ms));
+        TRY(event_time(&fold->event, &now_ms));
+        return reopened_ms != 0 && reopened_ms < now_ms ? fold_on_task(fold, SLOT_COUNT) : PAWL_OK;
+    }
+    if (!bytes_equal(step.task, fold->event.task))
+        TRY(step_follow(fold, &step));
+    return step_advance(fold, &step, slot, true);
+}
