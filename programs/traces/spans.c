@@ -17,6 +17,7 @@ struct attempt {
     uint32_t step, number;
     uint64_t start_us;  /* 0: the last attempt of a compensation failed, and no other is due */
     uint64_t queued_us; /* 0: a worker has the step */
+    uint64_t ended_us;  /* if the run faults in this moment, an operator can repeat the step */
     bool was_assigned, is_compensation;
     char *type, *task;
 };
@@ -193,7 +194,9 @@ static size_t step_span_begin(struct fold *fold, const struct attempt *attempt, 
     struct buffer *batch = &fold->output->batch;
     span.name = bytes_string(attempt->type);
     const size_t begin = span_begin(fold, span);
-    otlp_span_text(batch, "pawl.task", bytes_string(attempt->task));
+    /* After a migration, the step's own events have its new path. */
+    const bool is_own = number_of(fold->event->step) == attempt->step;
+    otlp_span_text(batch, "pawl.task", is_own ? fold->event->task : bytes_string(attempt->task));
     otlp_span_text(batch, "pawl.step.type", span.name);
     otlp_span_integer(batch, "pawl.step", attempt->step);
     otlp_span_integer(batch, "pawl.attempt", attempt->number);
@@ -272,6 +275,14 @@ static void attempt_restart(struct attempt *attempt, uint64_t start_us)
 {
     attempt->start_us = attempt->queued_us = start_us;
     attempt->was_assigned = false;
+    attempt->ended_us = 0;
+}
+
+static void attempt_end(struct attempt *attempt, uint64_t now_us)
+{
+    attempt->number += attempt->was_assigned;
+    attempt_restart(attempt, 0);
+    attempt->ended_us = now_us;
 }
 
 static void attempts_clear(struct traced_run *run)
@@ -290,9 +301,11 @@ void traced_run_done(struct traced_run *run)
 
 static enum pawl_error on_scheduled(struct fold *fold, const char *outcome)
 {
-    struct attempt *attempt = attempt_get(fold);
+    struct attempt *attempt = attempt_find(fold);
     (void)outcome;
-    if (attempt == NULL)
+    if (attempt != NULL) /* a migration can restart the step with another type */
+        attempt_remove(fold->run, attempt);
+    if ((attempt = attempt_get(fold)) == NULL)
         return PAWL_E_NO_MEMORY;
     attempt->is_compensation = is(fold->event->detail, "undo");
     attempt_restart(attempt, fold->now_us);
@@ -313,8 +326,9 @@ static enum pawl_error on_retry_scheduled(struct fold *fold, const char *outcome
 
 static enum pawl_error on_assigned(struct fold *fold, const char *outcome)
 {
+    const bool is_copied = attempt_find(fold) == NULL && fold->run->reopened_us != 0;
+    const uint64_t resumed_us = is_copied ? fold->run->reopened_us : fold->run->resumed_us;
     struct attempt *attempt = attempt_get(fold);
-    const uint64_t resumed_us = fold->run->resumed_us;
     (void)outcome;
     if (attempt == NULL)
         return PAWL_E_NO_MEMORY;
@@ -351,20 +365,34 @@ static enum pawl_error on_reported(struct fold *fold, const char *outcome)
     } else if (attempt->is_compensation && strcmp(outcome, "failed") == 0) {
         attempt_restart(attempt, 0);
     } else {
-        attempt_remove(fold->run, attempt);
+        attempt_end(attempt, fold->now_us);
     }
     return PAWL_OK;
 }
 
+/* A skip or a move of a faulted run drops the step in the moment in which the run reopens. */
 static enum pawl_error on_dropped(struct fold *fold, const char *outcome)
 {
     struct attempt *attempt = attempt_find(fold);
     if (attempt == NULL)
         return PAWL_OK;
-    if (fold->output != NULL && attempt->start_us != 0 && attempt->start_us <= fold->now_us)
+    if (fold->output != NULL && attempt->start_us != 0 && attempt->start_us <= fold->now_us &&
+        fold->now_us != fold->run->reopened_us)
         attempt_write(fold, attempt, outcome);
-    attempt_remove(fold->run, attempt);
+    attempt_end(attempt, fold->now_us);
     return PAWL_OK;
+}
+
+/* An unfinished step that a fork has copied may have no event before this one. */
+static enum pawl_error on_abandoned(struct fold *fold, const char *outcome)
+{
+    const bool is_copied = attempt_find(fold) == NULL;
+    struct attempt *attempt = attempt_get(fold);
+    if (attempt == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (is_copied)
+        attempt_restart(attempt, fold->run->reopened_us);
+    return on_dropped(fold, outcome);
 }
 
 static enum pawl_error on_started(struct fold *fold, const char *outcome)
@@ -378,7 +406,14 @@ static enum pawl_error on_started(struct fold *fold, const char *outcome)
 
 static enum pawl_error on_operation(struct fold *fold, const char *outcome)
 {
-    fold->run->resumed_us = fold->now_us;
+    struct traced_run *run = fold->run;
+    run->resumed_us = fold->now_us;
+    if (is_fork(fold->event) || (run->has_closed && is(fold->event->name, "workflow-resumed"))) {
+        run->reopened_us = fold->now_us;
+        run->has_closed = false;
+        for (size_t i = 0; i < run->attempt_count; i++)
+            attempt_restart(&run->attempts[i], fold->now_us);
+    }
     return is_fork(fold->event) ? on_started(fold, outcome) : PAWL_OK;
 }
 
@@ -394,9 +429,11 @@ static enum pawl_error on_closed(struct fold *fold, const char *outcome)
         if (attempt.was_assigned && ended.now_us != 0)
             attempt_write(&ended, &attempt, "handed-over");
     }
-    attempts_clear(run);
-    run->resumed_us = 0;
-    run->is_closed = true;
+    for (size_t i = run->attempt_count; i-- > 0;)
+        if (run->attempts[i].ended_us == 0)
+            attempt_remove(run, &run->attempts[i]);
+    run->resumed_us = run->reopened_us = 0;
+    run->is_closed = run->has_closed = true;
     if (fold->output == NULL)
         return PAWL_OK;
     const size_t begin =
@@ -418,7 +455,7 @@ static enum pawl_error on_closed(struct fold *fold, const char *outcome)
     NEXT("step-completed", on_reported, "completed")                                               \
     NEXT("step-failed", on_reported, "failed")                                                     \
     NEXT("lease-lost", on_reported, "lease-lost")                                                  \
-    NEXT("step-abandoned", on_dropped, "abandoned")                                                \
+    NEXT("step-abandoned", on_abandoned, "abandoned")                                              \
     NEXT("step-skipped", on_dropped, "skipped")                                                    \
     NEXT("step-returned", on_returned, NULL)                                                       \
     NEXT("step-handed-over", on_returned, NULL)                                                    \
@@ -451,6 +488,9 @@ enum pawl_error traced_run_apply(struct traced_run *run, const struct history_ev
             continue;
         struct fold fold = {run, event, output, .now_us = time_of(event->time)};
         run->is_closed = false;
+        for (size_t k = run->attempt_count; !run->has_closed && k-- > 0;)
+            if (run->attempts[k].ended_us != 0 && run->attempts[k].ended_us != fold.now_us)
+                attempt_remove(run, &run->attempts[k]);
         return rules[i].apply(&fold, rules[i].outcome);
     }
     return PAWL_OK;

@@ -19,10 +19,12 @@ struct history_event {
 /* The open attempts of a run. A zeroed one with `id` set has seen no event. */
 struct traced_run {
     struct id128 id;
-    uint64_t resumed_us; /* the last operation that can queue a step without an event */
+    uint64_t resumed_us;  /* the last operation that can queue a step without an event */
+    uint64_t reopened_us; /* when it was forked, or continued after a fault */
     struct attempt *attempts;
     size_t attempt_count, attempt_capacity;
     bool is_closed;
+    bool has_closed; /* and has not continued since */
 };
 
 struct span_output {

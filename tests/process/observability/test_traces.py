@@ -37,8 +37,8 @@ esac
 cat'''
 
 
-def deploy(test, name, tasks):
-    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0'}
+def deploy(test, name, tasks, version='1.0.0'):
+    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': version}
     test.pawl_ok('def', 'deploy',
                  test.write(f'{name}.json', json.dumps({'document': document, 'do': tasks})))
 
@@ -165,6 +165,48 @@ def case_spans_of_runs(test):
     assert_any_cursor_gives_the_same_spans(test, receiver, spans)
     assert_payloads_are_sent_on_request(test, receiver)
     assert_a_long_history_is_read(test, receiver)
+
+
+def case_spans_after_repairs(test):
+    """No worker ever gets a step, so only the operations show when an attempt starts."""
+    test.cluster(1).form()
+    receiver = Receiver(test).start()
+    exporter = Traces(test, f'{receiver.url}/live').start()
+    deploy(test, 'late', [{'both': {'fork': {'branches': [
+        {'hasty': {'call': 'hasty', 'timeout': {'after': 'PT0.05S'}}},
+        {'patient': {'call': 'patient'}}]}}}])
+    late = start(test, 'late')
+    for verb, *options in (('retry',), ('move', '--to', 'both', '--input', '{}'),
+                           ('skip', '--task', 'hasty')):
+        assert test.pawl('wf', 'result', 'late').code == 7
+        test.pawl_ok('wf', verb, 'late', *options)
+    test.pawl_ok('wf', 'skip', 'late')
+
+    tasks = [{'all': {'fork': {'branches': [
+        {'left': {'call': 'left'}}, {'right': {'do': [{'rest': {'wait': 'P1D'}},
+                                                      {'last': {'call': 'last'}}]}}]}}}]
+    deploy(test, 'wide', tasks)
+    wide = start(test, 'wide')
+    deploy(test, 'wide', [*QUICK, *tasks], '1.1.0')
+    test.pawl_ok('wf', 'migrate', 'wide', '--to', '1.1.0')
+    test.pawl_ok('wf', 'move', 'wide', '--to', 'last')
+    test.pawl_ok('wf', 'terminate', 'wide')
+    fork = test.pawl_ok('-o', 'json', 'wf', 'fork', 'wide', '--from', 'last').json['run']
+    test.pawl_ok('wf', 'terminate', 'wide')
+    start(test, 'wide', 'a span after every cursor')
+
+    exporter.catch_up()
+    spans = receiver.spans('/live')
+    assert_trees(spans)
+    assert outline(spans, late)[1:] == [
+        *[('hasty', 'abandoned'), ('patient', 'abandoned'), ('run late', 'faulted')] * 3,
+        ('patient', 'skipped'), ('run late', 'completed')]
+    for trace in (wide, fork.replace('-', '')):
+        assert outline(spans, trace)[1:] == [('left', 'abandoned'), ('last', 'abandoned'),
+                                             ('run wide', 'terminated')]
+    assert {span['attributes']['pawl.task'] for span in spans if span['name'] == 'left'} == {
+        '/do/1/all/fork/branches/0/left'}
+    assert_any_cursor_gives_the_same_spans(test, receiver, spans)
 
 
 def assert_attributes(spans):
