@@ -342,6 +342,8 @@ struct pawl_control {
      * NULL: whatever has. */
     const char *seen;
     const char *new_id; /* fork: workflow id of the new one; NULL: the same, if no other has it */
+    /* From pawl_why(); PAWL_E_CONFLICT if the run has moved on since. Not for fork or delete. */
+    const char *visit;
 };
 
 /* Change what becomes of a workflow. One that has failed can be retried, cancelled, and go on
@@ -382,6 +384,7 @@ struct pawl_publish {
     const char *by;                /* who sends a signal, for the history */
     const char *request_id;        /* a UUID, to try an earlier one again; NULL: drawn */
     uint32_t timeout_ms;           /* 0: the handle's */
+    const char *visit;             /* of a signal: as in struct pawl_control */
 };
 
 /* Publish an event (docs/guides/events.md). Answer: id, source; known, true: an event with both had
@@ -449,6 +452,8 @@ enum pawl_schedule_act {
     PAWL_SCHEDULE_BACKFILL, /* those that would have begun between two moments do now */
     /* Like TRIGGER, but returns PAWL_E_CONFLICT while `overlap: skip` forbids another workflow. */
     PAWL_SCHEDULE_TRIGGER_RESPECT_OVERLAP,
+    PAWL_SCHEDULE_BACKFILL_DRY_RUN, /* answers like BACKFILL, and starts nothing */
+    PAWL_SCHEDULE_BACKFILL_STOP,    /* with a range: only if the backfill has that range */
 };
 struct pawl_schedule {
     size_t size;
@@ -467,8 +472,8 @@ enum pawl_error pawl_schedule(struct pawl *pawl, const struct pawl_schedule *sch
 /* Which definitions begin by themselves, in the handle's namespace, or in all if it names none.
  * Answer: schedules, each with namespace, definition, version; kind (every, cron, after, on),
  * when, timeZone; isPaused; nextAt (null: when the one that runs has ended, or with an event);
- * lastRun; started and missed, how many; backfilledTo (null: no backfill runs); areMore: there are
- * more. */
+ * lastRun; started and missed, how many; backfilledTo (null: no backfill runs); backfill, while one
+ * runs: from, until, total, done; areMore: there are more. */
 enum pawl_error pawl_schedules(struct pawl *pawl, struct pawl_answer **answer_out,
                                struct pawl_diag *diag);
 

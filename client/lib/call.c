@@ -246,11 +246,13 @@ static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control 
         .seen = bytes_string(control->seen),
         .new_id = bytes_string(control->new_id),
         .lists_children = control->act == PAWL_ACT_DELETE,
+        .visit = bytes_string(control->visit),
     };
     if (control->run != NULL && !id128_parse(bytes_string(control->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          control->run);
-    const struct question question = {.kind = REQUEST_CONTROL,
+    const struct question question = {.kind = control->visit != NULL ? REQUEST_CONTROL_AT
+                                                                     : REQUEST_CONTROL,
                                       .message = &message,
                                       .request_id = control->request_id,
                                       .timeout_ms = question_timeout_ms(pawl, control->timeout_ms)};
@@ -267,6 +269,7 @@ static enum pawl_error control_by(struct pawl *pawl, const struct pawl_control *
     TRY(options_take(&control, sizeof control, given, diag));
     TRY(text_given_check(control.workflow_id, "the workflow id", diag));
     TRY(text_given_check(control.task, "the task", diag));
+    TRY(text_given_check(control.visit, "the visit", diag));
     TRY(text_given_check(control.seen, "the history cursor", diag));
     TRY(text_given_check(control.new_id, "the new workflow id", diag));
     TRY(text_edges_check(control.new_id, "the new workflow id", diag));
@@ -304,11 +307,13 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
         .by = bytes_string(publish->by),
         .is_for_run = publish->workflow_id != NULL || publish->run != NULL,
         .workflow_id = bytes_string(publish->workflow_id),
+        .visit = bytes_string(publish->visit),
     };
     if (publish->run != NULL && !id128_parse(bytes_string(publish->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          publish->run);
-    const struct question question = {.kind = REQUEST_PUBLISH,
+    const struct question question = {.kind = publish->visit != NULL ? REQUEST_PUBLISH_AT
+                                                                     : REQUEST_PUBLISH,
                                       .message = &message,
                                       .request_id = publish->request_id,
                                       .timeout_ms = question_timeout_ms(pawl, publish->timeout_ms)};
@@ -324,6 +329,7 @@ static enum pawl_error publish_by(struct pawl *pawl, const struct pawl_publish *
         *way.answer_out = NULL;
     TRY(options_take(&publish, sizeof publish, given, diag));
     TRY(text_given_check(publish.workflow_id, "the workflow id", diag));
+    TRY(text_given_check(publish.visit, "the visit", diag));
     enum pawl_error error = published_pack(&publish, &event, diag);
     if (error == PAWL_OK)
         error = publish_ask(pawl, &publish, buffer_bytes(&event), way, diag);

@@ -37,6 +37,7 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
         out->kind = CMD_UNDEPLOY;
         return undeploy_decode(request->body, arena, &out->undeploy);
     case REQUEST_CONTROL:
+    case REQUEST_CONTROL_AT:
         out->kind = CMD_CONTROL;
         return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
     case REQUEST_CREDENTIAL:
@@ -64,6 +65,7 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
         out->kind = CMD_RETAIN;
         return codec_decode(&schema_retention, request->body, arena, &out->retention, NULL);
     case REQUEST_PUBLISH:
+    case REQUEST_PUBLISH_AT:
         out->kind = CMD_PUBLISH;
         return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
         REQUESTS_READ(REQUEST_CASE)

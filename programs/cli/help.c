@@ -81,7 +81,7 @@ static void list_write(FILE *file, const char *noun)
         for (const struct command *at = commands; at->noun != NULL; at++)
             if (strcmp(at->noun, listed->name) == 0 &&
                 (noun == NULL || strcmp(at->noun, noun) == 0))
-                fprintf(file, "  %-*s%s\n", COMMAND_WIDTH, command_name(at, name), at->help);
+                fprintf(file, "  %-*s  %s\n", COMMAND_WIDTH - 2, command_name(at, name), at->help);
     fputs("\nAdd --help to a command for its options and an example.\n", file);
 }
 

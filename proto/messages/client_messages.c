@@ -274,6 +274,8 @@ static const struct field control_fields[] = {
           .meaning = "fork: workflow id of the new run; empty: the same"),
     FIELD(struct msg_control, seen, 16, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "delete: only if its history still ends there; empty: wherever"),
+    FIELD(struct msg_control, visit, 18, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "only if the run is still at this task visit"),
     FIELD(struct msg_control, lists_children, 24, FIELD_BOOL,
           .meaning = "delete: list the children that remain"),
 };
@@ -293,6 +295,8 @@ static const struct field publish_fields[] = {
     FIELD(struct msg_publish, workflow_id, 6, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "its newest run"),
     FIELD(struct msg_publish, run, 7, FIELD_ID, .meaning = "this one"),
+    FIELD(struct msg_publish, visit, 8, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "only if the run is still at this task visit"),
 };
 const struct schema schema_publish = SCHEMA("publish", struct msg_publish, publish_fields);
 
@@ -312,7 +316,8 @@ static const struct field schedule_fields[] = {
     FIELD(struct msg_schedule, definition, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "whose schedule it is"),
     FIELD(struct msg_schedule, act, 3, FIELD_U8,
-          .meaning = "1 pause, 2 resume, 3 trigger, 4 backfill, 5 trigger that respects overlap"),
+          .meaning = "1 pause, 2 resume, 3 trigger, 4 backfill, 5 trigger that respects overlap, "
+                     "6 dry run of a backfill, 7 stop the backfill"),
     FIELD(struct msg_schedule, from_us, 4, FIELD_U64, .meaning = "backfill: microseconds of 1970"),
     FIELD(struct msg_schedule, until_us, 5, FIELD_U64, .meaning = "likewise, not included"),
 };

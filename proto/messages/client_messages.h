@@ -255,6 +255,7 @@ struct msg_control {
     struct bytes seen;       /* DELETE: `next` of its newest history page: nothing has come since;
                                 empty: whatever has */
     bool lists_children;     /* DELETE: the answer lists the children that remain */
+    struct bytes visit;      /* only if the run is still at this one, from WHY; empty: at any */
 };
 
 /* An event: for all who listen in a namespace, or for one run alone. */
@@ -266,6 +267,7 @@ struct msg_publish {
     bool is_for_run;    /* for the one that the next two name, as in struct msg_target */
     struct bytes workflow_id;
     struct id128 run;
+    struct bytes visit; /* as in struct msg_control */
 };
 
 /* How long runs are kept that have ended. */
@@ -283,6 +285,8 @@ enum schedule_act {
     SCHEDULE_TRIGGER = 3,  /* a run begins now */
     SCHEDULE_BACKFILL = 4, /* those that would have begun between two moments do now */
     SCHEDULE_TRIGGER_RESPECT_OVERLAP = 5, /* like TRIGGER, unless `overlap: skip` forbids it */
+    SCHEDULE_BACKFILL_DRY_RUN = 6,        /* not a flag, which an older node would skip */
+    SCHEDULE_BACKFILL_STOP = 7,           /* with a range: only the backfill of that range */
 };
 struct msg_schedule {
     struct bytes namespace_name, definition;

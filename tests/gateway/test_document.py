@@ -34,6 +34,7 @@ COMMANDS = {
     'incident resolve': ['resolveIncidents', 'giveUpWorkflow'], 'schedule ls': ['listSchedules'],
     **{f'schedule {verb}': [f'{verb}Schedule']
        for verb in ('pause', 'resume', 'trigger', 'backfill')},
+    'schedule stop-backfill': ['stopBackfill'],
     'event publish': ['publishEvent'], 'event usage': ['getEventUsage'], 'events': ['listEvents'],
     'retention set': ['setRetention'], 'retention unset': ['deleteRetention'],
     'retention ls': ['getRetention'],

@@ -1,11 +1,11 @@
 """One scenario calls every operation with real content; Api checks each response's schema."""
 import pathlib
 import re
-import uuid
 
 from cluster import SUPPORT, wait_until
 from contract import Api
 from gateway import Gateway
+from http_worker import Worker, serve
 from stats import Stats
 
 TRIP = '''# Books a room, charges a card and waits for approval.
@@ -54,37 +54,6 @@ UNSEEN_FIELDS = {
     'ControlResult.deletedChildCount', 'ControlResult.remainingChildCount',
     'ControlResult.remainingChildren',
 }
-
-
-class Worker:
-    def __init__(self, api, *types):
-        self.api, self.types, self.id, self.sequence = api, types, str(uuid.uuid4()), 0
-
-    def poll(self, slots=1):
-        self.sequence += 1
-        return self.api.pollSteps({'sequence': self.sequence, 'types': self.types, 'slots': slots,
-                                   'waitMs': 200, 'program': 'scenario', 'host': 'till-3'},
-                                  workerId=self.id)['steps']
-
-    def take(self):
-        return wait_until(f'a step of {self.types}', self.poll)[0]
-
-    def report(self, step, **result):
-        report = {'outcome': 'failed' if 'error' in result else 'completed', **result,
-                  **{key: step[key] for key in ('fence', 'run', 'step')}}
-        self.api.reportSteps({'reports': [report]}, workerId=self.id)
-
-    def leave(self):
-        self.api.leaveWorker({'sequence': self.sequence + 1, 'started': []}, workerId=self.id)
-
-
-def serve(api, step_type, **result):
-    """Finishes the only waiting step of a type."""
-    worker = Worker(api, step_type)
-    step = worker.take()
-    worker.report(step, **result)
-    worker.leave()
-    return step
 
 
 class Target:
@@ -229,6 +198,8 @@ def resolve_incidents(api):
         serve(api, 'bank.charge', error={'detail': 'the bank is still down'})
     api.resolveIncidents({'resolution': 'retry'}, cause=cause, headers=key)  # changes nothing
     assert [ask.reasons() for ask in blocked] == [['incident']] * 2
+    early = {'resolution': 'give-up', 'raisedUntil': blocked[0].get_()['incidents'][0]['raisedAt']}
+    assert api.resolveIncidents(early, cause=cause)['resolved'] == 0
     api.setQuota({'maxPayloadBytes': 16})
     oversized = api.resolveIncidents({'resolution': 'skip', 'output': 'x' * 20}, cause=cause)
     assert [each['code'] for each in oversized['rejections']] == ['QUOTA_PAYLOAD'] * 2
@@ -289,6 +260,7 @@ def change_schedules(api):
     api.backfillSchedule({'from': '2020-01-01T00:00:00Z', 'until': '2020-01-02T00:00:00Z'},
                          name='report')
     wait_until('the backfill', lambda: api.countWorkflows(definition='report')['count'] == 2)
+    assert 'backfill' not in api.stopBackfill(name='report')
 
 
 def limit_and_drain(api):

@@ -146,6 +146,7 @@ def test_every_change_is_applied_once(test):
     repeat('triggerSchedule', **schedule)
     repeat('backfillSchedule', {'from': '2020-02-01T00:00:00Z', 'until': '2020-02-02T00:00:00Z'},
            **schedule)
+    repeat('stopBackfill', **schedule)
     for kind, body, where, observe in (
             ('Limit', {'running': 1, 'rate': '9/s'}, limit,
              lambda: api.getLimit(**limit).get('settings')),

@@ -12,7 +12,7 @@ from cluster import DEADLINE_S, wait_until
 from contract import Api
 from gateway import Gateway, token_of
 from small_disk import fill, mount
-from stats import Stats
+from stats import Stats, current
 from traces import get
 
 ORDER = '''document:
@@ -60,17 +60,6 @@ def open_shop(test, data=None):
     for text in (ORDER, PARENT, QUICK):
         api.deploy(text)
     return cluster, reader, api
-
-
-def current(api, name, **options):
-    """Returns statistics that include everything acknowledged before this call."""
-    now = datetime.datetime.now(datetime.UTC)
-
-    def look():
-        report = api.getDefinitionStatistics(name=name, **options)
-        as_of = report['freshness']['asOf']
-        return as_of and datetime.datetime.fromisoformat(as_of) > now and report
-    return wait_until('the reader to catch up', look)
 
 
 def count(api, query):

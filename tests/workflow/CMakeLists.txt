@@ -29,6 +29,8 @@ pawl_test(workflow_compensation_limit_test SOURCES run/compensation_limit_test.c
 pawl_test(workflow_listen_test SOURCES run/listen_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_late_failure_test SOURCES run/late_failure_test.c ROOMS workflow LIBRARIES
   support_workflow)
+pawl_test(workflow_precondition_test SOURCES run/precondition_test.c ROOMS workflow LIBRARIES
+  support_workflow)
 pawl_test(workflow_forget_test SOURCES run/forget_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_quota_test SOURCES run/quota_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_tokens_test SOURCES run/tokens_test.c ROOMS workflow LIBRARIES support_workflow)

@@ -10,6 +10,7 @@
 #include "workflow/query/advice.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/control/precondition.h"
 #include "workflow/run/eval/cache.h"
 
 /* How far back the journal is asked for what rows do not keep: errors, reasons, hours. What has led
@@ -25,6 +26,7 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, detail, 11, FIELD_STRING), FIELD(struct wait, count, 12, FIELD_U32),
     FIELD(struct wait, help, 13, FIELD_U8),       FIELD(struct wait, place, 14, FIELD_STRING),
     FIELD(struct wait, accepted, 15, FIELD_U8),   FIELD(struct wait, obstacle, 16, FIELD_STRING),
+    FIELD(struct wait, visit, 17, FIELD_STRING),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -34,6 +36,7 @@ static const struct field why_fields[] = {
     FIELD(struct why, status, 3, FIELD_STRING),
     FIELD(struct why, run, 4, FIELD_ID),
     FIELD(struct why, waits, 5, FIELD_MESSAGE, .is_list = true, .schema = &schema_wait),
+    FIELD(struct why, visit, 6, FIELD_STRING),
 };
 const struct schema schema_why = SCHEMA("why", struct why, why_fields);
 
@@ -245,6 +248,14 @@ static enum pawl_error token_tell(struct search *search, const struct token_row 
     return PAWL_E_CORRUPT;
 }
 
+static enum pawl_error visit_get(const struct search *search, const struct token_row *token,
+                                 struct bytes *visit_out)
+{
+    *visit_out =
+        wf_precondition_text(search->query->arena, search->run->id, &search->run->row, token);
+    return visit_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 static enum pawl_error failure_tell(struct search *search)
 {
     const struct run_row *row = &search->run->row;
@@ -372,14 +383,19 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
         (void)wait_add(&search, WAIT_FOR_RESUME);
     if (run->row.status == RUN_FAULTED)
         TRY(failure_tell(&search));
-    for (size_t i = 0; i < token_count && !run->row.is_quarantined; i++)
+    for (size_t i = 0; i < token_count && !run->row.is_quarantined; i++) {
         TRY(token_tell(&search, &tokens[i]));
+        if (tokens[i].state != TOKEN_JOINED)
+            TRY(visit_get(&search, &tokens[i], &search.waits[search.count - 1].visit));
+    }
     TRY(journal_ask(&search));
-    const struct why why = {.namespace_name = run->row.namespace_name,
-                            .workflow_id = run->row.workflow_id,
-                            .status = bytes_string(query_status(&run->row)),
-                            .run = run->id,
-                            .waits = {search.waits, search.count}};
+    struct why why = {.namespace_name = run->row.namespace_name,
+                      .workflow_id = run->row.workflow_id,
+                      .status = bytes_string(query_status(&run->row)),
+                      .run = run->id,
+                      .waits = {search.waits, search.count}};
+    if (search.count > 0)
+        TRY(visit_get(&search, NULL, &why.visit));
     codec_encode(&schema_why, &why, query->scratch);
     return query_answer_take(query, begin, answer_out);
 }

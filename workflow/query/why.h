@@ -58,10 +58,11 @@ struct wait {
                                 that an incident stops, which `detail` tells */
     uint8_t accepted;      /* HELP_OTHER and WAIT_FOR_RETRY: ACCEPTS_...; any help: ACCEPTS_MOVE */
     struct bytes obstacle; /* HELP_OTHER: why retry is rejected */
+    struct bytes visit;    /* of its token (run/control/precondition.h); empty: it has none */
 };
 
 struct why {
-    struct bytes namespace_name, workflow_id, status;
+    struct bytes namespace_name, workflow_id, status, visit;
     struct id128 run;
     struct list waits; /* struct wait */
 };

@@ -462,8 +462,11 @@ static uint32_t texts_pack(struct buffer *out, const struct wait *wait)
     const struct {
         const char *key;
         struct bytes text;
-    } texts[] = {
-        {"task", wait->task}, {"type", wait->type}, {"by", wait->by}, {"detail", wait->detail}};
+    } texts[] = {{"visit", wait->visit},
+                 {"task", wait->task},
+                 {"type", wait->type},
+                 {"by", wait->by},
+                 {"detail", wait->detail}};
     uint32_t pairs = 0;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (texts[i].text.size == 0)
@@ -536,11 +539,13 @@ static void why_pack(struct teller *teller, struct buffer *out, struct buffer *p
 {
     const struct why *why = teller->why;
     const struct wait *waits = why->waits.elements;
-    pack_map(out, 5);
+    pack_map(out, 5u + (why->visit.size > 0));
     pack_pair_string(out, "namespace", why->namespace_name);
     pack_pair_string(out, "workflowId", why->workflow_id);
     pack_pair_id(out, "run", why->run);
     pack_pair_string(out, "status", why->status);
+    if (why->visit.size > 0)
+        pack_pair_string(out, "visit", why->visit);
     pack_text(out, "waits");
     pack_array(out, (uint32_t)why->waits.count);
     for (size_t i = 0; i < why->waits.count; i++)

@@ -334,6 +334,9 @@ static const struct field schedule_row_fields[] = {
     FIELD(struct schedule_row, served, 17, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_time_span),
     FIELD(struct schedule_row, served_sum, 18, FIELD_U64),
+    FIELD(struct schedule_row, fill_from_us, 19, FIELD_U64),
+    FIELD(struct schedule_row, fill_total, 20, FIELD_U64),
+    FIELD(struct schedule_row, fill_done, 21, FIELD_U64),
 };
 const struct schema schema_schedule_row =
     SCHEMA("schedule-row", struct schedule_row, schedule_row_fields);

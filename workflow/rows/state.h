@@ -379,6 +379,8 @@ struct schedule_row {
     bool is_fill_blocked;   /* the backfill has no timer; it resumes when no run is open */
     struct list served;     /* struct time_span, ascending; it outlives the runs */
     uint64_t served_sum;    /* of the timetable that `served` refers to */
+    /* Of the running backfill; `fill_from_us` is 0 if an earlier release has written the row. */
+    uint64_t fill_from_us, fill_total, fill_done;
 };
 
 struct handout_row {

@@ -231,3 +231,43 @@ int64_t cron_next_s(const struct cron *cron, const struct zone *zone, int64_t af
     }
     return INT64_MAX;
 }
+
+/* ---- counting ---- */
+
+/* A time in an hour that is left out can coincide with one of the next hour, and counts once. */
+static uint64_t count_of_day(const struct cron *cron, const struct zone *zone, int64_t day_s,
+                             int64_t after_s, int64_t until_s)
+{
+    const struct offsets offsets = offsets_around(zone, day_s);
+    const int64_t begin_s = day_s - offsets.most_s, end_s = day_s + DAY_S - offsets.least_s;
+    bool is_counted[3 * DAY_S / 60] = {false};
+    uint64_t count = 0;
+    if (end_s <= after_s || begin_s >= until_s)
+        return 0;
+    if (offsets.least_s == offsets.most_s && begin_s > after_s && end_s <= until_s)
+        return (uint64_t)__builtin_popcountll(cron->minutes) *
+               (uint64_t)__builtin_popcount(cron->hours);
+    for (int minute = 0; minute < DAY_S / 60; minute++) {
+        int64_t at_s = after_s;
+        if ((cron->hours >> minute / 60 & 1) == 0 || (cron->minutes >> minute % 60 & 1) == 0)
+            continue;
+        while ((at_s = moment_s(cron, zone, offsets, day_s + minute * 60, at_s)) < until_s) {
+            bool *is_known = &is_counted[(size_t)(at_s - begin_s) / 60 % sizeof is_counted];
+            count += !*is_known;
+            *is_known = true;
+        }
+    }
+    return count;
+}
+
+uint64_t cron_count(const struct cron *cron, const struct zone *zone, int64_t after_s,
+                    int64_t until_s)
+{
+    uint64_t count = 0;
+    for (int64_t day_s = after_s - after_s % DAY_S - 2 * DAY_S; day_s < until_s + 2 * DAY_S;
+         day_s += DAY_S) {
+        const struct civil day = civil_of_seconds(day_s);
+        count += is_day(cron, &day) ? count_of_day(cron, zone, day_s, after_s, until_s) : 0;
+    }
+    return count;
+}

@@ -26,5 +26,8 @@ struct cron {
 bool cron_read(struct bytes text, struct cron *cron_out, const char **problem_out);
 /* The first time behind a moment, both in seconds since 1970; INT64_MAX: none in eight years. */
 int64_t cron_next_s(const struct cron *cron, const struct zone *zone, int64_t after_s);
+/* Returns the number of times after `after_s` and before `until_s`, in one step per day. */
+uint64_t cron_count(const struct cron *cron, const struct zone *zone, int64_t after_s,
+                    int64_t until_s);
 
 #endif

@@ -7,6 +7,37 @@
 #include "proto/value/value.h"
 #include "workflow/time/timestamp.h"
 
+static int64_t backfill_number(struct bytes schedule, const char *key)
+{
+    int64_t number = 0;
+    (void)value_integer(
+        value_map_part(value_map_part(schedule, BYTES_LITERAL("backfill")), bytes_string(key)),
+        &number);
+    return number;
+}
+
+/* "report: backfill from ... until ...: 3 of 365 done" */
+static void backfill_print(struct bytes schedule)
+{
+    struct bytes backfill;
+    if (!value_map_get(schedule, BYTES_LITERAL("backfill"), &backfill))
+        return;
+    text_print(stdout, value_map_string(schedule, BYTES_LITERAL("definition")));
+    fputs(": backfill from ", stdout);
+    field_print(stdout, backfill, "from");
+    fputs(" until ", stdout);
+    field_print(stdout, backfill, "until");
+    printf(": %lld of %lld done\n", (long long)backfill_number(schedule, "done"),
+           (long long)backfill_number(schedule, "total"));
+}
+
+static void dry_run_print(struct bytes answer)
+{
+    const int64_t total = backfill_number(answer, "total");
+    printf("dry run, nothing was changed: the backfill would start up to %lld workflow%s\n",
+           (long long)total, total == 1 ? "" : "s");
+}
+
 static void schedules_print(struct bytes answer)
 {
     static const struct column columns[] = {
@@ -15,9 +46,15 @@ static void schedules_print(struct bytes answer)
         {"TIME ZONE", "timeZone"},  {"NEXT", "nextAt"},
         {"PAUSED", "isPaused"},     {"STARTED", "started"},
         {"MISSED", "missed"},       {0}};
-    struct bytes schedules;
-    if (value_map_get(answer, BYTES_LITERAL("schedules"), &schedules))
-        table_print(schedules, columns);
+    struct bytes schedules, schedule;
+    struct value_head head;
+    if (!value_map_get(answer, BYTES_LITERAL("schedules"), &schedules))
+        return;
+    table_print(schedules, columns);
+    struct value_cursor cursor = value_cursor_of(schedules);
+    if (value_next(&cursor, &head) == PAWL_OK)
+        while (value_take(&cursor, &schedule) == PAWL_OK)
+            backfill_print(schedule);
     if (value_map_is_true(answer, BYTES_LITERAL("areMore")))
         puts("(more results: select a namespace with -n)");
 }
@@ -44,6 +81,7 @@ static void trigger_print(struct bytes answer)
 static void told(struct bytes answer)
 {
     trigger_print(answer);
+    backfill_print(answer);
     const struct bytes next = value_map_string(answer, BYTES_LITERAL("nextAt"));
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("definition")));
     if (value_map_is_true(answer, BYTES_LITERAL("isPaused")))
@@ -80,7 +118,8 @@ static enum exit_code ask(const struct arguments *arguments, struct pawl_schedul
     schedule.request_id = arguments->values[OPTION_REQUEST];
     const enum pawl_error error =
         pawl_schedule(session.pawl, &schedule, &session.answer, &session.diag);
-    code = session_answered(&session, error, told);
+    code = session_answered(&session, error,
+                            schedule.act == PAWL_SCHEDULE_BACKFILL_DRY_RUN ? dry_run_print : told);
     session_close(&session);
     return code;
 }
@@ -116,11 +155,18 @@ static enum pawl_error bound_read(const char *text, uint64_t *us_out, struct paw
 
 enum exit_code schedule_backfill(const struct arguments *arguments)
 {
-    struct pawl_schedule schedule = {.act = PAWL_SCHEDULE_BACKFILL};
+    struct pawl_schedule schedule = {.act = arguments->values[OPTION_DRY_RUN] != NULL
+                                                ? PAWL_SCHEDULE_BACKFILL_DRY_RUN
+                                                : PAWL_SCHEDULE_BACKFILL};
     struct pawl_diag diag = {0};
     if (bound_read(arguments->words[1], &schedule.from_us, &diag) == PAWL_OK &&
         bound_read(arguments->words[2], &schedule.until_us, &diag) == PAWL_OK)
         return ask(arguments, schedule);
     (void)error_print(arguments, PAWL_E_INVALID, diag.text, NULL);
     return EXIT_USAGE;
+}
+
+enum exit_code schedule_stop_backfill(const struct arguments *arguments)
+{
+    return ask(arguments, (struct pawl_schedule){.act = PAWL_SCHEDULE_BACKFILL_STOP});
 }

@@ -71,7 +71,9 @@ paths:
       <<: *control
       operationId: setWorkflowData
       summary: Change a workflow's variables or its current task's input
-      description: An object is merged into the current object by key. Other values replace it.
+      description: >-
+        Each top-level key of an object replaces that key of the current object, with all that is
+        nested in it. Other values replace the current value.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/SetRequest'}}}
@@ -147,12 +149,18 @@ components:
       type: object
       additionalProperties: false
       properties: &common
-        reason: {type: string, maxLength: 1024, description: The reason to record in the history.}
-        actor:
+        <<: &recorded
+          reason: {type: string, maxLength: 1024, description: The reason to record in the history.}
+          actor:
+            type: string
+            maxLength: 128
+            description: The user on whose behalf you act, recorded after your credential's name.
+          dryRun: {type: boolean, description: Return the result without changing anything.}
+        visit:
           type: string
-          maxLength: 128
-          description: The user on whose behalf you act, recorded after your credential's name.
-        dryRun: {type: boolean, description: Return the result without changing anything.}
+          minLength: 1
+          maxLength: 64
+          description: A `visit` from `why`. The answer is 409 if the run has moved on since.
       example: {reason: customer request}
     RetryRequest:
       type: object
@@ -226,7 +234,7 @@ components:
         version: {type: string, minLength: 1, description: 'Default: the same version.'}
         taskMap: {$ref: '#/components/schemas/TaskMap'}
         input: {description: The new input of the step.}
-        <<: *common
+        <<: *recorded
       example: {task: charge, workflowId: order-17b}
     TaskMap:
       type: object

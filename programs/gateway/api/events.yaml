@@ -14,6 +14,12 @@ paths:
       x-permission: signal
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
+        - name: visit
+          in: query
+          description: >-
+            A `visit` from `why`. The signal is rejected with 409 if the run has moved on since, or
+            if the task of that visit does not accept it.
+          schema: {type: string, minLength: 1, maxLength: 64}
       requestBody: &event
         content:
           application/json: &structured

@@ -131,6 +131,10 @@ components:
       properties:
         resolution: {type: string, enum: [retry, skip, give-up]}
         output: {description: 'With `skip`, the output to use for the skipped step.'}
+        raisedUntil:
+          type: string
+          format: date-time
+          description: Leave the incidents open whose `raisedAt` is later.
         reason: {type: string, maxLength: 1024, description: The reason to record in the history.}
         actor: {type: string, maxLength: 128, description: The user on whose behalf you act.}
       example: {resolution: retry, reason: the bank is back}

@@ -47,6 +47,14 @@ paths:
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/BackfillRequest'}}}
+  /v1/namespaces/{namespace}/schedules/{name}/stop-backfill:
+    post:
+      <<: *change
+      operationId: stopBackfill
+      summary: Stop the running backfill; the schedule continues
+      description: The workflows that the backfill has started continue too.
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/StopBackfillRequest'}}}
 components:
   schemas:
     TriggerRequest:
@@ -62,9 +70,28 @@ components:
       additionalProperties: false
       required: [from, until]
       properties:
-        from: {type: string, format: date-time, description: The start of the range.}
-        until: {type: string, format: date-time, description: 'The end of the range, exclusive.'}
+        <<: &range
+          from: {type: string, format: date-time, description: The start of the range.}
+          until: {type: string, format: date-time, description: 'The end of the range, exclusive.'}
+        dryRun: {type: boolean, description: Return `backfill.total` without starting anything.}
       example: {from: '2026-11-01T00:00:00Z', until: '2026-11-03T00:00:00Z'}
+    StopBackfillRequest:
+      type: object
+      description: With a range, a backfill of any other range is not stopped.
+      additionalProperties: false
+      properties: *range
+      example: {from: '2026-11-01T00:00:00Z', until: '2026-11-03T00:00:00Z'}
+    Backfill:
+      type: object
+      description: The running backfill.
+      required: [from, until, total, done]
+      properties:
+        <<: *range
+        total:
+          type: integer
+          format: int64
+          description: The times in the range that are not known to have had a run.
+        done: {type: integer, format: int64, description: The times that it has processed.}
     Schedule:
       type: object
       required: [namespace, definition, version, kind, expression, timeZone, paused, nextAt,
@@ -93,6 +120,7 @@ components:
           format: date-time
           nullable: true
           description: The progress of the running backfill.
+        backfill: {$ref: '#/components/schemas/Backfill'}
         workflowId: {type: string, description: The workflow that a trigger started.}
         run: {type: string, description: The run that a trigger started.}
         overlappingRuns:

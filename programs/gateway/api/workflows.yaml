@@ -442,6 +442,9 @@ components:
         workflowId: {type: string}
         run: {type: string}
         status: {$ref: '#/components/schemas/WorkflowStatus'}
+        visit:
+          type: string
+          description: The state of all branches together, as a precondition of a change.
         waits:
           type: array
           description: Empty if the run has finished without failing.
@@ -473,6 +476,9 @@ components:
             turn: yielding
             workflow: child-workflow
         message: {type: string, description: The reason as a sentence., x-from: says}
+        visit:
+          type: string
+          description: This visit of the task, as a precondition of a change or a signal.
         task: {type: string}
         type: {type: string, description: The step type.}
         step: {type: integer}

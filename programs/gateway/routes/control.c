@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "programs/gateway/routes/route.h"
+#include "workflow/time/timestamp.h"
 
 /* Returns 0 for a name that is not in the table. */
 static enum pawl_act operation_named(const char *name)
@@ -41,6 +42,7 @@ static struct pawl_control control_of(struct request *request, const char *opera
         .input_json = body_json(request, "input"),
         .version = body_text(request, "version"),
         .map_json = body_json(request, "taskMap"),
+        .visit = body_text(request, "visit"),
         .new_id = body_text(request, "workflowId")};
 }
 
@@ -84,6 +86,7 @@ enum { RESOLVE_PAGE = 1000 };
 struct resolution {
     struct pawl_control control;
     struct bytes page;
+    int64_t raised_until_us;
     struct members incident; /* the current one */
     uint32_t resolved_count, rejected_count;
     struct buffer rejections;
@@ -146,11 +149,24 @@ static void on_resolved(struct request *request, struct pawl_answer *answer)
     }
 }
 
+/* Advances to the next incident that was raised in time; returns false after the last. */
+static bool next_incident(struct resolution *resolution)
+{
+    while (members_next(&resolution->incident)) {
+        int64_t raised_us = 0;
+        (void)timestamp_parse(
+            value_map_string(resolution->incident.value, BYTES_LITERAL("raisedAt")), &raised_us);
+        if (raised_us <= resolution->raised_until_us)
+            return true;
+    }
+    return false;
+}
+
 static void resolve_next(struct request *request)
 {
     struct resolution *resolution = request->state;
     struct pawl_control *control = &resolution->control;
-    if (!members_next(&resolution->incident)) {
+    if (!next_incident(resolution)) {
         reply_resolution(request);
         return;
     }
@@ -175,6 +191,14 @@ static void on_incidents_listed(struct request *request, struct pawl_answer *ans
     if (resolution == NULL)
         return;
     request_on_end(request, end_resolution);
+    const char *until = body_text(request, "raisedUntil");
+    resolution->raised_until_us = INT64_MAX;
+    const char *problem =
+        until != NULL ? timestamp_parse(bytes_string(until), &resolution->raised_until_us) : NULL;
+    if (problem != NULL) {
+        request_fail(request, PAWL_E_INVALID, "'raisedUntil' is %s", problem);
+        return;
+    }
     const char *operation = body_text(request, "resolution");
     resolution->control = control_of(request, operation != NULL ? operation : "");
     resolution->page = request_keep(request, answer_value(answer));

@@ -255,6 +255,7 @@ static void event_send(struct request *request, struct buffer *event, request_co
                                          .event_json = event_json,
                                          .workflow_id = request_text(request, "workflowId"),
                                          .run = request_text(request, "run"),
+                                         .visit = request_text(request, "visit"),
                                          .keep_ms = (uint64_t)request_integer(request, "ttlMs", 0)};
     REQUEST_CALL(request, sent, pawl_publish, &publish);
 }

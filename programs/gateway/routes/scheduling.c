@@ -36,6 +36,8 @@ void route_trigger_schedule(struct request *request)
 static enum pawl_error read_timestamp(struct request *request, const char *key, uint64_t *us_out)
 {
     int64_t us = 0;
+    if (body_text(request, key) == NULL)
+        return PAWL_OK;
     const char *problem = timestamp_parse(value_map_string(request->body, bytes_string(key)), &us);
     if (problem != NULL || us < 0)
         return diag_fail(&request->diag, PAWL_E_INVALID, "'%s' is %s", key,
@@ -47,6 +49,10 @@ static enum pawl_error read_timestamp(struct request *request, const char *key, 
 void route_backfill_schedule(struct request *request)
 {
     struct pawl_schedule schedule = {.act = PAWL_SCHEDULE_BACKFILL};
+    if (route_action_is(request, "stop-backfill"))
+        schedule.act = PAWL_SCHEDULE_BACKFILL_STOP;
+    else if (value_map_is_true(request->body, BYTES_LITERAL("dryRun")))
+        schedule.act = PAWL_SCHEDULE_BACKFILL_DRY_RUN;
     enum pawl_error error = read_timestamp(request, "from", &schedule.from_us);
     if (error == PAWL_OK)
         error = read_timestamp(request, "until", &schedule.until_us);

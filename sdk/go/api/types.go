@@ -54,6 +54,8 @@ type ControlRequest struct {
 	DryRun bool `json:"dryRun,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
+	// A "visit" from "why". The answer is 409 if the run has moved on since.
+	Visit string `json:"visit,omitempty"`
 }
 
 // ControlResult is a schema of the HTTP API.
@@ -139,6 +141,8 @@ type Explanation struct {
 	Namespace string         `json:"namespace"`
 	Run       string         `json:"run"`
 	Status    WorkflowStatus `json:"status"`
+	// The state of all branches together, as a precondition of a change.
+	Visit string `json:"visit,omitempty"`
 	// Empty if the run has finished without failing.
 	Waits      []Wait `json:"waits"`
 	WorkflowID string `json:"workflowId"`
@@ -238,6 +242,8 @@ type GiveUpRequest struct {
 	Incident int64 `json:"incident,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
+	// A "visit" from "why". The answer is 409 if the run has moved on since.
+	Visit string `json:"visit,omitempty"`
 }
 
 // History is a schema of the HTTP API.
@@ -343,6 +349,8 @@ type MigrateRequest struct {
 	TaskMap TaskMap `json:"taskMap,omitempty"`
 	// The target version.
 	Version string `json:"version"`
+	// A "visit" from "why". The answer is 409 if the run has moved on since.
+	Visit string `json:"visit,omitempty"`
 }
 
 // MoveRequest is a schema of the HTTP API.
@@ -357,6 +365,8 @@ type MoveRequest struct {
 	Reason string `json:"reason,omitempty"`
 	// The name or path of the target task.
 	Task string `json:"task"`
+	// A "visit" from "why". The answer is 409 if the run has moved on since.
+	Visit string `json:"visit,omitempty"`
 }
 
 // OmittedCounts is a schema of the HTTP API. The number of items beyond those listed.
@@ -431,6 +441,8 @@ type RetryRequest struct {
 	Reason string `json:"reason,omitempty"`
 	// The name or path of the task, if the workflow is at several tasks.
 	Task string `json:"task,omitempty"`
+	// A "visit" from "why". The answer is 409 if the run has moved on since.
+	Visit string `json:"visit,omitempty"`
 }
 
 // SetRequest is a schema of the HTTP API.
@@ -447,6 +459,8 @@ type SetRequest struct {
 	Task string `json:"task,omitempty"`
 	// The change to "$context".
 	Variables any `json:"variables,omitempty"`
+	// A "visit" from "why". The answer is 409 if the run has moved on since.
+	Visit string `json:"visit,omitempty"`
 }
 
 // SkipRequest is a schema of the HTTP API.
@@ -463,6 +477,8 @@ type SkipRequest struct {
 	Reason string `json:"reason,omitempty"`
 	// The name or path of the task, if the workflow is at several tasks.
 	Task string `json:"task,omitempty"`
+	// A "visit" from "why". The answer is 409 if the run has moved on since.
+	Visit string `json:"visit,omitempty"`
 }
 
 // StartRequest is a schema of the HTTP API.
@@ -537,6 +553,8 @@ type Wait struct {
 	Task                 string     `json:"task,omitempty"`
 	// The step type.
 	Type string `json:"type,omitempty"`
+	// This visit of the task, as a precondition of a change or a signal.
+	Visit string `json:"visit,omitempty"`
 	// Up to 20 workers that serve the step type.
 	Workers []Worker `json:"workers,omitempty"`
 }

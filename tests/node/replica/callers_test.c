@@ -166,6 +166,10 @@ static const struct msg_batch pausing = {.namespace_name = BYTES_INITIAL("defaul
 /* Most that are of no namespace say nothing, or next to nothing. */
 static union body cluster_body_of(enum request_kind kind)
 {
+    if (kind == REQUEST_CREDENTIAL)
+        return (union body){.credential = newcomer};
+    if (kind == REQUEST_REVOKE)
+        return (union body){.revoke = {.name = BYTES_LITERAL("new")}};
     if (kind == REQUEST_JOIN)
         return (union body){.join_at = {.token = BYTES_LITERAL("pawl1")}};
     if (kind == REQUEST_DRAIN)
@@ -195,6 +199,7 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_DEPLOY:
         return (union body){.deploy = {.source = bytes_string(definition)}};
     case REQUEST_CONTROL:
+    case REQUEST_CONTROL_AT:
         return (union body){.control = {.namespace_name = space, .run = run, .act = CONTROL_PAUSE}};
     case REQUEST_SCHEDULE:
         return (union body){
@@ -213,11 +218,8 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_RETENTION_SET:
         return (union body){.retention = {.namespace_name = space, .keep_s = 60}};
     case REQUEST_PUBLISH:
+    case REQUEST_PUBLISH_AT:
         return (union body){.publish = {.namespace_name = space, .event = event_value}};
-    case REQUEST_CREDENTIAL:
-        return (union body){.credential = newcomer};
-    case REQUEST_REVOKE:
-        return (union body){.revoke = {.name = BYTES_LITERAL("new")}};
     case REQUEST_SHOW:
     case REQUEST_HISTORY:
     case REQUEST_RESULT:
@@ -243,6 +245,8 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.definition = {.namespace_name = space, .name = one}};
     case REQUEST_UNDEPLOY:
         return (union body){.definition = {space, one, BYTES_LITERAL("9.0.0")}};
+    case REQUEST_CREDENTIAL:
+    case REQUEST_REVOKE:
     case REQUEST_CREDENTIAL_LIST:
     case REQUEST_AUDIT:
     case REQUEST_BACKUP:
@@ -273,9 +277,9 @@ static bool is_refusal(enum pawl_error error)
 /* A run in the namespace, of which a step is out. */
 static void start_one(struct single *single)
 {
-    create(single, 50, "start,serve:*");
-    assert_int_equal(attach_worker(single, 50, "a.work"), PAWL_OK);
-    assert_int_equal(ask_as(single, 50, REQUEST_START), PAWL_OK);
+    create(single, 90, "start,serve:*");
+    assert_int_equal(attach_worker(single, 90, "a.work"), PAWL_OK);
+    assert_int_equal(ask_as(single, 90, REQUEST_START), PAWL_OK);
 }
 
 static void test_a_stranger_can_do_nothing(void **state)

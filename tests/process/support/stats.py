@@ -1,4 +1,6 @@
 """A real `pawl stats` with its own credential, for the test's cluster."""
+import datetime
+
 from cluster import Program, wait_until
 from failpoints import Failpoints
 
@@ -34,3 +36,14 @@ class Stats(Program):
         if has_exited:
             raise RuntimeError(f'pawl stats exited with {self.process.returncode}: {self.log()}')
         return False
+
+
+def current(api, name, **options):
+    """Returns statistics that include everything acknowledged before this call."""
+    now = datetime.datetime.now(datetime.UTC)
+
+    def look():
+        report = api.getDefinitionStatistics(name=name, **options)
+        as_of = report['freshness']['asOf']
+        return as_of and datetime.datetime.fromisoformat(as_of) > now and report
+    return wait_until('the reader to catch up', look)

@@ -176,7 +176,10 @@ do: [ { write: { set: '${ "written" }' } } ]
     story('schedule pause report', 'resumed')
     story('schedule resume report', 'T05:00:00.000Z')
     story('schedule trigger report')
-    story('schedule backfill report 2024-01-01T00:00:00Z 2026-02-01T00:00:00Z')
+    years = 'report 2024-01-01T00:00:00Z 2026-02-01T00:00:00Z'
+    story(f'schedule backfill {years} --dry-run', 'would start up to 3 workflows')
+    story(f'schedule backfill {years}', '0 of 3 done')
+    story('schedule stop-backfill report', 'starts next at')
     story('schedule ls', 'Europe/Berlin')
 
 

@@ -167,10 +167,31 @@ static void test_malformed_zone_files_are_rejected(void **state)
         assert_false(tzif_name_is_valid(bytes_string(names[i])));
 }
 
+static void test_the_count_agrees_with_the_times(void **state)
+{
+    static const char *const crons[] = {"*/20 * * * *", "30 2,3 * * *", "0,30 1-3 * * SUN",
+                                        "@monthly"};
+    static const char *const zones[] = {"", berlin, "<+1030>-10:30<+11>-11,M10.1.0,M4.1.0"};
+    const int64_t after_s = seconds("2025-03-20 02:30"), until_s = seconds("2025-11-02 02:00");
+    const char *problem;
+    struct cron cron;
+    struct zone zone;
+    (void)state;
+    for (size_t i = 0; i < 12; i++) {
+        uint64_t count = 0;
+        assert_true(cron_read(bytes_string(crons[i % 4]), &cron, &problem));
+        assert_true(zone_find(NULL, bytes_string(zones[i / 4]), &zone));
+        for (int64_t at_s = after_s; (at_s = cron_next_s(&cron, &zone, at_s)) < until_s;)
+            count++;
+        assert_int_equal(cron_count(&cron, &zone, after_s, until_s), count);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_cron_comes_next),
+        cmocka_unit_test(test_the_count_agrees_with_the_times),
         cmocka_unit_test(test_wrong_cron_and_zone_are_refused),
         cmocka_unit_test(test_zone_is_found_by_its_name),
         cmocka_unit_test(test_zone_files_agree_with_libc),

@@ -477,7 +477,8 @@ static void query(struct film *film, enum request_kind kind, struct bytes body)
     json_write(answer, JSON_INDENTED, &text);
     buffer_append(&text, "", 1);
     for (char *at = strtok((char *)text.data, "\n"); at != NULL; at = strtok(NULL, "\n"))
-        fprintf(film->out, "  %s\n", at);
+        if (kind != REQUEST_WHY || strstr(at, "\"visit\": ") == NULL) /* an opaque sum */
+            fprintf(film->out, "  %s\n", at);
     buffer_done(&text);
 }
 

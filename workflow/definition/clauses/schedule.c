@@ -283,3 +283,15 @@ uint64_t schedule_next_us(const struct schedule *schedule, const struct zone *zo
     const int64_t next_s = cron_next_s(&schedule->cron, zone, (int64_t)(after_us / 1000000));
     return next_s == INT64_MAX ? UINT64_MAX : (uint64_t)next_s * 1000000;
 }
+
+uint64_t schedule_count(const struct schedule *schedule, const struct zone *zone, uint64_t begin_us,
+                        uint64_t after_us, uint64_t until_us)
+{
+    const uint64_t first_us = schedule_next_us(schedule, zone, begin_us, after_us);
+    if (first_us >= until_us)
+        return 0;
+    if (schedule->kind == SCHEDULE_EVERY)
+        return (until_us - 1 - first_us) / schedule->interval_us + 1;
+    return cron_count(&schedule->cron, zone, (int64_t)(after_us / 1000000),
+                      (int64_t)((until_us + 999999) / 1000000));
+}

@@ -40,5 +40,8 @@ MUST_USE enum pawl_error compile_schedule(struct compile *compile, struct bytes 
  * begin_us: of the schedule. */
 uint64_t schedule_next_us(const struct schedule *schedule, const struct zone *zone,
                           uint64_t begin_us, uint64_t after_us);
+/* Returns the number of times after `after_us` and before `until_us`, of `every` or `cron`. */
+uint64_t schedule_count(const struct schedule *schedule, const struct zone *zone, uint64_t begin_us,
+                        uint64_t after_us, uint64_t until_us);
 
 #endif

@@ -1,5 +1,6 @@
 /* Publishing an event: for all who listen in a namespace, or for one run alone. */
 #include "workflow/run/control/control.h"
+#include "workflow/run/control/precondition.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
@@ -15,6 +16,8 @@ static enum pawl_error publish_check(struct decide *decide)
     struct pawl_diag *diag = &decide->decision->diag;
     if (publish->is_for_run && id128_is_none(publish->run) && publish->workflow_id.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "missing run id or workflow id");
+    if (!publish->is_for_run && publish->visit.size > 0)
+        return diag_fail(diag, PAWL_E_INVALID, "a visit needs a run id or workflow id");
     if (publish->keep_ms > EVENT_KEPT_MS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "an event can be kept for %d days at most",
                          (int)(EVENT_KEPT_MS_MAX / (24 * 3600 * 1000)));
@@ -54,6 +57,19 @@ enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes e
     return error == PAWL_E_LIMIT && is_full ? PAWL_E_QUOTA : error;
 }
 
+/* A duplicate is answered as one, although its first delivery has moved the run on. */
+static enum pawl_error signal_at(struct decide *decide, struct run *run, struct bytes event,
+                                 const struct journal_event *sent, bool *is_known_out)
+{
+    struct token *token;
+    TRY(wf_event_is_had(decide, run, event, is_known_out));
+    if (*is_known_out)
+        return PAWL_OK;
+    TRY(wf_precondition_check(decide, run, decide->command->publish.visit, &token));
+    TRY(wf_signal(decide, run, event, sent, is_known_out));
+    return wf_event_offer_now(decide, run, token);
+}
+
 static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_name,
                                   struct bytes event)
 {
@@ -63,7 +79,8 @@ static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_
     struct run run;
     bool is_known;
     TRY(wf_run_find(decide, namespace_name, publish->workflow_id, publish->run, &run));
-    TRY(wf_signal(decide, &run, event, &sent, &is_known));
+    TRY(publish->visit.size > 0 ? signal_at(decide, &run, event, &sent, &is_known)
+                                : wf_signal(decide, &run, event, &sent, &is_known));
     if (!is_known)
         TRY(wf_quota_payload(decide, namespace_name, "the signal", publish->event));
     TRY(answer_make(decide, event, is_known, &run));

@@ -349,6 +349,28 @@ enum pawl_error wf_schedule_hear(struct decide *decide, const struct timer_row *
 
 /* ---- backfill ---- */
 
+static void fill_end(struct schedule_row *row)
+{
+    row->filled_us = row->fill_until_us = row->fill_from_us = row->fill_total = row->fill_done = 0;
+    row->is_fill_blocked = false;
+}
+
+/* Returns the number of times that the backfill has yet to reach and that no span covers. */
+static uint64_t fill_count(struct plan *plan)
+{
+    const struct schedule_row *row = &plan->row;
+    uint64_t after_us = row->filled_us, count = 0;
+    served_refresh(plan);
+    const struct time_span *spans = row->served.elements;
+    for (size_t i = 0; i < row->served.count && spans[i].first_us < row->fill_until_us; i++) {
+        count +=
+            schedule_count(plan->schedule, &plan->zone, row->begun_us, after_us, spans[i].first_us);
+        after_us = spans[i].last_us > after_us ? spans[i].last_us : after_us;
+    }
+    return count +
+           schedule_count(plan->schedule, &plan->zone, row->begun_us, after_us, row->fill_until_us);
+}
+
 /* One run at a time, so that others have their turn. A request id is only remembered for a day.
  * Where no span says that a time has had its run, its workflow id does until the run is deleted. */
 static enum pawl_error fill_on(struct decide *decide, struct plan *plan)
@@ -357,7 +379,7 @@ static enum pawl_error fill_on(struct decide *decide, struct plan *plan)
     enum pawl_error refusal;
     bool is_open = false;
     if (at_us == 0 || at_us >= plan->row.fill_until_us) {
-        plan->row.filled_us = plan->row.fill_until_us = 0;
+        fill_end(&plan->row);
         return PAWL_OK;
     }
     const struct time_span *served = served_find(plan, at_us);
@@ -379,6 +401,7 @@ static enum pawl_error fill_on(struct decide *decide, struct plan *plan)
         TRY(wf_quota_wait(decide, plan->place.namespace_name, UINT64_MAX, &due_us));
     else
         plan->row.filled_us = at_us;
+    plan->row.fill_done += refusal != PAWL_E_QUOTA;
     return wf_schedule_fill_arm(decide, &plan->place, &plan->row, due_us);
 }
 
@@ -413,11 +436,27 @@ static enum pawl_error fill_begin(struct decide *decide, struct plan *plan)
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
                          "a backfill needs two timestamps in the past, the earlier one first");
     if (plan->row.fill_until_us != 0)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "an earlier backfill has not finished; nothing was changed");
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_CONFLICT,
+            "an earlier backfill has not finished; nothing was changed; wait for it, or stop it");
     plan->row.filled_us = asked->from_us - (asked->from_us > 0); /* that moment included */
     plan->row.fill_until_us = asked->until_us;
+    plan->row.fill_from_us = plan->row.filled_us + 1;
+    plan->row.fill_total = fill_count(plan);
     return wf_schedule_fill_arm(decide, &plan->place, &plan->row, decide->context->now_us + 1);
+}
+
+/* Answers have milliseconds, so the ranges are compared in those. */
+static enum pawl_error fill_stop(struct decide *decide, struct schedule_row *row)
+{
+    const struct msg_schedule *asked = &decide->command->schedule;
+    if (row->fill_until_us != 0 &&
+        ((asked->from_us != 0 && asked->from_us / 1000 != row->fill_from_us / 1000) ||
+         (asked->until_us != 0 && asked->until_us / 1000 != row->fill_until_us / 1000)))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the running backfill has another range; nothing was changed");
+    fill_end(row);
+    return PAWL_OK;
 }
 
 static enum pawl_error trigger(struct decide *decide, struct plan *plan, bool respects_overlap)
@@ -442,8 +481,7 @@ static enum pawl_error act_carry_out(struct decide *decide, struct plan *plan)
 {
     switch ((enum schedule_act)decide->command->schedule.act) {
     case SCHEDULE_PAUSE:
-        plan->row.filled_us = plan->row.fill_until_us = 0; /* it could not be stopped otherwise */
-        plan->row.is_fill_blocked = false;
+        fill_end(&plan->row);
         plan->row.is_paused = true;
         return PAWL_OK;
     case SCHEDULE_RESUME:
@@ -454,19 +492,31 @@ static enum pawl_error act_carry_out(struct decide *decide, struct plan *plan)
     case SCHEDULE_TRIGGER_RESPECT_OVERLAP:
         return trigger(decide, plan, true);
     case SCHEDULE_BACKFILL:
+    case SCHEDULE_BACKFILL_DRY_RUN:
         return fill_begin(decide, plan);
+    case SCHEDULE_BACKFILL_STOP:
+        return fill_stop(decide, &plan->row);
     }
     return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "unknown schedule operation");
 }
 
-static const char *act_name(uint8_t act)
+static enum pawl_error act_audit(struct decide *decide, struct bytes name)
 {
+    const struct msg_schedule *asked = &decide->command->schedule;
+    char from[25], until[25];
     static const char *const names[] = {[SCHEDULE_PAUSE] = "schedule-paused",
                                         [SCHEDULE_RESUME] = "schedule-resumed",
                                         [SCHEDULE_TRIGGER] = "schedule-triggered",
                                         [SCHEDULE_BACKFILL] = "schedule-backfilled",
-                                        [SCHEDULE_TRIGGER_RESPECT_OVERLAP] = "schedule-triggered"};
-    return names[act];
+                                        [SCHEDULE_TRIGGER_RESPECT_OVERLAP] = "schedule-triggered",
+                                        [SCHEDULE_BACKFILL_STOP] = "schedule-backfill-stopped"};
+    if (asked->act != SCHEDULE_BACKFILL)
+        return wf_audit(decide, names[asked->act], name);
+    time_format(asked->from_us, from);
+    time_format(asked->until_us, until);
+    return wf_audit(decide, names[asked->act],
+                    wf_text(decide, "%.*s from %s until %s", (int)name.size,
+                            (const char *)name.data, from, until));
 }
 
 /* After a trigger, the decision's answer is that of the start. */
@@ -512,8 +562,12 @@ enum pawl_error wf_schedule(struct decide *decide)
             (int)place.name.size, (const char *)place.name.data);
     TRY(error);
     TRY(act_carry_out(decide, &plan));
-    TRY(wf_schedule_put(decide, &place, &plan.row));
-    TRY(wf_audit(decide, act_name(asked->act), place.name));
     TRY(answer_make(decide, &plan));
+    if (asked->act == SCHEDULE_BACKFILL_DRY_RUN) {
+        wf_decision_forget(decide);
+        return PAWL_OK;
+    }
+    TRY(wf_schedule_put(decide, &place, &plan.row));
+    TRY(act_audit(decide, place.name));
     return wf_request_answer_keep(decide);
 }

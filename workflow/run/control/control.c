@@ -6,6 +6,7 @@
 
 #include "workflow/rows/find.h"
 #include "workflow/run/control/children.h"
+#include "workflow/run/control/precondition.h"
 #include "workflow/run/control/quarantine.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -49,6 +50,8 @@ static enum pawl_error control_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID, "missing run id or workflow id");
     if (control->act == CONTROL_MIGRATE && control->version.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "missing target version");
+    if (control->visit.size > 0 && control_needs_descendants(control))
+        return diag_fail(diag, PAWL_E_INVALID, "a deletion takes no visit");
     return PAWL_OK;
 }
 
@@ -375,6 +378,9 @@ enum pawl_error wf_control(struct decide *decide)
     if (is_answered)
         return PAWL_OK;
     TRY(wf_run_find(decide, control->namespace_name, control->workflow_id, control->run, &run));
+    struct token *token;
+    if (control->visit.size > 0)
+        TRY(wf_precondition_check(decide, &run, control->visit, &token));
     if (!is_so(decide, &run, act)) /* else it is kept all the same: later it may not be so */
         TRY(wf_control_carry_out(decide, &run));
     TRY(answer_make(decide, &run));

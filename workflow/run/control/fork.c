@@ -312,6 +312,8 @@ enum pawl_error wf_fork(struct decide *decide)
     struct request_row request = {.answer = {NULL, 0}};
     bool is_answered, undoes;
     TRY(wf_permit(decide, control_of(decide)->namespace_name));
+    if (control_of(decide)->visit.size > 0)
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "a fork takes no visit");
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
         return PAWL_OK;

@@ -67,6 +67,10 @@ static uint32_t content_of(const struct command *command, bool is_by_meaning)
                           payload_of(command->publish.event, is_by_meaning, room));
     else
         return 0;
+    if (command->kind == CMD_PUBLISH && command->publish.visit.size > 0)
+        sum = wf_sum(sum, command->publish.visit);
+    if (command->kind == CMD_CONTROL && command->control.visit.size > 0)
+        sum = wf_sum(sum, command->control.visit);
     return (uint32_t)sum | 1;
 }
 

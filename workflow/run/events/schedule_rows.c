@@ -123,7 +123,8 @@ void wf_schedule_pack(struct buffer *out, const struct schedule_place *place,
                                         [SCHEDULE_CRON] = "cron",
                                         [SCHEDULE_AFTER] = "after",
                                         [SCHEDULE_ON] = "on"};
-    pack_map(out, 12 + extra_count);
+    const bool has_backfill = row->fill_from_us != 0;
+    pack_map(out, 12u + has_backfill + extra_count);
     pack_pair_string(out, "namespace", place->namespace_name);
     pack_pair_string(out, "definition", place->name);
     pack_pair_string(out, "version", row->version);
@@ -144,4 +145,14 @@ void wf_schedule_pack(struct buffer *out, const struct schedule_place *place,
     pack_pair_unsigned(out, "started", row->started_count);
     pack_pair_unsigned(out, "missed", row->missed_count);
     time_pair_pack(out, "backfilledTo", row->filled_us);
+    if (!has_backfill)
+        return;
+    pack_text(out, "backfill");
+    pack_map(out, 4);
+    time_pair_pack(out, "from", row->fill_from_us);
+    time_pair_pack(out, "until", row->fill_until_us);
+    /* A deployment can add times after they were counted. */
+    pack_pair_unsigned(out, "total",
+                       row->fill_total > row->fill_done ? row->fill_total : row->fill_done);
+    pack_pair_unsigned(out, "done", row->fill_done);
 }

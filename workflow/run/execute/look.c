@@ -323,6 +323,45 @@ enum pawl_error wf_events_look(struct decide *decide, struct run *run)
     return wf_coming_expect(decide, run);
 }
 
+/* The listeners have nothing to look at before the newest arrival. */
+static enum pawl_error turn_check(struct decide *decide, const struct run *run,
+                                  const struct listeners *listeners)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    struct coming coming;
+    TRY(wf_coming_find(decide, run, listeners, (struct event_number){0, 0}, EVENT_NOWHERE,
+                       &coming));
+    bool is_early =
+        event_number_is_before(coming.number, arrivals[run->row.arrivals.count - 1].number);
+    for (size_t i = 0; i < listeners->count; i++)
+        is_early |= listeners->all[i].listening.is_behind;
+    return is_early ? diag_fail(&decide->decision->diag, PAWL_E_BUSY,
+                                "the run has yet to consume an earlier event; nothing was "
+                                "changed; try again")
+                    : PAWL_OK;
+}
+
+enum pawl_error wf_event_offer_now(struct decide *decide, struct run *run,
+                                   const struct token *token)
+{
+    struct listeners listeners, meant = {.count = 0};
+    bool is_taken;
+    TRY(wf_listeners_find(decide, run, &listeners));
+    for (size_t i = 0; i < listeners.count; i++)
+        if (listeners.all[i].token == token && listeners.all[i].is_waiting)
+            meant = (struct listeners){.all = &listeners.all[i], .count = 1};
+    TRY(turn_check(decide, run, token != NULL ? &meant : &listeners));
+    TRY(wf_run_tell(decide, run)); /* a replay takes one input from a record */
+    TRY(arrival_take(decide, run, &listeners, run->row.arrivals.count - 1, &is_taken));
+    /* Otherwise the event would stay with the run, and answer a later task. */
+    if (token != NULL && (meant.count == 0 || !meant.all->has_taken))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the task of that visit does not accept this event; nothing was "
+                         "changed; check the event's type and the values that the task expects");
+    TRY(wf_advance(decide, run));
+    return wf_coming_expect(decide, run);
+}
+
 /* ---- a history ---- */
 
 /* The place of an event among the arrivals; their count: it is none of them. */

@@ -14,6 +14,11 @@ MUST_USE enum pawl_error wf_event_is_had(struct decide *decide, const struct run
 MUST_USE enum pawl_error wf_event_receive(struct decide *decide, struct run *run,
                                           struct bytes event, const struct journal_event *sent,
                                           bool *is_known_out);
+/* Offers the event that the run has just received to its tasks in this decision, so that nothing
+ * can come between. `token` is the one that the sender means, or NULL. Returns PAWL_E_CONFLICT if
+ * that token does not take the event, and PAWL_E_BUSY if an earlier event has to be taken first. */
+MUST_USE enum pawl_error wf_event_offer_now(struct decide *decide, struct run *run,
+                                            const struct token *token);
 /* What a history tells of an event that a task has taken, once more. PAWL_E_CONFLICT: none does. */
 MUST_USE enum pawl_error wf_event_take_again(struct decide *decide, struct run *run,
                                              struct bytes event);

@@ -94,6 +94,7 @@ class Wait(TypedDict):
         "child-workflow", "compensation", "failed",
     ]
     message: str
+    visit: NotRequired[str]
     task: NotRequired[str]
     type: NotRequired[str]
     step: NotRequired[int]
@@ -112,6 +113,7 @@ class Explanation(TypedDict):
     workflowId: str
     run: str
     status: WorkflowStatus
+    visit: NotRequired[str]
     waits: list[Wait]
 
 
