@@ -92,7 +92,7 @@ test('an open page recovers after the leader, the quorum and the gateway are los
     await expect(button(dialog, 'Skip')).toBeEnabled();
     await cluster.api('POST', '/v1/namespaces/recovery/workflows/relay/skip', {});
     await expectAt('five');
-    await expect(dialog.getByRole('region', { name: 'Dry run' })).toContainText('is not waiting');
+    await expect(dialog).toContainText('It is now at five.');
     await expect(button(dialog, 'Skip')).toBeDisabled();
   });
 });

@@ -41,6 +41,11 @@ do: [{ rest: { wait: P1D } }]
 
   await button(page, 'Bulk action').click();
   await page.getByRole('dialog').getByLabel('Action').selectOption('Cancel');
+  await expect(button(page, 'Cancel 30 workflows')).toBeEnabled();
+  await cluster.api('POST', '/v1/namespaces/bulk/workflows', {
+    definition: 'idle',
+    attributes: { region: 'north "1"' },
+  });
   await submit(page, 'Cancel 30 workflows');
   await expect(page.getByRole('heading', { name: /Cancel\s+Completed/ })).toBeVisible();
   await expect(page.getByRole('progressbar')).toHaveAttribute('value', '30');

@@ -45,6 +45,8 @@ test('a workflow is started from a form, fails and is repaired', async ({ page, 
 
   await expectStatus(page, 'Completed');
   await expect(task(page, 'receipt')).toHaveAttribute('data-state', 'visited');
+  await expect(task(page, 'findOrder')).toHaveAttribute('data-state', 'visited');
+  await expect(page.getByRole('tabpanel')).toContainText('findOrder attempt 2');
   expect(await requests()).toEqual([
     ['set', 'mistyped'],
     ['retry', undefined],

@@ -1,4 +1,5 @@
-import { useQuery } from '@tanstack/react-query';
+import { useQueries, useQuery } from '@tanstack/react-query';
+import { buildGraph, type Graph } from '../diagram/graph';
 import { compareVersions } from '../lib/versions';
 import { api, type Schemas } from './client';
 import { refetchInterval, useApi } from './queries';
@@ -31,4 +32,25 @@ export function useDefinition(namespace: string, name: string, version: string) 
     '/v1/namespaces/{namespace}/definitions/{name}/versions/{version}',
     { path: { namespace, name, version } },
   );
+}
+
+const graphsOf = (results: { data?: Schemas['Definition'] }[]): Map<string, Graph> =>
+  new Map(
+    results.flatMap(({ data }) => (data ? [[data.version, buildGraph(data.definition)]] : [])),
+  );
+
+/** Reads the graphs of several versions of a definition. It returns those that have arrived. */
+export function useGraphs(namespace: string, name: string, versions: readonly string[]) {
+  const route = '/v1/namespaces/{namespace}/definitions/{name}/versions/{version}';
+  return useQueries({
+    queries: [...new Set(versions)].map((version) => {
+      const path = { namespace, name, version };
+      return {
+        queryKey: ['api', route, { path }],
+        queryFn: () => api.get(route, { path }),
+        staleTime: 'static' as const,
+      };
+    }),
+    combine: graphsOf,
+  });
 }

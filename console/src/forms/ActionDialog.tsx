@@ -10,6 +10,8 @@ interface ActionDialogProps<Result> {
   submitLabel: string;
   danger?: boolean;
   disabledReason?: string;
+  /** Warns that the subject has changed. It is hidden while the dialog's own change is under way. */
+  warning?: ReactNode;
   /** Everything that the user can vary. A change of it makes the next submission a new request. */
   values?: unknown;
   send: (requestId: string) => Promise<Result>;
@@ -63,6 +65,7 @@ export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
         </>
       }
     >
+      {!action.isPending && props.warning}
       {children}
       {action.error && <ErrorState error={action.error} />}
     </Dialog>

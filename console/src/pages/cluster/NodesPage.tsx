@@ -150,10 +150,15 @@ function roleOf({ up, role }: ClusterNode) {
   );
 }
 
+function Drained({ name }: ClusterNode) {
+  const { data } = useApi('/v1/nodes/{node}', { path: { node: name } }, { pollMs: POLL_MS });
+  return data?.drained && <Badge tone="warning">Drained</Badge>;
+}
+
 function Nodes({ cluster }: { cluster: Cluster }) {
-  const [chosen, setChosen] = useState<string>();
-  const up = cluster.nodes.filter((node) => node.up).map(({ name }) => name);
-  const selected = [chosen, cluster.leader, up[0]].find((name) => name && up.includes(name));
+  const [chosen, setChosen] = useState(cluster.leader ?? cluster.nodes.find(({ up }) => up)?.name);
+  // The panel never changes its node by itself, because its buttons would stay under the pointer.
+  const selected = cluster.nodes.find(({ name, up }) => up && name === chosen)?.name;
   const { label, tone } = healthOf(cluster);
   const columns: Column<ClusterNode>[] = [
     {
@@ -172,7 +177,14 @@ function Nodes({ cluster }: { cluster: Cluster }) {
           row.name
         ),
     },
-    { header: 'Role', cell: roleOf },
+    {
+      header: 'Role',
+      cell: (row) => (
+        <>
+          {roleOf(row)} {row.up && <Drained {...row} />}
+        </>
+      ),
+    },
     { header: 'Client address', cell: (row) => row.clientAddress },
     { header: 'Peer address', cell: (row) => row.peerAddress },
     { header: 'Version', cell: (row) => row.version },

@@ -1,3 +1,4 @@
+import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link } from 'react-router-dom';
 import { api, type Schemas } from '../../api/client';
@@ -15,6 +16,7 @@ import {
   Card,
   Dialog,
   Empty,
+  ErrorState,
   Field,
   Notice,
   Page,
@@ -58,13 +60,40 @@ async function resolveAll(
   return total;
 }
 
+/** Counts the incidents of a cause once. `raisedUntil` excludes those that are raised later. */
+function useOpenIncidents({ namespace, cause }: Cause) {
+  return useQuery({
+    queryKey: ['open-incidents', namespace, cause],
+    async queryFn({ signal }) {
+      let [count, raisedUntil] = [0, ''];
+      let after: string | undefined;
+      do {
+        const page = await api.get('/v1/namespaces/{namespace}/incidents/{cause}', {
+          path: { namespace, cause },
+          query: { limit: 1000, after },
+          signal,
+        });
+        count += page.incidents.length;
+        for (const { raisedAt } of page.incidents)
+          if (raisedAt > raisedUntil) raisedUntil = raisedAt;
+        after = page.next ?? undefined;
+      } while (after);
+      return { count, raisedUntil };
+    },
+    staleTime: Infinity,
+    gcTime: 0,
+  });
+}
+
 function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }) {
+  const { data: shown, error } = useOpenIncidents(cause);
   const [resolution, setResolution] = useState<Resolution>('retry');
   const [output, setOutput] = useState('');
   const [reason, setReason] = useState('');
   const [outcome, setOutcome] = useState<Awaited<ReturnType<typeof resolveAll>>>();
   const body = {
     resolution,
+    raisedUntil: shown?.raisedUntil,
     output: resolution === 'skip' ? tryParseJson(output).value : undefined,
     reason: reason || undefined,
   };
@@ -89,7 +118,14 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
   return (
     <ActionDialog
       title={`Resolve the incidents at ${placeOf(cause)}`}
-      submitLabel={`${sentence(resolution)} (${formatCapped(cause.count, cause.countCapped)})`}
+      submitLabel={`${sentence(resolution)} (${formatCapped(shown?.count ?? cause.count, !shown && cause.countCapped)})`}
+      disabledReason={
+        shown?.count
+          ? undefined
+          : shown
+            ? 'No incident is open.'
+            : 'The incidents are not counted yet.'
+      }
       danger={resolution === 'give-up'}
       values={body}
       send={(requestId) => resolveAll(cause, body, requestId)}
@@ -102,10 +138,15 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
     >
       <Notice
         tone="warning"
-        title={`This applies to ${cause.countCapped ? 'at least ' : ''}${plural(cause.count, 'workflow')}`}
+        title={
+          shown
+            ? `This applies to ${plural(shown.count, 'incident')}, and to none raised later`
+            : 'Counting…'
+        }
       >
         {cause.detail}
       </Notice>
+      {error && <ErrorState error={error} />}
       <Field label="Resolution" hint={RESOLUTIONS[resolution]}>
         <Select
           value={resolution}

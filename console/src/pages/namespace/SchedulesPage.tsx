@@ -2,75 +2,18 @@ import { useState } from 'react';
 import { Link } from 'react-router-dom';
 import { api, type Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
-import { ActionDialog } from '../../forms/ActionDialog';
 import { formatNumber } from '../../lib/format';
 import { definitionLink, workflowLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
-import {
-  Badge,
-  Button,
-  Card,
-  Empty,
-  Field,
-  Input,
-  Loaded,
-  Page,
-  Table,
-  Time,
-  toast,
-  type Column,
-} from '../../ui';
+import { Badge, Button, Card, Empty, Loaded, Page, Table, Time, type Column } from '../../ui';
 import { ConfirmButton, POLL_MS } from '../common';
+import { BackfillDialog, BackfillProgress, StopBackfill } from './Backfill';
 
 type Schedule = Schemas['Schedule'];
 
-function BackfillDialog({ schedule, onClose }: { schedule: Schedule; onClose: () => void }) {
-  const [range, setRange] = useState({ from: '', until: '' });
-  const path = { namespace: schedule.namespace, name: schedule.definition };
-  const field = (name: keyof typeof range, label: string) => (
-    <Field label={label}>
-      <Input
-        type="datetime-local"
-        required
-        value={range[name]}
-        onChange={(event) => setRange({ ...range, [name]: event.target.value })}
-      />
-    </Field>
-  );
-  return (
-    <ActionDialog
-      title={`Backfill ${schedule.definition}`}
-      submitLabel="Backfill"
-      values={range}
-      send={(requestId) => {
-        const body = {
-          from: new Date(range.from).toISOString(),
-          until: new Date(range.until).toISOString(),
-        };
-        return api.post('/v1/namespaces/{namespace}/schedules/{name}/backfill', {
-          path,
-          body,
-          requestId,
-        });
-      }}
-      onClose={onClose}
-      onDone={() => {
-        toast('The backfill has started.');
-        onClose();
-      }}
-    >
-      <p className="muted">
-        Starts the workflows scheduled in this period, except for times that have had a run. Times
-        are in your time zone, {Intl.DateTimeFormat().resolvedOptions().timeZone}.
-      </p>
-      {field('from', 'From')}
-      {field('until', 'Until')}
-    </ActionDialog>
-  );
-}
-
 function Actions({ schedule }: { schedule: Schedule }) {
   const [isBackfilling, setBackfilling] = useState(false);
+  const denial = useDenial('control');
   const { namespace, definition: name, paused } = schedule;
   const common = { subject: `the schedule of ${name}`, permission: 'control' } as const;
   const send = (verb: 'pause' | 'resume' | 'trigger') => (requestId: string) =>
@@ -88,9 +31,13 @@ function Actions({ schedule }: { schedule: Schedule }) {
       >
         Starts one workflow now, in addition to the schedule, even if an earlier one is still open.
       </ConfirmButton>
-      <Button small disabledReason={useDenial('control')} onClick={() => setBackfilling(true)}>
-        Backfill
-      </Button>
+      {schedule.backfilledTo ? (
+        <StopBackfill schedule={schedule} />
+      ) : (
+        <Button small disabledReason={denial} onClick={() => setBackfilling(true)}>
+          Backfill
+        </Button>
+      )}
       {paused ? (
         <ConfirmButton
           {...common}
@@ -142,7 +89,15 @@ const columns: Column<Schedule>[] = [
       <Link to={definitionLink(row.namespace, row.definition, row.version)}>{row.definition}</Link>
     ),
   },
-  { header: 'State', cell: stateOf },
+  {
+    header: 'State',
+    cell: (row) => (
+      <>
+        {stateOf(row)}
+        <BackfillProgress {...row} />
+      </>
+    ),
+  },
   {
     header: 'Schedule',
     cell: (row) => (

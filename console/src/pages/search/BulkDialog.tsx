@@ -1,3 +1,4 @@
+import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useNavigate } from 'react-router-dom';
 import { api, type Schemas } from '../../api/client';
@@ -24,10 +25,30 @@ const EFFECTS: Record<Operation, string> = {
   delete: 'Deletes each finished workflow and its history permanently.',
 };
 
+/** Narrows a query to the workflows that exist now. The limit comes from the cluster's clock. */
+function useExisting(namespace: string, query: string) {
+  return useQuery({
+    queryKey: ['existing', namespace, query],
+    async queryFn({ signal }) {
+      const { workflows } = await api.get('/v1/namespaces/{namespace}/workflows', {
+        path: { namespace },
+        query: { limit: 1 },
+        signal,
+      });
+      const newest = workflows[0] ? Date.parse(workflows[0].startedAt) : 0;
+      return `(${query}) and started < ${new Date(newest + 1).toISOString()}`;
+    },
+    staleTime: Infinity,
+    gcTime: 0,
+  });
+}
+
 export function BulkDialog({ query, onClose }: { query: string; onClose: () => void }) {
   const namespace = useNamespace();
   const navigate = useNavigate();
-  const count = useCount(namespace, query);
+  const existing = useExisting(namespace, query);
+  const count = useCount(namespace, existing.data ?? '', existing.isSuccess);
+  const error = existing.error ?? count.error;
   const [operation, setOperation] = useState<Operation>('retry');
   const [form, setForm] = useState({ rate: '100/s', reason: '', version: '', type: '', data: '' });
   const set = (name: keyof typeof form) => (value: string) => setForm({ ...form, [name]: value });
@@ -41,7 +62,7 @@ export function BulkDialog({ query, onClose }: { query: string; onClose: () => v
   );
   const body = {
     operation,
-    query,
+    query: existing.data ?? query,
     rate: form.rate,
     reason: form.reason || undefined,
     version: operation === 'migrate' ? form.version : undefined,
@@ -69,8 +90,8 @@ export function BulkDialog({ query, onClose }: { query: string; onClose: () => v
       onDone={({ batchId }) => navigate(pageLink(namespace, 'batches', { id: batchId }))}
       onClose={onClose}
     >
-      {count.error ? (
-        <ErrorState error={count.error} />
+      {error ? (
+        <ErrorState error={error} />
       ) : (
         <Notice
           role="status"
@@ -78,6 +99,10 @@ export function BulkDialog({ query, onClose }: { query: string; onClose: () => v
           title={count.data === undefined ? 'Counting…' : `The query matches ${subject}`}
         >
           <code>{query}</code>
+          <p>
+            Workflows that start from now on are left out. Each of the others is changed if it
+            matches when the batch reaches it.
+          </p>
         </Notice>
       )}
       <Field label="Action" hint={EFFECTS[operation]}>

@@ -1,5 +1,6 @@
 import { useMemo, useState } from 'react';
 import type { Schemas } from '../../api/client';
+import { useGraphs } from '../../api/definitions';
 import { Diagram } from '../../diagram/Diagram';
 import { formatNumber, taskName } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
@@ -9,6 +10,7 @@ import { Data } from './Data';
 import { hasEarlier, type History, type HistoryEvent } from './history';
 import { HistoryList } from './HistoryList';
 import { useHistory } from './live';
+import { alignHistory, targetVersionOf } from './migrations';
 import { isWithin, overlayOf, spansOf } from './progress';
 import { Timeline } from './Timeline';
 
@@ -35,10 +37,14 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
   const [selected, setSelected] = useState<string | null>(null);
   const events = history.data?.events ?? NO_EVENTS;
 
+  const targets = useMemo(() => events.flatMap((event) => targetVersionOf(event) ?? []), [events]);
+  const graphs = useGraphs(namespace, workflow.definition, targets);
+  const aligned = useMemo(() => alignHistory(events, current, graphs), [events, current, graphs]);
+
   const hasFailed = status === 'faulted';
   const overlay = useMemo(
-    () => overlayOf(events, hasFailed ? [] : current),
-    [events, current, hasFailed],
+    () => overlayOf(aligned.events, hasFailed ? [] : aligned.current),
+    [aligned, hasFailed],
   );
   const children = useMemo(() => childrenOf(workflow, events), [workflow, events]);
   const tabs = [
@@ -49,12 +55,16 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
   ];
   const tab = tabs.some(({ id }) => id === wantedTab) ? wantedTab : 'timeline';
   const shown = useMemo(
-    () => (selected ? events.filter(({ task }) => isWithin(task, selected)) : events),
-    [events, selected],
+    () =>
+      selected ? events.filter((_, at) => isWithin(aligned.events[at]?.task, selected)) : events,
+    [events, aligned, selected],
   );
   const spans = useMemo(
-    () => (tab === 'timeline' ? spansOf(shown, current) : []),
-    [tab, shown, current],
+    () =>
+      (tab === 'timeline' ? spansOf(aligned.events, aligned.current) : []).filter(
+        ({ first }) => !selected || isWithin(first.task, selected),
+      ),
+    [tab, aligned, selected],
   );
   const omission = omissionOf(history.data);
 

@@ -9,20 +9,23 @@ import { JsonField } from '../../forms/JsonField';
 import { capitalize, taskName } from '../../lib/format';
 import { useDebounced } from '../../lib/hooks';
 import { parseJson, stringifyJson, tryParseJson } from '../../lib/json';
-import { Field, Loading, Notice, Select, toast } from '../../ui';
+import { Checkbox, Field, Loading, Notice, Select, toast } from '../../ui';
 import { ReasonField } from '../common';
 import { patchOf } from './changes';
 import { DryRun } from './DryRun';
+import { andReload, positionsOf, type RunState } from './live';
 import { control, OPERATIONS, type ControlBody, type Operation } from './operations';
+import { moveTargets } from './targets';
+import { MovedOn, STALE_REASON, VisitFacts, visitOf } from './Visit';
 
 type Workflow = Schemas['Workflow'];
 
 interface ControlDialogProps {
   operation: Operation;
-  workflow: Workflow;
+  /** The run when the dialog opened, and now. */
+  opened: RunState;
+  live: RunState;
   document: unknown;
-  /** The tasks that the workflow is at. */
-  current: readonly string[];
   /** The task that the user has pointed at. */
   task?: string;
   onClose: () => void;
@@ -38,7 +41,13 @@ const JSON_FIELDS: Partial<Record<Operation, [JsonName, string, string][]>> = {
     ['input', 'Input of the task', 'The arguments of the step, or the input of the waiting task.'],
     ['variables', 'Variables', 'The value of $context.'],
   ],
-  move: [['input', 'Input (optional)', 'Default: the current data.']],
+  move: [
+    [
+      'input',
+      'Input',
+      'Required if the current step has consumed its input. Otherwise the default is the current data.',
+    ],
+  ],
   migrate: [
     ['taskMap', 'Renamed tasks (optional)', 'For example {"charge": "pay"}.'],
     ['input', 'Input (optional)', 'Needed only if the dry run asks for it.'],
@@ -68,7 +77,14 @@ function useDryRun(workflow: Workflow, operation: Operation, body: ControlBody |
   const text = body && stringifyJson(body);
   const settled = useDebounced(text, 250);
   const query = useQuery({
-    queryKey: ['dry-run', workflow.run, workflow.status, workflow.position, operation, settled],
+    queryKey: [
+      'dry-run',
+      workflow.run,
+      workflow.status,
+      workflow.compensations.length,
+      operation,
+      settled,
+    ],
     queryFn: () =>
       control(workflow, operation, { ...(parseJson(settled ?? '') as ControlBody), dryRun: true }),
     enabled: settled !== undefined,
@@ -108,13 +124,14 @@ function TaskField({ tasks, hint, value = '', onChange }: TaskFieldProps) {
 /** Changes one workflow. The button stays disabled until the dry run of the form has succeeded. */
 export function ControlDialog({
   operation,
-  workflow,
+  opened,
+  live,
   document,
-  current,
   task,
   onClose,
 }: ControlDialogProps) {
-  const { label, effect, done, danger } = OPERATIONS[operation];
+  const { workflow, current } = opened;
+  const { label, effect, done, danger, stops } = OPERATIONS[operation];
   const [isSet, isMove, isMigrate] = [
     operation === 'set',
     operation === 'move',
@@ -122,14 +139,16 @@ export function ControlDialog({
   ];
   const hasBranches = current.length > 1;
   const choosesTask = isSet ? hasBranches : operation in TASK_HINTS;
-  // A skip names its task, so that it cannot hit the next one if the workflow advances meanwhile.
-  // A retry does not, because naming an at-most-once step is the consent to run it again.
+  // Naming a failed at-most-once step is the consent to run it again, so the user has to do that.
   const initialTask = operation === 'skip' && !hasBranches ? current[0] : task;
   const [form, setForm] = useState<Form>({
-    task: choosesTask && operation !== 'retry' ? initialTask : undefined,
+    task: choosesTask && (operation !== 'retry' || hasBranches) ? initialTask : undefined,
   });
   const [reason, setReason] = useState('');
-  const [variables] = useState(workflow.variables ?? {});
+  const [isAnywhere, setAnywhere] = useState(false);
+  const variables = workflow.variables ?? {};
+  const at = visitOf(opened, live, isMove ? undefined : form.task);
+  const isStale = at.isStale && !isAnywhere;
   const currentInput = useCurrentInput(workflow, form.task, isSet);
   const versions = (useVersions(workflow.namespace, workflow.definition, isMigrate).data ?? [])
     .map(({ version }) => version)
@@ -146,16 +165,18 @@ export function ControlDialog({
   const body: ControlBody = {
     ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
     task: form.task,
+    visit: isAnywhere ? undefined : at.visit,
     version: isMigrate ? (form.version ?? versions[0]) : undefined,
   };
 
   let missing: string | undefined;
-  if (fields.some(({ error }) => error)) missing = 'Correct the JSON first.';
+  if (isStale) missing = STALE_REASON;
+  else if (fields.some(({ error }) => error)) missing = 'Correct the JSON first.';
   else if (isSet && fields.every(({ value }) => value === undefined))
     missing = 'Change a value to see its effect.';
   else if (isMove && !body.task) missing = 'Choose the task to continue at.';
   else if (isMigrate && !body.version) missing = 'Deploy another version of the definition first.';
-  const dryRun = useDryRun(workflow, operation, missing ? undefined : body);
+  const dryRun = useDryRun(live.workflow, operation, missing ? undefined : body);
   const result = dryRun?.error ? undefined : dryRun?.data;
 
   return (
@@ -164,9 +185,13 @@ export function ControlDialog({
       submitLabel={isSet ? 'Save' : label}
       danger={danger}
       disabledReason={missing ?? (result ? undefined : 'The dry run has not succeeded.')}
+      warning={isStale && <MovedOn opened={opened} live={live} />}
       values={[body, reason]}
       send={(requestId) =>
-        control(workflow, operation, { ...body, reason: reason || undefined }, requestId)
+        andReload(
+          workflow.run,
+          control(workflow, operation, { ...body, reason: reason || undefined }, requestId),
+        )
       }
       onClose={onClose}
       onDone={() => {
@@ -175,9 +200,17 @@ export function ControlDialog({
       }}
     >
       <p className="muted">{effect}</p>
+      <VisitFacts {...at} />
+      {stops && (
+        <Checkbox
+          label="Apply even if the workflow has moved on"
+          checked={isAnywhere}
+          onChange={(event) => setAnywhere(event.target.checked)}
+        />
+      )}
       {choosesTask && (
         <TaskField
-          tasks={isMove ? [...buildGraph(document).tasks.keys()] : current}
+          tasks={isMove ? moveTargets(buildGraph(document), positionsOf(workflow)) : current}
           hint={TASK_HINTS[operation]}
           value={form.task}
           onChange={(task) => setForm({ ...form, task, input: isSet ? undefined : form.input })}
@@ -212,7 +245,7 @@ export function ControlDialog({
       <ReasonField value={reason} onChange={setReason} />
       <section className="dry-run stack" aria-label="Dry run" aria-live="polite">
         <h3>Dry run</h3>
-        {result && <DryRun workflow={workflow} result={result} />}
+        {result && <DryRun workflow={live.workflow} result={result} />}
         {dryRun?.error && <Notice tone="warning">{capitalize(dryRun.error.message)}</Notice>}
         {!result && !dryRun?.error && <p className="muted">{missing ?? 'Checking…'}</p>}
       </section>

@@ -39,6 +39,11 @@ export function DryRun({
           'Compensations',
           pendingCompensations > 0 && `${plural(pendingCompensations, 'step')} to compensate`,
         ],
+        [
+          'Never compensated',
+          result.status === 'terminated' &&
+            [...new Set(workflow.compensations.map(({ task }) => taskName(task)))].join(', '),
+        ],
         ['Children stopped', affectedChildren || undefined],
         ['Children not paused', awaitedChildren.map((child) => child.workflowId).join(', ')],
         ['First timeout', result.timeoutAt && <Time value={result.timeoutAt} />],
@@ -50,7 +55,7 @@ export function DryRun({
                 <del>{stringifyJson(before)}</del> →{' '}
               </>
             )}
-            <ins>{stringifyJson(after)}</ins>
+            {after === undefined ? <strong>removed</strong> : <ins>{stringifyJson(after)}</ins>}
           </code>,
         ]),
         ...tasks.map(({ before, after, effect }): [string, string] => [

@@ -52,6 +52,7 @@ export function Why({ workflow, waits, onOperation, onSignal }: WhyProps) {
   const controlDenial = useDenial('control');
   const signalDenial = useDenial('signal');
   const explained = waits
+    .filter(({ reason, step }) => reason !== 'paused' || !step) // The pause has its own notice.
     .map((wait) => ({ wait, ...(EXPLANATIONS[wait.reason] ?? RUNNING) }))
     .sort((a, b) => Number(b.tone === 'danger') - Number(a.tone === 'danger'));
   const notices = explained.map(({ wait, title, tone, operations = [], page }, index) => {

@@ -1,4 +1,4 @@
-import { useMemo, useState, type ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { Link, Navigate, useLocation, useSearchParams } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
@@ -23,7 +23,7 @@ import { StartDialog } from '../definitions/StartDialog';
 import { literal } from '../search/completion';
 import { Activity } from './Activity';
 import { ControlDialog } from './ControlDialog';
-import { useLiveUpdates, useRun } from './live';
+import { useLiveUpdates, useRun, type RunState } from './live';
 import { hasIncident, OPERATIONS, type Operation } from './operations';
 import { SignalDialog } from './SignalDialog';
 import { Why } from './Why';
@@ -79,14 +79,15 @@ function Summary({ workflow }: { workflow: Workflow }) {
   );
 }
 
-function Actions({ workflow, open }: { workflow: Workflow; open: (dialog: OpenDialog) => void }) {
+function Actions({ state, open }: { state: RunState; open: (dialog: OpenDialog) => void }) {
+  const { workflow, waits } = state;
   const denials = {
     control: useDenial('control'),
     signal: useDenial('signal'),
     start: useDenial('start'),
   };
   const items = (Object.keys(OPERATIONS) as Operation[])
-    .filter((operation) => OPERATIONS[operation].applies(workflow))
+    .filter((operation) => OPERATIONS[operation].applies(workflow, waits))
     .map((operation) => ({
       label: OPERATIONS[operation].label,
       icon: OPERATIONS[operation].icon,
@@ -113,21 +114,15 @@ function Actions({ workflow, open }: { workflow: Workflow; open: (dialog: OpenDi
   );
 }
 
-function RunView({ workflow, waits }: { workflow: Workflow; waits: Wait[] }) {
+function RunView({ state }: { state: RunState }) {
+  const { workflow, waits, current } = state;
   const { namespace, run, status, version } = workflow;
   const definition = useDefinition(namespace, workflow.definition, version);
   const document = definition.data?.definition;
-  const [dialog, setDialog] = useState<OpenDialog>();
+  const [dialog, setDialog] = useState<OpenDialog & { opened: RunState }>();
+  const open = (wanted: OpenDialog) => setDialog({ ...wanted, opened: state });
   const close = () => setDialog(undefined);
   useLiveUpdates({ namespace, run }, workflow.definition, status);
-
-  const positions = [
-    workflow.position,
-    ...(workflow.positions ?? []).map(({ position }) => position),
-  ];
-  const tasks = waits.flatMap(({ task }) => task ?? []);
-  const currentKey = JSON.stringify([...new Set(tasks.length ? tasks : positions.filter(Boolean))]);
-  const current = useMemo(() => JSON.parse(currentKey) as string[], [currentKey]);
 
   return (
     <div className="workflow-page">
@@ -139,13 +134,13 @@ function RunView({ workflow, waits }: { workflow: Workflow; waits: Wait[] }) {
             {hasIncident(workflow) && <Badge tone="danger">Incident</Badge>}
           </>
         }
-        actions={<Actions workflow={workflow} open={setDialog} />}
+        actions={<Actions state={state} open={open} />}
       >
         <Why
           workflow={workflow}
           waits={waits}
-          onOperation={(operation, task) => setDialog({ kind: 'control', operation, task })}
-          onSignal={(wait) => setDialog({ kind: 'signal', wait })}
+          onOperation={(operation, task) => open({ kind: 'control', operation, task })}
+          onSignal={(wait) => open({ kind: 'signal', wait })}
         />
         <Summary workflow={workflow} />
         <Activity workflow={workflow} definition={definition} current={current} />
@@ -154,14 +149,20 @@ function RunView({ workflow, waits }: { workflow: Workflow; waits: Wait[] }) {
         <ControlDialog
           operation={dialog.operation}
           task={dialog.task}
-          workflow={workflow}
+          opened={dialog.opened}
+          live={state}
           document={document}
-          current={current}
           onClose={close}
         />
       )}
       {dialog?.kind === 'signal' && !definition.isPending && (
-        <SignalDialog workflow={workflow} document={document} wait={dialog.wait} onClose={close} />
+        <SignalDialog
+          opened={dialog.opened}
+          live={state}
+          document={document}
+          wait={dialog.wait}
+          onClose={close}
+        />
       )}
       {dialog?.kind === 'start' && (
         <StartDialog
@@ -188,7 +189,7 @@ function Missing({ error }: { error: unknown }) {
 function Run({ run }: { run: string }) {
   const query = useRun({ namespace: useNamespace(), run });
   if (query.error && !query.data) return <Missing error={query.error} />;
-  return <Loaded query={query}>{(data) => <RunView {...data} />}</Loaded>;
+  return <Loaded query={query}>{(data) => <RunView state={data} />}</Loaded>;
 }
 
 /** Redirects to the newest run of a workflow ID, so that all actions apply to the run shown. */

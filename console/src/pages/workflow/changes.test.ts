@@ -10,9 +10,13 @@ test('a patch has only the members that changed', () => {
   expect(patchOf(before, [1])).toEqual([1]);
 });
 
-test('changes are listed by path', () => {
+test('changes and removals are listed by path', () => {
+  expect(changesOf('input', before, { ...before, to: { zip: 1 } })).toEqual([
+    { name: 'input.to.city', before: 'Cork', after: undefined },
+  ]);
   expect(changesOf('input', before, after)).toEqual([
     { name: 'input.to.city', before: 'Cork', after: 'Lyon' },
+    { name: 'input.note', before: 'x', after: undefined },
     { name: 'input.added', before: undefined, after: null },
   ]);
 });

@@ -15,6 +15,7 @@ export function patchOf(before: unknown, after: unknown): unknown {
 export interface Change {
   name: string;
   before: unknown;
+  /** Undefined if the member is removed. */
   after: unknown;
 }
 
@@ -22,7 +23,7 @@ export interface Change {
 export function changesOf(name: string, before: unknown, after: unknown): Change[] {
   if (!isObject(before) || !isObject(after))
     return isSame(before, after) ? [] : [{ name, before, after }];
-  return Object.keys(after).flatMap((key) =>
-    changesOf(`${name}.${key}`, valueAt(before, key), after[key]),
+  return Object.keys({ ...before, ...after }).flatMap((key) =>
+    changesOf(`${name}.${key}`, valueAt(before, key), valueAt(after, key)),
   );
 }

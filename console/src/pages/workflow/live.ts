@@ -2,7 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { useEffect } from 'react';
-import { api } from '../../api/client';
+import { api, type Schemas } from '../../api/client';
 import { queryClient, refetchInterval } from '../../api/queries';
 import { urlOf } from '../../api/request';
 import { isOpen, type Status } from '../common';
@@ -21,16 +21,40 @@ const REFRESH_GAP_MS = 200;
 const canChange = (status: Status) => isOpen(status) || status === 'faulted';
 const pollMs = (status?: Status) => (status && !canChange(status) ? undefined : 2000);
 
+export interface RunState {
+  workflow: Schemas['Workflow'];
+  waits: Schemas['Wait'][];
+  /** The precondition that holds while no branch moves on. */
+  visit?: string;
+  /** The tasks that the workflow is at. */
+  current: readonly string[];
+}
+
+export const positionsOf = ({ position, positions = [] }: Schemas['Workflow']) =>
+  [position, ...positions.map((each) => each.position)].filter(Boolean);
+
+const stateKey = (run: string) => ['api', 'run', run, 'state'];
+
+/** Resolves after the page has read the run again, so that the next dialog sees the change. */
+export async function andReload<T>(run: string, change: Promise<T>): Promise<T> {
+  const result = await change;
+  await queryClient.invalidateQueries({ queryKey: stateKey(run) });
+  return result;
+}
+
 export function useRun(path: RunPath) {
   return useQuery({
-    queryKey: ['api', 'run', path.run, 'state'],
-    async queryFn({ signal }) {
+    queryKey: stateKey(path.run),
+    async queryFn({ signal }): Promise<RunState> {
       const [workflow, why] = await Promise.all([
         api.get('/v1/namespaces/{namespace}/runs/{run}', { path, signal }),
         api.get('/v1/namespaces/{namespace}/runs/{run}/why', { path, signal }),
       ]);
       // The run may have finished between the two answers.
-      return { workflow, waits: canChange(workflow.status) ? why.waits : [] };
+      const { waits, visit } = canChange(workflow.status) ? why : { waits: [], visit: undefined };
+      const tasks = waits.flatMap(({ task }) => task ?? []);
+      const current = [...new Set(tasks.length ? tasks : positionsOf(workflow))];
+      return { workflow, waits, visit, current };
     },
     refetchInterval: (query) => refetchInterval(pollMs(query.state.data?.workflow.status))(query),
   });

@@ -12,7 +12,9 @@ interface OperationInfo {
   done: string;
   danger?: boolean;
   /** Whether it is worth offering. The dry run decides whether it is possible. */
-  applies: (workflow: Workflow) => boolean;
+  applies: (workflow: Workflow, waits: Schemas['Wait'][]) => boolean;
+  /** It must also reach a workflow that advances faster than a dialog can be submitted. */
+  stops?: boolean;
 }
 
 export const hasIncident = ({ incidents, status }: Workflow) =>
@@ -39,7 +41,7 @@ const operations = {
     label: 'Edit data',
     icon: 'edit',
     effect:
-      'Objects are merged by key, so a key that you delete keeps its value. A failed workflow stays failed until you retry it.',
+      'A top-level key that you delete keeps its value; a nested one is removed. A failed workflow stays failed until you retry it.',
     done: 'The data was changed.',
     applies: isRepairable,
   },
@@ -64,6 +66,7 @@ const operations = {
     icon: 'pause',
     effect: 'Starts no further task or step. Running steps, child workflows and timeouts continue.',
     done: 'The workflow was paused.',
+    stops: true,
     applies: ({ status }) => status === 'running' || status === 'waiting',
   },
   resume: {
@@ -71,7 +74,7 @@ const operations = {
     icon: 'play',
     effect: 'Continues the workflow. A wait or retry that became due meanwhile fires once.',
     done: 'The workflow was resumed.',
-    applies: ({ status }) => status === 'paused',
+    applies: (_, waits) => waits.some(({ reason }) => reason === 'paused'),
   },
   'give-up': {
     label: 'Give up',
@@ -86,6 +89,7 @@ const operations = {
     icon: 'undo',
     effect: 'Stops the workflow and compensates its completed steps in reverse order.',
     done: 'The workflow was cancelled.',
+    stops: true,
     danger: true,
     applies: isRepairable,
   },
@@ -94,6 +98,7 @@ const operations = {
     icon: 'stop',
     effect: 'Stops the workflow immediately. Nothing is compensated.',
     done: 'The workflow was terminated.',
+    stops: true,
     danger: true,
     applies: ({ status }) => isOpen(status),
   },

@@ -59,3 +59,83 @@ test('a wait that the run has left does not stay open', () => {
   const [wait] = spansOf(history(['wait-started', '/a'], ['operator-request', '/b']), []);
   expect(wait).toMatchObject({ state: 'abandoned', end: 1000 });
 });
+
+/** Each argument is one history record, a second after the one before. `!retry` is a request. */
+function records(...rows: string[]): HistoryEvent[] {
+  return rows
+    .flatMap((row, second) => row.split(', ').map((text) => ({ second, words: text.split(' ') })))
+    .map(({ second, words: [name = '', task, step, detail] }, key) => ({
+      key,
+      event: (name.startsWith('!') ? 'operator-request' : name) as HistoryEvent['event'],
+      type: name.slice(1),
+      task,
+      step: step ? Number(step) : undefined,
+      detail,
+      time: new Date(second * 1000).toISOString(),
+    }));
+}
+
+const bars = (events: HistoryEvent[], current: string[] = []) =>
+  spansOf(events, current)
+    .filter(({ kind }) => kind !== 'operator')
+    .map(
+      ({ first, kind, state, start, end }) =>
+        `${first.task} ${kind} ${state} ${start / 1000}-${end === undefined ? '' : end / 1000}`,
+    );
+
+const failure = [
+  'wait-started /rest, step-scheduled /find 1, step-dispatched /find 1',
+  'step-failed /find 1, task-faulted /find, workflow-faulted',
+];
+const before = ['/rest wait abandoned 0-1', '/find step failed 0-1'];
+
+test('a retry continues the failed step and the other branches in new spans', () => {
+  const queued = records(...failure, '!retry');
+  expect(overlayOf(queued, ['/find']).failed).toEqual([]);
+  expect(bars(queued, ['/rest', '/find'])).toEqual([
+    ...before,
+    '/rest wait open 2-',
+    '/find step open 2-',
+  ]);
+  const done = records(
+    ...failure,
+    '!retry',
+    'step-dispatched /find 1',
+    'step-completed /find 1',
+    'timer-fired /rest',
+  );
+  expect(overlayOf(done, []).path).toEqual(['/rest', '/find', '/find']);
+  expect(bars(done).slice(2)).toEqual(['/find step completed 2-4', '/rest wait completed 2-5']);
+  expect(new Set(spansOf(done, []).map(({ first }) => first.key)).size).toBe(5);
+});
+
+test('a failure, and a skip or a move after it, add no attempt', () => {
+  expect(bars(records(...failure, '!set'), ['/find'])).toEqual(before);
+  expect(bars(records(...failure, '!skip, step-skipped /find 1'))).toEqual(before);
+  const moved = records(...failure, '!move /next, step-abandoned /find 1');
+  expect(bars(moved)).toEqual(before);
+  expect(overlayOf(moved, []).failed).toEqual(['/find']);
+});
+
+test('a wait ends at the move, and a fork repeats an unfinished step', () => {
+  expect(bars(records('wait-started /a', '!set', '!move /b', '!terminate'))).toEqual([
+    '/a wait abandoned 0-2',
+  ]);
+  const fork = records('step-scheduled /a 1', '!fork /b', 'step-dispatched /a 1');
+  expect(bars(fork, ['/a'])).toEqual(['/a step abandoned 0-1', '/a step open 1-']);
+});
+
+test('each attempt of a compensation is a span, and no visit', () => {
+  const events = records(
+    'step-scheduled /a 2 undo, step-dispatched /a 2',
+    'step-failed /a 2, compensation-step-failed /a, incident-raised /a 2',
+    '!retry, incident-resolved /a 2, step-dispatched /a 2',
+    'step-completed /a 2, compensation-step-completed /a',
+  );
+  expect(bars(events)).toEqual([
+    '/a compensation failed 0-1',
+    '/a incident completed 1-2',
+    '/a compensation completed 2-3',
+  ]);
+  expect(overlayOf(events, [])).toMatchObject({ path: [], failed: [], compensated: ['/a'] });
+});

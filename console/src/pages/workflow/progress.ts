@@ -5,6 +5,12 @@ import type { HistoryEvent } from './history';
 
 const isCompensation = (event: HistoryEvent) => event.detail === 'undo';
 
+const isRequest = ({ event, type = '' }: HistoryEvent, ...operations: string[]) =>
+  event === 'operator-request' && operations.includes(type);
+
+/** The operations with which a failed run continues. */
+const REOPENING = ['retry', 'skip', 'move', 'cancel'];
+
 export function isWithin(task: string | undefined, container: string): boolean {
   return task === container || Boolean(task?.startsWith(`${container}/`));
 }
@@ -24,10 +30,20 @@ export function overlayOf(events: readonly HistoryEvent[], current: readonly str
   const visited = new Set<string>();
   const failed = new Set<string>();
   const compensated = new Set<string>();
+  const scheduled = new Map<number | undefined, HistoryEvent>();
+  let [lastFault, fatal] = ['', ''];
   for (const event of events) {
-    const { task } = event;
+    const { task, step } = event;
+    if (event.event === 'task-faulted') lastFault = task ?? '';
+    if (event.event === 'workflow-faulted') fatal = lastFault;
+    if (isRequest(event, 'retry')) failed.delete(fatal);
+    if (isRequest(event, ...REOPENING)) fatal = '';
     if (!task) continue;
-    const isVisit = VISITS.has(event.event) && !isCompensation(event);
+    // An operator's retry dispatches the step without scheduling it again.
+    const isRepeated = event.event === 'step-dispatched' && !scheduled.has(step);
+    if (isRepeated || event.event === 'step-scheduled') scheduled.set(step, event);
+    else if (CLOSES[event.event] && scheduled.get(step)?.detail !== 'undo') scheduled.delete(step);
+    const isVisit = isRepeated || (VISITS.has(event.event) && !isCompensation(event));
     // A `raise`, or an expression that fails, leaves no other trace.
     if (isVisit || (event.event === 'task-faulted' && !visited.has(task))) {
       path.push(task);
@@ -85,45 +101,131 @@ const CLOSES: ByEvent<Span['state']> = {
   'task-faulted': 'failed',
 };
 
-/** Returns the timeline's rows in the order of their start. */
-export function spansOf(events: readonly HistoryEvent[], current: readonly string[]): Span[] {
-  const spans: Span[] = [];
-  const open = new Map<number | string | undefined, { span: Span; index: number }>();
-  const close = (span: Span, state: Span['state'], last: HistoryEvent) =>
-    Object.assign(span, { state, last, end: Date.parse(last.time) });
-  // The history does not record the end of a wait that an operator or another branch cut short.
-  const abandon = ({ span, index }: { span: Span; index: number }) => {
-    Object.assign(span, {
-      state: 'abandoned',
-      end: Date.parse((events[index + 1] ?? span.first).time),
-    });
-  };
-  events.forEach((event, index) => {
-    const key = event.step ?? event.task;
-    const known = open.get(key);
-    const begin = (kind: Span['kind']): Span => {
-      spans.push({ kind, state: 'open', first: event, start: Date.parse(event.time) });
-      return spans.at(-1) as Span;
-    };
+const timeOf = ({ time }: HistoryEvent) => Date.parse(time);
+
+interface OpenSpan {
+  span: Span;
+  /** The event after its first one. */
+  next?: HistoryEvent;
+  /** The first later event that can have cut it short. */
+  cutBy?: HistoryEvent;
+}
+
+/** The history records neither the end of a wait that is cut short, nor that a task resumes. */
+class SpanList {
+  readonly spans: Span[] = [];
+  private readonly open = new Map<number | string | undefined, OpenSpan>();
+  private readonly compensations = new Set<number | undefined>();
+  /** By task, the spans that a failure or a fork has ended, and that may continue. */
+  private readonly interrupted = new Map<string | undefined, Span>();
+  private resumedBy?: HistoryEvent;
+  private lastRequest?: HistoryEvent;
+
+  add(event: HistoryEvent, next?: HistoryEvent): void {
+    this.followRun(event);
     const [opens, instant, closes] = [
       OPENS[event.event],
       INSTANTS[event.event],
       CLOSES[event.event],
     ];
+    const key = event.step ?? event.task;
+    const known = this.open.get(key);
     if (opens) {
-      if (known) abandon(known);
-      open.set(key, { span: begin(isCompensation(event) ? 'compensation' : opens), index });
+      const isByRequest = this.lastRequest?.time === event.time;
+      if (known) this.abandon(known, isByRequest ? event : undefined);
+      if (isCompensation(event)) this.compensations.add(event.step);
+      this.interrupted.delete(event.task);
+      const span = this.begin(isCompensation(event) ? 'compensation' : opens, event);
+      this.open.set(key, { span, next });
     } else if (instant) {
-      close(begin(instant), 'completed', event);
-    } else if (known && event.event === 'step-dispatched') {
-      known.span.dispatched = Date.parse(event.time);
-    } else if (known && closes) {
-      const isTimeout = known.span.kind === 'listen' && event.event === 'timer-fired';
-      close(known.span, isTimeout ? 'failed' : closes, event);
-      open.delete(key);
+      this.close(this.begin(instant, event), 'completed', event);
+    } else if (event.event === 'step-dispatched') {
+      this.dispatch(event, known?.span);
+    } else if (closes) {
+      // A skip or a move of a failed run ends the task in the moment in which it resumes.
+      const isResumed = this.resumedBy && this.resumedBy.time !== event.time;
+      const span = known?.span ?? (isResumed ? this.resume(event.task) : undefined);
+      const isTimeout = span?.kind === 'listen' && event.event === 'timer-fired';
+      if (span) this.close(span, isTimeout ? 'failed' : closes, event);
+      if (this.resumedBy) this.interrupted.delete(event.task);
+      this.open.delete(key);
     }
-  });
-  for (const known of open.values())
-    if (!current.includes(known.span.first.task ?? '')) abandon(known);
-  return spans;
+  }
+
+  finish(current: readonly string[]): Span[] {
+    for (const known of this.open.values())
+      if (!current.includes(known.span.first.task ?? '')) this.abandon(known);
+    for (const task of current) this.resume(task);
+    return this.spans.sort((a, b) => a.start - b.start);
+  }
+
+  private begin(kind: Span['kind'], first: HistoryEvent, start = timeOf(first)): Span {
+    const span: Span = { kind, state: 'open', first, start };
+    this.spans.push(span);
+    return span;
+  }
+
+  private close(span: Span, state: Span['state'], last: HistoryEvent): void {
+    Object.assign(span, { state, last, end: timeOf(last) });
+  }
+
+  private abandon({ span, next, cutBy }: OpenSpan, by?: HistoryEvent): void {
+    Object.assign(span, { state: 'abandoned', end: timeOf(cutBy ?? by ?? next ?? span.first) });
+  }
+
+  /** Continues the interrupted span of a task in a new one, from the operator's request on. */
+  private resume(task: string | undefined): Span | undefined {
+    const span = this.interrupted.get(task);
+    if (!span || !this.resumedBy) return undefined;
+    this.interrupted.delete(task);
+    const { attempt } = span.first;
+    return this.begin(span.kind, {
+      ...span.first,
+      key: this.resumedBy.key + 1 / (this.interrupted.size + 2),
+      time: this.resumedBy.time,
+      attempt: attempt && attempt + Number(span.dispatched !== undefined),
+    });
+  }
+
+  /** Only a step's first dispatch, and a retry by its definition, follow a `step-scheduled`. */
+  private dispatch(event: HistoryEvent, known?: Span): void {
+    let span = known;
+    if (span?.kind !== 'step' && span?.kind !== 'compensation') {
+      if (known) this.close(known, 'completed', event);
+      const kind = this.compensations.has(event.step) ? 'compensation' : 'step';
+      span = this.resume(event.task) ?? this.begin(kind, event);
+      span.first = { ...span.first, step: event.step, attempt: event.attempt };
+      this.open.set(event.step, { span });
+    }
+    span.dispatched = timeOf(event);
+  }
+
+  private followRun(event: HistoryEvent): void {
+    const [isFailure, isFork] = [event.event === 'workflow-faulted', isRequest(event, 'fork')];
+    const isCut = isRequest(event, 'move', 'cancel', 'terminate', 'give-up');
+    if (event.event === 'operator-request') this.lastRequest = event;
+    if (isFailure || isFork) this.interrupted.clear();
+    if (isFailure) this.resumedBy = undefined;
+    if (isFork) this.resumedBy = event;
+    if (isRequest(event, ...REOPENING)) this.resumedBy ??= event;
+    for (const [key, known] of this.open) {
+      const { kind, first } = known.span;
+      const isTimedOut = event.event === 'task-faulted' && isWithin(first.task, event.task ?? '');
+      if (isCut || isTimedOut) known.cutBy ??= event;
+      if (!isFailure && !(isFork && kind === 'step')) continue;
+      this.abandon(known, event);
+      this.open.delete(key);
+    }
+    if (!isFailure && !isFork) return;
+    for (const span of this.spans)
+      if (span.end === timeOf(event) && span.state !== 'completed' && span.kind !== 'incident')
+        this.interrupted.set(span.first.task, span);
+  }
+}
+
+/** Returns the timeline's rows in the order of their start. */
+export function spansOf(events: readonly HistoryEvent[], current: readonly string[]): Span[] {
+  const list = new SpanList();
+  events.forEach((event, index) => list.add(event, events[index + 1]));
+  return list.finish(current);
 }
