@@ -28,10 +28,9 @@ export function useVersions(namespace: string, name?: string, enabled = true) {
 }
 
 export function useDefinition(namespace: string, name: string, version: string) {
-  return useApi(
-    '/v1/namespaces/{namespace}/definitions/{name}/versions/{version}',
-    { path: { namespace, name, version } },
-  );
+  return useApi('/v1/namespaces/{namespace}/definitions/{name}/versions/{version}', {
+    path: { namespace, name, version },
+  });
 }
 
 const graphsOf = (results: { data?: Schemas['Definition'] }[]): Map<string, Graph> =>
