@@ -2,6 +2,7 @@ package pawl
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"io"
 	"net/http"
@@ -80,9 +81,9 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-func signalThrough(url string, transport roundTripper, timeout time.Duration) error {
+func signalThrough(url string, transport roundTripper) error {
 	connection := Connection{URL: url, Token: "t", HTTPClient: &http.Client{Transport: transport}}
-	client, _ := NewClient(ClientOptions{Connection: connection, Timeout: timeout})
+	client, _ := NewClient(ClientOptions{Connection: connection})
 	_, err := client.Workflow("w").Signal(context.Background(), api.CloudEvent{Type: "t"})
 	return err
 }
@@ -97,7 +98,7 @@ func TestTheCallersClientIsUsedWithoutRedirects(t *testing.T) {
 			_, _ = io.WriteString(response, `{"id": "1", "source": "s", "duplicate": false}`)
 		}
 		return response.Result(), nil
-	}, 0)
+	})
 	if err != nil || len(paths) != 2 || paths[0] != paths[1] {
 		t.Errorf("got %v after %v", err, paths)
 	}
@@ -118,16 +119,16 @@ func TestATransportCannotFalsifyTheOutcome(t *testing.T) {
 		again.Body, again.ContentLength = nil, 0
 		_, _ = server.Client().Transport.RoundTrip(r)
 		return server.Client().Transport.RoundTrip(again)
-	}, 0)
+	})
 	opaque := signalThrough(server.URL, func(*http.Request) (*http.Response, error) {
-		return nil, io.ErrClosedPipe
-	}, 200*time.Millisecond)
+		return nil, x509.UnknownAuthorityError{} // not retried
+	})
 	for _, err := range []error{resent, opaque} {
 		if failure := new(Error); !errors.As(err, &failure) || failure.Outcome != OutcomeUnknown {
 			t.Errorf("%v: the outcome is not unknown", err)
 		}
 	}
-	if !errors.Is(opaque, io.ErrClosedPipe) {
+	if !errors.As(opaque, new(x509.UnknownAuthorityError)) {
 		t.Errorf("%v has lost its cause", opaque)
 	}
 }
