@@ -152,6 +152,16 @@ static enum pawl_error offer_apply(struct partition *partition, struct remote_wo
     return registry_serve(partition, worker->session, &offer);
 }
 
+static void types_reject(struct partition *partition, struct remote_worker *worker)
+{
+    struct pawl_diag diag;
+    (void)diag_fail(&diag, PAWL_E_QUOTA,
+                    "the credential's workers serve too many different step types; the limit is "
+                    "its share of the cluster's %d; stop some",
+                    TYPES_SERVED_MAX);
+    remote_poll_fail(partition, worker, PAWL_E_QUOTA, diag.text);
+}
+
 static void admit(struct partition *partition, struct remote_worker *worker)
 {
     arena_reset(&partition->replica->scratch);
@@ -161,8 +171,7 @@ static void admit(struct partition *partition, struct remote_worker *worker)
     if (error == PAWL_OK)
         worker->poll.state = POLL_ADMITTED;
     else if (error == PAWL_E_LIMIT)
-        remote_poll_fail(partition, worker, PAWL_E_QUOTA,
-                         "the credential's workers serve too many different step types; stop some");
+        types_reject(partition, worker);
     else
         remote_poll_fail(partition, worker, error, NULL);
 }
