@@ -54,10 +54,14 @@ CHANGES = {
 pytestmark = pytest.mark.parametrize('language', CHANGES)
 
 
+@pytest.fixture(autouse=True)
+def typescript_built(language):
+    if language == 'typescript':
+        build_typescript(ROOT)  # also installs the compiler that reads the names
+
+
 @pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
 def test_names_remain(language, release):
-    if language == 'typescript':
-        build_typescript(ROOT)
     old, new = (names.read(language, names.folder(language, it)) for it in (release.build(), ROOT))
     assert names.breaks(old, new) == []
 
