@@ -253,7 +253,8 @@ PAWL_MUST_USE enum pawl_error pawl_show_async(struct pawl *pawl, const struct pa
  *              paused, turn (others have theirs), workflow (another one does its step),
  *              compensation (what it has done is being undone), failed (a person may have it go on)
  * and what there is to say of task, type, step, attempt, incident (its number), since, due, by,
- * detail (the error; the reason of a pause), toUndo, and workers, as pawl_workers has them.
+ * detail (the error; the reason of a pause), toUndo, and workers, as pawl_workers has them; items
+ * (the index in each batch loop around the task, which a command selects as "charge[3]").
  * One that has ended otherwise waits for nothing. */
 enum pawl_error pawl_why(struct pawl *pawl, const struct pawl_target *target,
                          struct pawl_answer **answer_out, struct pawl_diag *diag);

@@ -253,6 +253,7 @@ static void check_frame(struct check *check, const struct task_frame *frame)
     assert(has_value(check, frame->error));
     assert(has_value(check, frame->items));
     assert(has_value(check, frame->context));
+    assert(has_value(check, frame->collected));
     if (frame->timeout_timer != 0)
         check_timer(check, frame->timeout_us, frame->timeout_timer, TIMER_TIMEOUT);
     if (frame->attempt_timer != 0)
@@ -317,7 +318,8 @@ static void check_token(struct check *check, const struct token_row *token)
 }
 
 /* Two tokens have nothing to wait for in common but the limits of tasks that they are both in. */
-static void check_apart(const struct token_row *a, const struct token_row *b)
+static void check_apart(const struct check *check, const struct token_row *a,
+                        const struct token_row *b)
 {
     const struct task_frame *left = a->frames.elements, *right = b->frames.elements;
     assert(a->timer == 0 || a->timer != b->timer);
@@ -328,19 +330,29 @@ static void check_apart(const struct token_row *a, const struct token_row *b)
             return;
         assert(left[i].timeout_timer == right[i].timeout_timer);
         assert(left[i].attempt_timer == right[i].attempt_timer);
+        assert(left[i].collected == right[i].collected);
+        if (left[i].round == right[i].round)
+            continue;
+        assert(check->definition->tasks[left[i].task]->concurrency > 1);
+        assert(left[i].items == right[i].items);
+        assert((left[i].round < right[i].round) == (left[i].at < right[i].at));
+        return;
     }
+    /* One is directly inside their last common task, so they are two branches and not one lane. */
+    const size_t common = a->frames.count < b->frames.count ? a->frames.count : b->frames.count;
+    assert(check->definition->tasks[left[common - 1].task]->kind->has_branches);
 }
 
 static void check_tokens(struct check *check)
 {
     const struct token_row *tokens = check->row.tokens.elements;
     bool is_stopped = false;
-    assert(check->row.tokens.count > 0);
+    assert(check->row.tokens.count > 0 && check->row.tokens.count <= BRANCHES_MAX);
     for (size_t i = 0; i < check->row.tokens.count; i++) {
         check_token(check, &tokens[i]);
         is_stopped |= tokens[i].state == TOKEN_STOPPED;
         for (size_t k = 0; k < i; k++)
-            check_apart(&tokens[k], &tokens[i]);
+            check_apart(check, &tokens[k], &tokens[i]);
     }
     assert((check->row.status == RUN_PAUSED) ==
            (is_stopped || check->row.is_held || check->row.is_quarantined));

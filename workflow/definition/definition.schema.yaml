@@ -389,6 +389,9 @@ $defs:
       - if: { required: [try] }
         then:
           properties: { metadata: { properties: { pawl: { $ref: '#/$defs/tryMetadata' } } } }
+      - if: { required: [for] }
+        then:
+          properties: { metadata: { properties: { pawl: { $ref: '#/$defs/forMetadata' } } } }
       - if: { required: [emit] }
         then:
           properties: { metadata: { properties: { pawl: { $ref: '#/$defs/emitMetadata' } } } }
@@ -401,6 +404,7 @@ $defs:
               - { required: [call] }
               - { required: [run] }
               - { required: [try] }
+              - { required: [for] }
               - { required: [emit] }
               - { required: [listen] }
         then: { properties: { metadata: { properties: { pawl: false } } } }
@@ -597,6 +601,24 @@ $defs:
           wait: { type: [string, object] }
           slow: { type: [string, object] }
           errors: { type: array, minItems: 1, items: { type: string } }
+  forMetadata:
+    type: object
+    additionalProperties: false
+    properties:
+      concurrency:
+        description: How many items run at a time.
+        type: integer
+        minimum: 1
+        maximum: 256
+      tolerate:
+        description: How many items may fail without failing the loop.
+        type: integer
+        minimum: 0
+        maximum: 2147483647
+      collect:
+        description: The results of one item, as in jq's map. $error is set if the item failed.
+        $ref: '#/$defs/expression'
+    dependentRequired: { tolerate: [collect] }
   tryMetadata:
     type: object
     additionalProperties: false

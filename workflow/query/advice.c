@@ -1,9 +1,12 @@
 #include "workflow/query/advice.h"
 
+#include <stdio.h>
+
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/state/item.h"
 
 /* Each dry run loads the whole run. */
 enum { RETRIES_ADVISED_MAX = 4, MOVE_LEVELS_MAX = 4 };
@@ -15,6 +18,76 @@ static const struct task *task_at(const struct adviser *adviser, const struct to
     const uint32_t task =
         place->task != 0 || place->frames.count == 0 ? place->task : token_row_top(place)->task;
     return task < definition->task_count ? definition->tasks[task] : NULL;
+}
+
+enum pawl_error advice_items_find(const struct adviser *adviser, const struct token_row *token,
+                                  struct wait *wait)
+{
+    const struct task_frame *frames = token->frames.elements;
+    uint32_t *items = arena_array(adviser->query->arena, token->frames.count + 1, sizeof *items);
+    if (items == NULL)
+        return PAWL_E_NO_MEMORY;
+    wait->items = (struct list){items, 0};
+    for (size_t i = 0; i < token->frames.count; i++) {
+        if (frames[i].task >= adviser->definition->task_count)
+            return PAWL_E_CORRUPT;
+        if (adviser->definition->tasks[frames[i].task]->is_batch)
+            items[wait->items.count++] = frames[i].round;
+    }
+    return PAWL_OK;
+}
+
+uint32_t advice_undo_count(const struct adviser *adviser, const struct token_row *token)
+{
+    const struct run run = {.definition = adviser->definition};
+    const struct token at = {.frames = token->frames.elements,
+                             .frame_count = (uint32_t)token->frames.count};
+    const struct list *list = &adviser->run->row.undos;
+    const struct pending_undo *undos = list->elements;
+    struct item_buffer buffer;
+    const struct bytes item = wf_item_of_scope(&run, &at, &token->undoing, &buffer);
+    uint32_t count = 0;
+    for (size_t i = 0; i < list->count; i++)
+        count += bytes_have_prefix(undos[i].item, item);
+    return count;
+}
+
+/* Sets the place at which a command helps: the pointer, followed by the items of the token. */
+static enum pawl_error place_set(const struct adviser *adviser, const struct token_row *token,
+                                 struct bytes pointer, struct wait *wait)
+{
+    enum { INDEX_BYTES = 13 };
+    struct wait at;
+    TRY(advice_items_find(adviser, token, &at));
+    const uint32_t *items = at.items.elements;
+    char *text =
+        arena_alloc(adviser->query->arena, pointer.size + at.items.count * INDEX_BYTES + 1);
+    size_t size = pointer.size;
+    if (text == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (size > 0)
+        memcpy(text, pointer.data, size);
+    for (size_t i = 0; i < at.items.count; i++)
+        size += (size_t)snprintf(text + size, INDEX_BYTES, "[%u]", items[i]);
+    wait->place = bytes_of(text, size);
+    return PAWL_OK;
+}
+
+/* The timeout of a loop, or of a task around it, is not the error of one item. */
+static bool is_error_of_item(const struct adviser *adviser, const struct token_row *place,
+                             struct bytes pointer)
+{
+    const struct task_frame *frames = place->frames.elements;
+    bool is_inside = false;
+    for (size_t i = place->frames.count; place->has_failed_item && i-- > 0;) {
+        if (frames[i].task >= adviser->definition->task_count)
+            return false;
+        const struct task *task = adviser->definition->tasks[frames[i].task];
+        is_inside |= task->is_batch;
+        if (bytes_equal(task->pointer, pointer))
+            return !is_inside || (i + 1 == place->frames.count && place->state == TOKEN_RESUME);
+    }
+    return place->has_failed_item;
 }
 
 /* Its step may run at most once, and nobody knows whether it has. */
@@ -56,8 +129,13 @@ static enum pawl_error rescue_find(struct adviser *adviser, struct wait *wait,
         const struct task *task = task_at(adviser, &place[i]);
         if (task == NULL)
             return PAWL_E_CORRUPT;
-        if (bytes_equal(task->pointer, wait->task))
+        const bool is_item = is_error_of_item(adviser, &place[i], wait->task);
+        if (is_item || bytes_equal(task->pointer, wait->task))
             failed = &place[i];
+        if (is_item) {
+            TRY(advice_items_find(adviser, failed, wait));
+            break;
+        }
     }
     *failed_out = failed;
     TRY(is_replaced(adviser, &is_in_question));
@@ -68,7 +146,7 @@ static enum pawl_error rescue_find(struct adviser *adviser, struct wait *wait,
         return PAWL_OK;
     }
     if (places->count > 1)
-        wait->place = task_at(adviser, failed)->pointer;
+        TRY(place_set(adviser, failed, task_at(adviser, failed)->pointer, wait));
     TRY(is_in_doubt(adviser, failed, &is_in_question));
     if (is_in_question)
         wait->help = HELP_NAMED;
@@ -181,7 +259,7 @@ enum pawl_error advice_for_retry(struct adviser *adviser, const struct token_row
     if (!token->undoing.is_on)
         return move_confirm(adviser, task_at(adviser, token), wait);
     if (adviser->run->row.tokens.count > 1)
-        wait->place = compensated_pointer(adviser, token->undoing.undo);
+        TRY(place_set(adviser, token, compensated_pointer(adviser, token->undoing.undo), wait));
     TRY(command_probe(adviser, CONTROL_SKIP, wait->place, &skip));
     wait->accepted |= skip.is_rejected ? 0 : ACCEPTS_SKIP;
     return PAWL_OK;

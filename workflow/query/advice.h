@@ -17,5 +17,10 @@ MUST_USE enum pawl_error advice_for_failure(struct adviser *adviser, struct wait
 /* Fills in the advice for a token that waits for its next attempt. Only the first few get any. */
 MUST_USE enum pawl_error advice_for_retry(struct adviser *adviser, const struct token_row *token,
                                           struct wait *wait);
+/* Fills in the loop items that a token is running. */
+MUST_USE enum pawl_error advice_items_find(const struct adviser *adviser,
+                                           const struct token_row *token, struct wait *wait);
+/* Counts the pending compensations of the run, or of the item that a token compensates. */
+uint32_t advice_undo_count(const struct adviser *adviser, const struct token_row *token);
 
 #endif

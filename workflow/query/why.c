@@ -18,15 +18,24 @@
 enum { RECORDS_MAX = 64, EVENTS_TEXT_MAX = 400 };
 
 static const struct field wait_fields[] = {
-    FIELD(struct wait, cause, 1, FIELD_U8),       FIELD(struct wait, task, 2, FIELD_STRING),
-    FIELD(struct wait, type, 3, FIELD_STRING),    FIELD(struct wait, step, 4, FIELD_U32),
-    FIELD(struct wait, attempt, 5, FIELD_U32),    FIELD(struct wait, incident, 6, FIELD_U32),
-    FIELD(struct wait, session, 7, FIELD_ID),     FIELD(struct wait, since_us, 8, FIELD_U64),
-    FIELD(struct wait, due_us, 9, FIELD_U64),     FIELD(struct wait, by, 10, FIELD_STRING),
-    FIELD(struct wait, detail, 11, FIELD_STRING), FIELD(struct wait, count, 12, FIELD_U32),
-    FIELD(struct wait, help, 13, FIELD_U8),       FIELD(struct wait, place, 14, FIELD_STRING),
-    FIELD(struct wait, accepted, 15, FIELD_U8),   FIELD(struct wait, obstacle, 16, FIELD_STRING),
+    FIELD(struct wait, cause, 1, FIELD_U8),
+    FIELD(struct wait, task, 2, FIELD_STRING),
+    FIELD(struct wait, type, 3, FIELD_STRING),
+    FIELD(struct wait, step, 4, FIELD_U32),
+    FIELD(struct wait, attempt, 5, FIELD_U32),
+    FIELD(struct wait, incident, 6, FIELD_U32),
+    FIELD(struct wait, session, 7, FIELD_ID),
+    FIELD(struct wait, since_us, 8, FIELD_U64),
+    FIELD(struct wait, due_us, 9, FIELD_U64),
+    FIELD(struct wait, by, 10, FIELD_STRING),
+    FIELD(struct wait, detail, 11, FIELD_STRING),
+    FIELD(struct wait, count, 12, FIELD_U32),
+    FIELD(struct wait, help, 13, FIELD_U8),
+    FIELD(struct wait, place, 14, FIELD_STRING),
+    FIELD(struct wait, accepted, 15, FIELD_U8),
+    FIELD(struct wait, obstacle, 16, FIELD_STRING),
     FIELD(struct wait, visit, 17, FIELD_STRING),
+    FIELD(struct wait, items, 30, FIELD_U32, .is_list = true),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -222,10 +231,8 @@ static enum pawl_error event_tell(struct search *search, const struct token_row 
     return wait->detail.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
-static enum pawl_error token_tell(struct search *search, const struct token_row *token)
+static enum pawl_error state_tell(struct search *search, const struct token_row *token)
 {
-    if (token->undoing.is_on)
-        wait_add(search, WAIT_FOR_UNDO)->count = (uint32_t)search->run->row.undos.count;
     switch ((enum token_state)token->state) {
     case TOKEN_STEP:
         return step_tell(search, token);
@@ -246,6 +253,17 @@ static enum pawl_error token_tell(struct search *search, const struct token_row 
         return PAWL_OK;
     }
     return PAWL_E_CORRUPT;
+}
+
+static enum pawl_error token_tell(struct search *search, const struct token_row *token)
+{
+    const size_t first = search->count;
+    if (token->undoing.is_on)
+        wait_add(search, WAIT_FOR_UNDO)->count = advice_undo_count(&search->adviser, token);
+    TRY(state_tell(search, token));
+    for (size_t i = first; i < search->count; i++)
+        TRY(advice_items_find(&search->adviser, token, &search->waits[i]));
+    return PAWL_OK;
 }
 
 static enum pawl_error visit_get(const struct search *search, const struct token_row *token,

@@ -43,14 +43,15 @@ enum { ACCEPTS_RETRY = 1, ACCEPTS_SKIP = 2, ACCEPTS_CANCEL = 4, ACCEPTS_MOVE = 8
 
 /* One thing that a run waits for. */
 struct wait {
-    uint8_t cause;           /* enum wait_cause */
-    struct bytes task;       /* pointer */
-    struct bytes type;       /* of its step */
-    uint32_t step, attempt;  /* of WAIT_FOR_RETRY: the next one */
-    uint32_t incident;       /* its number */
-    struct id128 session;    /* that has the step; CHILD: the workflow id of who does it */
-    uint64_t since_us;       /* 0: not known */
-    uint64_t due_us;         /* 0: no time moves it on */
+    uint8_t cause;          /* enum wait_cause */
+    struct bytes task;      /* pointer */
+    struct bytes type;      /* of its step */
+    uint32_t step, attempt; /* of WAIT_FOR_RETRY: the next one */
+    uint32_t incident;      /* its number */
+    struct list items;    /* uint32_t: the indices in the batch loops around it, outermost first */
+    struct id128 session; /* that has the step; CHILD: the workflow id of who does it */
+    uint64_t since_us;    /* 0: not known */
+    uint64_t due_us;      /* 0: no time moves it on */
     struct bytes by, detail; /* who has paused it; his reason, the error, which events or limit */
     uint32_t count;          /* WAIT_FOR_UNDO: steps to go */
     uint8_t help;            /* enum wait_help; of WAIT_FOR_RESCUE */

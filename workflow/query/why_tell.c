@@ -451,7 +451,11 @@ static void wait_tell(struct teller *teller, const struct wait *wait)
         [WAIT_FOR_UNDO] = undo_tell,     [WAIT_FOR_RESCUE] = failure_tell,
         [WAIT_FOR_EVENT] = event_tell,   [WAIT_FOR_LIMIT] = limit_tell,
     };
+    const uint32_t *items = wait->items.elements;
     buffer_reset(teller->says);
+    for (size_t i = 0; i < wait->items.count; i++)
+        say(teller, "%s%u%s", i == 0 ? "item " : ",", items[i],
+            i + 1 < wait->items.count ? "" : ": ");
     tell[wait->cause](teller, wait);
 }
 
@@ -495,6 +499,13 @@ static uint32_t numbers_pack(struct buffer *out, const struct wait *wait)
         if (numbers[i].number == 0)
             continue;
         pack_pair_unsigned(out, numbers[i].key, numbers[i].number);
+        pairs++;
+    }
+    if (wait->items.count > 0) {
+        pack_text(out, "items");
+        pack_array(out, (uint32_t)wait->items.count);
+        for (size_t i = 0; i < wait->items.count; i++)
+            pack_unsigned(out, ((const uint32_t *)wait->items.elements)[i]);
         pairs++;
     }
     for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {

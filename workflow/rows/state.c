@@ -39,6 +39,7 @@ static const struct field frame_fields[] = {
     FIELD(struct task_frame, listening, 21, FIELD_BINARY),
     FIELD(struct task_frame, lifetime_us, 22, FIELD_U64),
     FIELD(struct task_frame, held_ms, 23, FIELD_U32),
+    FIELD(struct task_frame, collected, 24, FIELD_U32),
 };
 SCHEMA_LOOPS(frame)
 static const struct schema schema_frame = SCHEMA_LOOPED("frame", struct task_frame, frame);
@@ -99,6 +100,7 @@ static const struct field token_fields[] = {
     FIELD(struct token_row, flow, 11, FIELD_U8),
     FIELD(struct token_row, is_settled, 12, FIELD_BOOL),
     FIELD(struct token_row, flow_task, 13, FIELD_U32),
+    FIELD(struct token_row, has_failed_item, 20, FIELD_BOOL),
 };
 SCHEMA_LOOPS(token)
 static const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);
@@ -118,6 +120,7 @@ static const struct field pending_undo_fields[] = {
     FIELD(struct pending_undo, task, 2, FIELD_U32),
     FIELD(struct pending_undo, visit, 3, FIELD_STRING),
     FIELD(struct pending_undo, is_inherited, 4, FIELD_BOOL),
+    FIELD(struct pending_undo, item, 5, FIELD_BINARY),
 };
 static const struct schema schema_pending_undo =
     SCHEMA("pending-undo", struct pending_undo, pending_undo_fields);
@@ -142,6 +145,7 @@ static const struct schema schema_parent = SCHEMA("parent", struct parent, paren
 static const struct field undo_scope_fields[] = {
     FIELD(struct undo_scope, task, 1, FIELD_U32),
     FIELD(struct undo_scope, rounds, 2, FIELD_U32),
+    FIELD(struct undo_scope, item, 3, FIELD_BINARY),
 };
 static const struct schema schema_undo_scope =
     SCHEMA("undo-scope", struct undo_scope, undo_scope_fields);

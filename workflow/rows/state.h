@@ -26,6 +26,7 @@ enum frame_phase {
     PHASE_BEFORE = 5,
     PHASE_EXTENDED = 6, /* that task runs */
     PHASE_AFTER = 7,
+    PHASE_TOLERATED = 8, /* of a batch: the item has failed with `error`, and is compensated */
 };
 
 /* A task that has begun and not ended. */
@@ -57,6 +58,7 @@ struct task_frame {
         uint32_t branch; /* from 0 */
     };
     uint32_t context;       /* value: $context there; 0: {}. `items` is what it was before them */
+    uint32_t collected;     /* value, of a batch: run/state/collected.h; the same in all lanes */
     struct bytes listening; /* of a listen: struct listening, encoded */
 };
 
@@ -156,7 +158,8 @@ struct token_row {
     /* TOKEN_LEAVE: enum flow_kind, and its task; both: how to undo the task is noted already */
     uint8_t flow;
     uint32_t flow_task;
-    bool is_settled; /* TOKEN_STOPPED: see token_row_lacks_arguments */
+    bool is_settled;      /* TOKEN_STOPPED: see token_row_lacks_arguments */
+    bool has_failed_item; /* in a failed run: the error arose here, inside a batch */
     uint32_t step;
     uint64_t due_us;   /* of its timer: wait, retry or going on; TOKEN_JOINED: since when */
     uint32_t timer;    /* 0: it has fired while the run was paused, and counts when that goes on */
@@ -199,6 +202,7 @@ struct pending_undo {
     uint32_t number;
     uint32_t task;      /* of the run's version now */
     struct bytes visit; /* of the task, as in its row */
+    struct bytes item;  /* of the innermost batch around the task (run/state/item.h) */
     bool is_inherited;  /* the run's heir undoes it */
     bool was_started;   /* not stored: in this decision, or in the history that a fork replays */
 };
@@ -259,6 +263,7 @@ static inline uint8_t step_priority(const struct run_row *run, const struct step
 /* What is done again inside of the task is new work, as often as it was undone. */
 struct undo_scope {
     uint32_t task, rounds;
+    struct bytes item; /* only in this item of a batch (run/state/item.h); empty: everywhere */
 };
 
 struct undo_row {

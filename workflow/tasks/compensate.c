@@ -15,7 +15,14 @@ enum pawl_error task_scope_read(struct compile *compile, struct bytes node, stru
                          &name));
     for (uint32_t i = task->owner; i != 0; i = compile->tasks[i]->owner) {
         if (bytes_equal(compile->tasks[i]->name, name)) {
+            const struct task *loop = compile_concurrent_loop(compile, task);
+            if (loop != NULL && i <= loop->index)
+                return compile_fail(compile, node, PAWL_E_INVALID,
+                                    "the scope '%.*s' includes other items of '%.*s', which run "
+                                    "concurrently; omit it, or name a task inside the loop",
+                                    TEXT_OF(name), TEXT_OF(loop->name));
             task->has_scope = true;
+            task->is_scope_a_round = false;
             task->scope = i;
             return PAWL_OK;
         }
@@ -26,11 +33,13 @@ enum pawl_error task_scope_read(struct compile *compile, struct bytes node, stru
                         suggestion.text);
 }
 
-/* The try in whose catch this task stands: a try that is being read has its catch by then only. */
+/* The try in whose catch this task stands: a try that is being read has its catch by then only.
+ * An item of a concurrent loop is the widest default. */
 static void scope_default(const struct compile *compile, struct task *task)
 {
     for (uint32_t i = task->owner; i != 0 && !task->has_scope; i = compile->tasks[i]->owner) {
-        task->has_scope = compile->tasks[i]->catch_spec != NULL;
+        task->is_scope_a_round = compile->tasks[i]->concurrency > 0;
+        task->has_scope = task->is_scope_a_round || compile->tasks[i]->catch_spec != NULL;
         task->scope = task->has_scope ? i : 0;
     }
 }

@@ -7,16 +7,8 @@
  * 3. `while` is asked before each round, with its item, and what is not true ends the task.
  */
 #include "workflow/definition/read/compile.h"
-#include "workflow/run/decision/decision.h"
-#include "workflow/run/eval/evaluate.h"
-#include "workflow/run/state/fault.h"
-#include "workflow/run/state/value.h"
-
-struct for_spec {
-    const struct template *in;
-    const struct expression *condition; /* while; NULL: none */
-    uint32_t item_slot, round_slot;     /* variables */
-};
+#include "workflow/tasks/for_items.h"
+#include "workflow/tasks/kinds.h"
 
 /* An expression, or a list that may have expressions in it. */
 static enum pawl_error in_read(struct compile *compile, struct bytes node, struct for_spec *spec)
@@ -56,6 +48,7 @@ static enum pawl_error for_read(struct compile *compile, struct bytes node, stru
     CHECK(compile, node_want_keys(compile, node, "'for'", rules));
     CHECK(compile, in_read(compile, node, spec));
     CHECK(compile, variables_read(compile, node, spec));
+    CHECK(compile, batch_read(compile, task, spec));
     if (node_get(task->source, "while", &part))
         CHECK(compile, compile_expression(compile, part, PLACE_TASK, "'while'", &spec->condition));
     TRY(node_want(compile, task->source, "a 'for'", "do", &part));
@@ -69,17 +62,9 @@ static enum pawl_error for_read(struct compile *compile, struct bytes node, stru
 static enum pawl_error round_begin(struct decide *decide, struct run *run, struct token *token,
                                    uint32_t value)
 {
-    const struct task_frame *frame = wf_token_top(token);
-    const struct task *task = wf_run_task(run, frame);
-    const struct for_spec *spec = task->spec;
-    struct place place = {.token = token, .frame = frame};
-    struct bytes items;
-    TRY(wf_value_get(decide, run, frame->items, &items));
-    bool goes_on = frame->at < items.size && task->first != 0;
-    if (goes_on && spec->condition != NULL) {
-        TRY(wf_place_dot(decide, run, value, &place));
-        TRY(wf_evaluate_truth(decide, run, &place, spec->condition, &goes_on));
-    }
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    bool goes_on;
+    TRY(for_continues(decide, run, token, value, &goes_on));
     if (goes_on)
         wf_token_enter(token, task->first, value);
     else
@@ -90,21 +75,9 @@ static enum pawl_error round_begin(struct decide *decide, struct run *run, struc
 static enum pawl_error for_run(struct decide *decide, struct run *run, struct token *token,
                                const struct task *task)
 {
-    const struct for_spec *spec = task->spec;
-    struct task_frame *frame = wf_token_top(token);
-    struct place place;
-    struct bytes items;
-    struct value_head head;
-    TRY(wf_place_of_input(decide, run, token, frame, &place));
-    TRY(wf_render(decide, run, &place, spec->in, &items));
-    struct value_cursor cursor = value_cursor_of(items);
-    TRY(value_next(&cursor, &head));
-    if (head.kind != VALUE_ARRAY)
-        return wf_fault(decide, PROBLEM_EXPRESSION, "for.in gave %s; it must give an array",
-                        head.kind == VALUE_NULL ? "null" : "something else");
-    TRY(wf_value_add(decide, run, items, &frame->items));
-    frame->at = (uint32_t)(cursor.at - items.data);
-    return round_begin(decide, run, token, frame->input);
+    (void)task;
+    TRY(for_items_open(decide, run, token));
+    return round_begin(decide, run, token, wf_token_top(token)->input);
 }
 
 /* A round has ended. */
@@ -113,31 +86,11 @@ static enum pawl_error for_resume(struct decide *decide, struct run *run, struct
 {
     struct task_frame *frame = wf_token_top(token);
     const struct task_frame before = *frame;
-    struct bytes item;
-    TRY(wf_value_element(decide, run, frame->items, frame->at, &item));
-    frame->at += (uint32_t)item.size;
-    frame->round++;
-    frame->round_mark = run->row.undo_last;
-    frame->loops = 0;
+    TRY(for_item_next(decide, run, frame, frame));
     const enum pawl_error error = round_begin(decide, run, token, value);
     if (error != PAWL_OK) /* who has it tried again, has this round begin */
         *frame = before;
     return error;
-}
-
-static enum pawl_error for_variable(struct decide *decide, struct run *run,
-                                    const struct task_frame *frame, uint32_t slot,
-                                    struct bytes *value_out, bool *is_given_out)
-{
-    const struct for_spec *spec = wf_run_task(run, frame)->spec;
-    *is_given_out = slot == spec->item_slot || slot == spec->round_slot;
-    if (slot == spec->item_slot)
-        return wf_value_element(decide, run, frame->items, frame->at, value_out);
-    if (slot != spec->round_slot)
-        return PAWL_OK;
-    const size_t begin = decide->scratch->size;
-    pack_unsigned(decide->scratch, frame->round);
-    return wf_scratch_take(decide, begin, value_out);
 }
 
 const struct task_kind task_for = {
@@ -145,6 +98,7 @@ const struct task_kind task_for = {
     .parts = {"while", "do"},
     .has_rounds = true,
     .read = for_read,
+    .read_metadata = batch_body_check,
     .run = for_run,
     .resume = for_resume,
     .variable = for_variable,

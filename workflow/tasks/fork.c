@@ -41,19 +41,6 @@ static enum pawl_error merge_read(struct compile *compile, struct template *merg
                               compile->diag);
 }
 
-/* How many places a run can be at in the tasks from `first` to `last`: together or one by one. */
-static uint32_t width_of(const struct compile *compile, uint32_t first, uint32_t last,
-                         bool are_branches)
-{
-    uint32_t width = 0;
-    for (uint32_t i = first; i <= last; i = compile->tasks[i]->last + 1) {
-        const struct task *task = compile->tasks[i];
-        const uint32_t inside = width_of(compile, i + 1, task->last, task->kind->has_branches);
-        width = are_branches ? width + inside : inside > width ? inside : width;
-    }
-    return width > 0 ? width : 1;
-}
-
 static enum pawl_error fork_read(struct compile *compile, struct bytes node, struct task *task)
 {
     static const struct key_rule rules[] = {{"branches", NULL}, {"compete", NULL}, {NULL, NULL}};
@@ -67,7 +54,7 @@ static enum pawl_error fork_read(struct compile *compile, struct bytes node, str
     TRY(node_want(compile, node, "'fork'", "branches", &part));
     TRY(compile_branches(compile, part, task->index, "/fork/branches", &task->first));
     spec->count = node_elements_of(part).left;
-    const uint32_t width = width_of(compile, task->index + 1, compile->task_count - 1, true);
+    const uint32_t width = compile_width(compile, task->index + 1, compile->task_count - 1, true);
     if (width > BRANCHES_MAX)
         return compile_fail(compile, node, PAWL_E_LIMIT,
                             "a workflow can have at most %d concurrent branches, and this 'fork' "

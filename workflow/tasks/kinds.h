@@ -14,6 +14,14 @@ extern const struct task_kind task_commit;
 /* Reads `with.scope` of either call: the name of an enclosing task. */
 MUST_USE enum pawl_error task_scope_read(struct compile *compile, struct bytes node,
                                          struct task *task);
+struct for_spec;
+/* Reads the loop's metadata.pawl, and makes the task a batch if that has any option. Call it with
+ * the loop's variables declared, before the body is read. */
+MUST_USE enum pawl_error batch_read(struct compile *compile, struct task *task,
+                                    struct for_spec *spec);
+/* Checks a loop whose body has been read. It is the `read_metadata` of both kinds. */
+MUST_USE enum pawl_error batch_body_check(struct compile *compile, struct bytes options,
+                                          struct task *task);
 /* What `run: workflow` is. */
 extern const struct task_kind task_subflow;
 /* What `call: asyncapi` is that waits for messages. */

@@ -60,6 +60,12 @@ static enum pawl_error listen_read(struct compile *compile, struct bytes node, s
     struct listen_spec *spec = ARENA_NEW(compile->arena, struct listen_spec);
     if (spec == NULL)
         return PAWL_E_NO_MEMORY;
+    if (compile_concurrent_loop(compile, task) != NULL)
+        CHECK(compile,
+              compile_fail(compile, node_key(task->source, "listen"), PAWL_E_INVALID,
+                           "'listen' cannot be used in a 'for' with 'concurrency', because "
+                           "the items would compete for the events of one run; listen in "
+                           "a child workflow"));
     CHECK(compile, node_want_keys(compile, node, "'listen'", rules));
     TRY(node_want(compile, node, "'listen'", "to", &to));
     CHECK(compile, node_want_keys(compile, to, "listen.to", to_rules));

@@ -95,6 +95,15 @@ static bool is_told_by_fault(const struct play *play, struct bytes pointer)
     return false;
 }
 
+/* A loop compensates its failed items itself. */
+static bool is_compensate_task(const struct play *play, struct bytes pointer)
+{
+    for (uint32_t i = 1; i < play->definition->task_count; i++)
+        if (bytes_equal(play->definition->tasks[i]->pointer, pointer))
+            return !play->definition->tasks[i]->is_batch;
+    return false;
+}
+
 static enum pawl_error step_note(struct play *play, struct id128 run,
                                  const struct journal_event *event)
 {
@@ -128,7 +137,7 @@ static enum pawl_error event_note(struct play *play, const struct journal_event 
         TRY(path_add(play, event->task));
         return name_add(play, event->type, &play->played->emitted);
     case EV_COMPENSATION_STARTED:
-        return event->task.size > 0 ? path_add(play, event->task) : PAWL_OK;
+        return is_compensate_task(play, event->task) ? path_add(play, event->task) : PAWL_OK;
     case EV_TASK_FAULTED:
         return is_told_by_fault(play, event->task) ? path_add(play, event->task) : PAWL_OK;
     case EV_STEP_SCHEDULED:

@@ -241,11 +241,27 @@ static enum option task_option(enum pawl_act act)
     return act == PAWL_ACT_MOVE ? OPTION_TO : OPTION_TASK;
 }
 
+/* Appends the indices of `--item 3,1` to the task, as "[3][1]". False if they are malformed. */
+static bool items_append(const char *task, const char *items, char *out, size_t capacity)
+{
+    size_t size = (size_t)snprintf(out, capacity, "%s", task != NULL ? task : "");
+    for (;; items++) {
+        const size_t digits = strspn(items, "0123456789");
+        if (digits == 0 || size + digits + 2 >= capacity)
+            return false;
+        size += (size_t)snprintf(out + size, capacity - size, "[%.*s]", (int)digits, items);
+        items += digits;
+        if (*items != ',')
+            return *items == '\0';
+    }
+}
+
 static enum exit_code ask(struct session *session, const struct pawl_target *target,
                           enum pawl_act act, const struct given *given)
 {
     const struct arguments *arguments = session->arguments;
-    char request[37], by[NAME_BYTES_MAX], hint[128];
+    char request[37], by[NAME_BYTES_MAX], hint[128], task[CONTROL_TEXT_BYTES_MAX];
+    const char *items = arguments->values[OPTION_ITEM];
     struct pawl_control control = {
         .size = sizeof control,
         .act = act,
@@ -262,6 +278,17 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
         .by = asker_name(by),
         .request_id = arguments->values[OPTION_REQUEST],
         .is_dry_run = arguments->values[OPTION_DRY_RUN] != NULL};
+    if (items != NULL && !items_append(control.task, items, task, sizeof task))
+        return session_fail(
+            session,
+            diag_fail(&session->diag, PAWL_E_INVALID, "--item must be an index such as 3, or 3,1"),
+            NULL);
+    if (items != NULL && given->variables != NULL)
+        return session_fail(
+            session,
+            diag_fail(&session->diag, PAWL_E_INVALID, "--variables changes all items; omit --item"),
+            NULL);
+    control.task = items != NULL ? task : control.task;
     if (control.request_id == NULL) {
         request_draw(request);
         control.request_id = request[0] != '\0' ? request : NULL;

@@ -38,6 +38,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_DRY_RUN] = {"dry-run", 0, KIND_FLAG, 0, NULL},
     [OPTION_CHILDREN] = {"children", 0, KIND_FLAG, 0, NULL},
     [OPTION_TASK] = {"task", 0, KIND_TEXT, 0, "NAME"},
+    [OPTION_ITEM] = {"item", 0, KIND_TEXT, 0, "INDEX,..."},
     [OPTION_RESULT] = {"result", 0, KIND_TEXT, 0, "JSON|@FILE|-"},
     [OPTION_ABANDON] = {"abandon", 0, KIND_TEXT, 0, "CLUSTER"},
     [OPTION_BOOT] = {"boot", 0, KIND_FLAG, 0, NULL},

@@ -169,7 +169,9 @@ components:
         task: &task
           type: string
           maxLength: 1024
-          description: The name or path of the task, if the workflow is at several tasks.
+          description: >-
+            The name or path of the task, if the workflow is at several tasks. Append the index to
+            select an item of a batch loop, as in `charge[3]`.
         incident: &incident
           type: integer
           minimum: 1

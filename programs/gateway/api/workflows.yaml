@@ -484,6 +484,10 @@ components:
         step: {type: integer}
         attempt: {type: integer}
         incident: {type: integer, description: The number of the incident in its run.}
+        items:
+          type: array
+          items: {type: integer}
+          description: The index of the item in each batch loop around the task, outermost first.
         since: {type: string, format: date-time}
         dueAt: {type: string, format: date-time, x-from: due}
         actor: {type: string, description: The operator who paused the run., x-from: by}

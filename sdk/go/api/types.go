@@ -439,7 +439,8 @@ type RetryRequest struct {
 	Incident int64 `json:"incident,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
-	// The name or path of the task, if the workflow is at several tasks.
+	// The name or path of the task, if the workflow is at several tasks. Append the index to
+	// select an item of a batch loop, as in "charge[3]".
 	Task string `json:"task,omitempty"`
 	// A "visit" from "why". The answer is 409 if the run has moved on since.
 	Visit string `json:"visit,omitempty"`
@@ -455,7 +456,8 @@ type SetRequest struct {
 	Input any `json:"input,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
-	// The name or path of the task, if the workflow is at several tasks.
+	// The name or path of the task, if the workflow is at several tasks. Append the index to
+	// select an item of a batch loop, as in "charge[3]".
 	Task string `json:"task,omitempty"`
 	// The change to "$context".
 	Variables any `json:"variables,omitempty"`
@@ -475,7 +477,8 @@ type SkipRequest struct {
 	Output any `json:"output,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
-	// The name or path of the task, if the workflow is at several tasks.
+	// The name or path of the task, if the workflow is at several tasks. Append the index to
+	// select an item of a batch loop, as in "charge[3]".
 	Task string `json:"task,omitempty"`
 	// A "visit" from "why". The answer is 409 if the run has moved on since.
 	Visit string `json:"visit,omitempty"`
@@ -544,6 +547,8 @@ type Wait struct {
 	DueAt  *time.Time `json:"dueAt,omitempty"`
 	// The number of the incident in its run.
 	Incident int64 `json:"incident,omitempty"`
+	// The index of the item in each batch loop around the task, outermost first.
+	Items []int64 `json:"items,omitempty"`
 	// The reason as a sentence.
 	Message              string     `json:"message"`
 	PendingCompensations int64      `json:"pendingCompensations,omitempty"`

@@ -117,6 +117,10 @@ do:
       while: $place < 9
       do:
         - rest: { wait: PT1S, timeout: { after: PT2S } }
+  - batch:
+      for: { in: .items }
+      metadata: { pawl: { concurrency: 2, tolerate: 1, collect: $error } }
+      do: [ { count: { set: { n: 1 } } } ]
   - beside:
       fork:
         compete: true

@@ -117,8 +117,11 @@ static bool may_follow(const struct compile *compile, const struct task *before,
     uint32_t around = before->owner;
     while (after->index > compile->tasks[around]->last && around != 0)
         around = compile->tasks[around]->owner;
-    while (before->owner != around)
+    while (before->owner != around) {
         before = compile->tasks[before->owner];
+        if (before->concurrency > 0) /* the $context of an item is discarded */
+            return false;
+    }
     while (after->owner != around)
         after = compile->tasks[after->owner];
     if (compile->tasks[around]->kind->has_branches || before == after)

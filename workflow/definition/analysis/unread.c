@@ -35,7 +35,7 @@ static bool is_result_read(struct search *search, const struct task *owner)
 {
     if (!owner->kind->has_rounds)
         return is_output_read(search, owner);
-    return !is_kind(owner, "for") || owner->reads_input ||
+    return !is_kind(owner, "for") || owner->is_batch || owner->reads_input ||
            is_input_read(search, search->compile->tasks[owner->first]) ||
            is_output_read(search, owner);
 }

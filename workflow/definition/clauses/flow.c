@@ -17,6 +17,11 @@ enum pawl_error compile_flow(struct compile *compile, struct bytes node, struct 
     else if (bytes_equal(text, BYTES_LITERAL("end")))
         flow.kind = FLOW_END;
     *flow_out = flow;
+    if (flow.kind == FLOW_END && compile->task != NULL &&
+        compile_concurrent_loop(compile, compile->task) != NULL)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "'then: end' cannot be used in a 'for' with 'concurrency', because it "
+                            "would abandon the other items; use 'exit', or raise an error");
     if (flow.kind != FLOW_TASK)
         return PAWL_OK;
     struct pending_flow *pending = ARENA_NEW(compile->arena, struct pending_flow);

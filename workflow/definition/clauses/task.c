@@ -104,7 +104,8 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
     TRY(node_want_map(compile, pawl, "metadata.pawl of a task"));
     if (task->kind->read_metadata == NULL)
         return compile_fail(compile, pawl, PAWL_E_INVALID,
-                            "metadata.pawl is allowed only on a call, a try, an emit or a listen");
+                            "metadata.pawl is allowed only on a call, a try, a for, an emit or a "
+                            "listen");
     return task->kind->read_metadata(compile, pawl, task);
 }
 
@@ -318,6 +319,26 @@ enum pawl_error compile_branches(struct compile *compile, struct bytes node, uin
                                  const char *pointer_part, uint32_t *first_out)
 {
     return list_read(compile, node, owner, pointer_part, true, first_out);
+}
+
+uint32_t compile_width(const struct compile *compile, uint32_t first, uint32_t last,
+                       bool are_branches)
+{
+    uint32_t width = 0;
+    for (uint32_t i = first; i <= last; i = compile->tasks[i]->last + 1) {
+        const struct task *task = compile->tasks[i];
+        const uint32_t inside =
+            compile_width(compile, i + 1, task->last, task->kind->has_branches) *
+            (task->concurrency > 0 ? task->concurrency : 1);
+        width = are_branches ? width + inside : inside > width ? inside : width;
+    }
+    return width > BRANCHES_MAX ? BRANCHES_MAX + 1 : width > 0 ? width : 1;
+}
+
+struct bytes task_options(const struct task *task)
+{
+    return value_map_part(value_map_part(task->source, BYTES_LITERAL("metadata")),
+                          BYTES_LITERAL("pawl"));
 }
 
 struct bytes workflow_run_by(const struct task *task)

@@ -81,6 +81,8 @@ struct task {
     bool has_scope; /* of a compensation or a commit: only what was done inside task `scope` */
     bool is_scope_a_round; /* and only in its current round */
     bool is_commit;
+    bool is_batch;        /* a `for` with `concurrency`, `tolerate` or `collect` */
+    uint32_t concurrency; /* of a batch; 0: it is sequential */
     uint32_t scope;
     const struct extension_spec *extension; /* NULL: it is a task of the document itself */
 };
@@ -98,6 +100,12 @@ static inline const struct flow *task_flow_caught(const struct task *task)
 {
     const struct catch_spec *spec = task->catch_spec;
     return spec != NULL && spec->has_flow ? &spec->flow : &task->flow;
+}
+
+/* Whether it is a `try` that can run its list again, under the same idempotency keys. */
+static inline bool task_may_repeat(const struct task *task)
+{
+    return task->asks_person || (task->catch_spec != NULL && task->catch_spec->retry != NULL);
 }
 
 struct definition {
@@ -121,6 +129,8 @@ struct definition {
     size_t warning_count;
 };
 
+/* Returns the task's metadata.pawl, which may be empty. */
+struct bytes task_options(const struct task *task);
 /* The workflow that a task runs; empty: it runs none. */
 struct bytes workflow_run_by(const struct task *task);
 /* The ways on from a task, one after the other from 0; false: there are no more. */
@@ -158,6 +168,10 @@ MUST_USE enum pawl_error compile_list(struct compile *compile, struct bytes node
 MUST_USE enum pawl_error compile_branches(struct compile *compile, struct bytes node,
                                           uint32_t owner, const char *pointer_part,
                                           uint32_t *first_out);
+/* Returns how many tokens the tasks from `first` to `last` can have, run concurrently or in turn.
+ * Any number above BRANCHES_MAX means "too many". */
+uint32_t compile_width(const struct compile *compile, uint32_t first, uint32_t last,
+                       bool are_branches);
 /* What ends its list: input, output, export and timeout of task or document. */
 MUST_USE enum pawl_error compile_data_flow(struct compile *compile, struct bytes node,
                                            struct task *task);

@@ -44,4 +44,14 @@ struct compile {
     size_t warning_count, warning_capacity;
 };
 
+/* Returns the innermost `for` with `concurrency` around the task, or NULL. */
+static inline const struct task *compile_concurrent_loop(const struct compile *compile,
+                                                         const struct task *task)
+{
+    for (uint32_t i = task->owner; i != 0; i = compile->tasks[i]->owner)
+        if (compile->tasks[i]->concurrency > 0)
+            return compile->tasks[i];
+    return NULL;
+}
+
 #endif

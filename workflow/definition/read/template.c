@@ -237,6 +237,23 @@ static enum pawl_error template_of_expression(struct compile *compile, struct by
     return PAWL_OK;
 }
 
+enum pawl_error compile_outputs(struct compile *compile, struct bytes node,
+                                enum expression_place place, const char *what, struct template *out)
+{
+    struct bytes text;
+    TRY(node_want_string(compile, node, what, &text));
+    text = text_expression(text);
+    TRY(template_of_expression(compile, node, text, place, out)); /* errors quote the user's text */
+    uint8_t *array = arena_alloc(compile->arena, text.size + 4);
+    if (array == NULL)
+        return PAWL_E_NO_MEMORY;
+    array[0] = '[';
+    memcpy(array + 1, text.data, text.size);
+    array[text.size + 1] = array[text.size + 2] = '\n'; /* ends a comment, also a continued one */
+    array[text.size + 3] = ']';
+    return template_of_expression(compile, node, bytes_of(array, text.size + 4), place, out);
+}
+
 static void template_add(struct template *whole, const struct template *part)
 {
     whole->slots |= part->slots;

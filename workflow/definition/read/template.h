@@ -61,6 +61,10 @@ struct bytes text_expression(struct bytes text);
 MUST_USE enum pawl_error compile_expression(struct compile *compile, struct bytes node,
                                             enum expression_place place, const char *what,
                                             const struct expression **expression_out);
+/* The same as a template, which gives the array of all outputs of the expression. */
+MUST_USE enum pawl_error compile_outputs(struct compile *compile, struct bytes node,
+                                         enum expression_place place, const char *what,
+                                         struct template *out);
 /* A value with expressions in it. */
 MUST_USE enum pawl_error compile_template(struct compile *compile, struct bytes node,
                                           enum expression_place place,

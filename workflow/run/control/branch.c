@@ -114,14 +114,11 @@ static enum pawl_error token_renew(struct decide *decide, struct run *run, struc
 {
     for (uint32_t i = 0; i < token->frame_count; i++) {
         const struct task_frame *shared = wf_frame_shared(run, token, i);
-        const struct task_frame own = token->frames[i];
         if (shared == NULL) {
             TRY(frame_renew(decide, run, token, &token->frames[i]));
             continue;
         }
-        token->frames[i] = *shared;
-        token->frames[i].branch = own.branch;
-        token->frames[i].context = own.context;
+        wf_frame_adopt(run, &token->frames[i], shared);
     }
     if (token->row.awaited.state == STEP_OUT) /* who had it works for the other run */
         token->row.awaited.state = STEP_HELD;

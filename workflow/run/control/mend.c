@@ -13,6 +13,7 @@
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/item.h"
 #include "workflow/run/state/value.h"
 
 static const struct task *task_at(const struct run *run, const struct token_row *row,
@@ -40,9 +41,8 @@ bool wf_is_meant(const struct decide *decide, const struct run *run, const struc
                  const struct task_frame *top)
 {
     const struct bytes wanted = decide->command->control.task;
-    const struct task *task = task_at(run, row, top);
-    return row->state != TOKEN_JOINED && (wanted.size == 0 || bytes_equal(wanted, task->pointer) ||
-                                          bytes_equal(wanted, task->name));
+    return row->state != TOKEN_JOINED &&
+           wf_item_is_selected(run, task_at(run, row, top), top, wanted);
 }
 
 static bool is_meant(const struct decide *decide, const struct run *run, const struct token *token)
@@ -269,6 +269,9 @@ enum pawl_error wf_skip(struct decide *decide, struct run *run)
         }
     if (count == 1)
         return token_skip(decide, run, found);
+    if (count > 1 && wf_item_depth(run, found) != 0)
+        return refuse_nothing(decide, "the run is waiting at several tasks or loop items; specify "
+                                      "one, as in 'charge[3]'");
     return refuse_nothing(
         decide, count == 0 ? "the run is not waiting for anything there that can be skipped"
                            : "the run is waiting at several tasks; specify one");

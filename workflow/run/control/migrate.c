@@ -12,6 +12,7 @@
 #include "proto/base/array.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/control/items.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/ending.h"
@@ -19,6 +20,7 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/state/visit.h"
 
 enum {
     PAST_VERSIONS_MAX = 64, /* of one run, whose header has them */
@@ -550,22 +552,6 @@ static enum pawl_error version_change(struct migration *migration)
     return PAWL_OK;
 }
 
-/* What the other version does not have may stand anywhere there. */
-static void scopes_carry(struct migration *migration)
-{
-    struct run_row *row = &migration->run->row;
-    struct undo_scope *scopes = row->undo_scopes.elements;
-    size_t kept = 0;
-    for (size_t i = 0; i < row->undo_scopes.count; i++) {
-        scopes[i].task = migration->tasks.there[scopes[i].task];
-        if (scopes[i].task == 0)
-            row->undo_rounds += scopes[i].rounds;
-        else
-            scopes[kept++] = scopes[i];
-    }
-    row->undo_scopes.count = kept;
-}
-
 static enum pawl_error carry(struct migration *migration)
 {
     struct run *run = migration->run;
@@ -578,7 +564,7 @@ static enum pawl_error carry(struct migration *migration)
         place_carry(migration, &migration->places[i]);
     for (size_t i = 0; i < run->undo_count; i++)
         run->undos[i].task = migration->tasks.there[run->undos[i].task];
-    scopes_carry(migration);
+    wf_visits_carry(run, migration->tasks.there);
     return wf_names_carry(migration->decide, run, &migration->tasks);
 }
 
@@ -592,6 +578,7 @@ enum pawl_error wf_migrate(struct decide *decide, struct run *run)
     TRY(wf_version_get(decide, &other, &to));
     TRY(counterparts_find(run->definition, to, control->map, decide->arena, &migration.tasks,
                           &decide->decision->diag));
+    TRY(wf_items_migration_check(decide, run, &migration.tasks));
     TRY(places_open(&migration));
     TRY(all_check(&migration));
     if (control->is_dry_run)

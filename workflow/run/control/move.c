@@ -3,6 +3,7 @@
  * are another visit, and so is their work. */
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/control/items.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/ending.h"
@@ -71,9 +72,7 @@ static uint32_t retrying_depth(const struct run *run, const struct goal *goal)
 {
     for (uint32_t depth = 1; depth <= goal->depth; depth++) {
         const struct task_frame *frame = &goal->token->frames[depth];
-        const struct task *task = wf_run_task(run, frame);
-        if (frame->phase == PHASE_RETRY || task->asks_person ||
-            (task->catch_spec != NULL && task->catch_spec->retry != NULL))
+        if (frame->phase == PHASE_RETRY || task_may_repeat(wf_run_task(run, frame)))
             return depth;
     }
     return 0;
@@ -116,13 +115,13 @@ static enum pawl_error keys_renew(struct decide *decide, struct run *run, const 
     if (WF_MUTANT(MOVE_KEEPS_KEYS))
         return PAWL_OK;
     if (wf_run_task(run, frame)->kind->has_branches)
-        return wf_visit_renew(decide, run, goal->task);
+        return wf_visit_renew(decide, run, goal->task, bytes_of(NULL, 0));
     if (retrying_depth(run, goal) == 0) {
         frame->loops++;
         return PAWL_OK;
     }
     for (uint32_t task = goal->task; task != 0; task = run->definition->tasks[task]->next)
-        TRY(wf_visit_renew(decide, run, task));
+        TRY(wf_visit_renew(decide, run, task, bytes_of(NULL, 0)));
     return PAWL_OK;
 }
 
@@ -183,6 +182,7 @@ enum pawl_error wf_move(struct decide *decide, struct run *run)
     if (goal.token == NULL)
         return diag_fail(diag, PAWL_E_CONFLICT,
                          "no task of that name is in the current task list or an enclosing one");
+    TRY(wf_items_move_check(decide, run, goal.token, goal.depth));
     const enum pawl_error error = token_move(decide, run, &goal);
     if (error != PAWL_E_EXPRESSION)
         return error;

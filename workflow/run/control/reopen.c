@@ -176,17 +176,15 @@ static enum pawl_error step_reopen(struct decide *decide, struct run *run, struc
 
 static enum pawl_error token_reopen(struct decide *decide, struct run *run, struct token *token)
 {
+    token->row.has_failed_item = false;
     for (uint32_t i = 0; i < token->frame_count; i++) {
         const struct task_frame *begun = wf_frame_shared(run, token, i);
-        const struct task_frame own = token->frames[i];
         if (begun == NULL) {
             TRY(frame_begin(decide, run, token, &token->frames[i]));
             TRY(wf_listen_again(decide, run, &token->frames[i]));
             continue;
         }
-        token->frames[i] = *begun;
-        token->frames[i].branch = own.branch;
-        token->frames[i].context = own.context;
+        wf_frame_adopt(run, &token->frames[i], begun);
     }
     if (token->row.state == TOKEN_STEP)
         return step_reopen(decide, run, token);

@@ -11,6 +11,7 @@
 
 #include "workflow/run/control/branch.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/control/items.h"
 #include "workflow/run/control/quarantine.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -112,9 +113,11 @@ static struct bytes retried_by(const struct lived *lived)
 static bool was_captured(const struct lived *lived)
 {
     const struct journal_event *event = lived->event + 1;
-    while (event < lived->record_end && event->kind != EV_COMPENSATION_CAPTURED)
+    while (event < lived->record_end && event->kind != EV_COMPENSATION_CAPTURED &&
+           event->kind != EV_STEP_ABANDONED) /* later captures are those of other items */
         event++;
-    return event < lived->record_end && bytes_equal(event->task, lived->event->task);
+    return event < lived->record_end && event->kind == EV_COMPENSATION_CAPTURED &&
+           bytes_equal(event->task, lived->event->task);
 }
 
 static enum pawl_error report_again(struct replay *replay, const struct lived *lived,
@@ -429,6 +432,7 @@ static enum pawl_error relive(struct replay *replay, const struct past *past,
         if (lived->is_first)
             TRY(record_begin(replay, lived->record));
         self_find(replay, i, past, old);
+        TRY(wf_items_event_check(replay->decide, replay->run, lived->event));
         TRY(live(replay, lived, start));
         if (replay->reliving.has_come && is_overtaken(replay))
             return diag_fail(
@@ -459,5 +463,7 @@ enum pawl_error wf_replay(struct decide *decide, struct run *run, const struct p
     run->reliving = NULL;
     run->workflow_variable = run->stopped_by = bytes_of(NULL, 0);
     decide->decision->closed_count = 0; /* whatever it waited for or came to is over */
+    if (error == PAWL_OK || error == PAWL_E_CONFLICT)
+        TRY(wf_items_fork_check(decide, run, past, error == PAWL_OK));
     return error;
 }

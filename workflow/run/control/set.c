@@ -6,6 +6,7 @@
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/correction.h"
+#include "workflow/run/state/item.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/throttle/queue.h"
 
@@ -109,6 +110,10 @@ static enum pawl_error data_choose(struct decide *decide, struct run *run, struc
     }
     if (count == 1)
         return PAWL_OK;
+    if (count > 1 && wf_item_depth(run, data_out->token) != 0)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the run is at several tasks or loop items; specify one, as in "
+                         "'charge[3]'");
     return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                      count == 0 ? "the run is not at that task"
                                 : "the run is at several tasks; specify one");
@@ -246,12 +251,34 @@ static enum pawl_error input_set(struct decide *decide, struct run *run, struct 
     return queue_follow(decide, run, &data);
 }
 
-/* Branches that run side by side have variables of their own. */
+/* Value numbers. Most items have the loop's variables unchanged, and share the new ones too. */
+struct replaced {
+    uint32_t before, after;
+};
+
+static enum pawl_error item_set(struct decide *decide, struct run *run, struct task_frame *frame,
+                                struct bytes given, struct replaced *last)
+{
+    struct bytes before, after;
+    if (last->after == 0 || last->before != frame->context) {
+        last->before = frame->context;
+        TRY(wf_value_get(decide, run, frame->context, &before));
+        TRY(wf_lay_over(decide, before, given, &after));
+        TRY(wf_value_add(decide, run, after, &last->after));
+    }
+    frame->context = last->after;
+    return PAWL_OK;
+}
+
+/* Branches and items that run side by side have variables of their own. */
 static enum pawl_error branches_set(struct decide *decide, struct run *run,
-                                    struct task_frame *frames, size_t count, struct bytes given)
+                                    struct task_frame *frames, size_t count, struct bytes given,
+                                    struct replaced *last)
 {
     for (size_t i = 0; i < count; i++) {
         struct bytes before, after;
+        if (wf_run_task(run, &frames[i])->concurrency > 0)
+            TRY(item_set(decide, run, &frames[i], given, last));
         if (!wf_run_task(run, &frames[i])->kind->has_branches)
             continue;
         TRY(wf_value_get(decide, run, frames[i].context, &before));
@@ -268,12 +295,14 @@ static enum pawl_error variables_set(struct decide *decide, struct run *run, str
                                      struct setting *setting)
 {
     const struct token_row *failed = run->failed.elements;
+    struct replaced last = {0, 0};
     TRY(wf_value_get(decide, run, run->row.context, &setting->before));
     TRY(wf_lay_over(decide, setting->before, given, &setting->after));
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
-        TRY(branches_set(decide, run, token->frames, token->frame_count, given));
+        TRY(branches_set(decide, run, token->frames, token->frame_count, given, &last));
     for (size_t i = 0; i < run->failed.count; i++)
-        TRY(branches_set(decide, run, failed[i].frames.elements, failed[i].frames.count, given));
+        TRY(branches_set(decide, run, failed[i].frames.elements, failed[i].frames.count, given,
+                         &last));
     return wf_value_add(decide, run, setting->after, &run->row.context);
 }
 

@@ -174,7 +174,7 @@ static enum pawl_error variable_get(struct decide *decide, struct run *run,
     uint32_t number;
     switch ((enum variable_slot)slot) {
     case SLOT_CONTEXT:
-        number = *wf_token_context(run, place->token, place->frame);
+        number = *wf_token_context(run, place->token, place->is_inside ? NULL : place->frame);
         *out = value_empty_map;
         return number != 0 ? wf_value_get(decide, run, number, out) : PAWL_OK;
     case SLOT_INPUT:

@@ -17,6 +17,7 @@ struct place {
     uint32_t dot_number;            /* of the run's value that `dot` is; 0: unknown */
     struct bytes output;            /* $output; empty: not there */
     struct bytes error;             /* being looked at; empty: none is */
+    bool is_inside;                 /* $context is that of the frame's item or branch */
     uint32_t error_slot;            /* variable that holds it; 0: none does */
 };
 

@@ -49,11 +49,12 @@ struct run {
     struct reliving *reliving; /* NULL: what happens to it happens now */
     uint64_t queued_us; /* since when the step that it dispatches had waited; 0: it had not */
     bool is_new;
-    bool is_reopened;     /* it had failed before this decision */
-    bool is_terminated;   /* now: nothing is to be undone */
-    bool has_lost_tokens; /* this decision has ended some beside another one */
-    bool has_discarded;   /* as in the journal record that is written next */
-    uint32_t told_count;  /* children that this decision ends with it */
+    bool is_reopened;      /* it had failed before this decision */
+    bool is_terminated;    /* now: nothing is to be undone */
+    bool has_lost_tokens;  /* this decision has ended some beside another one */
+    bool has_opened_lanes; /* this decision has started concurrent items */
+    bool has_discarded;    /* as in the journal record that is written next */
+    uint32_t told_count;   /* children that this decision ends with it */
 };
 
 static inline const struct task *wf_run_task(const struct run *run, const struct task_frame *frame)

@@ -7,6 +7,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/item.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/visit.h"
 
@@ -119,16 +120,23 @@ static bool is_dropped(const struct decide *decide, const struct run *run,
 }
 
 /* It is the newest of all. The limit is enforced before the dispatch (execute/capture.h). */
-static enum pawl_error undo_add(struct decide *decide, struct run *run, const struct undo_row *undo)
+static enum pawl_error undo_add(struct decide *decide, struct run *run, const struct token *token,
+                                const struct undo_row *undo)
 {
+    struct item_buffer buffer;
+    struct bytes item = wf_item_path(token, wf_item_depth(run, token), &buffer);
     if (run->undo_count >= UNDOS_PENDING_MAX && is_dropped(decide, run, undo))
         return wf_fault(decide, PROBLEM_RUNTIME, "a run can keep at most %d compensations ready",
                         UNDOS_PENDING_MAX);
     if (!ARENA_RESERVE(decide->arena, &run->undos, &run->undo_capacity, run->undo_count + 1))
         return PAWL_E_NO_MEMORY;
+    if (item.size == 0)
+        item.data = NULL;
+    else if ((item = arena_copy(decide->arena, item)).data == NULL)
+        return PAWL_E_NO_MEMORY;
     const uint32_t number = ++run->row.undo_last;
-    run->undos[run->undo_count++] =
-        (struct pending_undo){.number = number, .task = undo->task, .visit = undo->visit};
+    run->undos[run->undo_count++] = (struct pending_undo){
+        .number = number, .task = undo->task, .visit = undo->visit, .item = item};
     TRY(changes_put_row(&decide->changes, TABLE_COMPENSATION,
                         key_run_number(decide->arena, run->id, number), &schema_undo_row, undo,
                         true));
@@ -201,7 +209,7 @@ enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct t
     token->ended_task = 0;
     TRY(wf_name_get(decide, run, task, &undo.name));
     TRY(same_visit_drop(decide, run, token, &undo));
-    return undo_add(decide, run, &undo);
+    return undo_add(decide, run, token, &undo);
 }
 
 enum pawl_error wf_undo_is_stored(struct decide *decide, const struct run *run,
@@ -219,8 +227,10 @@ enum pawl_error wf_undo_is_stored(struct decide *decide, const struct run *run,
 uint32_t wf_undo_of_call(const struct run *run, const struct token *token)
 {
     const struct task_frame *frame = wf_token_top(token);
+    struct item_buffer buffer;
+    const struct bytes item = wf_item_path(token, wf_item_depth(run, token), &buffer);
     for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > frame->undo_mark;)
-        if (run->undos[i].task == frame->task)
+        if (run->undos[i].task == frame->task && bytes_equal(run->undos[i].item, item))
             return run->undos[i].number;
     return 0;
 }
@@ -263,7 +273,7 @@ enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
     TRY(wf_name_get(decide, run, task, &undo.name));
     if (step->attempt > 1)
         TRY(wf_undo_drop(decide, run, wf_undo_of_child(run, step->session)));
-    return undo_add(decide, run, &undo);
+    return undo_add(decide, run, token, &undo);
 }
 
 enum pawl_error wf_undo_capture_unknown(struct decide *decide, struct run *run, struct token *token)
@@ -307,9 +317,9 @@ enum pawl_error wf_undo_key_renew(struct decide *decide, struct run *run, const 
                                   const struct pending_undo *pending)
 {
     if (!is_concurrent(run, token) || !may_recur(run, pending) ||
-        !wf_visit_is_current(run, pending->task, pending->visit))
+        !wf_visit_is_current(run, pending))
         return PAWL_OK;
-    return wf_visit_renew(decide, run, pending->task);
+    return wf_visit_renew(decide, run, pending->task, pending->item);
 }
 
 /* Nodes of an earlier release count for all tasks together. */
@@ -317,10 +327,12 @@ enum pawl_error wf_undo_keys_renew(struct decide *decide, struct run *run,
                                    const struct token *token)
 {
     const struct undoing *undoing = &token->row.undoing;
+    struct item_buffer buffer;
     if (undoing->count > 0 || is_concurrent(run, token))
         return PAWL_OK;
     if (undoing->has_scope && undoing->scope != 0 && decide->context->level >= LEVEL_FORK)
-        return wf_visit_renew(decide, run, undoing->scope);
+        return wf_visit_renew(decide, run, undoing->scope,
+                              wf_item_of_scope(run, token, undoing, &buffer));
     run->row.undo_rounds++;
     return PAWL_OK;
 }

@@ -60,7 +60,7 @@ static size_t reserved_count(const struct run *run, const struct token *own)
         count += step->is_child && !step->is_undo;
         for (uint32_t i = 0; i + is_top_excluded < token->frame_count; i++)
             count += wf_run_task(run, &token->frames[i])->compensation != NULL &&
-                     wf_frame_shared(run, token, i) == NULL;
+                     (i + 1 == token->frame_count || wf_frame_shared(run, token, i) == NULL);
     }
     return count;
 }

@@ -18,19 +18,22 @@
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/item.h"
 
 #define UNDO_DELAY_US     ((uint64_t)500000)
 #define UNDO_DELAY_US_MAX ((uint64_t)60000000)
 
-static bool is_inside(const struct run *run, const struct undoing *undoing,
-                      const struct pending_undo *pending)
+static bool is_inside(const struct run *run, const struct token *token,
+                      const struct undoing *undoing, const struct pending_undo *pending)
 {
+    struct item_buffer buffer;
     if (pending->number <= undoing->mark)
         return false;
     if (!undoing->has_scope)
         return true;
     const struct task *scope = run->definition->tasks[undoing->scope];
-    return pending->task >= scope->index && pending->task <= scope->last;
+    return pending->task >= scope->index && pending->task <= scope->last &&
+           bytes_have_prefix(pending->item, wf_item_of_scope(run, token, undoing, &buffer));
 }
 
 /* A replay learns only afterwards that a resumed step got a new child. Returns whether the record
@@ -85,7 +88,8 @@ static const struct pending_undo *undo_choose(const struct run *run, const struc
     const struct undoing *undoing = &token->row.undoing;
     for (size_t i = 0; i < run->undo_count; i++) {
         size_t place = WF_MUTANT(UNDO_FORWARD) ? i : run->undo_count - 1 - i;
-        if (is_inside(run, undoing, &run->undos[place]) && !is_begun(run, &run->undos[place]))
+        if (is_inside(run, token, undoing, &run->undos[place]) &&
+            !is_begun(run, &run->undos[place]))
             return &run->undos[place];
     }
     return NULL;
@@ -137,7 +141,10 @@ static enum pawl_error compensate_end(struct decide *decide, struct run *run, st
         return wf_run_close(decide, run, RUN_FAULTED, run->row.result);
     if (undoing.is_for_cancel)
         return wf_run_close(decide, run, RUN_CANCELLED, 0);
-    wf_token_leave(token, frame->input, task->flow);
+    if (frame->phase == PHASE_TOLERATED)
+        wf_token_resume(token, 0);
+    else
+        wf_token_leave(token, frame->input, task->flow);
     return PAWL_OK;
 }
 
@@ -166,7 +173,7 @@ static bool is_in_use(const struct run *run, const struct pending_undo *pending)
 {
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         if (token->row.undoing.undo == pending->number || awaits_arguments(run, token, pending) ||
-            (token->row.undoing.is_on && is_inside(run, &token->row.undoing, pending)))
+            (token->row.undoing.is_on && is_inside(run, token, &token->row.undoing, pending)))
             return true;
     return false;
 }
@@ -178,7 +185,7 @@ enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *
         .has_scope = task->has_scope, .scope = task->scope, .mark = mark_of(token, task)};
     const size_t count_before = run->undo_count;
     for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > scope.mark;)
-        if (is_inside(run, &scope, &run->undos[i]) && !is_in_use(run, &run->undos[i]))
+        if (is_inside(run, token, &scope, &run->undos[i]) && !is_in_use(run, &run->undos[i]))
             TRY(wf_undo_delete(decide, run, run->undos[i].number));
     wf_token_leave(token, wf_token_top(token)->input, task->flow);
     return wf_journal_task(decide, run, EV_TASK_COMPLETED, task,
@@ -197,6 +204,29 @@ enum pawl_error wf_compensate_begin(struct decide *decide, struct run *run, stru
         .mark = mark_of(token, task),
     };
     TRY(wf_journal_task(decide, run, EV_COMPENSATION_STARTED, task, bytes_of(NULL, 0)));
+    return undo_next(decide, run, token);
+}
+
+/* What the item did in earlier attempts of a `try` around the loop is pending too. */
+static uint32_t item_mark(const struct token *token)
+{
+    for (uint32_t i = 1; i < token->frame_count; i++)
+        if (token->frames[i].retries > 0)
+            return token->frames[i].undo_mark;
+    return wf_token_top(token)->undo_mark;
+}
+
+enum pawl_error wf_compensate_item(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *loop = wf_run_task(run, wf_token_top(token));
+    token->row.undoing = (struct undoing){
+        .is_on = true, .has_scope = true, .scope = loop->index, .mark = item_mark(token)};
+    if (undo_choose(run, token) == NULL) {
+        token->row.undoing = (struct undoing){.is_on = false};
+        wf_token_resume(token, 0);
+        return PAWL_OK;
+    }
+    TRY(wf_journal_task(decide, run, EV_COMPENSATION_STARTED, loop, bytes_of(NULL, 0)));
     return undo_next(decide, run, token);
 }
 

@@ -10,6 +10,9 @@
 MUST_USE enum pawl_error wf_compensate_begin(struct decide *decide, struct run *run,
                                              struct token *token, const struct task *task,
                                              enum run_status ends_as);
+/* Compensates the failed item of the innermost task, a batch in PHASE_TOLERATED, and resumes it. */
+MUST_USE enum pawl_error wf_compensate_item(struct decide *decide, struct run *run,
+                                            struct token *token);
 /* Runs `pawl.commit`. It spares the compensations that another branch has started to run. */
 MUST_USE enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *token,
                                    const struct task *task);

@@ -20,11 +20,14 @@
 #include "workflow/run/throttle/queue.h"
 #include "workflow/run/throttle/verdict.h"
 
-/* The nearest try around the step whose retries are counted; NULL: none. */
+/* The nearest try around the step whose retries are counted; NULL: none. The items of a batch do
+ * not share the attempts of a try around it. */
 static struct task_frame *retrying_frame(const struct run *run, const struct token *token)
 {
     for (uint32_t i = token->frame_count; i-- > 0;) {
         struct task_frame *frame = &token->frames[i];
+        if (wf_run_task(run, frame)->is_batch)
+            break;
         const struct catch_spec *spec = wf_run_task(run, frame)->catch_spec;
         if (spec != NULL && frame->phase == PHASE_BODY && spec->retry != NULL &&
             spec->retry->has_count)

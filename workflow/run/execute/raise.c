@@ -86,8 +86,12 @@ static enum pawl_error fault_unwind(struct decide *decide, struct run *run, stru
         TRY(fault_offer(decide, run, token, &is_caught));
     while (!is_caught && token->frame_count > 1) {
         TRY(wf_frame_pop(decide, run, token));
-        TRY(others_fail(decide, run, token));
+        const bool is_batch = wf_run_task(run, wf_token_top(token))->is_batch;
+        if (!is_batch)
+            TRY(others_fail(decide, run, token));
         TRY(fault_offer(decide, run, token, &is_caught));
+        if (is_batch && !is_caught) /* a tolerated error leaves the other items running */
+            TRY(others_fail(decide, run, token));
     }
     return is_caught ? PAWL_OK : uncaught(decide, run, token);
 }

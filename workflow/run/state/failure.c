@@ -2,6 +2,8 @@
  * waits for him, and no timer runs. */
 #include "workflow/run/state/failure.h"
 
+#include "workflow/run/state/item.h"
+
 /* The move that the token was about to make, or could not make. */
 static void move_keep(struct token_row *place, const struct move *move)
 {
@@ -78,6 +80,7 @@ enum pawl_error wf_failure_note(struct decide *decide, struct run *run, const st
     run->failed = (struct list){places, count};
     for (const struct token *each = run->tokens; each != NULL; each = each->next, places++) {
         place_keep(decide, each, each == token, places);
+        places->has_failed_item = each == token && wf_item_depth(run, token) != 0;
         TRY(frames_keep(decide, each, &places->frames));
     }
     return PAWL_OK;

@@ -92,9 +92,11 @@ uint32_t *wf_token_context(struct run *run, const struct token *token,
                            const struct task_frame *frame)
 {
     uint32_t *context = &run->row.context;
-    for (uint32_t i = 0; i < token->frame_count && &token->frames[i] != frame; i++)
-        if (wf_run_task(run, &token->frames[i])->kind->has_branches)
+    for (uint32_t i = 0; i < token->frame_count && &token->frames[i] != frame; i++) {
+        const struct task *task = wf_run_task(run, &token->frames[i]);
+        if (task->kind->has_branches || task->concurrency > 0)
             context = &token->frames[i].context;
+    }
     return context;
 }
 
@@ -102,9 +104,28 @@ uint32_t wf_frames_shared(const struct token *a, const struct token *b)
 {
     uint32_t count = 0;
     while (count < a->frame_count && count < b->frame_count &&
-           a->frames[count].task == b->frames[count].task)
+           a->frames[count].task == b->frames[count].task) {
+        if (a->frames[count].round != b->frames[count].round) /* two lanes of a loop */
+            return count + 1;
         count++;
+    }
     return count;
+}
+
+void wf_frame_adopt(const struct run *run, struct task_frame *frame,
+                    const struct task_frame *shared)
+{
+    const struct task_frame own = *frame;
+    *frame = *shared;
+    frame->branch = own.branch; /* which is also `round_mark` */
+    frame->context = own.context;
+    if (wf_run_task(run, frame)->concurrency == 0)
+        return;
+    frame->round = own.round;
+    frame->at = own.at;
+    frame->loops = own.loops;
+    frame->phase = own.phase;
+    frame->error = own.error;
 }
 
 const struct task_frame *wf_frame_shared(const struct run *run, const struct token *token,

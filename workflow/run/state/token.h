@@ -2,7 +2,8 @@
  * ended, outermost first; the first is the workflow itself.
  *
  * Tokens of a run that are inside the same tasks each have the frames of these. They share them as
- * far as their tasks are the same from the outermost on; a task ends with everybody inside it. */
+ * far as their tasks are the same from the outermost on; a task ends with everybody inside it. The
+ * lanes of a concurrent loop share the loop's frame, but none inside it. */
 #ifndef PAWL_WORKFLOW_RUN_TOKEN_H
 #define PAWL_WORKFLOW_RUN_TOKEN_H
 
@@ -76,6 +77,9 @@ uint32_t *wf_token_context(struct run *run, const struct token *token,
  * that shares it; NULL: none does. */
 const struct task_frame *wf_frame_shared(const struct run *run, const struct token *token,
                                          uint32_t depth);
+/* Copies a shared frame, except for what each branch or lane has of its own. */
+void wf_frame_adopt(const struct run *run, struct task_frame *frame,
+                    const struct task_frame *shared);
 /* How many frames two tokens of a run share. */
 uint32_t wf_frames_shared(const struct token *a, const struct token *b);
 

@@ -107,6 +107,17 @@ void wf_value_retain(struct run *run, uint32_t number)
             run->slots[i].is_lasting = true;
 }
 
+enum pawl_error wf_value_recall(struct decide *decide, struct run *run, uint32_t number,
+                                struct bytes *value_out)
+{
+    for (size_t i = 0; i < run->slot_count; i++)
+        if (run->slots[i].number == number)
+            return wf_value_get(decide, run, number, value_out);
+    const enum pawl_error error = changes_get(
+        &decide->changes, TABLE_VALUE, key_run_number(decide->arena, run->id, number), value_out);
+    return error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error;
+}
+
 uint32_t wf_value_shared(const struct run *run, struct bytes value)
 {
     for (size_t i = 0; i < run->slot_count; i++)
@@ -133,7 +144,7 @@ static bool token_names(const struct token_row *row, const struct task_frame *fr
     for (size_t i = 0; i < frame_count; i++) {
         const struct task_frame *frame = &frames[i];
         if (number == frame->raw_input || number == frame->input || number == frame->error ||
-            number == frame->items || number == frame->context)
+            number == frame->items || number == frame->context || number == frame->collected)
             return true;
     }
     return false;

@@ -43,6 +43,9 @@ MUST_USE enum pawl_error wf_value_receive(struct decide *decide, struct run *run
                                           struct bytes value, uint32_t *number_out);
 /* Keeps a value for as long as the run, because a history event refers to it by number. */
 void wf_value_retain(struct run *run, uint32_t number);
+/* Like wf_value_get, for a retained value that the header may no longer list. */
+MUST_USE enum pawl_error wf_value_recall(struct decide *decide, struct run *run, uint32_t number,
+                                         struct bytes *value_out);
 /* Returns the number of the value whose memory this is, or 0. */
 uint32_t wf_value_shared(const struct run *run, struct bytes value);
 /* The lasting value that has these bytes; 0: none is known. */

@@ -12,10 +12,12 @@
  * 4. Once a compensation has undone something, later visits carry the number of such compensations
  * behind a '+': what was undone is not the same work when it is done again. A move counts there
  * too if a retry could reset the count of jumps, or if branches share it.
+ * 5. Compensations inside an item of a batch count for that item alone, after a second '+'.
  */
 #include "workflow/run/state/visit.h"
 
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/item.h"
 
 enum {
     KEY_BYTES_MAX = 256, /* of an idempotency key */
@@ -66,31 +68,53 @@ static void text_add_list(struct text *text, const struct task_frame *frame)
 }
 
 /* How often what the task is in was undone. */
-static uint32_t undo_rounds(const struct run *run, uint32_t task)
+struct renewals {
+    uint32_t of_run, of_item;
+};
+
+static struct renewals renewals_count(const struct run *run, uint32_t task, struct bytes item)
 {
     const struct undo_scope *scopes = run->row.undo_scopes.elements;
-    uint32_t rounds = run->row.undo_rounds;
-    for (size_t i = 0; i < run->row.undo_scopes.count; i++)
-        if (scopes[i].task <= task && task <= run->definition->tasks[scopes[i].task]->last)
-            rounds += scopes[i].rounds;
-    return rounds;
+    struct renewals count = {.of_run = run->row.undo_rounds};
+    for (size_t i = 0; i < run->row.undo_scopes.count; i++) {
+        if (task < scopes[i].task || task > run->definition->tasks[scopes[i].task]->last)
+            continue;
+        if (scopes[i].item.size == 0)
+            count.of_run += scopes[i].rounds;
+        else if (bytes_have_prefix(item, scopes[i].item))
+            count.of_item += scopes[i].rounds;
+    }
+    return count;
 }
 
-bool wf_visit_is_current(const struct run *run, uint32_t task, struct bytes visit)
+static struct renewals token_renewals(const struct run *run, const struct token *token)
 {
-    uint32_t rounds = 0;
-    bool is_count = false;
+    struct item_buffer buffer;
+    if (run->row.undo_scopes.count == 0)
+        return (struct renewals){.of_run = run->row.undo_rounds};
+    return renewals_count(run, wf_token_top(token)->task,
+                          wf_item_path(token, token->frame_count - 1, &buffer));
+}
+
+bool wf_visit_is_current(const struct run *run, const struct pending_undo *pending)
+{
+    const struct bytes visit = pending->visit;
+    const struct renewals now = renewals_count(run, pending->task, pending->item);
+    struct renewals then = {0, 0};
+    uint32_t *count = NULL;
     for (size_t i = 0; i < visit.size; i++) {
         if (visit.data[i] == '@' || visit.data[i] == '-') /* inherited by a fork, or a child's id */
             return false;
-        if (is_count)
-            rounds = rounds * 10 + (uint32_t)(visit.data[i] - '0');
-        is_count |= visit.data[i] == '+';
+        if (visit.data[i] == '+')
+            count = count == NULL ? &then.of_run : &then.of_item;
+        else if (count != NULL)
+            *count = *count * 10 + (uint32_t)(visit.data[i] - '0');
     }
-    return rounds == undo_rounds(run, task);
+    return then.of_run == now.of_run && then.of_item == now.of_item;
 }
 
-enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, uint32_t task)
+enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, uint32_t task,
+                               struct bytes item)
 {
     const struct list *scopes = &run->row.undo_scopes;
     struct undo_scope *counted = arena_array(decide->arena, scopes->count + 1, sizeof *counted);
@@ -99,8 +123,10 @@ enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, uint32_t 
         return PAWL_E_NO_MEMORY;
     if (scopes->count > 0)
         memcpy(counted, scopes->elements, scopes->count * sizeof *counted);
-    while (at < scopes->count && counted[at].task != task)
+    while (at < scopes->count && (counted[at].task != task || !bytes_equal(counted[at].item, item)))
         at++;
+    if (item.size > 0 && (counted[at].item = arena_copy(decide->arena, item)).data == NULL)
+        return PAWL_E_NO_MEMORY;
     counted[at].task = task;
     counted[at].rounds++;
     run->row.undo_scopes =
@@ -108,15 +134,42 @@ enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, uint32_t 
     return PAWL_OK;
 }
 
+void wf_visit_discard(struct run *run, const struct task *loop, struct bytes item)
+{
+    struct undo_scope *scopes = run->row.undo_scopes.elements;
+    size_t kept = 0;
+    for (size_t i = 0; i < run->row.undo_scopes.count; i++)
+        if (scopes[i].task < loop->index || scopes[i].task > loop->last ||
+            !bytes_have_prefix(scopes[i].item, item))
+            scopes[kept++] = scopes[i];
+    run->row.undo_scopes.count = kept;
+}
+
+/* What the other version does not have may stand anywhere there, or anywhere in its item. */
+void wf_visits_carry(struct run *run, const uint32_t *there)
+{
+    struct undo_scope *scopes = run->row.undo_scopes.elements;
+    size_t kept = 0;
+    for (size_t i = 0; i < run->row.undo_scopes.count; i++) {
+        scopes[i].task = there[scopes[i].task];
+        if (scopes[i].task == 0 && scopes[i].item.size == 0)
+            run->row.undo_rounds += scopes[i].rounds;
+        else
+            scopes[kept++] = scopes[i];
+    }
+    run->row.undo_scopes.count = kept;
+}
+
 enum pawl_error wf_visit(struct decide *decide, const struct run *run, const struct token *token,
                          struct bytes *visit_out)
 {
     uint32_t count = token->frame_count - 1; /* the lists around the innermost task */
-    const uint32_t rounds = undo_rounds(run, wf_token_top(token)->task);
+    const struct renewals renewals = token_renewals(run, token);
+    const bool is_renewed = renewals.of_run > 0 || renewals.of_item > 0;
     while (count > 1 && is_first(&token->frames[count - 1]))
         count--;
     *visit_out = bytes_of(NULL, 0);
-    if (count == 1 && token->frames[0].loops == 0 && rounds == 0)
+    if (count == 1 && token->frames[0].loops == 0 && !is_renewed)
         return PAWL_OK;
     struct text text;
     text.size = 0;
@@ -124,9 +177,13 @@ enum pawl_error wf_visit(struct decide *decide, const struct run *run, const str
         text_add(&text, i == 0 ? bytes_of(NULL, 0) : BYTES_LITERAL("."));
         text_add_list(&text, &token->frames[i]);
     }
-    if (rounds > 0) {
+    if (is_renewed) {
         text_add(&text, BYTES_LITERAL("+"));
-        text_add_number(&text, rounds);
+        text_add_number(&text, renewals.of_run);
+    }
+    if (renewals.of_item > 0) {
+        text_add(&text, BYTES_LITERAL("+"));
+        text_add_number(&text, renewals.of_item);
     }
     if (text.size >= VISIT_BYTES_MAX)
         return wf_fault(

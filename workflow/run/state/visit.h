@@ -15,8 +15,14 @@ MUST_USE enum pawl_error wf_visit_around(struct decide *decide, const struct run
 MUST_USE enum pawl_error wf_idempotency_key(struct arena *arena, struct id128 run,
                                             const struct step_row *step, struct bytes *key_out);
 /* Returns whether the task could still be dispatched under that visit, as far as renewals go. */
-bool wf_visit_is_current(const struct run *run, uint32_t task, struct bytes visit);
-/* Gives the task, and all tasks inside it, new idempotency keys for the rest of the run. */
-MUST_USE enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, uint32_t task);
+bool wf_visit_is_current(const struct run *run, const struct pending_undo *pending);
+/* Gives the task, and all tasks inside it, new idempotency keys for the rest of the run: in one
+ * item of a batch (item.h), or everywhere if `item` is empty. */
+MUST_USE enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, uint32_t task,
+                                        struct bytes item);
+/* Discards the renewals of an item that will never run again. */
+void wf_visit_discard(struct run *run, const struct task *loop, struct bytes item);
+/* Moves the renewals to the tasks of another version; `there` maps their indices. */
+void wf_visits_carry(struct run *run, const uint32_t *there);
 
 #endif

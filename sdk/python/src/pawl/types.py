@@ -100,6 +100,7 @@ class Wait(TypedDict):
     step: NotRequired[int]
     attempt: NotRequired[int]
     incident: NotRequired[int]
+    items: NotRequired[list[int]]
     since: NotRequired[str]
     dueAt: NotRequired[str]
     actor: NotRequired[str]

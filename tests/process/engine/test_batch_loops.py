@@ -1,0 +1,45 @@
+"""A concurrent loop on a real node: a restart in the middle, and the repair of single items."""
+from cluster import wait_until
+
+DEFINITION = """
+document: { dsl: '1.0.3', namespace: default, name: bill, version: '1.0.0' }
+do:
+  - bill:
+      for: { in: . }
+      metadata: { pawl: { concurrency: 3, collect: '[.n, "x" * 3000]' } }
+      do: [ { charge: { call: charge, with: { n: '${ $item }' } } } ]
+      output: { as: 'map(.[0])' }
+"""
+
+
+def _waits(test):
+    return test.pawl_ok('-o', 'json', 'wf', 'why', 'w').json['waits']
+
+
+def case_items_are_repaired_one_by_one(test):
+    node = test.cluster(1).form().nodes[0]
+    test.pawl_ok('def', 'deploy', '-', stdin=DEFINITION)
+    test.pawl_ok('wf', 'start', 'bill', '--id', 'w', '-i', '[0, 1, 2, 3, 4, 5, "bad", 7]')
+    assert [wait['items'] for wait in _waits(test)] == [[0], [1], [2]]
+    for words, reason in (
+            (['skip', 'w', '--task', 'charge'], 'several tasks or loop items'),
+            (['skip', 'w', '--item', '3'], 'not waiting for anything there'),
+            (['skip', 'w', '--item', '1,'], 'must be an index'),
+            (['set', 'w', '--item', '1', '--variables', '{}'], 'changes all items')):
+        outcome = test.pawl('wf', *words)
+        assert outcome.code != 0 and reason in outcome.err, outcome
+    test.pawl_ok('wf', 'skip', 'w', '--item', '1', '--result', '{"n": "one"}')
+    test.pawl_ok('wf', 'skip', 'w', '--item', '3', '--task', 'charge', '--result', '{"n": "three"}')
+    test.pawl_ok('wf', 'set', 'w', '--item', '2', '--input', '{"n": "two"}')
+
+    node.stop()
+    node.start()
+    wait_until('a leader', lambda: node.status()['role'] == 'leader')
+    script = 'read -r n; case $n in *bad*) exit 65;; esac; echo "$n"'
+    test.spawn('worker', test.words('run', '--type', 'charge', '--', 'sh', '-c', script))
+    wait_until('the failure', lambda: _waits(test)[0]['because'] == 'failed')
+    failure, = _waits(test)
+    assert failure['items'] == [6] and failure['says'].startswith('item 6: ')
+    assert 'skip (task /do/0/bill/do/0/charge[6])' in failure['says']
+    test.pawl_ok('wf', 'skip', 'w', '--task', '/do/0/bill/do/0/charge[6]', '--result', '{"n": 6}')
+    assert test.pawl_ok('wf', 'result', 'w').json == [0, 'one', 'two', 'three', 4, 5, 6, 7]

@@ -1,0 +1,65 @@
+#include "workflow/run/state/item.h"
+
+#include <stdio.h>
+
+uint32_t wf_item_depth(const struct run *run, const struct token *token)
+{
+    for (uint32_t depth = token->frame_count; depth-- > 1;)
+        if (wf_run_task(run, &token->frames[depth])->is_batch)
+            return depth;
+    return 0;
+}
+
+/* LEB128, in which no number is a prefix of another. */
+static uint8_t *number_put(uint8_t *out, uint32_t number)
+{
+    for (; number >= 0x80; number >>= 7)
+        *out++ = (uint8_t)(number | 0x80);
+    *out++ = (uint8_t)number;
+    return out;
+}
+
+struct bytes wf_item_path(const struct token *token, uint32_t depth, struct item_buffer *buffer)
+{
+    uint8_t *end = buffer->data;
+    for (uint32_t i = 0; i < depth; i++)
+        end = number_put(number_put(end, token->frames[i].loops), token->frames[i + 1].round);
+    return bytes_of(buffer->data, (size_t)(end - buffer->data));
+}
+
+struct bytes wf_item_of_scope(const struct run *run, const struct token *token,
+                              const struct undoing *scope, struct item_buffer *buffer)
+{
+    uint32_t depth = 0;
+    for (uint32_t i = 1; scope->has_scope && i < token->frame_count; i++) {
+        const struct task_frame *frame = &token->frames[i];
+        const struct task *task = wf_run_task(run, frame);
+        /* Only in a sequential loop can a task name all iterations as its scope. */
+        const bool is_one_item = task->concurrency > 0 || frame->phase == PHASE_TOLERATED;
+        if (task->is_batch &&
+            (task->index < scope->scope || (task->index == scope->scope && is_one_item)))
+            depth = i;
+    }
+    return wf_item_path(token, depth, buffer);
+}
+
+static bool is_named(const struct task *task, struct bytes wanted)
+{
+    return wanted.size == 0 || bytes_equal(wanted, task->pointer) ||
+           bytes_equal(wanted, task->name);
+}
+
+bool wf_item_is_selected(const struct run *run, const struct task *task,
+                         const struct task_frame *top, struct bytes wanted)
+{
+    for (; top != NULL && top->task != 0 && !is_named(task, wanted); top--) {
+        char index[16];
+        if (!wf_run_task(run, top)->is_batch)
+            continue;
+        const size_t size = (size_t)snprintf(index, sizeof index, "[%u]", top->round);
+        if (size > wanted.size || memcmp(wanted.data + wanted.size - size, index, size) != 0)
+            return false;
+        wanted.size -= size;
+    }
+    return is_named(task, wanted);
+}
