@@ -83,8 +83,8 @@ static void draw_mender(const struct random *root, struct plan *plan)
 {
     enum { NAME = 998669 };
     struct random random = random_fork(root, NAME);
-    plan->has_mender =
-        random_chance(&random, 400000) || plan->has_event_budgets || plan->has_captures;
+    plan->has_mender = random_chance(&random, 400000) || plan->has_event_budgets ||
+                       plan->has_captures || plan->has_batch_loops;
 }
 
 /* Which of the first three it is, a stream of its own says: so the seeds that failed once keep
@@ -198,6 +198,7 @@ struct plan plan_draw(const struct random *root, uint64_t seed)
     plan.backup_bytes = (size_t)pick(&random, backups, 3);
     plan.lag_bytes_max = pick(&random, lags, 3);
     plan.has_event_budgets = seed >= BUDGET_SEED_FIRST && seed < REMOTE_SEED_FIRST;
+    plan.has_batch_loops = seed >= BATCH_LOOP_SEED_FIRST && seed < CAPTURE_SEED_FIRST;
     plan.has_captures = seed >= CAPTURE_SEED_FIRST && seed < BUDGET_SEED_FIRST;
     draw_mover(root, &plan);
     draw_guest(root, &plan);

@@ -26,6 +26,8 @@ pawl_test(workflow_credential_test SOURCES run/credential_test.c ROOMS workflow 
 pawl_test(workflow_fork_test SOURCES run/fork_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_compensation_limit_test SOURCES run/compensation_limit_test.c ROOMS workflow
   LIBRARIES support_workflow TIMEOUT 300)
+pawl_test(workflow_batch_loop_test SOURCES run/batch_loop_test.c support/inspect.c ROOMS workflow
+  LIBRARIES support_workflow TIMEOUT 300)
 pawl_test(workflow_listen_test SOURCES run/listen_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_late_failure_test SOURCES run/late_failure_test.c ROOMS workflow LIBRARIES
   support_workflow)
@@ -117,6 +119,14 @@ math(EXPR repair_seeds "${random_seeds} * 10")
 pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.c support/inspect.c
   support/shapes.c ROOMS workflow LIBRARIES support_workflow ARGS --seeds ${repair_seeds})
 set_tests_properties(workflow_repair_test PROPERTIES LABELS random TIMEOUT 600)
+add_test(NAME workflow_repair_batches_test
+         COMMAND workflow_repair_test --batches --seeds ${repair_seeds})
+add_test(NAME workflow_random_batches_test
+         COMMAND workflow_random_test --batches --seeds ${random_seeds})
+add_test(NAME workflow_random_migrating_batches_test
+         COMMAND workflow_random_test --batches --migrating --seeds ${random_seeds})
+set_tests_properties(workflow_repair_batches_test workflow_random_batches_test
+  workflow_random_migrating_batches_test PROPERTIES LABELS random TIMEOUT 600)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried)
 foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
              4000027998 1866224326 3200001232 3200013048 3200033066) # these found defects

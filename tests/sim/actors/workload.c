@@ -27,7 +27,8 @@ struct intent *intent_add(struct workload *workload)
 static void add_deploys(struct workload *workload, struct random *random, const struct plan *plan)
 {
     workload->definition_count = sim_definition_count - (plan->has_mender ? 0 : SIM_NEWEST_COUNT);
-    for (size_t i = 0; i < (workload->definition_count + plan->has_captures) * SIM_VERSIONS; i++) {
+    const size_t extra_count = plan->has_batch_loops ? 2 : plan->has_captures;
+    for (size_t i = 0; i < (workload->definition_count + extra_count) * SIM_VERSIONS; i++) {
         struct intent *intent = intent_add(workload);
         intent->kind = REQUEST_DEPLOY;
         intent->definition = (uint32_t)(i / SIM_VERSIONS);
@@ -377,6 +378,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     add_bursts(workload, root, plan);
     workload_add_repairs(workload, root, plan);
     workload_add_captures(workload, root, plan);
+    workload_add_batch_loops(workload, root, plan);
 }
 
 void workload_done(struct workload *workload)

@@ -51,6 +51,9 @@ struct intent *intent_add(struct workload *workload);
 /* repairs.c */
 void workload_add_repairs(struct workload *workload, const struct random *root,
                           const struct plan *plan);
+/* batch_loops.c */
+void workload_add_batch_loops(struct workload *workload, const struct random *root,
+                              const struct plan *plan);
 /* captures.c */
 void workload_add_captures(struct workload *workload, const struct random *root,
                            const struct plan *plan);

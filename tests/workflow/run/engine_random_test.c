@@ -2,6 +2,7 @@
  * world.h), and a model of what has been promised (play.h).
  *
  *   workflow_random_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating]
+ *                        [--batches]
  *
  * With --migrating runs come to other versions all the time, whatever they are doing.
  * With a mutant the test succeeds when some seed finds it. */
@@ -77,6 +78,7 @@ static bool play_run(struct play *play, uint64_t seed)
 {
     world_init(&play->world);
     deeds_init(&play->deeds);
+    play->deeds.has_items = play->has_batches;
     play->violation[0] = '\0';
     play->fate_count = play->start_count = play->controlled_count = play->fork_count = 0;
     play->is_controlled = seed % 2 == 0;
@@ -146,7 +148,7 @@ static bool choose_mutant(const char *name)
 struct plan {
     uint64_t first_seed, seed_count;
     const char *mutant;
-    bool is_shown, is_migrating;
+    bool is_shown, is_migrating, has_batches;
 };
 
 static bool plan_read(struct plan *plan, int argc, char **argv)
@@ -158,6 +160,8 @@ static bool plan_read(struct plan *plan, int argc, char **argv)
             plan->is_shown = true;
         else if (strcmp(argv[i], "--migrating") == 0)
             plan->is_migrating = true;
+        else if (strcmp(argv[i], "--batches") == 0)
+            plan->has_batches = true;
         else if (strcmp(argv[i], "--seeds") == 0 && has_value)
             plan->seed_count = strtoull(argv[++i], NULL, 0);
         else if (strcmp(argv[i], "--mutant") == 0 && has_value)
@@ -176,13 +180,15 @@ int main(int argc, char **argv)
     struct plan plan;
     if (!plan_read(&plan, argc, argv)) {
         fprintf(stderr,
-                "usage: %s [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating]\n",
+                "usage: %s [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating] "
+                "[--batches]\n",
                 argv[0]);
         return 2;
     }
     play.is_mutant = plan.mutant != NULL;
     play.is_shown = plan.is_shown;
     play.is_migrating = plan.is_migrating;
+    play.has_batches = plan.has_batches;
     for (uint64_t i = 0; i < plan.seed_count; i++) {
         uint64_t seed = plan.first_seed + i;
         if (play_run(&play, seed))

@@ -2,7 +2,7 @@
  * their steps complete and fail, and defects quarantine them. Finally every run is cancelled.
  * effects.h checks the outcome.
  *
- *   workflow_repair_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show]
+ *   workflow_repair_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--batches]
  *
  * With a mutant, the test succeeds if a seed detects it. */
 #include <assert.h>
@@ -31,7 +31,7 @@ struct scenario {
     struct id128 runs[RUNS_MAX];
     size_t run_count;
     uint64_t outcome_count; /* of a step; five of them are failures */
-    bool is_shown;
+    bool is_shown, has_batches;
     bool has_defects; /* in every fifth seed */
     bool is_fragile;  /* see shapes.h; in every 13th seed */
     uint64_t accepted[CONTROL_FORK + 1], compensated_count, quarantined_count;
@@ -226,6 +226,8 @@ static void operator_act(struct scenario *scenario)
         const struct run_row row = inspect_run(&scenario->world, control.run);
         control.task =
             needs_task || draw(scenario, 4) == 0 ? task_choose(scenario, &row) : bytes_of(NULL, 0);
+        if (scenario->has_batches && !needs_task && draw(scenario, 2) == 0)
+            control.task = bytes_of(&"[0][1][2]"[3 * draw(scenario, 3)], 3);
         if (control.act == CONTROL_MOVE)
             control.input = value_empty_map;
         const struct bytes ids[] = {bytes_string(id), row.workflow_id, {NULL, 0}};
@@ -464,8 +466,10 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     assert(error == PAWL_OK);
     for (unsigned level = 0; level < SHAPE_LEVELS; level++) {
         struct buffer text = {0};
-        shape_write(level, (struct shape_options){seed % 7 == 1, scenario->is_fragile},
-                    &world->random, &text);
+        shape_write(
+            level,
+            (struct shape_options){seed % 7 == 1, scenario->is_fragile, scenario->has_batches},
+            &world->random, &text);
         if (scenario->is_shown)
             (void)fwrite(text.data, 1, text.size, stdout);
         (void)decide(scenario, (struct command){.kind = CMD_DEPLOY,
@@ -559,6 +563,8 @@ int main(int argc, char **argv)
         const bool has_value = i + 1 < argc;
         if (strcmp(argv[i], "--show") == 0)
             scenario.is_shown = true;
+        else if (strcmp(argv[i], "--batches") == 0)
+            scenario.has_batches = true;
         else if (strcmp(argv[i], "--seeds") == 0 && has_value)
             count = strtoull(argv[++i], NULL, 0);
         else if (strcmp(argv[i], "--seed") == 0 && has_value)

@@ -12,8 +12,9 @@ struct author {
     unsigned depth;
     unsigned catches, rounds; /* open ones */
     unsigned number;          /* of the definition */
-    bool is_rich;
-    uint64_t place; /* rich: what the part that is being written draws from */
+    bool is_rich, has_batches;
+    unsigned concurrent_count; /* open loops with `concurrency` */
+    uint64_t place;            /* rich: what the part that is being written draws from */
 };
 
 /* Rich: each part draws for itself, so that a change stays where it is. */
@@ -78,7 +79,7 @@ static void flow_write(struct author *author, unsigned count)
 {
     static const char *const directives[] = {"continue", "exit", "end"};
     if (count == 0 || chance(author, 40))
-        say(author, "%s", directives[pick(author, 3)]);
+        say(author, "%s", directives[pick(author, author->concurrent_count > 0 ? 2 : 3)]);
     else
         say(author, "t%u", pick(author, count));
 }
@@ -201,6 +202,26 @@ static void for_write(struct author *author)
     author->rounds--;
 }
 
+static void batch_write(struct author *author)
+{
+    static const char *const arrays[] = {"[1, 2, 3, 4]", "[.n, .n]", "[]", ".x // [1, 2, 3]"};
+    static const char *const results[] = {".", "$error, $index", "empty", "$context, .n"};
+    const unsigned concurrency = pick(author, 4); /* 0: it is sequential */
+    say(author, "for: { in: '%s' }, metadata: { pawl: { ", arrays[pick(author, 4)]);
+    if (concurrency > 0)
+        say(author, "concurrency: %u, ", concurrency);
+    say(author, "tolerate: %u, ", pick(author, 4));
+    say(author, "collect: '%s' } }, ", results[pick(author, 4)]);
+    if (concurrency == 0 && chance(author, 20))
+        say(author, "while: '.n != 2', ");
+    say(author, "do: ");
+    author->rounds++;
+    author->concurrent_count += concurrency > 0;
+    list_write(author);
+    author->concurrent_count -= concurrency > 0;
+    author->rounds--;
+}
+
 static void fork_write(struct author *author)
 {
     say(author, "fork: { compete: %s, branches: ", chance(author, 30) ? "true" : "false");
@@ -283,13 +304,16 @@ static void child_write(struct author *author)
 static void kind_write(struct author *author, unsigned count)
 {
     unsigned kind = pick(author, author->depth >= 4 ? 12 : 20);
-    if (author->depth < 4 && rich_chance(author, 25))
-        (chance(author, 60) ? listen_write : subscription_write)(author);
+    const bool may_listen = author->concurrent_count == 0;
+    if (author->has_batches && author->depth < 4 && chance(author, 40 / author->depth))
+        batch_write(author);
+    else if (author->depth < 4 && rich_chance(author, 25))
+        (chance(author, 60) && may_listen ? listen_write : subscription_write)(author);
     else if (kind == 0 && chance(author, 40))
         child_write(author);
     else if (kind == 5)
         emit_write(author);
-    else if (kind == 18)
+    else if (kind == 18 && may_listen)
         listen_write(author);
     else if (kind < 6)
         call_write(author);
@@ -370,6 +394,7 @@ static void extension_write(struct author *author)
     static const char *const kinds[] = {"call", "set", "switch", "try", "for", "all"};
     const unsigned depth = author->depth;
     author->depth = 4;
+    author->concurrent_count = author->has_batches; /* it may apply inside such a loop */
     say(author, "use: { extensions: [ { e: { extend: %s, before: ", kinds[pick(author, 6)]);
     list_write(author);
     if (chance(author, 50)) {
@@ -382,6 +407,7 @@ static void extension_write(struct author *author)
     }
     say(author, " } } ] }\n");
     author->depth = depth;
+    author->concurrent_count = 0;
 }
 
 static void document_write(struct author *author, const char *name, const char *version)
@@ -417,6 +443,19 @@ void author_write_rich(const char *name, const char *version, uint64_t *random, 
                             .changes = changes,
                             .number = name[1] - '0',
                             .is_rich = true,
+                            .place = *random};
+    document_write(&author, name, version);
+}
+
+void author_write_batches(const char *name, const char *version, uint64_t *random,
+                          uint64_t *changes, struct buffer *out)
+{
+    struct author author = {.out = out,
+                            .random = random,
+                            .changes = changes,
+                            .number = name[1] - '0',
+                            .is_rich = true,
+                            .has_batches = true,
                             .place = *random};
     document_write(&author, name, version);
 }

@@ -16,5 +16,8 @@ void author_write(const char *name, const char *version, uint64_t *random, uint6
  * with more changes, none of which changes what stands behind it. */
 void author_write_rich(const char *name, const char *version, uint64_t *random, uint64_t *changes,
                        struct buffer *out);
+/* The same, and most loops have `concurrency`, `tolerate` or `collect`. */
+void author_write_batches(const char *name, const char *version, uint64_t *random,
+                          uint64_t *changes, struct buffer *out);
 
 #endif

@@ -118,11 +118,13 @@ static bool is_inside(const struct deed *deed, const struct deed *retry)
 static bool may_recur(const struct deeds *deeds, const struct deed *old)
 {
     bool is_retried = false;
+    if (old->is_compensated)
+        return false;
     for (size_t i = 0; i < deeds->turn_count; i++) {
         const struct deed *turn = &deeds->turns[i];
         if (turn->decision <= old->decision || !id128_equal(turn->run, old->run))
             continue;
-        if (turn->key.size == 0 && bytes_equal(turn->way, old->way))
+        if (turn->key.size == 0 && !deeds->has_items && bytes_equal(turn->way, old->way))
             return false; /* it was undone */
         if (turn->key.size == 0)
             continue;
@@ -149,6 +151,13 @@ static bool deed_check(const struct deeds *deeds, const struct deed *fresh)
     return true;
 }
 
+static void compensation_note(struct deeds *deeds, struct bytes key)
+{
+    key.size -= strlen("/undo");
+    for (size_t i = 0; i < deeds->count; i++)
+        deeds->handed_out[i].is_compensated |= bytes_equal(deeds->handed_out[i].key, key);
+}
+
 bool deeds_follow(struct deeds *deeds, const struct decision *decision)
 {
     bool is_sound = true;
@@ -162,6 +171,8 @@ bool deeds_follow(struct deeds *deeds, const struct decision *decision)
                              .step = handout->step,
                              .key = arena_copy(&deeds->arena, handout->idempotency_key),
                              .decision = deeds->decision};
+        if (is_undo(fresh.key) && deeds->has_items)
+            compensation_note(deeds, fresh.key);
         if (is_undo(fresh.key))
             continue;
         fresh.way = way_to(&deeds->arena, task_of(fresh.key));

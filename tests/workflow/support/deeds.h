@@ -17,7 +17,7 @@ struct deeds {
         struct bytes key;
         struct bytes way; /* to its task, by names */
         uint64_t decision;
-        bool is_completed;
+        bool is_completed, is_compensated;
     } * handed_out;
     size_t count, capacity;
     /* retries, with the pointer of the try as key or that of the workflow, if it was a person's;
@@ -25,6 +25,7 @@ struct deeds {
     struct deed *turns;
     size_t turn_count, turn_capacity;
     uint64_t decision; /* so far */
+    bool has_items;    /* a compensation may concern one item of a task; only its key says which */
     struct arena arena;
 };
 

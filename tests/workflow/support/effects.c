@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "proto/messages/remote_messages.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 
 enum { RUN_TEXT_BYTES = 36 }; /* the prefix of an idempotency key */
@@ -185,10 +186,43 @@ static void predecessors_replace(struct effects *ledger, const struct effect *fr
     }
 }
 
+static void item_check(struct effects *ledger, const struct effect_run *run, struct bytes outcome)
+{
+    const bool has_failed = value_map_is_true(outcome, BYTES_LITERAL("failed"));
+    for (const struct effect *effect = ledger->effects; effect != NULL; effect = effect->next) {
+        if (effect->run != run || effect->duty.is_waived ||
+            !bytes_equal(effect->item, value_map_part(outcome, BYTES_LITERAL("item"))))
+            continue;
+        if (has_failed && effect->is_applied && !effect->is_reverted)
+            violation_note(ledger, effect, "is not compensated, although its item has failed");
+        if (!has_failed && effect->is_reverted && contains(effect->duty.task, "/" EFFECT_ITEM_TASK))
+            violation_note(ledger, effect, "is compensated, although its item has completed");
+    }
+}
+
+static void outcomes_check(struct effects *ledger, const struct effect_run *run,
+                           const struct msg_handout *handout)
+{
+    struct node_elements list =
+        node_elements_of(value_map_part(handout->input, BYTES_LITERAL("outcomes")));
+    struct bytes outcome;
+    int64_t count, item, index = 0;
+    if (!value_integer(value_map_part(handout->input, BYTES_LITERAL("count")), &count))
+        return;
+    for (; node_element_next(&list, &outcome) &&
+           value_integer(value_map_part(outcome, BYTES_LITERAL("item")), &item) && item == index;
+         index++)
+        item_check(ledger, run, outcome);
+    if (index != count || list.left > 0)
+        violation_note(ledger, &(struct effect){.key = handout->idempotency_key},
+                       "follows a loop whose results are incomplete or out of order");
+}
+
 static struct effect *apply_follow(struct effects *ledger, struct effect_run *run,
                                    struct bytes task, const struct msg_handout *handout)
 {
     struct effect *effect = effect_find(ledger, handout->idempotency_key);
+    outcomes_check(ledger, run, handout);
     if (!effect_is_applied_by(handout))
         return NULL;
     if (effect == NULL) {

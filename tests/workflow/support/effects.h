@@ -12,6 +12,8 @@
  *    compensation in another branch only counts once it has reached that task.
  * 4. Redone work gets a new key: a completed key recurs only when a `try` runs again, and a key
  *    that was compensated or replaced never does.
+ * 5. A step whose arguments have `outcomes`, a list of {item, failed}, and their `count` follows a
+ *    batch loop. The list is complete and in order, and exactly the failed items were compensated.
  *
  * The checker reads history events and assignments, never the engine's list of compensations.
  */
@@ -33,6 +35,8 @@
 #define EFFECT_CONCURRENT_TASK "concurrent" /* other branches may be running */
 /* The prefix of the name of a `pawl.commit`, which is the last task of a loop. */
 #define EFFECT_COMMIT_TASK "commit"
+/* The name of the first task of such a batch loop, whose `item` is the index. */
+#define EFFECT_ITEM_TASK "claim"
 
 /* Zero is an empty ledger. The lists have the newest element first. */
 struct effects {

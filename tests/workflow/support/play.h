@@ -58,6 +58,7 @@ struct play {
     bool is_controlled; /* by a person, in every second play: who ends a run hides what it does */
     bool is_forked;     /* in every second of these */
     bool is_migrating;  /* runs come to other versions all the time, and are helped on there */
+    bool has_batches;   /* most loops have `concurrency`, `tolerate` or `collect` */
     bool is_mapped;     /* a person has said that one task is another: so it has that one's keys */
     uint64_t completed, faulted, paused, migrated, forked, decisions, taken_count;
 };

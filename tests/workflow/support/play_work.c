@@ -193,7 +193,7 @@ void play_session(struct play *play)
     for (size_t i = 0; i < 8; i++)
         if (play_draw(play, 3) > 0)
             types[count++] = world_type(&play->lasting, "test", names[i]);
-    if (play->is_migrating)
+    if (play->is_migrating || play->has_batches)
         types[count++] = world_type(&play->lasting, "test", "asyncapi");
     enum pawl_error error = dispatch_session_put(play->world.dispatch, world_id(1000000 + at),
                                                  types, count, 1 + (uint32_t)play_draw(play, 3));
@@ -204,7 +204,11 @@ static void version_deploy(struct play *play, const char *name, const char *vers
                            uint64_t random, uint64_t *changes)
 {
     struct buffer text = {.limit = 0};
-    (play->is_migrating ? author_write_rich : author_write)(name, version, &random, changes, &text);
+    if (play->has_batches)
+        author_write_batches(name, version, &random, changes, &text);
+    else
+        (play->is_migrating ? author_write_rich : author_write)(name, version, &random, changes,
+                                                                &text);
     if (play->is_shown)
         printf("%.*s\n", (int)text.size, (const char *)text.data);
     struct command command = {.kind = CMD_DEPLOY,

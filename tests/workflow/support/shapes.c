@@ -11,8 +11,8 @@ enum { DEPTH_MAX = 3 };
 struct writer {
     uint64_t *random;
     struct buffer *text;
-    unsigned level, task_count, depth, loop_count, fork_count;
-    bool compensates_widely, is_fragile;
+    unsigned level, task_count, depth, loop_count, fork_count, concurrent_count;
+    bool compensates_widely, is_fragile, has_batches;
 };
 
 static void list_write(struct writer *writer, unsigned count_min, unsigned count_max);
@@ -77,12 +77,33 @@ static void try_write(struct writer *writer)
     put(writer, " }%s", handling == 0 ? ", metadata: { pawl: { onFault: pause } }" : "");
 }
 
+static void batch_write(struct writer *writer)
+{
+    const unsigned concurrency = draw(writer, 4); /* 0: it is sequential */
+    put(writer, "for: { each: i%u, in: '[range(%u)]' }, metadata: { pawl: { ", writer->loop_count++,
+        draw(writer, 5));
+    if (concurrency > 0)
+        put(writer, "concurrency: %u, ", concurrency);
+    put(writer, "tolerate: %u, collect: '$error.status' } }, do: ", draw(writer, 4));
+    writer->concurrent_count += concurrency > 0;
+    list_write(writer, 1, 3);
+    writer->concurrent_count -= concurrency > 0;
+    writer->loop_count--;
+    if (draw(writer, 6) == 0) {
+        writer->text->size--; /* reopens the list */
+        put(writer, ", { " EFFECT_COMMIT_TASK "%u: { call: pawl.commit } } ]",
+            writer->task_count++);
+    }
+}
+
 static void container_write(struct writer *writer)
 {
     const bool needs_fork = writer->compensates_widely && writer->task_count == 1;
     const unsigned kind = needs_fork ? 4 : draw(writer, 10);
     writer->depth++;
-    if (kind < 4) {
+    if (writer->has_batches && !needs_fork && draw(writer, 2) == 0) {
+        batch_write(writer);
+    } else if (kind < 4) {
         try_write(writer);
     } else if (kind < 7) {
         put(writer, "fork: { compete: %s, branches: ", draw(writer, 5) == 0 ? "true" : "false");
@@ -120,7 +141,7 @@ static void task_write(struct writer *writer)
     const unsigned kind = draw(writer, 20);
     const bool is_wide = writer->compensates_widely;
     put(writer, "\n%*s{ t%u: { ", 2 + 2 * (int)writer->depth, "", writer->task_count++);
-    if (is_wide && writer->depth > 0 && draw(writer, 4) == 0)
+    if (is_wide && writer->depth > 0 && writer->concurrent_count == 0 && draw(writer, 4) == 0)
         wide_compensation_write(writer);
     else if (writer->depth + writer->level < DEPTH_MAX &&
              ((is_wide && writer->depth < 2) || draw(writer, 2 + writer->depth) == 0))
@@ -130,7 +151,7 @@ static void task_write(struct writer *writer)
             writer->level + 1 + draw(writer, SHAPE_LEVELS - 1 - writer->level));
     else if (kind == 5)
         put(writer, "wait: PT2S");
-    else if (kind == 6)
+    else if (kind == 6 && writer->concurrent_count == 0)
         put(writer, "listen: { to: { one: { with: { type: go } } } }");
     else
         step_write(writer);
@@ -153,7 +174,8 @@ void shape_write(unsigned level, struct shape_options options, uint64_t *random,
                             .text = text,
                             .level = level,
                             .compensates_widely = options.compensates_widely,
-                            .is_fragile = options.is_fragile};
+                            .is_fragile = options.is_fragile,
+                            .has_batches = options.has_batches};
     put(&writer, "document: { dsl: '1.0.3', namespace: test, name: level%u, version: '1.0.0'%s }\n",
         level, draw(&writer, 8) == 0 ? ", metadata: { pawl: { onFault: compensate } }" : "");
     put(&writer, "do:\n- all:\n    do: ");

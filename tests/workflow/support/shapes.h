@@ -13,6 +13,7 @@ struct shape_options {
      * $context.fixed is set, or before it unless $context.ready is. The error quotes, between < and
      * >, the key of the effect, or the run if the outcome is unknown. */
     bool is_fragile;
+    bool has_batches; /* most loops have `concurrency`, `tolerate` or `collect` */
 };
 
 /* Appends the definition `level<level>` of namespace `test`. It may run those of higher levels. */

@@ -129,6 +129,7 @@ static void run_started(const struct page *page, struct id128 run)
                           .is_scheduled = row.is_scheduled,
                           .is_in_ledger =
                               bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_REPAIRED)),
+                          .has_items = bytes_equal(row.definition, BYTES_LITERAL(SIM_BATCH)),
                           .is_awaited = row.parent.step != 0};
     snprintf(story.workflow_id, sizeof story.workflow_id, "%.*s", (int)row.workflow_id.size,
              (const char *)row.workflow_id.data);
@@ -301,7 +302,8 @@ static void step_handed_out(const struct page *page, struct story *story,
     if (step->is_at_most_once && step->begin_count > 0)
         sim_fail(page->sim, "P5", "entry %llu hands out step %u of %s again", (ull)page->index,
                  (unsigned)step->number, story->workflow_id);
-    for (size_t i = 0; i < story->step_count && step->is_undo; i++)
+    for (size_t i = 0;
+         i < story->step_count && step->is_undo && (!story->has_items || story->is_cancelled); i++)
         if (&story->steps[i] != step && story->steps[i].is_undo && story->steps[i].is_out)
             sim_fail(page->sim, "P8", "entry %llu undoes two steps of %s at a time",
                      (ull)page->index, story->workflow_id);

@@ -67,6 +67,7 @@ struct story { /* of one run */
                           captured */
     size_t undo_count, undo_capacity;
     size_t inherited_count; /* so many of the first ones are effects of another run */
+    bool has_items;         /* they compensate concurrently, until the run is cancelled */
     bool is_in_ledger;      /* `undos` stays empty: promises.effects follows the run */
     struct story_report *reports;
     size_t report_count, report_capacity;
