@@ -13,6 +13,9 @@ target_link_libraries(echo PRIVATE bench_load pawl_wire)
 add_executable(steps load/steps.c)
 target_link_libraries(steps PRIVATE bench_load)
 
+add_executable(serve load/serve.c)
+target_link_libraries(serve PRIVATE bench_load)
+
 add_executable(failover load/failover.c)
 target_link_libraries(failover PRIVATE bench_load)
 

@@ -1,0 +1,124 @@
+"""Measure concurrent loops next to `steps`, and how their cost grows with ten times the items."""
+
+import argparse
+import json
+import time
+from pathlib import Path
+from typing import Any
+
+from figures import Figures, median, table
+from harness import (
+    NAMESPACE,
+    PAWL,
+    PROGRAMS,
+    BenchError,
+    Cluster,
+    background,
+    build,
+    cluster,
+    cpu_seconds,
+    status_number,
+)
+from options import add_json, add_shared, positive
+
+OPEN_STEPS = 64
+CHILDREN_AT_A_TIME = 8
+
+
+def loop(items: str, concurrency: int, collect: str, task: dict[str, Any]) -> list[dict[str, Any]]:
+    options = {'pawl': {'concurrency': concurrency, 'collect': collect}}
+    return [{'each': {'for': {'in': items}, 'metadata': options, 'do': [{'item': task}]}}]
+
+
+STEP = {'call': 'bench.item', 'with': {'id': '${ $item.id }'}}
+CHILD = {'run': {'workflow': {'namespace': NAMESPACE, 'name': 'page', 'version': 'latest'}}}
+DEFINITIONS = {
+    'items': loop('.orders', OPEN_STEPS, '.id', STEP),
+    'page': loop('[{id: range(.size)}]', OPEN_STEPS // CHILDREN_AT_A_TIME, '.id', STEP),
+    'children': loop('[range(.count)]', CHILDREN_AT_A_TIME, 'length', CHILD),
+}
+
+
+def bytes_written(pid: int) -> int:
+    """Returns the bytes that a process has caused to be written to storage."""
+    lines = Path(f'/proc/{pid}/io').read_text().splitlines()
+    return next(int(line.split()[1]) for line in lines if line.startswith('write_bytes:'))
+
+
+def usage(nodes: Cluster) -> tuple[float, float, float]:
+    cpu = sum(cpu_seconds(pid) for pid in nodes.node_pids)
+    return time.monotonic(), cpu, sum(bytes_written(pid) for pid in nodes.node_pids)
+
+
+def cost(nodes: Cluster, shape: str, count: int, size: int) -> list[float]:
+    """Runs one workflow, checks its output, and returns its seconds, CPU seconds and bytes."""
+    orders = [{'id': k, 'customer': f'customer-{k}'} for k in range(count) if shape == 'items']
+    data = json.dumps({'orders': orders, 'count': count, 'size': size})
+    before = usage(nodes)
+    words = (PAWL, 'wf', 'start', shape, '-n', NAMESPACE, '-i', '-', '--wait')
+    output = json.loads(nodes.run(*words, stdin=data))
+    spent = [end - begin for begin, end in zip(before, usage(nodes), strict=True)]
+    if output != (list(range(count)) if shape == 'items' else [size] * count):
+        raise BenchError(f"the workflow '{shape}' returned wrong results")
+    return spent
+
+
+def measure_shape(nodes: Cluster, shape: str, count: int, size: int, steps_per_s: int) -> Figures:
+    _, tenth_cpu, tenth_bytes = cost(nodes, shape, count // 10, size)
+    seconds, cpu, written = cost(nodes, shape, count, size)
+    rate = count * size / seconds
+    memory_kib = max(status_number(pid, 'RssAnon') for pid in nodes.node_pids)
+    return {
+        'steps_per_s': round(rate),
+        'ratio_to_steps': round(rate / steps_per_s, 2),
+        'cpu_ratio_to_tenth': round(cpu / tenth_cpu, 1),
+        'bytes_ratio_to_tenth': round(written / max(tenth_bytes, 1), 1),
+        'bytes_per_step': round(written / (count * size)),
+        'node_memory_mib': round(memory_kib / 1024),
+    }
+
+
+def measure(options: argparse.Namespace) -> Figures:
+    with cluster(options.nodes) as nodes:
+        steps_per_s = nodes.native_steps(OPEN_STEPS, options.seconds, 200)['steps_per_s']
+        for name, tasks in DEFINITIONS.items():
+            document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': name, 'version': '1.0.0'}
+            source = json.dumps({'document': document, 'do': tasks})
+            nodes.run(PAWL, 'def', 'deploy', '-', stdin=source)
+        with background([PROGRAMS / 'serve'], nodes.environment) as worker:
+            if worker.stdout is None or not worker.stdout.readline():
+                raise BenchError('the worker did not start')
+            page = options.items // 10
+            return {
+                'steps_per_s': steps_per_s,
+                'items': measure_shape(nodes, 'items', options.items, 1, steps_per_s),
+                'children': measure_shape(nodes, 'children', options.children, page, steps_per_s),
+            }
+
+
+def at_least_ten(text: str) -> int:
+    if positive(text) < 10:
+        raise argparse.ArgumentTypeError('must be at least 10')
+    return int(text)
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    add_shared(parser, nodes=3, seconds=3, runs=3)
+    for name, default, text in (
+        ('items', 10000, 'items of one loop; each child has a tenth of them'),
+        ('children', 100, 'child workflows'),
+    ):
+        text += f' (default: {default})'
+        parser.add_argument(f'--{name}', type=at_least_ten, default=default, metavar='N', help=text)
+    add_json(parser)
+
+
+def main(options: argparse.Namespace) -> None:
+    build('programs', 'steps', 'serve')
+    figures = median([measure(options) for _ in range(options.runs)])
+    if options.json:
+        print(json.dumps(figures))
+        return
+    print(f'steps at {OPEN_STEPS} open: {figures["steps_per_s"]} steps/s')
+    rows = [[shape, *figures[shape].values()] for shape in ('items', 'children')]
+    print(table([['shape', *figures['items']], *rows]))
