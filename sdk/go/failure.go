@@ -23,6 +23,12 @@ func finalError(detail string) *StepError {
 	return &StepError{Detail: detail, NonRetryable: true}
 }
 
+// undeliverable fails a step whose handler has succeeded. The cluster recognises the title, and
+// stores the step's compensation.
+func undeliverable(detail string) *StepError {
+	return &StepError{Title: "Undeliverable result", Detail: detail, NonRetryable: true}
+}
+
 // panicError is a recovered panic.
 type panicError struct {
 	value any

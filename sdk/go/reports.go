@@ -101,6 +101,9 @@ func (s *session) noteReportFailure(ctx context.Context, batch []*task, failure 
 	if isRejection(failure) {
 		if t := batch[0]; len(batch) == 1 && !t.isReplaced {
 			replacement := finalError("the handler's result was rejected: " + failure.Message)
+			if t.outcome == completed {
+				replacement = undeliverable(replacement.Detail)
+			}
 			s.logFailure(t, replacement)
 			s.mu.Lock()
 			defer s.mu.Unlock()

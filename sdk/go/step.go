@@ -61,11 +61,11 @@ func typed[Input, Output any](f func(context.Context, Step[Input]) (Output, erro
 func encodeOutput(output any) (json.RawMessage, error) {
 	text, err := encode(output)
 	if err != nil {
-		return nil, finalError("the handler's result cannot be serialised: " + err.Error())
+		return nil, undeliverable("the handler's result cannot be serialised: " + err.Error())
 	}
 	if len(text) > reportBytesMax {
 		const format = "the handler's result is too large: %d bytes of JSON"
-		return nil, finalError(fmt.Sprintf(format, len(text)))
+		return nil, undeliverable(fmt.Sprintf(format, len(text)))
 	}
 	return text, nil
 }

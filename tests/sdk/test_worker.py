@@ -48,6 +48,9 @@ def test_results_and_errors(sdk):
         assert problem['type'] == STANDARD + 'runtime', workflow
         assert re.search(pattern, problem['detail']), workflow
         assert len(sdk.begins(workflow)) == 1
+        # With this title, the cluster stores the compensation of the step.
+        assert (problem.get('title') == 'Undeliverable result') == (
+            workflow in ('nan', 'huge', 'over-the-limit')), workflow
 
     for workflow, attempts in (('retried', [1, 2, 3]), ('final', [1])):
         assert DECLINED.items() <= client.result(workflow).items()

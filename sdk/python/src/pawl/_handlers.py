@@ -59,11 +59,14 @@ def invalid_result(job: Job, reason: str) -> bytes:
     """Return a report that fails the step permanently: a retry would repeat its effect in vain."""
     step = job.step
     log.error("step %s of workflow %r failed: its result %s", step.type, step.workflow_id, reason)
-    error = StepError(f"the result {reason}", status=500, title="Invalid result", retryable=False)
+    # The first title makes the cluster store the step's compensation.
+    title = "Undeliverable result" if job.has_succeeded else "Invalid result"
+    error = StepError(f"the result {reason}", status=500, title=title, retryable=False)
     return job.encode_report("failed", error=problem(error))
 
 
 def _completed(job: Job, output: Any) -> bytes:
+    job.has_succeeded = True
     try:
         report = job.encode_report("completed", output=output)
     except ValueError as error:

@@ -28,8 +28,8 @@ class Job:
     """A step with the worker's bookkeeping."""
 
     __slots__ = (
-        "batch_max", "held", "interrupt", "is_rejected", "is_revoked", "number", "report", "state",
-        "step",
+        "batch_max", "has_succeeded", "held", "interrupt", "is_rejected", "is_revoked", "number",
+        "report", "state", "step",
     )
 
     def __init__(self, held: "HeldSteps", step: dict[str, Any]) -> None:
@@ -45,6 +45,7 @@ class Job:
         self.state = State.QUEUED
         self.report = b""
         self.batch_max = REPORTS_MAX  # the most reports in a request that has this one
+        self.has_succeeded = False  # the handler has returned a result
         self.is_revoked = False
         self.is_rejected = False  # the gateway has rejected a report of this step
         self.interrupt: Callable[[], object] | None = None  # cancels a coroutine

@@ -8,7 +8,7 @@ import { PawlError } from '../errors.js';
 import { type Attempt, type Gateways, Retries } from '../gateways.js';
 import { type HeaderMap, sleep } from '../platform.js';
 import type { Schemas } from '../types.js';
-import { type Ending, failed, finalError, REPORT_BYTES_MAX } from './step.js';
+import { type Ending, failed, finalError, REPORT_BYTES_MAX, undeliverable } from './step.js';
 
 const LEASE_MS_DEFAULT = 10_000;
 const REPORTS_MAX = 256;
@@ -247,7 +247,8 @@ export class Session {
       } else if (reports.length === 1 && !first.replaced) {
         const detail = `the handler's result was rejected: ${error.message}`;
         this.#warn(`step failed: run=${first.run}: ${detail}`);
-        first.ending = failed(finalError(detail));
+        const hasCompleted = first.ending?.outcome === 'completed';
+        first.ending = failed(hasCompleted ? undeliverable(detail) : finalError(detail));
         first.replaced = true;
       }
       return error;

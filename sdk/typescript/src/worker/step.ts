@@ -140,17 +140,22 @@ export function finalError(detail: string): StepError {
   return new StepError(detail, { retryable: false });
 }
 
+/** Fails a step whose handler has succeeded. The title makes the cluster store its compensation. */
+export function undeliverable(detail: string): StepError {
+  return new StepError(detail, { title: 'Undeliverable result', retryable: false });
+}
+
 /** Throws a `StepError` if the output cannot be sent. */
 export function completed(output: unknown): Ending {
   let text: string;
   try {
     text = stringify(output);
   } catch (error) {
-    throw finalError(`the handler's result cannot be serialised: ${messageOf(error)}`);
+    throw undeliverable(`the handler's result cannot be serialised: ${messageOf(error)}`);
   }
   const size = Buffer.byteLength(text);
   if (size > REPORT_BYTES_MAX) {
-    throw finalError(`the handler's result is too large: ${size} bytes of JSON`);
+    throw undeliverable(`the handler's result is too large: ${size} bytes of JSON`);
   }
   return { outcome: 'completed', members: `,"output":${text}` };
 }
