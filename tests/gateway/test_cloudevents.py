@@ -1,4 +1,5 @@
 """The HTTP binding of CloudEvents, with the official SDKs and by hand."""
+import base64
 import json
 import os
 import subprocess
@@ -85,6 +86,28 @@ def test_binary_mode(test):
     check_problem(read_response(send(
         gateway, f'POST {SHOP}/events HTTP/1.1', 'Host: localhost', 'ce-type: a', 'CE-Type: b',
         f'Authorization: Bearer {gateway.token}')), 400, 'INVALID', 'CE-Type is repeated')
+
+
+def test_untyped_json_beyond_a_limit_is_stored_in_base64(test):
+    gateway = open_collector(test)
+    nested = [b'[' * depth + b']' * depth for depth in (50, 64, 65, 5000)]
+    # As values, these exceed 256 KiB: with the attributes, and alone.
+    floats = [b'[' + b','.join([b'0.1'] * count) + b']' for count in (29_120, 40_000)]
+    bodies = nested + floats
+
+    def signal(path):
+        for number, body in enumerate(bodies):
+            headers = {'ce-type': 'ping', 'Idempotency-Key': f'k{number}'}
+            first, again = (gateway.post(path, body=body, headers=headers) for _ in range(2))
+            assert (first.status, again.status, again.json) == (200, 200, first.json), number
+
+    fitting, *others = collected(gateway, signal)
+    assert fitting['data'] == json.loads(bodies[0])
+    assert [base64.b64decode(event['data_base64']) for event in others] == bodies[1:]
+    for body, headers in ((nested[2], {'Content-Type': 'application/json'}),
+                          (b'[' + b'0.1,' * 70_000 + b'0]', {})):
+        check_problem(gateway.post(f'{SHOP}/events', body=body,
+                                   headers={'ce-type': 'ping', **headers}), 413, 'LIMIT')
 
 
 def test_a_retry_of_what_release_0_2_0_read_differently_is_replayed(test):

@@ -5,6 +5,7 @@
 
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/routes/route.h"
+#include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
 
@@ -155,12 +156,17 @@ static bool is_type_unknown(const struct binary_event *event, struct bytes type)
             !starts_with_any(event->request->raw_body, "{[\""));
 }
 
-static bool is_json(struct bytes body)
+/* Returns PAWL_E_LIMIT if the event, with its attributes, cannot hold the body as a value. */
+static enum pawl_error json_check(const struct binary_event *event)
 {
+    struct value_limits limits = value_limits_default;
     struct buffer value = {0};
-    const enum pawl_error error = json_read(body, NULL, &value, NULL);
+    limits.bytes_max = PUBLISH_BYTES_MAX;
+    limits.depth_max--;
+    limits.nodes_max -= 2 * event->pair_count;
+    const enum pawl_error error = json_read(event->request->raw_body, &limits, &value, NULL);
     buffer_done(&value);
-    return error != PAWL_E_INVALID; /* JSON beyond a limit is reported, not stored as text */
+    return error;
 }
 
 /* Stores the body as the JSON event format does: as a value, as a string, or in base64. */
@@ -177,7 +183,10 @@ static enum pawl_error add_data(struct binary_event *event)
         pack_pair_string(&event->pairs, "datacontenttype", type);
     event->pair_count += type.size > 0 ? 2 : 1;
     const bool is_unknown = !event->is_legacy && is_type_unknown(event, type);
-    if (is_unknown ? is_json(request->raw_body)
+    const enum pawl_error json_error = is_unknown ? json_check(event) : PAWL_OK;
+    if (json_error == PAWL_E_LIMIT && type.size == 0)
+        return add_base64(event, request->raw_body);
+    if (is_unknown ? json_error != PAWL_E_INVALID
                    : has_suffix(media_type, "/json") || has_suffix(media_type, "+json")) {
         pack_text(&event->pairs, "data");
         return read_json_body(request, &event->pairs);
@@ -261,14 +270,23 @@ static void event_send(struct request *request, struct buffer *event, request_co
 }
 
 /* If the key is known with another event, a gateway of release 0.2.0 may have read this request
- * differently. The cluster then replays that reading, or else repeats the conflict. */
+ * differently. The cluster then replays that reading, or else repeats the conflict. That reading
+ * can also be the smaller one, because a value can take more bytes than its text in base64. */
+static bool needs_legacy_reading(struct request *request, const struct pawl_answer *answer)
+{
+    const enum pawl_error error = pawl_answer_error(answer);
+    if (error == PAWL_E_LIMIT || error == PAWL_E_QUOTA_PAYLOAD)
+        return bytes_string(request_header(request, "Content-Type")).size == 0 &&
+               starts_with_any(request->raw_body, "{[");
+    return error == PAWL_E_CONFLICT &&
+           bytes_have_prefix(bytes_string(pawl_answer_detail(answer)),
+                             BYTES_LITERAL("the request id was used for a different request"));
+}
+
 static void binary_sent(struct request *request, struct pawl_answer *answer)
 {
     struct buffer event = {0};
-    if (pawl_answer_error(answer) == PAWL_E_CONFLICT &&
-        bytes_have_prefix(bytes_string(pawl_answer_detail(answer)),
-                          BYTES_LITERAL("the request id was used for a different request")) &&
-        read_binary(request, true, &event) == PAWL_OK) {
+    if (needs_legacy_reading(request, answer) && read_binary(request, true, &event) == PAWL_OK) {
         event_send(request, &event, request_relay);
         return;
     }
