@@ -198,6 +198,54 @@ static void test_arguments_that_the_connector_rejects(void **state)
     rows_check(rows, sizeof rows / sizeof *rows);
 }
 
+#define SET(program) THEN_B("set: { v: '${ " program " }' }")
+
+static void test_invalid_regular_expressions(void **state)
+{
+    static const char fails[] = "always fails: Regex failure";
+    static const struct row rows[] = {
+        {THEN_B("wait: PT1S, if: '.s | test(\"(\")'"), fails},
+        {SET("[.[] | select(test(\"a)\"; \"i\"))]"), fails},
+        {SET("match(\"[a\")"), fails},
+        {SET("capture(\"(?<a\"; null)"), fails},
+        {SET("[scan(\"(\")]"), fails},
+        {SET("[scan(\"(\"; \"i\")]"), fails},
+        {SET("[splits(\"(\")]"), fails},
+        {SET("split(\"(\"; null)"), fails},
+        {SET("sub(\"(\"; .x)"), fails},
+        {SET("gsub(\"(\"; \"\"; \"i\")"), fails},
+        {SET("test(\"a\"; \"q\")"), "not a valid modifier"},
+        {"use: { functions: { f: { set: '${ test(\"(\") }' } } }\n"
+         "do: [ { a: { call: f } }, { b: { call: f } } ]",
+         fails},
+        {SET("test(\"(a)\") and test(\"[(]\"; \"gi\") and test([\"a\", \"i\"])"), NULL},
+        {SET("split(\"(\")"), NULL},
+        {SET("gsub(\"a\"; \"(\")"), NULL},
+        {SET("test(\"a#(\"; \"x\")"), NULL},
+        {SET("test(\"a#(\"; $context.flags)"), NULL},
+        {SET("test(\"(\" + $context.rest)"), NULL},
+        {SET("def sub(a; b): a; sub(\"(\"; 1)"), NULL},
+    };
+    (void)state;
+    rows_check(rows, sizeof rows / sizeof *rows);
+}
+
+static void test_waits_that_a_timeout_ends(void **state)
+{
+    static const struct row rows[] = {
+        {THEN_B("wait: PT2S, timeout: { after: PT1S }"), "'a' can never complete"},
+        {THEN_B("do: [ " WAIT " ], timeout: { after: { milliseconds: 5 } }"), "timeout of 'a'"},
+        {"timeout: { after: PT1M }\n" THEN_B("wait: { hours: 1 }"), "the workflow's timeout"},
+        {"use: { timeouts: { t: { after: PT1S } } }\n" THEN_B("wait: PT2S, timeout: t"),
+         "timeout of 'a'"},
+        {THEN_B("wait: PT1S, timeout: { after: PT2S }"), NULL},
+        {THEN_B("wait: '${ .d }', timeout: { after: PT1S }"), NULL},
+        {THEN_B("wait: PT2S, timeout: { after: '${ .d }' }"), NULL},
+    };
+    (void)state;
+    rows_check(rows, sizeof rows / sizeof *rows);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -206,6 +254,8 @@ int main(void)
         cmocka_unit_test(test_fields_that_the_data_no_longer_has),
         cmocka_unit_test(test_functions_that_nothing_calls),
         cmocka_unit_test(test_arguments_that_the_connector_rejects),
+        cmocka_unit_test(test_invalid_regular_expressions),
+        cmocka_unit_test(test_waits_that_a_timeout_ends),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -138,6 +138,35 @@ static enum pawl_error conditions_check(struct compile *compile, const struct ta
     return is_kind(task, "for") ? loop_check(compile, task) : PAWL_OK;
 }
 
+/* Durations */
+
+static bool is_constant(const struct duration *duration)
+{
+    return duration->is_given && duration->text == NULL;
+}
+
+static enum pawl_error wait_check(struct compile *compile, const struct task *task)
+{
+    if (!is_kind(task, "wait") || !is_constant(task->spec))
+        return PAWL_OK;
+    const struct duration *wait = task->spec;
+    const struct task *limited = task;
+    while (!is_constant(&limited->timeout) || limited->timeout.us >= wait->us) {
+        if (limited->index == 0)
+            return PAWL_OK;
+        limited = compile->tasks[limited->owner];
+    }
+    TRY(limited->index == 0
+            ? compile_warn(compile, task->name,
+                           "'%.*s' can never complete: it waits longer than the workflow's timeout",
+                           TEXT_OF(task->name))
+            : compile_warn(compile, task->name,
+                           "'%.*s' can never complete: it waits longer than the timeout of '%.*s'",
+                           TEXT_OF(task->name), TEXT_OF(limited->name)));
+    compile_mark_pedantic(compile);
+    return PAWL_OK;
+}
+
 /* Control flow */
 
 /* How a list can finish without an error. */
@@ -290,8 +319,10 @@ static enum pawl_error functions_check(struct compile *compile)
 
 enum pawl_error dead_code_find(struct compile *compile)
 {
-    for (uint32_t i = 1; i < compile->task_count; i++)
+    for (uint32_t i = 1; i < compile->task_count; i++) {
         TRY(conditions_check(compile, compile->tasks[i]));
+        TRY(wait_check(compile, compile->tasks[i]));
+    }
     TRY(blocked_find(compile));
     TRY(lost_fields_find(compile));
     return functions_check(compile);

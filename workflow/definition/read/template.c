@@ -8,6 +8,7 @@
 
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/secret.h"
+#include "workflow/expression/patterns.h"
 
 #define BIT(slot) ((uint64_t)1 << (slot))
 
@@ -63,6 +64,17 @@ static void reads_note(struct task *task, const struct expression *expression,
     task->reads_input |= (slots & BIT(SLOT_INPUT)) != 0 || reads_dot;
 }
 
+static enum pawl_error patterns_check(struct compile *compile, struct bytes node,
+                                      const struct expression *expression)
+{
+    struct pawl_diag diag = {.line = 0};
+    if (compile->findings == NULL || !expression_has_invalid_pattern(expression, &diag))
+        return PAWL_OK;
+    TRY(compile_warn(compile, node, "a regular expression here always fails: %s", diag.text));
+    compile_mark_pedantic(compile);
+    return PAWL_OK;
+}
+
 static enum pawl_error expression_read(struct compile *compile, struct bytes node,
                                        struct bytes text, enum expression_place place,
                                        const struct expression **expression_out)
@@ -88,8 +100,9 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
                                   (expression_slots_used(*expression_out) & BIT(SLOT_CONTEXT)) != 0;
         if (compile->task != NULL)
             reads_note(compile->task, *expression_out, place);
+        return patterns_check(compile, node, *expression_out);
     }
-    if (error == PAWL_OK || error == PAWL_E_NO_MEMORY)
+    if (error == PAWL_E_NO_MEMORY)
         return error;
     if (memmem(text.data, text.size, "$secrets", 8) != NULL)
         return compile_secret_misplaced(compile, node);
