@@ -18,6 +18,7 @@ pawl_test(node_leader_test SOURCES leader_test.c ROOMS replica LIBRARIES support
 pawl_test(node_log_queue_test SOURCES log_queue_test.c ROOMS replica LIBRARIES support_disk)
 pawl_test(node_remote_test SOURCES remote_test.c ROOMS replica LIBRARIES support_replica)
 pawl_test(node_replica_test SOURCES replica_test.c ROOMS replica LIBRARIES support_replica)
+target_link_options(node_replica_test PRIVATE -Wl,--wrap=wf_decide)
 pawl_test(node_restore_test SOURCES restore_test.c ROOMS replica LIBRARIES support_disk)
 pawl_test(node_rounds_test SOURCES rounds_test.c ROOMS replica LIBRARIES support_replica)
 pawl_test(node_tally_test SOURCES tally_test.c ROOMS replica)

@@ -5,6 +5,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -189,13 +190,17 @@ static bool poll_send(struct single *single, uint8_t who, uint8_t number)
 
 static void test_http_workers(void **state)
 {
-    check_pool(*state, POOL_REMOTE, poll_send);
+    struct single *single = *state;
+    check_pool(single, POOL_REMOTE, poll_send);
+    assert_non_null(strstr(single->detail, "its limit of 16 HTTP workers"));
 }
 
 static void test_step_types(void **state)
 {
-    check_pool(*state, POOL_TYPES, poll_send);
-    assert_true(poll_send(*state, LOCAL, 0)); /* a type that is already served */
+    struct single *single = *state;
+    check_pool(single, POOL_TYPES, poll_send);
+    assert_non_null(strstr(single->detail, "the limit is its share of the cluster's 4096"));
+    assert_true(poll_send(single, LOCAL, 0)); /* a type that is already served */
 }
 
 static bool is_waiting(enum pawl_error error)

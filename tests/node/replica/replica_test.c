@@ -62,6 +62,53 @@ static void test_start_asked_again_without_room_gets_its_answer(void **state)
     assert_int_equal(single->answers[4].error, PAWL_E_DISK_FULL);
 }
 
+/* The engine keeps its decisions small, so these writes replace those of a start. */
+static struct row_write excess[DECISION_WRITES_MAX + 1];
+static size_t excess_count;
+
+/* NOLINTBEGIN(bugprone-reserved-identifier): the linker defines these names */
+__typeof__(wf_decide) __real_wf_decide, __wrap_wf_decide;
+
+enum pawl_error __wrap_wf_decide(struct engine *engine, const struct view *view,
+                                 const struct command *command,
+                                 const struct command_context *context, struct decision *decision)
+{
+    TRY(__real_wf_decide(engine, view, command, context, decision));
+    if (excess_count > 0 && command->kind == CMD_START) {
+        decision->writes = excess;
+        decision->write_count = excess_count;
+    }
+    return PAWL_OK;
+}
+/* NOLINTEND(bugprone-reserved-identifier) */
+
+static void test_entry_beyond_a_limit_is_rejected_with_the_limit(void **state)
+{
+    static const uint8_t value[1 << 20];
+    static const struct {
+        size_t count, size;
+        const char *detail;
+    } rows[] = {{DECISION_WRITES_MAX + 1, 1, "would write 4097 rows"},
+                {8, sizeof value, "would write 8 rows"}};
+    struct single *single = *state;
+    single_attach(single, 1, 1, 1);
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        const uint64_t applied = replica_status(single->replica).applied_index;
+        for (excess_count = 0; excess_count < rows[i].count; excess_count++)
+            excess[excess_count] =
+                (struct row_write){.key = BYTES_LITERAL("k"), .value = {value, rows[i].size}};
+        start(single, 1, 1, 1 + i, 11);
+        excess_count = 0;
+        assert_int_equal(single->answers[1 + i].error, PAWL_E_LIMIT);
+        assert_non_null(strstr(single->detail, rows[i].detail));
+        assert_non_null(strstr(single->detail, "the limit is 4096 rows and 8323072 bytes"));
+        assert_int_equal(replica_status(single->replica).applied_index, applied);
+    }
+    start(single, 1, 1, 5, 11);
+    assert_true(single->answers[5].is_here);
+    assert_int_equal(single->answers[5].error, PAWL_OK);
+}
+
 static void test_request_outside_the_newest_attachment_is_rejected_without_effect(void **state)
 {
     static const struct {
@@ -633,6 +680,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
         TEST(test_start_asked_again_without_room_gets_its_answer),
+        TEST(test_entry_beyond_a_limit_is_rejected_with_the_limit),
         TEST(test_request_outside_the_newest_attachment_is_rejected_without_effect),
         TEST(test_attachment_under_a_number_that_was_used_changes_nothing),
         TEST(test_session_that_asks_keeps_its_lease_and_a_silent_one_loses_it),

@@ -1,6 +1,7 @@
 #include "tests/node/replica/single.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "node/replica/io/guarded_jobs.h"
@@ -141,6 +142,9 @@ static bool client_send(void *self, uint64_t connection, uint8_t type, struct by
         answer->is_here = true;
         answer->error = pawl_error_from_wire(response.error);
         answer->count++;
+        if (response.detail.size > 0)
+            snprintf(single->detail, sizeof single->detail, "%.*s", (int)response.detail.size,
+                     (const char *)response.detail.data);
         answer->at_us = single->now_us;
     }
     arena_done(&arena);

@@ -37,6 +37,7 @@ struct single {
         uint32_t count;
         uint64_t at_us;
     } answers[SINGLE_ANSWERS_MAX]; /* by correlation */
+    char detail[256];              /* of the last error */
     struct single_handouts {
         uint64_t connection, attachment; /* of the last */
         struct id128 run;                /* of the last */
