@@ -183,6 +183,14 @@ static void overdue_tell(struct session *session, const struct pawl_target *targ
                     hindrance.because[0] != '\0' ? ": " : "; it continues", hindrance.says.text);
 }
 
+/* After a start, no error of the wait may report that nothing changed. */
+static enum exit_code failure_print(struct session *session, enum pawl_error error,
+                                    const char *hint, bool has_started)
+{
+    return error_print_outcome(session->arguments, error, session->diag.text, hint,
+                               has_started ? "accepted" : "none");
+}
+
 /* No end was heard of. The run goes on all the same. */
 static enum exit_code unheard_print(struct session *session, const struct pawl_target *target,
                                     enum pawl_error error, bool has_started)
@@ -193,9 +201,8 @@ static enum exit_code unheard_print(struct session *session, const struct pawl_t
         overdue_tell(session, target, has_started);
     snprintf(hint, sizeof hint, "pawl wf result %s keeps waiting; pawl wf show prints its state",
              id);
-    return error_print_outcome(session->arguments, error, session->diag.text,
-                               has_started || error == PAWL_E_TIMEOUT ? hint : NULL,
-                               has_started ? "accepted" : "none");
+    return failure_print(session, error, has_started || error == PAWL_E_TIMEOUT ? hint : NULL,
+                         has_started);
 }
 
 static enum exit_code ending_print(struct session *session, const struct pawl_target *target,
@@ -204,12 +211,12 @@ static enum exit_code ending_print(struct session *session, const struct pawl_ta
     enum exit_code code = EXIT_OK;
     session->diag = ending->diag;
     if (ending->error == PAWL_E_WORKFLOW_FAILED)
-        code = session_fail(session, ending->error,
-                            "pawl wf show and pawl wf history print the details");
+        code = failure_print(session, ending->error,
+                             "pawl wf show and pawl wf history print the details", has_started);
     else if (ending->error == PAWL_E_WAITS_FOR_PERSON)
-        code =
-            session_fail(session, ending->error,
-                         "pawl incident ls lists the cause; resolve it with pawl incident resolve");
+        code = failure_print(
+            session, ending->error,
+            "pawl incident ls lists the cause; resolve it with pawl incident resolve", has_started);
     else if (ending->error != PAWL_OK)
         return unheard_print(session, target, ending->error, has_started);
     if (ending->json != NULL) {
@@ -228,7 +235,7 @@ enum exit_code result_await(struct session *session, const struct pawl_target *t
     enum pawl_error error =
         pawl_result_async(session->pawl, target, ending_take, &ending, &session->diag);
     if (error != PAWL_OK)
-        return session_fail(session, error, NULL);
+        return failure_print(session, error, NULL, has_started);
     for (uint32_t ms = FIRST_LOOK_MS; !ending_wait(&ending, ms); ms = LOOK_MS)
         look(session, target, &told);
     enum exit_code code = ending_print(session, target, &ending, has_started);

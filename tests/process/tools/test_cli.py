@@ -369,6 +369,19 @@ def case_long_history(test):
                and 'workflow-completed' in rows[-1], rows[:3])
 
 
+def case_a_start_that_waits_is_accepted_although_its_run_fails(test):
+    test.cluster(1).form()
+    fail = "{ raise: { error: { type: 'https://example.com/no', status: 400 } } }"
+    pause = f'{{ try: [ {{ a: {fail} }} ], catch: {{ errors: {{ with: {{ status: 500 }} }} }}, ' \
+            'metadata: { pawl: { onFault: pause } } }'
+    for name, task, code in (('fails', fail, 7), ('pauses', pause, 8)):
+        test.pawl_ok('def', 'deploy', _flow(test, name, task))
+        started = test.pawl('-o', 'json', 'wf', 'start', name, '--id', name, '--wait')
+        assert (started.code, json.loads(started.err)['outcome']) == (code, 'accepted')
+        asked = test.pawl('-o', 'json', 'wf', 'result', name)
+        assert (asked.code, json.loads(asked.err)['outcome']) == (code, 'none')
+
+
 def case_waiting_in_vain(test):
     test.cluster(1).form()
     test.pawl_ok('def', 'deploy', _flow(test, 'lost', '{ call: nobody.serves }'))
