@@ -1,9 +1,10 @@
 """The files that `pawl cluster prepare` of a release wrote still form and repair a cluster."""
 
 import shutil
+from pathlib import Path
 
 import pytest
-from cluster import wait_until
+from cluster import Failed, wait_until
 from gateway import Gateway
 from releases import WITH_GATEWAY
 from scenario import ask
@@ -40,8 +41,7 @@ def _formed(cluster):
     return found
 
 
-def test_files_form_a_new_cluster(test, today, release):
-    cluster = _prepare(test, release, 1)
+def _form_and_use(test, today, cluster):
     today.use(test)
     cluster.nodes[0].pawld = today.pawld
     _formed(cluster.start())
@@ -52,6 +52,22 @@ def test_files_form_a_new_cluster(test, today, release):
     connection = {'PAWL_CONNECTION': test.path('secrets', 'gateway.pawl')}
     gateway = Gateway(test, *options, environment=connection).start()
     assert gateway.get('/v1/namespaces/shop/workflows').status == 200
+
+
+def test_files_form_a_new_cluster(test, today, release):
+    _form_and_use(test, today, _prepare(test, release, 1))
+
+
+@pytest.mark.parametrize(
+    ('before', 'after', 'expected'),
+    [('"members"', '"nodes"', 'ended with'), ('shop/read', 'shop/start', 'PAWL_FORBIDDEN')],
+)
+def test_check_detects_a_changed_file(test, today, release, before, after, expected):
+    cluster = _prepare(test, release, 1)
+    path = Path(test.path('secrets', 'formation.json'))
+    path.write_text(path.read_text().replace(before, after))
+    with pytest.raises((Failed, RuntimeError), match=expected):
+        _form_and_use(test, today, cluster)
 
 
 @pytest.mark.slow

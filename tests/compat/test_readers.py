@@ -194,6 +194,10 @@ def _wait_for_records(kafka, topic, count):
     return wait_until(f'{count} records in {topic}', look, every_s=0.2)
 
 
+def _reports(test):
+    return [row['workflowId'] for row in ask(test, "wf ls 'definition = report'")['instances']]
+
+
 @pytest.mark.kafka
 def test_kafka_bridge_neither_repeats_nor_skips(test, today, release):
     node = _released_node(test, release)
@@ -214,7 +218,7 @@ def test_kafka_bridge_neither_repeats_nor_skips(test, today, release):
     kafka.produce('orders', [{'value': 2}])
     bridge.start()
     wait_until('the offsets', lambda: kafka.committed('shop', 'orders') == [3], every_s=0.3)
-    runs = [row['workflowId'] for row in ask(test, "wf ls 'definition = report'")['instances']]
+    runs = _reports(test)
     assert runs[1:] == ['between', first['key']]
     records = _wait_for_records(kafka, 'results', 3)
     assert [record['key'] for record in records] == runs[::-1]
@@ -225,3 +229,12 @@ def test_kafka_bridge_neither_repeats_nor_skips(test, today, release):
     assert first['headers'].keys() <= records[-1]['headers'].keys()
     assert first['headers']['ce_type'] == records[-1]['headers']['ce_type']
     _wait_for_metrics(bridge, metrics)
+
+    # The checks can fail: under another name, the bridge finds no cursor and derives other IDs.
+    bridge.stop()
+    bridge.head = 'name: other\nnamespace: shop\n'
+    for topic in ('other.cursor', 'other.dead-letters'):
+        kafka.create(topic, 1)
+    bridge.start()
+    wait_until('both records to start again', lambda: len(_reports(test)) == 5, every_s=0.3)
+    assert [record['key'] for record in _wait_for_records(kafka, 'results', 6)[3:6]] == runs[::-1]

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import drivers
 import pytest
+from cluster import Failed
 from gateway import Gateway
 from releases import GO_DRIVER, ROOT, WITH_GATEWAY
 
@@ -111,6 +112,21 @@ def test_released_program_works_with_todays_gateway(test, monkeypatch, release, 
     _use_client(client)
     _use_worker(test, sdk, client)
     assert sdk.client(PAWL_TOKEN='wrong').error('show', workflowId='any').code == 'UNAUTHENTICATED'
+
+
+@pytest.mark.parametrize(('language', 'folder'), [('python', 'src'), ('typescript', 'dist')])
+def test_check_detects_a_removed_route(test, monkeypatch, language, folder):
+    """The released SDK is changed to call a route that the gateway does not have."""
+    released, tree = WITH_GATEWAY[0].build(), Path(test.path('tree'))
+    for path in ('tests/sdk/drivers', f'sdk/{language}'):
+        shutil.copytree(released / path, tree / path,
+                        ignore=shutil.ignore_patterns('node_modules', '__pycache__'))
+    for path in (tree / 'sdk' / language / folder).rglob('*.*'):
+        path.write_text(path.read_text().replace('}/why', '}/removed'))
+    client = _released_sdk(test, monkeypatch, tree, language).client()
+    client.call('deploy', source=(released / 'tests/sdk/definitions/listen.yaml').read_text())
+    with pytest.raises(Failed, match=r'^why .*NOT_FOUND'):
+        _use_client(client)
 
 
 @pytest.mark.parametrize('language', ['python', 'typescript', 'go'])
