@@ -87,6 +87,21 @@ def case_only_unused_versions_are_deleted(test):
     assert 'a.work' not in limit()
 
 
+def case_a_withdrawn_caller_keeps_no_version(test):
+    test.cluster(1).form()
+    for version in ('1.0.0', '1.1.0'):
+        deploy(test, 'job', DONE % version, version, pawl='{runBy: [other]}')
+        deploy(test, 'foreign', f'do: [{child("job", version)}]', version, namespace='other')
+    assert_kept(test, 'job@1.0.0', "namespace 'other' runs it")
+    deploy(test, 'job', DONE % 'private', '2.0.0')
+    test.pawl_ok('def', 'delete', 'job@1.0.0')
+
+    start = ('wf', 'start', 'foreign', '--wait')
+    assert 'runBy' in test.pawl(*start, namespace='other').err
+    test.pawl_ok('def', 'delete', 'job@2.0.0')  # the permission of 1.1.0 applies again
+    assert '1.1.0' in test.pawl_ok(*start, namespace='other').out
+
+
 def case_every_node_runs_the_text_that_was_deployed_last(test):
     cluster = test.cluster(3).form()
     for text in ('old', 'new'):

@@ -120,13 +120,31 @@ static enum pawl_error text_keep(struct scan *scan, struct bytes text, struct by
     return kept_out->size == text.size ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
-static enum pawl_error version_get(struct scan *scan, struct definition_row *row_out)
+static enum pawl_error version_get(struct scan *scan, struct bytes version,
+                                   struct definition_row *row_out)
 {
     const struct undeploy *target = scan->target;
     return changes_get_row(
         &scan->query->rows, TABLE_DEFINITION,
-        key_definition(scan->query->arena, target->namespace_name, target->name, target->version),
+        key_definition(scan->query->arena, target->namespace_name, target->name, version),
         &schema_definition_row, row_out);
+}
+
+/* As for the start of a child, both the version and the latest one must allow the namespace. */
+static enum pawl_error may_run(struct scan *scan, struct bytes namespace_name, bool *may_out)
+{
+    const struct undeploy *target = scan->target;
+    struct definition_row row;
+    struct bytes latest;
+    TRY(version_get(scan, target->version, &row));
+    *may_out = document_is_run_by(row.value, namespace_name);
+    if (!*may_out)
+        return PAWL_OK;
+    TRY(changes_get(&scan->query->rows, TABLE_LATEST,
+                    key_name(scan->query->arena, target->namespace_name, target->name), &latest));
+    TRY(version_get(scan, latest, &row));
+    *may_out = document_is_run_by(row.value, namespace_name);
+    return PAWL_OK;
 }
 
 /* Another namespace counts only if it may run the version. Otherwise any tenant could keep the
@@ -134,15 +152,15 @@ static enum pawl_error version_get(struct scan *scan, struct definition_row *row
 static enum pawl_error caller_note(struct scan *scan, const struct definition *caller,
                                    struct bytes *use_out)
 {
-    struct definition_row row;
     struct pawl_diag use;
+    bool is_allowed;
     if (bytes_equal(caller->namespace_name, scan->target->namespace_name)) {
         (void)diag_fail(&use, PAWL_OK, "version %.*s of '%.*s' runs it; delete that version first",
                         TEXT_OF(caller->version), TEXT_OF(caller->name));
         return text_keep(scan, bytes_string(use.text), use_out);
     }
-    TRY(version_get(scan, &row));
-    if (!document_is_run_by(row.value, caller->namespace_name))
+    TRY(may_run(scan, caller->namespace_name, &is_allowed));
+    if (!is_allowed)
         return PAWL_OK;
     (void)diag_fail(&use, PAWL_OK,
                     "a definition in namespace '%.*s' runs it; delete that definition first",
@@ -249,7 +267,7 @@ enum pawl_error query_version_uses(struct query *query, struct bytes body, struc
     struct definition_row row;
     struct scan scan = {.query = query, .target = &target};
     TRY(codec_decode(&schema_undeploy, body, query->arena, &target, query->diag));
-    enum pawl_error error = version_get(&scan, &row);
+    enum pawl_error error = version_get(&scan, target.version, &row);
     if (error == PAWL_E_NOT_FOUND) { /* the decision reports that, or repeats its answer */
         target.stage = UNDEPLOY_SCANNED;
         error = PAWL_OK;
