@@ -105,12 +105,14 @@ struct head {
     bool has_conflict;
 };
 
-/* Returns whether the value differs from that of an earlier line. */
+/* Returns whether the value differs from that of an earlier line, ignoring case. */
 static bool single_note(struct bytes *first, struct bytes value, char end)
 {
     const struct bytes earlier = *first;
     *first = text_trim(text_split(&value, end));
-    return earlier.size > 0 && !bytes_equal(earlier, *first);
+    return earlier.size > 0 &&
+           (earlier.size != first->size ||
+            strncasecmp((const char *)earlier.data, (const char *)first->data, earlier.size) != 0);
 }
 
 static void header_note(void *user, const char *name, const char *value)

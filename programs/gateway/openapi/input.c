@@ -171,6 +171,17 @@ static enum pawl_error json_body_read(const struct shape *shape, struct bytes te
                      why.column, why.text);
 }
 
+/* Returns whether Content-Encoding lists anything but identity. */
+static bool is_encoded(const char *header)
+{
+    for (struct bytes rest = bytes_string(header); rest.size > 0;) {
+        const struct bytes coding = text_trim(text_split(&rest, ','));
+        if (coding.size > 0 && !word_is(coding, "identity"))
+            return true;
+    }
+    return false;
+}
+
 static enum pawl_error body_read(const struct operation *operation, const struct message *message,
                                  struct arena *arena, struct input *input, struct pawl_diag *diag)
 {
@@ -183,7 +194,7 @@ static enum pawl_error body_read(const struct operation *operation, const struct
                    ? PAWL_OK
                    : diag_fail(diag, PAWL_E_INVALID, "this operation takes no body");
     const char *encoding = message->header(message->user, "Content-Encoding");
-    if (encoding != NULL && encoding[0] != '\0' && !word_is(bytes_string(encoding), "identity")) {
+    if (is_encoded(encoding)) {
         input->status = UNSUPPORTED_MEDIA_TYPE;
         return diag_fail(diag, PAWL_E_UNSUPPORTED, "send the body without Content-Encoding");
     }
