@@ -146,7 +146,7 @@ export class Caller {
       if (!/^[ -~]+$/.test(key)) throw invalid('an idempotency key must be printable ASCII');
     }
     const isTimed = isStart && key?.startsWith(TIMED_KEY_PREFIX);
-    const query = isTimed ? { ...options.query, timedKey: true } : options.query;
+    const query = isTimed ? Object.assign({}, options.query, { timedKey: true }) : options.query;
     const target = (path.startsWith('/') ? path : this.#base + path) + queryText(query);
     if (!/^[A-Z]+$/.test(method) || !/^[!-~]+$/.test(target)) {
       throw invalid('the method must be in upper case, and the path must be percent-encoded');
@@ -156,7 +156,7 @@ export class Caller {
 
   #attempt(call: Prepared, extra: HeaderMap, token: string, leftMs: number): Attempt {
     const { route, options, target: path, body, key } = call;
-    const headers: HeaderMap = { ...extra, Authorization: `Bearer ${token}` };
+    const headers: HeaderMap = Object.assign({}, extra, { Authorization: `Bearer ${token}` });
     if (key !== undefined) headers['Idempotency-Key'] = key;
     if (body) headers['Content-Type'] = options.yaml ? 'application/yaml' : 'application/json';
     let waitMs = 0;
