@@ -215,7 +215,8 @@ static const char *collected(void)
 static const char *compensated(void)
 {
     static char text[200];
-    int size = text[0] = 0;
+    int size = 0;
+    text[0] = '\0';
     for (size_t i = 0; i < world.handout_count; i++)
         if (bytes_equal(world.handouts[i].handout.type, BYTES_LITERAL("undo")))
             size += snprintf(text + size, sizeof text - (size_t)size, "%d ",
