@@ -77,9 +77,10 @@ def test_execute(client, deploy):
     with pytest.raises(WorkflowFailed) as failure:
         client.execute("fail")
     assert failure.value.problem["type"] == "https://example.com/no"
-    with pytest.raises(PawlError, match="TIMEOUT: workflow 'slow' is still waiting"):
+    with pytest.raises(PawlError, match="TIMEOUT: workflow 'slow' is still waiting") as timeout:
         client.execute("wait", id="slow", timeout=1.05)
     assert operations[-1] == "result"
+    assert failure.value.outcome == timeout.value.outcome == "accepted"
     with pytest.raises(TypeError, match="on_conflikt"):
         client.execute("copy", on_conflikt="fail")
 

@@ -180,7 +180,7 @@ class AsyncClient:
         """Start a workflow and wait for its output, in one request if it finishes soon.
 
         Takes the options of `start`, and `type` and `timeout` as `result` does. After the timeout,
-        the workflow continues.
+        the workflow continues. An error after the start has the outcome `"accepted"`.
         """
         deadline = _deadline(timeout)
         wait = _WAIT if timeout is None else int(min(max(timeout, 0), _WAIT))
@@ -188,7 +188,11 @@ class AsyncClient:
         if answer["status"] == "completed" and "output" in answer:
             return convert(answer["output"], type, "output")
         workflow = AsyncWorkflow(self, answer["workflowId"], answer["run"])
-        return convert(await workflow._wait(deadline, timeout, False), type, "output")
+        try:
+            return convert(await workflow._wait(deadline, timeout, False), type, "output")
+        except PawlError as error:
+            error.outcome = "accepted"
+            raise
 
     def workflow(self, id: str, *, run: str | None = None) -> "AsyncWorkflow":
         """Return a handle for the newest run of a workflow, or for `run`. Sends no request."""

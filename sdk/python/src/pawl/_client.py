@@ -179,7 +179,7 @@ class Client:
         """Start a workflow and wait for its output, in one request if it finishes soon.
 
         Takes the options of `start`, and `type` and `timeout` as `result` does. After the timeout,
-        the workflow continues.
+        the workflow continues. An error after the start has the outcome `"accepted"`.
         """
         deadline = _deadline(timeout)
         wait = _WAIT if timeout is None else int(min(max(timeout, 0), _WAIT))
@@ -187,7 +187,11 @@ class Client:
         if answer["status"] == "completed" and "output" in answer:
             return convert(answer["output"], type, "output")
         workflow = Workflow(self, answer["workflowId"], answer["run"])
-        return convert(workflow._wait(deadline, timeout, False), type, "output")
+        try:
+            return convert(workflow._wait(deadline, timeout, False), type, "output")
+        except PawlError as error:
+            error.outcome = "accepted"
+            raise
 
     def workflow(self, id: str, *, run: str | None = None) -> "Workflow":
         """Return a handle for the newest run of a workflow, or for `run`. Sends no request."""
