@@ -99,7 +99,8 @@ func (s *session) serve(ctx context.Context) (next string, rejection *Error) {
 			s.notePoll(nil)
 		} else {
 			pause := s.pauseAfter(&s.polls, failure)
-			mayBeRotated := failure.Code == "UNAUTHENTICATED" && s.gateways.tokens.source != nil
+			isDenied := failure.Code == "UNAUTHENTICATED" || failure.Code == "FORBIDDEN"
+			mayBeRotated := isDenied && s.gateways.tokens.source != nil
 			if (isFinal(failure) && !mayBeRotated) || (s.polls.isUntrusted() && state == WorkerStarting) {
 				return "", failure
 			}
@@ -161,11 +162,11 @@ func (s *session) finish(serving context.Context, isRejected bool) {
 	untilStopped, cancel := context.WithCancel(serving)
 	defer cancel()
 	go func() { <-s.open.Done(); cancel() }()
-	s.await(untilStopped, func() bool { return len(s.held) == 0 })
-	isIdle := func() bool { return s.running == 0 }
-	s.awaitFor(s.open, s.options.DrainTimeout, isIdle)
+	isReported := func() bool { return len(s.held) == 0 }
+	s.await(untilStopped, isReported)
+	s.awaitFor(s.open, s.options.DrainTimeout, isReported)
 	s.cancelAll()
-	s.awaitFor(s.values, cancelGrace, isIdle)
+	s.awaitFor(s.values, cancelGrace, func() bool { return s.running == 0 })
 	s.awaitFor(s.open, flushTimeout, func() bool { return len(s.held) == s.running })
 	isRejected = s.open.Err() != nil
 	s.close()

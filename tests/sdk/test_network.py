@@ -99,6 +99,27 @@ def test_a_worker_outlasts_foreign_responses_and_keeps_its_results(test, sdk):
     assert worker.is_running()
 
 
+def test_a_drain_delivers_its_results_after_an_outage(test, sdk):
+    client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
+    client.deploy_task('hold', call='hold', metadata={'pawl': {'atMostOnce': True}})
+    worker = sdk.worker(PAWL_URL=proxy.url)
+    client.start('hold', 'held', {'until': test.path('go')})
+    fence = sdk.wait_begin('held')['fence']
+    # Longer than the time that the last reports have after a drain has timed out.
+    proxy.plan = script('reports', Canned(503, 'reloading', (('Retry-After', '4'),)))
+    worker.terminate()
+    test.write('go', '')
+    assert worker.wait() == 0
+    assert client.result('held') == {'fence': fence}
+
+    proxy.plan = script('reports', then=Canned(502, 'Bad Gateway'))
+    worker = sdk.worker(drain_ms=100, PAWL_URL=proxy.url)
+    client.start('hold', 'stuck', {'until': test.path('go')})
+    sdk.wait_begin('stuck')
+    worker.terminate()
+    assert worker.wait() == 0
+
+
 @pytest.mark.parametrize('outage_s', [1, pytest.param(25, marks=pytest.mark.integration)])
 def test_result_waits_through_an_outage_and_a_short_timeout(test, sdk, outage_s):
     direct, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])

@@ -95,6 +95,7 @@ def test_health(test, sdk):
 
 def test_a_worker_follows_its_token_file(test, sdk):
     tokens = {name: token_of(test, name, 'admin') for name in ('first', 'second', 'third')}
+    tokens['reader'] = token_of(test, 'reader', 'read')
     client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     path, states = replace(test, 'token', f'\ufeff{tokens["first"]}\r\n'), test.write('states', '')
     worker = sdk.worker(PAWL_URL=proxy.url, PAWL_TOKEN='', PAWL_TOKEN_FILE=path,
@@ -122,10 +123,12 @@ def test_a_worker_follows_its_token_file(test, sdk):
     assert client.result('before') == {'fence': fence}
     wait_request('leave', 'first')
 
-    # Neither a revoked token nor an empty file stops the worker.
+    # Neither a revoked token, nor an empty file, nor a missing permission stops the worker.
     replace(test, 'token', '')
     test.pawl_ok('auth', 'delete', 'second')
     wait_state(states, 'reconnecting')
+    replace(test, 'token', tokens['reader'])
+    wait_request('poll', 'reader')
     replace(test, 'token', tokens['third'])
     wait_state(states, 'serving')
     sdk.wait_cancelled(revoked)

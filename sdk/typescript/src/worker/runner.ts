@@ -99,6 +99,7 @@ export class Runner {
   #isReadingToken = false;
   #isSourceFailing = false;
   #hasServed = false;
+  #isDelivering = false;
   #pollError: PawlError | undefined;
 
   constructor(options: RunnerOptions, handlers: ReadonlyMap<string, Handler>, logger: Logger) {
@@ -152,6 +153,7 @@ export class Runner {
       this.#timer = setTimeout(() => {
         this.#leave();
       }, CANCEL_GRACE_MS);
+      this.#advance();
     }, timeoutMs);
     this.#advance();
   }
@@ -216,6 +218,8 @@ export class Runner {
         return this.#warn(message.message);
       case 'rejected':
         return this.#finish(received(message.error));
+      case 'delivered':
+        return this.#leave();
       case 'left':
         return this.#finish();
     }
@@ -256,7 +260,17 @@ export class Runner {
       if (unwanted) this.#end(next.assigned.fence, { outcome: 'returned', members: '' });
       else void this.#execute(next.assigned);
     }
-    if (this.#state !== 'serving' && this.#running.size === 0) this.#leave();
+    if (this.#state === 'serving' || this.#running.size > 0) return;
+    if (this.#state === 'draining' && this.#token !== undefined) this.#deliver();
+    else this.#leave();
+  }
+
+  /** Gives the last reports the rest of the drain, so that an outage does not lose their results. */
+  #deliver(): void {
+    if (this.#isDelivering) return;
+    this.#isDelivering = true;
+    this.#flush();
+    this.#send({ kind: 'deliver' });
   }
 
   async #execute(assigned: AssignedStep): Promise<void> {

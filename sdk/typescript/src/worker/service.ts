@@ -15,6 +15,8 @@ import { codesOf, sleep } from '../platform.js';
 import { type Polled, Session, type SessionOptions } from './session.js';
 import type { Ending } from './step.js';
 
+const DELIVERY_CHECK_MS = 10;
+
 export interface ServiceOptions extends SessionOptions, Pick<ConnectionOptions, 'tls' | 'agent'> {
   urls: string[];
   token: string;
@@ -26,6 +28,7 @@ export type ToService =
   | { kind: 'ended'; endings: [fence: string, ending: Ending][] }
   | { kind: 'token'; token: string }
   | { kind: 'drain' }
+  | { kind: 'deliver' }
   | { kind: 'leave'; running: string[] };
 
 /** A `PawlError` in a form that can pass between threads. */
@@ -37,7 +40,7 @@ export interface SentError extends PawlErrorDetails {
 export type FromService =
   | ({ kind: 'polled' } & Polled)
   | { kind: 'revoked'; revoked: string[] }
-  | { kind: 'rotated' | 'left' }
+  | { kind: 'rotated' | 'delivered' | 'left' }
   | { kind: 'warning'; message: string }
   | { kind: 'unanswered' | 'rejected'; error: SentError };
 
@@ -81,6 +84,8 @@ class Service {
     } else if (message.kind === 'drain') {
       this.#isDraining = true;
       this.#interrupt.abort(); // so that the cluster learns of the drain immediately
+    } else if (message.kind === 'deliver') {
+      void this.#awaitDelivery();
     } else {
       const leaves = [this.#current, ...this.#retired].map((each) => each.leave(message.running));
       void Promise.all(leaves).then(() => this.#post({ kind: 'left' }));
@@ -109,7 +114,8 @@ class Service {
         if (signal.aborted || !this.#current.isOpen) continue;
         if (!(error instanceof PawlError)) throw error;
         const pauseMs = this.#current.limitPause(retries.pauseAfter(error));
-        const mayBeRotated = error.code === 'UNAUTHENTICATED' && this.#options.canRotate;
+        const isDenied = error.code === 'UNAUTHENTICATED' || error.code === 'FORBIDDEN';
+        const mayBeRotated = isDenied && this.#options.canRotate;
         if ((isFinal(error) && !mayBeRotated) || (retries.isUntrusted && !hasServed)) {
           return this.#post({ kind: 'rejected', error: sent(error) });
         }
@@ -120,6 +126,13 @@ class Service {
         await sleep(pauseMs, signal);
       }
     }
+  }
+
+  async #awaitDelivery(): Promise<void> {
+    for (const session of [this.#current, ...this.#retired]) {
+      while (session.isOpen && session.holdsSteps) await sleep(DELIVERY_CHECK_MS, session.closed);
+    }
+    this.#post({ kind: 'delivered' });
   }
 
   #slots(): number {
