@@ -140,6 +140,41 @@ def test_the_detail_of_a_failure_is_bounded():
     assert "Caused by" not in problem(cyclic)["detail"]
 
 
+def test_an_application_that_cancels_its_tasks(client, deploy, monkeypatch):
+    deploy("work")
+    worker, attempts = Worker(), []
+
+    async def main():
+        tasks = asyncio.Queue()
+
+        @worker.step("work")
+        async def work(step):
+            attempts.append(step.attempt)
+            tasks.put_nowait(asyncio.current_task())
+            await asyncio.Event().wait()
+
+        async def cancel_the_handler():
+            task = await tasks.get()
+            task.cancel()
+            await asyncio.wait([task])
+
+        monkeypatch.setattr("pawl._handlers._STOP_DELAY_MAX", 3600)
+        async with AsyncClient() as own:
+            async with worker:
+                workflow = await own.start("work")
+                await cancel_the_handler()
+            assert (await workflow.show())["status"] != "faulted"
+
+            monkeypatch.setattr("pawl._handlers._STOP_DELAY_MAX", 0)
+            async with worker:
+                await cancel_the_handler()
+                with pytest.raises(WorkflowFailed, match="CancelledError"):
+                    await workflow.result()
+
+    asyncio.run(main())
+    assert attempts == [1, 1]
+
+
 def test_a_worker_on_the_applications_loop(client, deploy):
     deploy("work")
     worker, rejected = Worker(), Worker(token="wrong")

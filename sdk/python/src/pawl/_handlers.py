@@ -19,6 +19,8 @@ from pawl._problems import problem
 from pawl._step import Step
 from pawl._values import convert
 
+_STOP_DELAY_MAX = 5.0
+
 
 def _input_type(function: Callable[..., Any]) -> Any:
     """Return X if the function's parameter is annotated as `Step[X]`."""
@@ -87,6 +89,12 @@ def _failed(job: Job, error: BaseException) -> bytes | None:
         return job.encode_report("failed", error=problem(error))
     except Exception as cause:
         return invalid_result(job, f"is a malformed {type(error).__name__}: {cause}")
+
+
+def _fail_cancelled(job: Job, error: BaseException) -> None:
+    """Fail a step whose task was cancelled, unless the worker is stopping and hands it over."""
+    if not job.held.is_draining and job.held.reclaim(job):
+        job.held.finish(job, _failed(job, error))
 
 
 class Executor:
@@ -179,7 +187,13 @@ class Executor:
                     output = await around_async(self._middleware, job.step, handler.call)
                     report = _completed(job, output)
                 except BaseException as error:
-                    if task.cancelling() and job.held.is_draining and not job.step.cancelled:
+                    is_external = task.cancelling() and not job.step.cancelled
+                    if is_external and job.held.is_draining:
                         job.step._cancellation.set()  # The application is closing its loop.
+                    elif is_external and isinstance(error, asyncio.CancelledError):
+                        # An application that cancels all of its tasks stops the worker next.
+                        job.held.finish(job, None)
+                        task.get_loop().call_later(_STOP_DELAY_MAX, _fail_cancelled, job, error)
+                        return
                     report = _failed(job, error)
                 job.held.finish(job, report)

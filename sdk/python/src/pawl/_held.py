@@ -140,6 +140,13 @@ class HeldSteps:
                 self._reports.append(job)
                 self._has_reports.notify()
 
+    def reclaim(self, job: Job) -> bool:
+        """Return whether an abandoned step is still held. If so, `finish` must follow again."""
+        with self._lock:
+            if not job.is_revoked:
+                job.state = State.RUNNING
+            return not job.is_revoked
+
     def take_reports(self) -> list[Job]:
         """Wait for reports and return as many as one request can carry; none after `close`."""
         with self._lock:
