@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatBytes, formatDuration, formatRelative, taskName } from './format';
+import { formatBytes, formatDuration, formatRelative, taskName, taskSelector } from './format';
 
 test.each([
   [0, '0ms'],
@@ -24,3 +24,9 @@ test('sizes use binary units', () => {
 });
 
 test('a task name is unescaped', () => expect(taskName('/do/0/a~1b~01')).toBe('a/b~1'));
+
+test('a selector names the item of each loop', () => {
+  expect(taskSelector({ task: '/do/0/pay', items: [0, 3] })).toBe('/do/0/pay[0][3]');
+  expect(taskSelector({ task: '/do/0/pay' })).toBe('/do/0/pay');
+  expect(taskSelector({ items: [3] })).toBeUndefined();
+});

@@ -65,3 +65,8 @@ export function taskName(pointer: string): string {
     .replaceAll('~1', '/')
     .replaceAll('~0', '~');
 }
+
+/** Returns the task of a wait as a command selects it, with its loop items: /do/0/pay[3]. */
+export function taskSelector(wait: { task?: string; items?: number[] }): string | undefined {
+  return wait.task && wait.task + (wait.items ?? []).map((index) => `[${index}]`).join('');
+}

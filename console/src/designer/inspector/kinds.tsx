@@ -256,6 +256,29 @@ function ForForm({ task: { path } }: FormProps) {
         type="expression"
         placeholder="Always"
       />
+      <div className="field-pair">
+        <ValueField
+          label="Items at a time"
+          base={path}
+          path={['metadata', 'pawl', 'concurrency']}
+          type="number"
+          placeholder="Sequential"
+        />
+        <ValueField
+          label="Failures to tolerate"
+          base={path}
+          path={['metadata', 'pawl', 'tolerate']}
+          type="number"
+          placeholder="0"
+        />
+      </div>
+      <ValueField
+        label="Collect"
+        base={path}
+        path={['metadata', 'pawl', 'collect']}
+        type="expression"
+        hint="The results of each item. $error is set if the item failed."
+      />
     </>
   );
 }

@@ -6,7 +6,7 @@ import { isOutage } from '../../api/queries';
 import { buildGraph } from '../../diagram/graph';
 import { ActionDialog } from '../../forms/ActionDialog';
 import { JsonField } from '../../forms/JsonField';
-import { capitalize, taskName } from '../../lib/format';
+import { capitalize, taskName, taskSelector } from '../../lib/format';
 import { useDebounced } from '../../lib/hooks';
 import { parseJson, stringifyJson, tryParseJson } from '../../lib/json';
 import { Checkbox, Field, Loading, Notice, Select, toast } from '../../ui';
@@ -130,7 +130,11 @@ export function ControlDialog({
   task,
   onClose,
 }: ControlDialogProps) {
-  const { workflow, current } = opened;
+  const { workflow, waits } = opened;
+  const hasItems = waits.some(({ items }) => items);
+  const current = hasItems
+    ? [...new Set(waits.flatMap((wait) => taskSelector(wait) ?? []))]
+    : opened.current;
   const { label, effect, done, danger, stops } = OPERATIONS[operation];
   const [isSet, isMove, isMigrate] = [
     operation === 'set',
@@ -138,7 +142,7 @@ export function ControlDialog({
     operation === 'migrate',
   ];
   const hasBranches = current.length > 1;
-  const choosesTask = isSet ? hasBranches : operation in TASK_HINTS;
+  const choosesTask = isSet ? hasBranches || hasItems : operation in TASK_HINTS;
   // Naming a failed at-most-once step is the consent to run it again, so the user has to do that.
   const initialTask = operation === 'skip' && !hasBranches ? current[0] : task;
   const [form, setForm] = useState<Form>({

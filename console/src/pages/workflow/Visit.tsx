@@ -1,6 +1,6 @@
 /** Binds a dialog to the task visit that it was opened for. */
 
-import { taskName } from '../../lib/format';
+import { taskName, taskSelector } from '../../lib/format';
 import { Facts, Notice, Time } from '../../ui';
 import type { RunState } from './live';
 
@@ -8,7 +8,7 @@ const namesOf = (tasks: readonly string[]) => [...new Set(tasks.map(taskName))].
 
 /** Returns the visit of `task`, or of the whole run, and whether the run has left it by now. */
 export function visitOf(opened: RunState, live: RunState, task?: string) {
-  const wait = opened.waits.find((each) => each.visit && each.task === task);
+  const wait = opened.waits.find((each) => each.visit && taskSelector(each) === task);
   const visit = wait?.visit ?? opened.visit;
   const isStale = visit !== undefined && ![live, ...live.waits].some((at) => at.visit === visit);
   const waits = wait ? [wait] : opened.waits.filter((each) => each.task);

@@ -1,6 +1,6 @@
 import { Link } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
-import { capitalize, taskName } from '../../lib/format';
+import { capitalize, taskName, taskSelector } from '../../lib/format';
 import { pageLink, workflowLink } from '../../shell/links';
 import { useDenial } from '../../shell/session';
 import { Button, Notice, type Tone } from '../../ui';
@@ -75,7 +75,7 @@ export function Why({ workflow, waits, onOperation, onSignal }: WhyProps) {
             icon={OPERATIONS[operation].icon}
             variant={operation === 'retry' || operation === 'resume' ? 'primary' : 'default'}
             disabledReason={controlDenial}
-            onClick={() => onOperation(operation, wait.task)}
+            onClick={() => onOperation(operation, taskSelector(wait))}
           >
             {OPERATIONS[operation].label}
           </Button>
