@@ -1,4 +1,4 @@
-"""A concurrent loop on a real node: a restart in the middle, and the repair of single items."""
+"""Concurrent loops: a restart in the middle, the repair of single items, and outer retries."""
 from cluster import wait_until
 
 DEFINITION = """
@@ -43,3 +43,53 @@ def case_items_are_repaired_one_by_one(test):
     assert 'skip (task /do/0/bill/do/0/charge[6])' in failure['says']
     test.pawl_ok('wf', 'skip', 'w', '--task', '/do/0/bill/do/0/charge[6]', '--result', '{"n": 6}')
     assert test.pawl_ok('wf', 'result', 'w').json == [0, 'one', 'two', 'three', 4, 5, 6, 7]
+
+
+RETRIED = """
+document: { dsl: '1.0.3', namespace: default, name: retried, version: '1.0.0' }
+do:
+  - all:
+      try:
+        - bill:
+            for: { in: '[0, 1]' }
+            timeout: { after: PT1M }
+            metadata: { pawl: { concurrency: 2, tolerate: 1, collect: '$item' } }
+            do:
+              - charge: { call: charge, metadata: { pawl: { compensate: { call: refund } } } }
+              - ship: { call: ship, with: { item: '${ $item }' } }
+              - done: { call: pawl.commit }
+      catch:
+        retry: { delay: PT1S, limit: { attempt: { count: 2 } } }
+        do: [ { undo: { call: pawl.compensate } }, { sorry: { set: { failed: true } } } ]
+"""
+INTERRUPTIONS = """
+definition: retried.yaml
+steps: { charge: { output: 1 } }
+scenarios:
+  the refund has finished:
+    steps:
+      ship: &both
+        - { with: { item: 0 }, error: runtime, after: PT1S }
+        - { with: { item: 1 }, error: runtime, after: PT3S }
+        - { output: 1, times: 2 }
+    expect: { output: [0, 1], undone: [refund] }
+  another item interrupts the refund:
+    steps: { ship: *both, refund: { after: PT5S } }
+    expect: { output: { failed: true }, undone: [refund, refund] }
+  a timeout interrupts the refund of the first item:
+    steps:
+      ship: [{ with: { item: 0 }, error: runtime }, { output: 1, times: 3 }]
+      refund: { after: PT2M }
+    expect: { output: { failed: true }, undone: [refund] }
+  a timeout interrupts the refund of a later item:
+    steps:
+      ship: [{ with: { item: 1 }, error: runtime }, { output: 1, times: 3 }]
+      refund: { after: PT2M }
+    expect: { output: { failed: true }, undone: [refund] }
+"""
+
+
+def case_item_is_not_repeated_after_an_interrupted_compensation(test):
+    test.write('retried.yaml', RETRIED)
+    outcome = test.pawl('def', 'test', test.write('retried.test.yaml', INTERRUPTIONS))
+    assert outcome.code == 0 and '4 scenarios, 0 failed' in outcome.out + outcome.err, outcome

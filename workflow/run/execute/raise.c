@@ -16,6 +16,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/item.h"
 #include "workflow/run/state/value.h"
 
 /* Told once, where it happened. */
@@ -41,13 +42,23 @@ static enum pawl_error uncaught(struct decide *decide, struct run *run, struct t
     return wf_compensate_begin(decide, run, token, run->definition->tasks[0], RUN_FAULTED);
 }
 
+/* Whether the failure of the frame at `depth` ends a whole item while it compensates. No policy may
+ * retry that: the item would repeat its work under new keys, and the old work would remain. */
+static bool ends_item_compensation(const struct run *run, const struct token *token, uint32_t depth)
+{
+    const uint32_t loop = token->row.undoing.is_on ? wf_item_depth(run, token) : 0;
+    return loop != 0 && loop >= depth;
+}
+
 /* The innermost task has failed, and whoever else is inside ends with it. */
 static enum pawl_error others_fail(struct decide *decide, struct run *run, struct token *token)
 {
     for (const struct token *other = run->tokens; other != NULL; other = other->next) {
         const struct step_row *step = &other->row.awaited;
-        if (other == token || wf_frames_shared(token, other) < token->frame_count ||
-            !step->is_at_most_once || !step_was_out(step))
+        if (other == token || wf_frames_shared(token, other) < token->frame_count)
+            continue;
+        decide->fault.is_final |= ends_item_compensation(run, other, token->frame_count - 1);
+        if (!step->is_at_most_once || !step_was_out(step))
             continue;
         decide->fault.is_final = true;
         decide->fault.step = other->row.step;
@@ -140,6 +151,7 @@ enum pawl_error wf_fault_interrupt(struct decide *decide, struct run *run, struc
     TRY(inner_error_recall(decide, run, token, is_inside ? depth + 1 : depth));
     struct fault timeout = decide->fault;
     TRY(step_blame(decide, run, token, &timeout));
+    timeout.is_final |= ends_item_compensation(run, token, depth);
     enum pawl_error error = wf_token_interrupt(decide, run, token);
     if (error ==
         PAWL_E_EXPRESSION) { /* noting how to undo the step has failed, which is told instead */
