@@ -86,6 +86,7 @@ def use_service(test, words, address, logged):
             return response.status, json.load(response)
 
     wait_until('the worker to serve', lambda: call('GET', '/ready') == (200, 'serving'))
+    assert call('GET', '/greetings/Lin')[0] == 404
     assert call('PUT', '/greetings/Lin')[0] == 202
     assert call('GET', '/greetings/Lin') == (200, {'said': 'hello Lin'})
     assert logged in service.log()

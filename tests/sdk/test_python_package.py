@@ -66,6 +66,7 @@ def use_service(test, source, settings):
             return response.status, json.load(response)
 
     wait_until('the worker to serve', lambda: call('GET', '/ready') == (200, 'serving'))
+    assert call('GET', '/greetings/Lin')[0] == 404
     assert call('PUT', '/greetings/Lin')[0] == 202
     assert call('GET', '/greetings/Lin') == (200, {'said': 'hello Lin'})
     assert "Lin greet returned {'greeting': 'hello Lin'}" in service.log()
