@@ -8,7 +8,7 @@ import threading
 import httpx
 import pytest
 
-from pawl import AsyncClient, Client, PawlError, Worker
+from pawl import AsyncClient, Client, PawlError, Worker, WorkflowFailed
 from pawl._proxies import proxy_for
 
 OK = b"HTTP/1.1 200 OK\r\nPawl-Api: 1\r\nConnection: close\r\n"
@@ -83,6 +83,22 @@ def test_an_accepted_request_keeps_its_outcome(server, post):
     with pytest.raises(PawlError) as failure:
         post(server.url)
     assert (failure.value.outcome, len(server.paths)) == ("accepted", 1)
+
+
+@pytest.mark.parametrize("kind", [Client, AsyncClient])
+def test_a_failed_run_from_a_gateway_of_release_0_2_0(kind):
+    problem = {"code": "WORKFLOW_FAILED", "outcome": "none", "retryable": False}
+    transport = httpx.MockTransport(lambda request: httpx.Response(424, json=problem))
+    own = (httpx.Client if kind is Client else httpx.AsyncClient)(transport=transport)
+    client = kind("http://127.0.0.1:1", token="t", http_client=own)
+
+    def outcome(call):
+        with pytest.raises(WorkflowFailed) as failure:
+            asyncio.run(call()) if kind is AsyncClient else call()
+        return failure.value.outcome
+
+    assert outcome(lambda: client.execute("work")) == "accepted"
+    assert outcome(client.workflow("one").result) == "none"
 
 
 def test_tls(server, post, tmp_path):
