@@ -72,6 +72,9 @@ def test_health(test, sdk):
     states, rejected = test.write('states', ''), test.write('rejected', '')
     worker = sdk.worker(PAWL_URL=proxy.url, DRIVER_STATES=states)
     unknown, client = sdk.worker(PAWL_TOKEN='wrong', DRIVER_STATES=rejected), sdk.client()
+    unstarted = test.write('unstarted', '')
+    missing = sdk.worker(PAWL_TOKEN='', PAWL_TOKEN_FILE=test.path('absent'),
+                         DRIVER_STATES=unstarted)
     wait_until('two polls', lambda: proxy.seen('poll')[1:])
     wait_state(states, 'starting')
     assert json.loads(proxy.seen('poll')[0].body)['waitMs'] == 0
@@ -88,9 +91,10 @@ def test_health(test, sdk):
     worker.terminate()
     wait_state(states, 'draining')
     test.write('go', '')
-    assert (worker.wait(), unknown.wait()) == (0, 1)
+    assert (worker.wait(), unknown.wait(), missing.wait()) == (0, 1, 1)
     wait_state(states, 'stopped')
     wait_state(rejected, 'failed')
+    wait_state(unstarted, 'failed')
 
 
 def test_a_worker_follows_its_token_file(test, sdk):

@@ -2,6 +2,7 @@
 import asyncio
 import contextvars
 import logging
+import os
 import signal
 
 import pytest
@@ -173,6 +174,21 @@ def test_an_application_that_cancels_its_tasks(client, deploy, monkeypatch):
 
     asyncio.run(main())
     assert attempts == [1, 1]
+
+
+def test_a_worker_that_cannot_start(client, monkeypatch, tmp_path, wait_until):
+    token, worker = os.environ["PAWL_TOKEN"], Worker()
+    worker.step("work")(lambda step: None)
+    monkeypatch.delenv("PAWL_TOKEN")
+    monkeypatch.setenv("PAWL_TOKEN_FILE", str(tmp_path / "token"))
+    with pytest.raises(ValueError, match="PAWL_TOKEN_FILE") as failure:
+        worker.run()
+    assert (worker.state, worker.error) == ("failed", failure.value)
+
+    (tmp_path / "token").write_text(token)
+    with worker:
+        wait_until(lambda: worker.state != "starting")
+        assert (worker.state, worker.error) == ("serving", None)
 
 
 def test_a_worker_on_the_applications_loop(client, deploy):

@@ -224,17 +224,20 @@ class Worker:
         self._handlers: dict[str, Handler] = {}
         self._middleware: list[Middleware[Step[Any]]] = []
         self._run: _Run | None = None
+        self._start_error: Exception | None = None
         self._is_stop_pending = False
 
     @property
     def state(self) -> State:
         """What the worker is doing. It is ready only while it is `"serving"`."""
+        if self._start_error:
+            return "failed"
         return self._run.state if self._run else "stopped"
 
     @property
     def error(self) -> Exception | None:
         """Why the worker has failed, or why it cannot poll."""
-        return self._run.error if self._run else None
+        return self._start_error or (self._run.error if self._run else None)
 
     def use(self, middleware: _Middleware) -> _Middleware:
         """Run a generator function around every handler. The first one added is the outermost.
@@ -333,11 +336,16 @@ class Worker:
             self.stop()
 
     def _start(self, loop: asyncio.AbstractEventLoop | None) -> _Run:
-        if not self._handlers:
-            raise ValueError("the worker has no handlers; register one with @worker.step(TYPE)")
         if self._is_running():
             raise RuntimeError("the worker is already running")
-        self._run = _Run(self, loop)
+        try:
+            if not self._handlers:
+                raise ValueError("the worker has no handlers; register one with @worker.step(TYPE)")
+            self._run = _Run(self, loop)
+        except Exception as error:
+            self._start_error = error
+            raise
+        self._start_error = None
         if self._is_stop_pending:
             self.stop()
         return self._run
