@@ -23,7 +23,7 @@ type Feed struct {
 	unread             []api.FeedEvent
 	pageStart, pageEnd string
 	knownGap           string
-	started            bool
+	started, hasMore   bool
 }
 
 // Events returns the event feed of the namespace. It does not contact a gateway.
@@ -51,9 +51,13 @@ func (f *Feed) Cursor() string {
 // unread events may have been deleted, and "FEED_RESTORED" if the cluster was restored from a
 // backup. Call it again to continue after any error.
 func (f *Feed) Next(ctx context.Context) (api.FeedEvent, error) {
+	var pace pacer
 	for len(f.unread) == 0 {
 		if err := f.fetch(ctx); err != nil {
 			return api.FeedEvent{}, err
+		}
+		if len(f.unread) == 0 && !f.hasMore {
+			pace.pause(ctx)
 		}
 	}
 	event := f.unread[0]
@@ -76,7 +80,7 @@ func (f *Feed) fetch(ctx context.Context) error {
 		return err
 	}
 	f.unread, f.pageStart, f.pageEnd = page.Events, after, page.Next
-	f.knownGap, f.started = page.MissingUpToIndex, true
+	f.knownGap, f.started, f.hasMore = page.MissingUpToIndex, true, page.HasMore
 	if page.RestoredToIndex != "" {
 		message := "the cluster was restored to log index " + page.RestoredToIndex
 		return &Error{Code: "FEED_RESTORED", Message: message, Outcome: OutcomeNone}

@@ -41,6 +41,19 @@ func (r *retries) isOutage() bool { return r.failures >= r.gateways }
 // isUntrusted reports whether no gateway has a trusted certificate.
 func (r *retries) isUntrusted() bool { return r.untrusted >= r.gateways }
 
+// pacer spaces out waits that return early without news, as behind a proxy that removes Prefer.
+type pacer struct {
+	interval time.Duration
+	earliest time.Time
+}
+
+// pause returns immediately the first time, after a full wait, and when ctx is done.
+func (p *pacer) pause(ctx context.Context) {
+	sleep(ctx, time.Until(p.earliest))
+	p.interval = shorter(longer(2*p.interval, 50*time.Millisecond), time.Second)
+	p.earliest = time.Now().Add(p.interval)
+}
+
 func shorter(a, b time.Duration) time.Duration {
 	if a < b {
 		return a

@@ -55,6 +55,7 @@ func Result[Output any](ctx context.Context, w *Workflow) (output Output, err er
 	if w.WaitThroughIncidents {
 		request.query = queryOf("waitThroughIncidents", "true")
 	}
+	var pace pacer
 	for {
 		result, err := do[api.WorkflowResult](ctx, w.client, request)
 		if err != nil {
@@ -65,6 +66,7 @@ func Result[Output any](ctx context.Context, w *Workflow) (output Output, err er
 		}
 		// Once the run is known, wait for that run.
 		request.path = "runs/" + segment(result.Run) + "/result"
+		pace.pause(ctx)
 	}
 }
 

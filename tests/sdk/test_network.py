@@ -138,6 +138,35 @@ def test_result_waits_through_an_outage_and_a_short_timeout(test, sdk, outage_s)
     assert 'Bad Gateway' in client.log() or 'Gateway Timeout' in client.log()
 
 
+def test_waits_that_return_early_do_not_spin(test, sdk):
+    direct, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
+    direct.deploy_task('listen', listen={'to': {'one': {'with': {'type': 'go'}}}})
+
+    def remove_prefer(request):
+        request.headers.pop('Prefer', None)
+        return 'pass'
+    proxy.plan = remove_prefer
+    client = sdk.client(PAWL_URL=proxy.url)
+    direct.start('listen', 'open')
+    results = pair(client, 'result', workflowId='open')
+    feeds = pair(client, 'events', types=['workflow-completed'], count=1)
+    for route in ('result', 'events'):
+        # One of the two commands has sent at least seven of these requests.
+        seen = wait_until(f'13 requests for {route}', lambda route=route: (
+            len(requests := proxy.seen(route)) >= 13 and requests))
+        assert seen[12].time - seen[0].time > 0.05 + 0.1 + 0.2 + 0.4, f'{route} spins'
+    direct.call('signal', workflowId='open', type='go', dataJson='1')
+    for result, feed in zip(results, feeds, strict=True):
+        assert json.loads(result.value()['outputJson']) == [1]
+        assert [event['workflowId'] for event in feed.value()['events']] == ['open']
+
+    # With pauses, these empty pages would take longer than a command may.
+    page = {'events': [], 'next': '0', 'hasMore': True, 'missingUpToIndex': None,
+            'restoredToIndex': None}
+    proxy.plan = script('events', *[Canned(200, json.dumps(page))] * 150)
+    assert client.call('events', types=['workflow-completed'], count=1)['events']
+
+
 def test_dead_connections_cost_one_timeout(test, sdk):
     proxy = Proxy(test, [sdk.environment['PAWL_URL']], lambda request: 'delay-response')
     client, search = sdk.client(6000, PAWL_URL=proxy.url), {'query': '', 'pageSize': 1}

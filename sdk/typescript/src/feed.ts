@@ -1,6 +1,7 @@
 import { isFeedPage } from './answers.js';
 import { type Caller, type ReadOptions, WAIT_S } from './caller.js';
 import { PawlError } from './errors.js';
+import { Pacer } from './pacer.js';
 import type { Schemas } from './types.js';
 
 const EVENTS = { operation: 'events', method: 'GET', isAnswer: isFeedPage };
@@ -40,7 +41,16 @@ export class Feed implements AsyncIterable<Schemas['FeedEvent']> {
     for (;;) {
       const event = this.#unread.pop();
       if (event) yield event;
-      else await this.#fetch();
+      else await this.#refill();
+    }
+  }
+
+  async #refill(): Promise<void> {
+    let pacer: Pacer | undefined;
+    for (;;) {
+      await this.#fetch();
+      if (this.#unread.length > 0 || this.#page?.hasMore) return;
+      await (pacer ??= new Pacer()).pause(this.#options.signal);
     }
   }
 

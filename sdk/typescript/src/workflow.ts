@@ -1,6 +1,7 @@
 import { isReceipt, isWorkflow } from './answers.js';
 import { type Caller, type ReadOptions, type Route, WAIT_S, type WriteOptions } from './caller.js';
 import { segment } from './connection.js';
+import { Pacer } from './pacer.js';
 import type { Schemas } from './types.js';
 
 export interface ResultOptions extends ReadOptions {
@@ -52,6 +53,7 @@ export class WorkflowHandle<Output = unknown> {
    */
   async result({ signal, waitThroughIncidents }: ResultOptions = {}): Promise<Output> {
     const call = { signal, query: { waitThroughIncidents }, waitS: WAIT_S, persistent: true };
+    let pacer: Pacer | undefined;
     // Once the run is known, wait for that run.
     for (let path = this.#path; ;) {
       const answer: Schemas['WorkflowResult'] = await this.#caller.call(
@@ -61,6 +63,7 @@ export class WorkflowHandle<Output = unknown> {
       );
       if (answer.status === 'completed') return answer.output as Output;
       path = `runs/${answer.run}`;
+      await (pacer ??= new Pacer()).pause(signal);
     }
   }
 

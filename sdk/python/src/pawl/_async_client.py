@@ -20,7 +20,7 @@ from pawl._errors import FeedGap, PawlError
 from pawl._gateways import Gateways, Request, Settings, segment
 from pawl._middleware import Call, Middleware, around_async, check
 from pawl._responses import Form, having
-from pawl._retries import TIMED_KEY_PREFIX, Retries, is_transient, timed_key
+from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
 from pawl._transport import AsyncTransport
 from pawl._values import convert, encode
 
@@ -389,6 +389,7 @@ class AsyncWorkflow:
 
     async def _wait(self, deadline: float, timeout: float | None, is_patient: bool) -> Any:
         path, query = self._path, {"waitThroughIncidents": is_patient or None}
+        pacer: Pacer | None = None
         while True:
             remaining = deadline - time.monotonic()
             try:
@@ -406,8 +407,10 @@ class AsyncWorkflow:
             if remaining <= 0:
                 detail = f"workflow {self.id!r} is still {answer['status']} after {timeout} s"
                 raise PawlError(detail, code="TIMEOUT", retryable=True)
-            if remaining < 1:  # The gateway waits for whole seconds only.
-                await asyncio.sleep(min(remaining, 0.1))
+            pacer = pacer or Pacer()
+            # The gateway waits for whole seconds only.
+            pause = 0.1 if remaining < 1 else pacer.pause()
+            await asyncio.sleep(max(min(pause, deadline - time.monotonic()), 0))
             path = f"runs/{answer['run']}"
 
     async def show(self) -> api.Workflow:
@@ -554,11 +557,15 @@ class AsyncEventFeed:
         return self
 
     async def __anext__(self) -> api.FeedEvent:
+        pacer: Pacer | None = None
         while not self._events:
-            await self._fetch()
+            if not await self._fetch():
+                pacer = pacer or Pacer()
+                await asyncio.sleep(pacer.pause())
         return self._events.popleft()
 
-    async def _fetch(self) -> None:
+    async def _fetch(self) -> bool:
+        """Read a page. Return whether it has events, or the next page is already available."""
         after = self._page_end
         # "now" must become a cursor before a wait; a retry of the wait would move it.
         page = await self._client._request(
@@ -574,3 +581,4 @@ class AsyncEventFeed:
         if after is not None and self._known_gap not in (None, known):
             detail = f"events up to log index {self._known_gap} may have been deleted"
             raise FeedGap(detail, code="FEED_MISSING", response=page)
+        return bool(self._events or page.get("hasMore"))

@@ -19,7 +19,7 @@ from pawl._errors import FeedGap, PawlError
 from pawl._gateways import Gateways, Request, Settings, segment
 from pawl._middleware import Call, Middleware, around, check
 from pawl._responses import Form, having
-from pawl._retries import TIMED_KEY_PREFIX, Retries, is_transient, timed_key
+from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
 from pawl._transport import Transport
 from pawl._values import convert, encode
 
@@ -386,6 +386,7 @@ class Workflow:
 
     def _wait(self, deadline: float, timeout: float | None, is_patient: bool) -> Any:
         path, query = self._path, {"waitThroughIncidents": is_patient or None}
+        pacer: Pacer | None = None
         while True:
             remaining = deadline - time.monotonic()
             try:
@@ -403,8 +404,10 @@ class Workflow:
             if remaining <= 0:
                 detail = f"workflow {self.id!r} is still {answer['status']} after {timeout} s"
                 raise PawlError(detail, code="TIMEOUT", retryable=True)
-            if remaining < 1:  # The gateway waits for whole seconds only.
-                time.sleep(min(remaining, 0.1))
+            pacer = pacer or Pacer()
+            # The gateway waits for whole seconds only.
+            pause = 0.1 if remaining < 1 else pacer.pause()
+            time.sleep(max(min(pause, deadline - time.monotonic()), 0))
             path = f"runs/{answer['run']}"
 
     def show(self) -> api.Workflow:
@@ -551,11 +554,15 @@ class EventFeed:
         return self
 
     def __next__(self) -> api.FeedEvent:
+        pacer: Pacer | None = None
         while not self._events:
-            self._fetch()
+            if not self._fetch():
+                pacer = pacer or Pacer()
+                time.sleep(pacer.pause())
         return self._events.popleft()
 
-    def _fetch(self) -> None:
+    def _fetch(self) -> bool:
+        """Read a page. Return whether it has events, or the next page is already available."""
         after = self._page_end
         # "now" must become a cursor before a wait; a retry of the wait would move it.
         page = self._client._request(
@@ -571,3 +578,4 @@ class EventFeed:
         if after is not None and self._known_gap not in (None, known):
             detail = f"events up to log index {self._known_gap} may have been deleted"
             raise FeedGap(detail, code="FEED_MISSING", response=page)
+        return bool(self._events or page.get("hasMore"))

@@ -53,6 +53,21 @@ class Backoff:
         self.failures, self._retry_after = 0, 0.0
 
 
+class Pacer:
+    """Spaces out waits that return early without news, as behind a proxy that removes `Prefer`."""
+
+    _interval = 0.0
+    _earliest = 0.0
+
+    def pause(self) -> float:
+        """Return the seconds until the next request: 0 the first time, and after a full wait."""
+        now = time.monotonic()
+        pause = max(self._earliest - now, 0)
+        self._interval = min(max(2 * self._interval, 0.05), 1.0)
+        self._earliest = now + pause + self._interval
+        return pause
+
+
 class Retries:
     """The attempts of one call. The server may hold each of them for `request.wait` seconds.
 
