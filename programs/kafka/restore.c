@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "proto/base/limits.h"
 #include "runtime/clock.h"
 
 enum { ASK_MS = 1000, KAFKA_TIMEOUT_MS = 5000, LOG_MS = 30000 };
@@ -128,9 +129,47 @@ static void partition_adopt(struct partition *partition)
     partition->phase = PHASE_UNVERIFIED;
 }
 
-/* `end.index` is negative if this cluster has no part of that one's log. */
-static void partition_trace(struct partition *partition, struct log_position end)
+/* Returns how long pawl keeps the request ID of every record of the topic. */
+static uint64_t horizon_of(const struct in_topic *topic, uint64_t dedup_ms)
 {
+    uint64_t horizon_ms = REQUEST_HORIZON_MS;
+    for (size_t i = 0; i < topic->rule_count && dedup_ms != 0; i++) {
+        const struct in_rule *rule = &topic->rules[i];
+        const uint64_t kept_ms = (rule->ttl_ms != 0 ? rule->ttl_ms : EVENT_KEPT_MS) + dedup_ms;
+        if (rule->action == ACTION_EVENT && kept_ms < horizon_ms)
+            horizon_ms = kept_ms;
+    }
+    return horizon_ms;
+}
+
+/* Returns false if the partitions have to try again. */
+static bool dedup_read(struct restore_watch *watch)
+{
+    struct pawl_answer *answer = NULL;
+    struct pawl_diag diag = {.text = ""};
+    const enum pawl_error error = pawl_quotas(
+        watch->blocking, watch->delivery->bridge->options.namespace_name, &answer, &diag);
+    struct bytes quota = {NULL, 0};
+    int64_t dedup_ms = 0;
+    if (error == PAWL_OK) {
+        struct node_elements quotas = node_elements_of(member_of(page_of(answer), "quotas"));
+        (void)node_element_next(&quotas, &quota);
+    }
+    const bool is_set = quota.size > 0 && value_integer(member_of(quota, "dedupMs"), &dedup_ms) &&
+                        ((uint64_t)dedup_ms != EVENT_ID_KEPT_MS ||
+                         value_map_is_true(quota, BYTES_LITERAL("isDedupSet")));
+    watch->dedup_ms = is_set ? (uint64_t)dedup_ms : 0;
+    pawl_answer_free(answer);
+    if (error == PAWL_OK || error == PAWL_E_FORBIDDEN) /* the feed needs the same permission */
+        return true;
+    pause_log(watch, "read the namespace's quota", diag.text);
+    return false;
+}
+
+/* `end.index` is negative if this cluster has no part of that one's log. */
+static void partition_trace(struct partition *partition, struct log_position end, uint64_t dedup_ms)
+{
+    const uint64_t horizon_ms = horizon_of(partition->topic, dedup_ms);
     partition->is_restored |= end.index >= 0;
     partition->candidate_count =
         checkpoints_until(&partition->checkpoints, partition->candidate_count, end);
@@ -141,12 +180,17 @@ static void partition_trace(struct partition *partition, struct log_position end
     if (last == NULL && !partition->is_restored) {
         partition_adopt(partition);
     } else if (last != NULL && (last->offset >= partition->taken_offset ||
-                                checkpoint_is_repeatable(last, now_s()))) {
+                                checkpoint_is_repeatable(last, now_s(), horizon_ms))) {
         partition_rewind(partition, *last);
     } else {
         partition_abandon(
-            partition, "pawl was restored from a backup that is too old for an automatic rewind; "
-                       "stop the bridge, and reset the offsets of its consumer group");
+            partition,
+            horizon_ms < REQUEST_HORIZON_MS
+                ? "pawl was restored from a backup, and with the namespace's dedup setting a "
+                  "rewind could publish events twice; stop the bridge, and reset the offsets of "
+                  "its consumer group"
+                : "pawl was restored from a backup that is too old for an automatic rewind; "
+                  "stop the bridge, and reset the offsets of its consumer group");
     }
 }
 
@@ -171,7 +215,7 @@ static void end_answered(struct pawl_answer *answer, void *user)
         else if (!is_known)
             at->phase = PHASE_UNVERIFIED;
         else if (id128_equal(candidate_of(at)->position.cluster, end.cluster))
-            partition_trace(at, end);
+            partition_trace(at, end, watch->dedup_ms);
     }
 }
 
@@ -268,12 +312,23 @@ static void feed_ask(struct restore_watch *watch, const char *after, pawl_answer
         pawl_events_async(watch->delivery->pawl, &events, answered, watch, NULL) == PAWL_OK;
 }
 
+static void tracing_postpone(struct restore_watch *watch)
+{
+    for (struct partition *at = watch->partitions->first; at != NULL; at = at->link.next)
+        if (at->phase == PHASE_TRACING)
+            at->phase = PHASE_UNVERIFIED;
+}
+
 static void question_ask(struct restore_watch *watch, uint64_t now_ms)
 {
     char cursor[64], cluster[37];
     for (struct partition *at = watch->partitions->first; at != NULL; at = at->link.next) {
         if (at->phase != PHASE_TRACING)
             continue;
+        if (!dedup_read(watch)) {
+            tracing_postpone(watch);
+            return;
+        }
         watch->former = candidate_of(at)->position.cluster;
         id128_format(watch->former, cluster);
         snprintf(cursor, sizeof cursor, "%lld-%s", (long long)INT64_MAX, cluster);

@@ -18,6 +18,7 @@ struct restore_watch {
     struct pawl *blocking; /* a handle that is not on the inbound loop */
     struct id128 former;   /* the cluster whose end is being asked for */
     int64_t index;         /* of a position whose cluster is still to be read; 0: none */
+    uint64_t dedup_ms;     /* the namespace's setting, as read for that question; 0: none */
     bool is_asking;
     bool is_feed_forbidden;  /* so the watch can notice a restore, but cannot rewind */
     uint64_t ask_ms;         /* the position is not read before this time */
@@ -26,7 +27,7 @@ struct restore_watch {
 };
 
 /* Takes the next step. Blocks while Kafka answers for a new or rewound partition, and while a node
- * reports its status. */
+ * reports its status or a quota. */
 void restore_watch_advance(struct restore_watch *watch, uint64_t now_ms);
 
 #endif

@@ -54,8 +54,11 @@ static void the_newest_ones_cover_a_day_and_fit_into_the_metadata(void **state)
     assert_int_equal(list.count, 25);
     assert_int_equal(list.at[0].offset, INT64_MAX - 24);
     assert_int_equal(checkpoints_newest(&list)->offset, INT64_MAX);
-    assert_true(checkpoint_is_repeatable(&(struct checkpoint){.time_s = 0}, 82800));
-    assert_false(checkpoint_is_repeatable(&(struct checkpoint){.time_s = 0}, 82801));
+    const struct checkpoint first = {.time_s = 0};
+    assert_true(checkpoint_is_repeatable(&first, 82800, 86400000));
+    assert_false(checkpoint_is_repeatable(&first, 82801, 86400000));
+    assert_true(checkpoint_is_repeatable(&first, 450, 900000));
+    assert_false(checkpoint_is_repeatable(&first, 451, 900000));
 }
 
 static void a_former_cluster_keeps_its_last_one(void **state)

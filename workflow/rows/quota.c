@@ -97,7 +97,9 @@ static void most_pack(struct buffer *out, const char *key, uint64_t most)
 void quota_pack(struct buffer *out, struct bytes namespace_name, const struct quota_row *row,
                 const struct events_row *kept)
 {
-    pack_map(out, 14);
+    /* Any other value of dedupMs shows that `dedup` is set. */
+    const bool is_set_to_default = row->rule.dedup_us == EVENT_ID_KEPT_MS * 1000;
+    pack_map(out, 14 + is_set_to_default);
     pack_pair_string(out, "namespace", namespace_name);
     pack_pair_unsigned(out, "open", (uint64_t)row->used.open_count);
     most_pack(out, "openMax", row->rule.open_count);
@@ -111,6 +113,10 @@ void quota_pack(struct buffer *out, struct bytes namespace_name, const struct qu
     pack_pair_unsigned(out, "eventBytesMax", quota_event_budget(&row->rule));
     pack_pair_unsigned(out, "dedupMs",
                        row->rule.dedup_us != 0 ? row->rule.dedup_us / 1000 : EVENT_ID_KEPT_MS);
+    if (is_set_to_default) {
+        pack_text(out, "isDedupSet");
+        pack_bool(out, true);
+    }
     pack_pair_unsigned(out, "missed", row->missed_count);
     pack_text(out, "isCounted");
     pack_bool(out, quota_is_counted(row));

@@ -2,8 +2,6 @@
 
 #include <stdio.h>
 
-#include "proto/base/limits.h"
-
 #define FORMAT "pawl1"
 
 /* The margin is for the difference between the clocks, and for the time that a repetition takes. */
@@ -84,9 +82,12 @@ size_t checkpoints_until(const struct checkpoints *checkpoints, size_t count,
     return count;
 }
 
-bool checkpoint_is_repeatable(const struct checkpoint *checkpoint, int64_t now_s)
+bool checkpoint_is_repeatable(const struct checkpoint *checkpoint, int64_t now_s,
+                              uint64_t horizon_ms)
 {
-    return now_s - checkpoint->time_s <= (int64_t)(REQUEST_HORIZON_MS / 1000) - MARGIN_S;
+    const int64_t horizon_s = (int64_t)(horizon_ms / 1000);
+    const int64_t margin_s = horizon_s / 2 < MARGIN_S ? horizon_s / 2 : MARGIN_S;
+    return now_s - checkpoint->time_s <= horizon_s - margin_s;
 }
 
 void checkpoints_format(const struct checkpoints *checkpoints,

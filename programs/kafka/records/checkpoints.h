@@ -41,8 +41,10 @@ const struct checkpoint *checkpoints_newest(const struct checkpoints *checkpoint
 /* Returns how many of the first `count` remain without the last ones that follow `end`. */
 size_t checkpoints_until(const struct checkpoints *checkpoints, size_t count,
                          struct log_position end);
-/* Returns true if pawl still knows the request IDs of the records from the checkpoint on. */
-bool checkpoint_is_repeatable(const struct checkpoint *checkpoint, int64_t now_s);
+/* Returns true if pawl still knows the request IDs of the records from the checkpoint on, given
+ * that it keeps each one for `horizon_ms`. */
+bool checkpoint_is_repeatable(const struct checkpoint *checkpoint, int64_t now_s,
+                              uint64_t horizon_ms);
 
 void checkpoints_format(const struct checkpoints *checkpoints,
                         char text_out[CHECKPOINTS_TEXT_BYTES]);

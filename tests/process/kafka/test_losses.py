@@ -1,6 +1,7 @@
 """pawl kafka where records could be lost or stay unread: early signals, a full mailbox, a restore,
 the topic's retention and a batch that cannot be decoded (P21)."""
 import re
+import time
 
 import pytest
 
@@ -133,6 +134,30 @@ def test_a_restore_repeats_the_records_that_the_backup_is_missing(test, is_real)
     bridge.start().wait_not_ready('of old is stopped')
     expect(2, 3, 4, 5)
     assert kafka.committed('shop', 'old') == [5] and kafka.consume('shop.dead-letters') == []
+
+
+@pytest.mark.parametrize('quota, stopped', [('open=100', 0), ('dedup=5m', 2), ('dedup=1h', 2)])
+def test_a_restore_does_not_repeat_events_whose_ids_have_expired(test, quota, stopped):
+    node = test.cluster(1).form().nodes[0]
+    topics = ('usual', 'brief', 'lasting', 'starts')
+    kafka = kafka_start(test, False, dict.fromkeys((*topics, 'shop.dead-letters'), 1))
+    deploy(test, 'plain', PLAIN)
+    shop(test, 'quota', 'set', quota)
+    cursor = shop(test, 'events', '--after', 'now')['next']
+    test.pawl_ok('backup', 'create', test.path('backup'))
+    restore(test, node, 'backup')
+    for topic in topics:
+        kafka.produce(topic, orders(topic))
+        kafka.commit('shop', topic, 1, f'pawl1 {cursor},0,{int(time.time()) - 3 * 3600}')
+    bridge = Bridge(test, kafka, f"""in: [ {{ topic: usual, event: {{ type: a }} }},
+        {{ topic: brief, if: .rare, event: {{ type: a, ttl: 10m }} }},
+        {{ topic: brief, event: {{ type: a, ttl: 12h }} }},
+        {{ topic: lasting, event: {{ type: a, ttl: 12h }} }}, {START % 'starts'} ]""").start()
+    bridge.wait_metric('records_total', len(topics) - stopped)
+    bridge.wait_metric('partition_stopped', stopped)
+    assert bridge.metric('rewinds_total') == len(topics) - stopped
+    if stopped:
+        bridge.wait_not_ready('a rewind could publish events twice')
 
 
 def test_without_the_permission_read_a_restore_stops_the_partition(test):
