@@ -42,20 +42,21 @@ export async function andReload<T>(run: string, change: Promise<T>): Promise<T> 
   return result;
 }
 
+/** Reads the visit first: with a visit that is newer than the data, a stale form would pass. */
+export async function readRun(path: RunPath, signal?: AbortSignal): Promise<RunState> {
+  const why = await api.get('/v1/namespaces/{namespace}/runs/{run}/why', { path, signal });
+  const workflow = await api.get('/v1/namespaces/{namespace}/runs/{run}', { path, signal });
+  // The run may have finished between the two answers.
+  const { waits, visit } = canChange(workflow.status) ? why : { waits: [], visit: undefined };
+  const tasks = waits.flatMap(({ task }) => task ?? []);
+  const current = [...new Set(tasks.length ? tasks : positionsOf(workflow))];
+  return { workflow, waits, visit, current };
+}
+
 export function useRun(path: RunPath) {
   return useQuery({
     queryKey: stateKey(path.run),
-    async queryFn({ signal }): Promise<RunState> {
-      const [workflow, why] = await Promise.all([
-        api.get('/v1/namespaces/{namespace}/runs/{run}', { path, signal }),
-        api.get('/v1/namespaces/{namespace}/runs/{run}/why', { path, signal }),
-      ]);
-      // The run may have finished between the two answers.
-      const { waits, visit } = canChange(workflow.status) ? why : { waits: [], visit: undefined };
-      const tasks = waits.flatMap(({ task }) => task ?? []);
-      const current = [...new Set(tasks.length ? tasks : positionsOf(workflow))];
-      return { workflow, waits, visit, current };
-    },
+    queryFn: ({ signal }) => readRun(path, signal),
     refetchInterval: (query) => refetchInterval(pollMs(query.state.data?.workflow.status))(query),
   });
 }
