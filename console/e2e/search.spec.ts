@@ -46,11 +46,13 @@ do: [{ rest: { wait: P1D } }]
     definition: 'idle',
     attributes: { region: 'north "1"' },
   });
+  await cluster.api('POST', '/v1/namespaces/bulk/workflows/idle-1/pause', {});
   await submit(page, 'Cancel 30 workflows');
   await expect(page.getByRole('heading', { name: /Cancel\s+Completed/ })).toBeVisible();
-  await expect(page.getByRole('progressbar')).toHaveAttribute('value', '30');
+  await expect(page.getByRole('progressbar')).toHaveAttribute('value', '29');
   const count = (q: string) =>
     cluster.api('GET', `/v1/namespaces/bulk/workflow-count?q=${encodeURIComponent(q)}`);
-  expect(await count('status = cancelled')).toMatchObject({ count: 30 });
+  expect(await count('status = cancelled')).toMatchObject({ count: 29 });
+  expect(await count('status = paused')).toMatchObject({ count: 1 });
   expect(await count('status = waiting and region = south')).toMatchObject({ count: 30 });
 });

@@ -150,6 +150,21 @@ def count_repaired_runs(api):
     assert task_figures(api, 'wide')['1.0.0', '/do/0/all/fork/branches/0/left'] == (2, 0, 0, 1)
 
 
+def approve_in_bulk(api):
+    deploy(api, 'bulk', [{'manager': LISTEN}, {'director': LISTEN}, {'pay': {'call': 'pay'}}])
+    moved, stayed = api.start('bulk', 'moved'), api.start('bulk', 'stayed')
+    query = f'definition = bulk and @changed <= {api.listEvents(after="now")["next"]}'
+    assert api.countWorkflows(q=query)['count'] == 2
+    api.signalRun(DECIDED, run=moved)
+    batch = api.startBatch({'operation': 'signal', 'query': query, 'event': DECIDED})['batchId']
+    wait_until('the batch', lambda: api.getBatch(batchId=batch)['state'] == 'completed')
+    assert api.getBatch(batchId=batch)['applied'] == 1
+    assert 'director' in visits(api, moved) and 'director' in visits(api, stayed)
+    assert api.countWorkflows(q=query)['count'] == 0
+    for value in ('now', '7', '2026-12-31', '9' * 20 + '-a'):
+        assert 'cursor' in api.countWorkflows(q=f'@changed <= {value}', status=400)['detail']
+
+
 def count_and_stop_a_backfill(api):
     deploy(api, 'tick', [{'tick': {'call': 'tick'}}], schedule={'cron': '* * * * *'})
     api.pauseSchedule(name='tick')
@@ -177,14 +192,14 @@ def count_and_stop_a_backfill(api):
     assert (stopped['paused'], stopped['backfilledTo'], backfill()) == (False, None, None)
     records = [(record['operation'], record['detail'])
                for record in api.listAuditRecords()['records'][:2]]
-    assert records == [('schedule-backfill-stopped', 'tick'),
-                       ('schedule-backfilled', f'tick from {year["from"]} until {year["until"]}')]
+    assert records == [('schedule-backfill-stopped', 'tick'), ('schedule-backfilled', 'tick')]
 
 
 def test_repairs(test):
     test.cluster(1).form()
     api = Api(Gateway(test, *Stats(test).start().gateway_options).start())
     answer_two_approvals(api)
+    approve_in_bulk(api)
     change_what_a_visit_covers(api)
     collect_events_and_pause(api)
     let_another_branch_advance(api)

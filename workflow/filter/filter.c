@@ -104,6 +104,8 @@ static bool comparison_is_so(const struct filter *filter, const struct filtered 
         return moment_is_so(filter, row->ended_us);
     case OF_INCIDENT:
         return is_so(filter->order, has_incident(row) - filter->value.boolean);
+    case OF_CHANGED:
+        return moment_is_so(filter, row->last_index);
     case OF_ATTRIBUTE:
         return attribute_is_so(filter, run->attributes);
     }

@@ -32,6 +32,7 @@ enum filter_subject {
     OF_STARTED,
     OF_ENDED,
     OF_INCIDENT,
+    OF_CHANGED, /* the log index of the newest history event */
     OF_ATTRIBUTE,
 };
 

@@ -189,12 +189,12 @@ static enum pawl_error wrong_piece(struct reader *reader, const char *wanted)
 static const struct name {
     const char *text;
     enum filter_subject subject;
-    enum type { TYPE_TEXT, TYPE_STATUS, TYPE_MOMENT, TYPE_TRUTH, TYPE_ANY } type;
+    enum type { TYPE_TEXT, TYPE_STATUS, TYPE_MOMENT, TYPE_TRUTH, TYPE_CURSOR, TYPE_ANY } type;
 } names[] = {
     {"status", OF_STATUS, TYPE_STATUS},    {"definition", OF_DEFINITION, TYPE_TEXT},
     {"version", OF_VERSION, TYPE_TEXT},    {"id", OF_ID, TYPE_TEXT},
     {"started", OF_STARTED, TYPE_MOMENT},  {"ended", OF_ENDED, TYPE_MOMENT},
-    {"incident", OF_INCIDENT, TYPE_TRUTH},
+    {"incident", OF_INCIDENT, TYPE_TRUTH}, {"@changed", OF_CHANGED, TYPE_CURSOR},
 };
 
 static struct name name_of(struct bytes text)
@@ -315,6 +315,23 @@ static enum pawl_error moment_read(struct reader *reader, struct filter *filter)
     return PAWL_OK;
 }
 
+/* A cursor of the event feed is a log index and a cluster. */
+static enum pawl_error cursor_read(struct reader *reader, struct filter *filter)
+{
+    const struct bytes text = reader->piece.text;
+    struct id128 cluster;
+    uint64_t index = 0;
+    size_t size = 0;
+    for (; size < text.size && size < 19 && text.data[size] - (unsigned)'0' < 10; size++)
+        index = index * 10 + (text.data[size] - '0');
+    if (size == 0 || size == text.size || text.data[size] != '-' ||
+        !id128_parse(bytes_of(text.data + size + 1, text.size - size - 1), &cluster))
+        return wrong(reader, &reader->piece, "the value must be a cursor of the event feed");
+    reader->is_extended = true;
+    filter->value = (struct value_head){.kind = VALUE_UNSIGNED, .unsigned_integer = index};
+    return PAWL_OK;
+}
+
 static enum pawl_error typed_read(struct reader *reader, enum type type, struct filter *filter)
 {
     const struct piece *piece = &reader->piece;
@@ -323,6 +340,8 @@ static enum pawl_error typed_read(struct reader *reader, enum type type, struct 
         return status_read(reader, filter);
     case TYPE_MOMENT:
         return moment_read(reader, filter);
+    case TYPE_CURSOR:
+        return cursor_read(reader, filter);
     case TYPE_TRUTH:
         TRY(any_read(reader, filter));
         return filter->value.kind == VALUE_BOOL

@@ -197,6 +197,7 @@ static void test_query_knows_whether_older_nodes_read_it(void **state)
         {"started > 2026-12-31T23:59+00:00", true},
         {"started > 2026-12-31 23:59", true},
         {"a == 1", true},
+        {"@changed <= 7-8b97aeaf-fb86-4fb3-852c-bdc005f1c09e", true},
         {"a not in (1)", true},
         {"status = Failed", true},
     };

@@ -286,6 +286,7 @@ static enum pawl_error comparison_source(struct search *search, const struct fil
     case OF_DEFINITION:
     case OF_VERSION:
     case OF_ID:
+    case OF_CHANGED:
         break;
     }
     return scan_new(search, source_out);

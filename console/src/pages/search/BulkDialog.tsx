@@ -8,7 +8,7 @@ import { capitalize, plural } from '../../lib/format';
 import { tryParseJson } from '../../lib/json';
 import { pageLink } from '../../shell/links';
 import { useNamespace } from '../../shell/session';
-import { ErrorState, Field, Input, Notice, Select } from '../../ui';
+import { Checkbox, ErrorState, Field, Input, Notice, Select } from '../../ui';
 import { ReasonField } from '../common';
 import { useCount } from './count';
 
@@ -25,7 +25,10 @@ const EFFECTS: Record<Operation, string> = {
   delete: 'Deletes each finished workflow and its history permanently.',
 };
 
-/** Narrows a query to the workflows that exist now. The limit comes from the cluster's clock. */
+/**
+ * Narrows a query to the workflows that exist now, and further to those that do not move on. Both
+ * limits come from the cluster, and are read before the count.
+ */
 function useExisting(namespace: string, query: string) {
   return useQuery({
     queryKey: ['existing', namespace, query],
@@ -36,7 +39,13 @@ function useExisting(namespace: string, query: string) {
         signal,
       });
       const newest = workflows[0] ? Date.parse(workflows[0].startedAt) : 0;
-      return `(${query}) and started < ${new Date(newest + 1).toISOString()}`;
+      const { next } = await api.get('/v1/namespaces/{namespace}/events', {
+        path: { namespace },
+        query: { after: 'now' },
+        signal,
+      });
+      const started = `(${query}) and started < ${new Date(newest + 1).toISOString()}`;
+      return { started, unchanged: `${started} and @changed <= ${next}` };
     },
     staleTime: Infinity,
     gcTime: 0,
@@ -47,7 +56,9 @@ export function BulkDialog({ query, onClose }: { query: string; onClose: () => v
   const namespace = useNamespace();
   const navigate = useNavigate();
   const existing = useExisting(namespace, query);
-  const count = useCount(namespace, existing.data ?? '', existing.isSuccess);
+  const [isAnywhere, setAnywhere] = useState(false);
+  const narrowed = existing.data?.[isAnywhere ? 'started' : 'unchanged'];
+  const count = useCount(namespace, narrowed ?? '', existing.isSuccess);
   const error = existing.error ?? count.error;
   const [operation, setOperation] = useState<Operation>('retry');
   const [form, setForm] = useState({ rate: '100/s', reason: '', version: '', type: '', data: '' });
@@ -62,7 +73,7 @@ export function BulkDialog({ query, onClose }: { query: string; onClose: () => v
   );
   const body = {
     operation,
-    query: existing.data ?? query,
+    query: narrowed ?? query,
     rate: form.rate,
     reason: form.reason || undefined,
     version: operation === 'migrate' ? form.version : undefined,
@@ -100,8 +111,9 @@ export function BulkDialog({ query, onClose }: { query: string; onClose: () => v
         >
           <code>{query}</code>
           <p>
-            Workflows that start from now on are left out. Each of the others is changed if it
-            matches when the batch reaches it.
+            {isAnywhere
+              ? 'Workflows that start from now on are left out. Each of the others is changed if it matches when the batch reaches it.'
+              : 'Workflows that start or move on from now on are left out.'}
           </p>
         </Notice>
       )}
@@ -117,6 +129,11 @@ export function BulkDialog({ query, onClose }: { query: string; onClose: () => v
           ))}
         </Select>
       </Field>
+      <Checkbox
+        label="Apply even if a workflow has moved on"
+        checked={isAnywhere}
+        onChange={(event) => setAnywhere(event.target.checked)}
+      />
       {operation === 'migrate' && <Field label="Target version">{input('version')}</Field>}
       {operation === 'signal' && (
         <>
