@@ -502,21 +502,13 @@ static enum pawl_error act_carry_out(struct decide *decide, struct plan *plan)
 
 static enum pawl_error act_audit(struct decide *decide, struct bytes name)
 {
-    const struct msg_schedule *asked = &decide->command->schedule;
-    char from[25], until[25];
     static const char *const names[] = {[SCHEDULE_PAUSE] = "schedule-paused",
                                         [SCHEDULE_RESUME] = "schedule-resumed",
                                         [SCHEDULE_TRIGGER] = "schedule-triggered",
                                         [SCHEDULE_BACKFILL] = "schedule-backfilled",
                                         [SCHEDULE_TRIGGER_RESPECT_OVERLAP] = "schedule-triggered",
                                         [SCHEDULE_BACKFILL_STOP] = "schedule-backfill-stopped"};
-    if (asked->act != SCHEDULE_BACKFILL)
-        return wf_audit(decide, names[asked->act], name);
-    time_format(asked->from_us, from);
-    time_format(asked->until_us, until);
-    return wf_audit(decide, names[asked->act],
-                    wf_text(decide, "%.*s from %s until %s", (int)name.size,
-                            (const char *)name.data, from, until));
+    return wf_audit(decide, names[decide->command->schedule.act], name);
 }
 
 /* After a trigger, the decision's answer is that of the start. */
