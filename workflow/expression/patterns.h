@@ -4,8 +4,7 @@
 
 #include "workflow/expression/expression.h"
 
-/* Returns true if a call always fails because of its pattern or flags; `diag` has the error. The
- * bodies of the program's own functions are not searched. */
+/* Returns true if a call always fails because of its pattern or flags; `diag` has the error. */
 bool expression_has_invalid_pattern(const struct expression *expression, struct pawl_diag *diag);
 
 #endif

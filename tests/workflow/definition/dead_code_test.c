@@ -219,6 +219,13 @@ static void test_invalid_regular_expressions(void **state)
          "do: [ { a: { call: f } }, { b: { call: f } } ]",
          fails},
         {SET("test(\"(a)\") and test(\"[(]\"; \"gi\") and test([\"a\", \"i\"])"), NULL},
+        {SET("def f: test(\"(\"); f"), fails},
+        {SET("def f: def g: gsub(\"(\"; \"\"); g; def h: .[] | h, f; h"), fails},
+        {SET("test([\"(\", \"i\"])"), fails},
+        {SET("match([\"(\"])"), fails},
+        {SET("capture([\"a\", \"q\"])"), "not a valid modifier"},
+        {SET("def f: .[] | f, test(\"a\"); f"), NULL},
+        {SET("test([\"a#(\", \"x\"]) or test([\"a#(\", .flags]) or test([.[], \"(\"])"), NULL},
         {SET("split(\"(\")"), NULL},
         {SET("gsub(\"a\"; \"(\")"), NULL},
         {SET("test(\"a#(\"; \"x\")"), NULL},
@@ -230,6 +237,8 @@ static void test_invalid_regular_expressions(void **state)
     rows_check(rows, sizeof rows / sizeof *rows);
 }
 
+#define ATTEMPT(limit) "retry: { limit: { attempt: { count: 1, duration: " limit " } } }"
+
 static void test_waits_that_a_timeout_ends(void **state)
 {
     static const struct row rows[] = {
@@ -238,9 +247,31 @@ static void test_waits_that_a_timeout_ends(void **state)
         {"timeout: { after: PT1M }\n" THEN_B("wait: { hours: 1 }"), "the workflow's timeout"},
         {"use: { timeouts: { t: { after: PT1S } } }\n" THEN_B("wait: PT2S, timeout: t"),
          "timeout of 'a'"},
+        {THEN_B("try: [ " WAIT " ], catch: { " ATTEMPT("PT0.5S") " }"),
+         "'w' can never complete: it waits longer than the limit.attempt.duration of 'a'"},
+        {THEN_B("try: [ " WAIT " ], catch: { " ATTEMPT("PT2S") " }"), NULL},
+        {THEN_B("try: [ { c: { call: c } } ], catch: { do: [ " WAIT " ], " ATTEMPT("PT0.5S") " }"),
+         NULL},
         {THEN_B("wait: PT1S, timeout: { after: PT2S }"), NULL},
         {THEN_B("wait: '${ .d }', timeout: { after: PT1S }"), NULL},
         {THEN_B("wait: PT2S, timeout: { after: '${ .d }' }"), NULL},
+    };
+    (void)state;
+    rows_check(rows, sizeof rows / sizeof *rows);
+}
+
+#define UNDONE        "metadata: { pawl: { compensate: { call: undo } } }"
+#define CALLS_F(body) "use: { functions: { f: { " body " } } }\n" THEN_B("call: f, " UNDONE)
+
+static void test_steps_that_a_failed_function_leaves_uncompensated(void **state)
+{
+    static const char left[] = "'s' is not compensated if the function fails after it";
+    static const struct row rows[] = {
+        {CALLS_F("do: [ { s: { call: s } }, { t: { call: t } }, { u: { call: u } } ]"), left},
+        {CALLS_F("for: { in: .all }, do: [ { s: { call: s } } ]"), left},
+        {CALLS_F("do: [ { s: { call: s, " UNDONE " } }, { t: { call: t } } ]"), NULL},
+        {CALLS_F("do: [ " WAIT ", { s: { call: s } } ]"), NULL},
+        {CALLS_F("call: s, output: { as: .id }"), NULL},
     };
     (void)state;
     rows_check(rows, sizeof rows / sizeof *rows);
@@ -256,6 +287,7 @@ int main(void)
         cmocka_unit_test(test_arguments_that_the_connector_rejects),
         cmocka_unit_test(test_invalid_regular_expressions),
         cmocka_unit_test(test_waits_that_a_timeout_ends),
+        cmocka_unit_test(test_steps_that_a_failed_function_leaves_uncompensated),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

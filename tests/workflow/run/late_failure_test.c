@@ -24,6 +24,7 @@
     "},\n"                                                                                         \
     "  nested: { call: shaped, output: { as: . } },\n"                                             \
     "  plain: { call: charge, output: { as: . } },\n"                                              \
+    "  inner: { do: [ { a: { call: charge, " BY_INPUT " } }, { b: { set: '${ error }' } } ] },\n"  \
     "  partial: { do: [ { a: { call: charge, output: { as: error } } }, { b: { call: ship } } ] "  \
     "} } }\n"
 
@@ -180,6 +181,13 @@ static void test_function_whose_result_fails(void **state)
     check_all(examples, sizeof examples / sizeof examples[0]);
 }
 
+static void test_step_of_a_function_that_fails_later(void **state)
+{
+    (void)state;
+    check(&(struct example){"call: inner", REFUNDED, {COMPLETES}}, RELEASE_LEVEL);
+    check(&(struct example){"call: inner, " BY_INPUT, REFUNDED, {COMPLETES}}, RELEASE_LEVEL);
+}
+
 static void test_failure_after_an_interrupted_attempt(void **state)
 {
     (void)state;
@@ -198,6 +206,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_undeliverable_result),
         cmocka_unit_test(test_function_whose_result_fails),
+        cmocka_unit_test(test_step_of_a_function_that_fails_later),
         cmocka_unit_test(test_failure_after_an_interrupted_attempt),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

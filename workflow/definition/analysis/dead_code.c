@@ -145,13 +145,30 @@ static bool is_constant(const struct duration *duration)
     return duration->is_given && duration->text == NULL;
 }
 
+static bool is_shorter(const struct duration *limit, const struct duration *wait)
+{
+    return is_constant(limit) && limit->us < wait->us;
+}
+
+/* Returns the name of a limit of `around` that ends the wait inside it, or NULL. */
+static const char *limit_find(const struct task *around, const struct task *wait)
+{
+    const struct catch_spec *spec = around->catch_spec;
+    if (is_shorter(&around->timeout, wait->spec))
+        return "timeout";
+    if (spec != NULL && spec->retry != NULL && (spec->first == 0 || wait->index < spec->first) &&
+        is_shorter(&spec->retry->attempt_limit, wait->spec))
+        return "limit.attempt.duration";
+    return NULL;
+}
+
 static enum pawl_error wait_check(struct compile *compile, const struct task *task)
 {
     if (!is_kind(task, "wait") || !is_constant(task->spec))
         return PAWL_OK;
-    const struct duration *wait = task->spec;
     const struct task *limited = task;
-    while (!is_constant(&limited->timeout) || limited->timeout.us >= wait->us) {
+    const char *limit;
+    while ((limit = limit_find(limited, task)) == NULL) {
         if (limited->index == 0)
             return PAWL_OK;
         limited = compile->tasks[limited->owner];
@@ -161,8 +178,8 @@ static enum pawl_error wait_check(struct compile *compile, const struct task *ta
                            "'%.*s' can never complete: it waits longer than the workflow's timeout",
                            TEXT_OF(task->name))
             : compile_warn(compile, task->name,
-                           "'%.*s' can never complete: it waits longer than the timeout of '%.*s'",
-                           TEXT_OF(task->name), TEXT_OF(limited->name)));
+                           "'%.*s' can never complete: it waits longer than the %s of '%.*s'",
+                           TEXT_OF(task->name), limit, TEXT_OF(limited->name)));
     compile_mark_pedantic(compile);
     return PAWL_OK;
 }

@@ -235,6 +235,37 @@ static enum pawl_error uncommitted_find(struct compile *compile)
     return PAWL_OK;
 }
 
+/* ---- Compensations of functions. ---- */
+
+/* Another task of the call's function, or another iteration, can follow the step. */
+static bool is_followed(const struct compile *compile, const struct task *call,
+                        const struct task *step)
+{
+    for (const struct task *task = step; task != call; task = compile->tasks[task->owner])
+        if (task->next != 0 || task->kind->has_rounds || task->kind->has_branches)
+            return true;
+    return false;
+}
+
+/* The compensation of a function's call is stored only when the whole function has completed. */
+static enum pawl_error partial_find(struct compile *compile, const struct task *call)
+{
+    for (uint32_t i = call->index + 1; i <= call->last; i++) {
+        const struct task *step = compile->tasks[i];
+        if (step->call_type.size == 0 || step->compensation != NULL ||
+            !is_followed(compile, call, step))
+            continue;
+        TRY(compile_warn(compile, call->name,
+                         "'%.*s' is not compensated if the function fails after it, because the "
+                         "compensation of '%.*s' covers only a completed call; declare one on "
+                         "the step",
+                         TEXT_OF(step->name), TEXT_OF(call->name)));
+        compile_mark_pedantic(compile);
+        break;
+    }
+    return PAWL_OK;
+}
+
 /* ---- Names. ---- */
 
 static enum pawl_error name_find(struct compile *compile, const struct task *task)
@@ -280,6 +311,8 @@ enum pawl_error traps_find(struct compile *compile)
         TRY(program_check(compile, task));
         if (task->kind->way != NULL)
             TRY(fall_through_find(compile, task));
+        if (task->compensation != NULL)
+            TRY(partial_find(compile, task));
         if (task->export_as != NULL)
             TRY(export_check(compile, task));
         if (waits_for_worker(task) && !has_time_limit(compile, task))
