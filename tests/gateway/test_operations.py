@@ -172,6 +172,18 @@ def control_a_parent(api, by):
     api.getWorkflowResult(workflowId=child, headers={'Prefer': 'wait=60'}, status=424)
 
 
+def explain_a_batch_loop(api):
+    api.deploy('''document: { dsl: '1.0.3', namespace: shop, name: loop, version: '1.0.0' }
+do:
+  - all:
+      for: { in: '[1, 2]' }
+      metadata: { pawl: { concurrency: 2 } }
+      do: [ { rest: { wait: PT1H } } ]
+''')
+    loop = Target(api, 'Workflow', 'loop', 'loop')
+    assert [wait['items'] for wait in loop.explain_()['waits']] == [[0], [1]]
+
+
 def blocked_workflow(api, by, name):
     ask = Target(api, by, 'ask', name)
     while not ask.get_()['incidents']:
@@ -394,6 +406,7 @@ def test_every_operation(test):
     read_the_feed(api)
     api.getNamespaceStatistics()
     api.getDefinitionStatistics(name='trip', attribute='customer')
+    explain_a_batch_loop(api)
     change_schedules(api)
     limit_and_drain(api)
     set_quota_and_retention(api)
