@@ -19,7 +19,7 @@ static const char definition[] =
 
 enum { BY_NODE = 60 }; /* a connection over the node's socket */
 
-static uint64_t newest[SINGLE_ANSWERS_MAX]; /* attachments, by session */
+static uint64_t newest[UINT8_MAX + 1]; /* attachments, by session */
 static uint8_t request_count;
 
 static int begin(void **state)
