@@ -1,12 +1,14 @@
 package pawl
 
 import (
+	"context"
 	"crypto/rand"
 	"crypto/tls"
 	"encoding/hex"
 	"fmt"
 	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"os"
 	"strings"
@@ -161,4 +163,126 @@ func newUUID() string {
 	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80
 	text := hex.EncodeToString(id[:])
 	return text[:8] + "-" + text[8:12] + "-" + text[12:16] + "-" + text[16:20] + "-" + text[20:]
+}
+
+// proxyFor returns the proxy that the environment specifies for a gateway, or nil.
+// [net/http.ProxyFromEnvironment] differs from the other SDKs: it prefers the upper-case variables,
+// applies them to subdomains of localhost, and ignores an invalid value.
+func proxyFor(gateway *url.URL) (*url.URL, error) {
+	variable := func(name string) string {
+		return firstOf(os.Getenv(name), os.Getenv(strings.ToUpper(name)))
+	}
+	name := gateway.Scheme + "_proxy"
+	text := variable(name)
+	if text == "" || isExempt(gateway, "localhost,127.0.0.0/8,::1,"+variable("no_proxy")) {
+		return nil, nil
+	}
+	if !strings.Contains(text, "://") {
+		text = "http://" + text
+	}
+	// The text is not repeated, because it can contain a password.
+	proxy, err := url.Parse(text)
+	if err == nil && proxy.Host != "" {
+		switch proxy.Scheme {
+		case "http", "https", "socks5":
+			return proxy, nil
+		}
+	}
+	return nil, invalid(name + " must look like http://HOST:PORT; correct it or set no_proxy")
+}
+
+// isExempt reports whether a list in the format of no_proxy matches the gateway.
+func isExempt(gateway *url.URL, list string) bool {
+	host := strings.TrimSuffix(strings.ToLower(gateway.Hostname()), ".")
+	port := firstOf(gateway.Port(), map[string]string{"http": "80", "https": "443"}[gateway.Scheme])
+	address, _ := netip.ParseAddr(host)
+	address = address.Unmap()
+	for _, entry := range strings.Split(strings.ToLower(list), ",") {
+		entry = strings.TrimSpace(entry)
+		if block, err := netip.ParsePrefix(entry); entry == "*" || (err == nil && block.Contains(address)) {
+			return true
+		}
+		if name, only, err := net.SplitHostPort(entry); err == nil && only == port {
+			entry = name
+		}
+		entry = strings.Trim(entry, "[]*.")
+		if address.IsValid() {
+			if listed, _ := netip.ParseAddr(entry); listed == address {
+				return true
+			}
+		} else if host == entry || strings.HasSuffix(host, "."+entry) {
+			return true
+		}
+	}
+	return false
+}
+
+// TokenSource supplies a token that can change. It is called before each call and each poll,
+// possibly concurrently, so a slow source must cache its token.
+type TokenSource interface {
+	Token(ctx context.Context) (string, error)
+}
+
+// TokenFunc is a function that serves as a [TokenSource].
+type TokenFunc func(ctx context.Context) (string, error)
+
+// Token calls f.
+func (f TokenFunc) Token(ctx context.Context) (string, error) { return f(ctx) }
+
+// tokens is the credential of a connection: a fixed token, or a source.
+type tokens struct {
+	fixed  string
+	source TokenSource
+	origin string // names the source in errors
+}
+
+// trimToken removes the white space and the byte order mark that editors add.
+func trimToken(text string) string {
+	return strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(text), "\uFEFF"))
+}
+
+func (c Connection) tokens() (tokens, error) {
+	given, path := trimToken(c.Token), os.Getenv("PAWL_TOKEN_FILE")
+	if c.TokenSource != nil {
+		if given != "" {
+			return tokens{}, invalid("set either Connection.Token or Connection.TokenSource")
+		}
+		return tokens{source: c.TokenSource, origin: "Connection.TokenSource"}, nil
+	}
+	if token := firstOf(given, trimToken(os.Getenv("PAWL_TOKEN"))); token != "" {
+		if !isPrintable(token) {
+			return tokens{}, invalid("the token contains invalid characters")
+		}
+		return tokens{fixed: token}, nil
+	}
+	if path == "" {
+		return tokens{}, invalid(
+			"no token; set PAWL_TOKEN (see pawl auth token), PAWL_TOKEN_FILE or Connection.Token")
+	}
+	file := tokens{origin: "the token file " + path}
+	file.source = TokenFunc(func(context.Context) (string, error) {
+		content, err := os.ReadFile(path)
+		return string(content), err
+	})
+	if _, failure := file.get(context.Background()); failure != nil {
+		return tokens{}, failure
+	}
+	return file, nil
+}
+
+func (t tokens) get(ctx context.Context) (string, *Error) {
+	if t.source == nil {
+		return t.fixed, nil
+	}
+	text, err := t.source.Token(ctx)
+	switch token := trimToken(text); {
+	case err != nil:
+		return "", invalidBecause("cannot read "+t.origin, err)
+	case token == "":
+		return "", invalid(t.origin + " is empty")
+	case !isPrintable(token):
+		return "", invalid(t.origin + " contains invalid characters")
+	default:
+		return token, nil
+	}
 }
