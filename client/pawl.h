@@ -167,7 +167,12 @@ void pawl_cancel(struct pawl *pawl);
  * is an answer, also one that says no, and is NULL otherwise. An _async call that fails has not
  * been made, and its callback is not called. */
 
-enum pawl_on_conflict { PAWL_CONFLICT_FAIL, PAWL_CONFLICT_USE_EXISTING, PAWL_CONFLICT_TERMINATE };
+enum pawl_on_conflict {
+    PAWL_CONFLICT_FAIL,
+    PAWL_CONFLICT_USE_EXISTING,
+    PAWL_CONFLICT_TERMINATE,
+    PAWL_CONFLICT_QUEUE /* the new run waits until the earlier runs of the id have finished */
+};
 enum pawl_on_reuse { PAWL_REUSE_ALLOW, PAWL_REUSE_ALLOW_IF_FAILED, PAWL_REUSE_REJECT };
 
 struct pawl_start {
@@ -189,6 +194,7 @@ struct pawl_start {
 };
 
 /* Start a workflow. Answer: run, workflowId, existing (true: it is one that was there).
+ * A run that waits for its workflow id also has queued (true); wait for its result by its run.
  * If the run failed immediately, for example on its input schema, the call succeeds and the answer
  * also has status ("faulted") and fault (the problem, or null if it exceeds 8 KiB).
  * PAWL_E_INVALID: the workflow id starts or ends with white space.

@@ -307,6 +307,9 @@ static void check_token(struct check *check, const struct token_row *token)
     case TOKEN_LISTEN:
         assert(token->timer == 0 && token_row_top(token)->listening.size > 0);
         return;
+    case TOKEN_QUEUED:
+        assert(run_is_queued(&check->row) && token->frames.count == 0 && token->timer == 0);
+        return;
     case TOKEN_JOINED:
         assert(token->timer == 0 && check->row.tokens.count > 1);
         return;
@@ -358,13 +361,32 @@ static void check_tokens(struct check *check)
            (is_stopped || check->row.is_held || check->row.is_quarantined));
 }
 
+/* The run has its workflow ID, or is in the list of queued runs behind the one that has. */
+static void check_named(struct check *check)
+{
+    struct workflow_row queue;
+    struct run_row row;
+    enum pawl_error error =
+        find_queue(&check->rows, check->row.namespace_name, check->row.workflow_id, &queue);
+    assert(error == PAWL_OK);
+    const bool is_first = id128_equal(queue.run, check->run);
+    assert(is_first || run_is_queued(&check->row));
+    assert((queue.queued_count == 0) == id128_is_none(queue.last_queued));
+    assert(id128_is_none(check->row.behind) ==
+           (is_first ? queue.queued_count == 0 : id128_equal(queue.last_queued, check->run)));
+    if (!is_first) {
+        error = find_run(&check->rows, check->row.ahead, &row);
+        assert(error == PAWL_OK && id128_equal(row.behind, check->run));
+    }
+    if (!id128_is_none(check->row.behind)) {
+        error = find_run(&check->rows, check->row.behind, &row);
+        assert(error == PAWL_OK && id128_equal(row.ahead, check->run));
+    }
+}
+
 static void check_open(struct check *check)
 {
-    struct id128 newest;
-    enum pawl_error error =
-        find_workflow(&check->rows, check->row.namespace_name, check->row.workflow_id, &newest);
-    assert(error == PAWL_OK);
-    assert(id128_equal(newest, check->run));
+    check_named(check);
     assert(check->row.ended_us == 0);
     check_tokens(check);
 }
@@ -392,6 +414,7 @@ static void check_closed(struct check *check)
     const struct token_row *tokens = check->row.tokens.elements;
     assert(!run_status_is_open(check->row.status) && check->row.status <= RUN_CANCELLED);
     assert(!check->row.is_held && !check->row.is_quarantined);
+    assert(!run_is_queued(&check->row) && id128_is_none(check->row.behind));
     assert(check->row.ended_us >= check->row.started_us);
     assert(check->row.tokens.count == 0 || check->row.status == RUN_FAULTED);
     assert(check->row.tokens.count > 0 || check->row.undos.count == 0 ||

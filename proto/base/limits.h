@@ -36,6 +36,7 @@
 #define FUNCTION_ARGUMENTS_MAX       256 /* of a function under use.functions, for each call */
 #define TASK_DEPTH_MAX               32
 #define CHILD_DEPTH_MAX              32                  /* runs that wait for each other */
+#define QUEUED_RUNS_MAX              1024                /* that wait for one workflow ID */
 #define CHILD_LINKS_QUICK            32                  /* that begin each other, at once */
 #define CHILD_LINK_US                ((uint64_t)1000000) /* from one to the next behind those */
 #define DEFINITIONS_CACHED_MAX       256                 /* compiled ones that an engine keeps */

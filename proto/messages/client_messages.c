@@ -172,7 +172,7 @@ static const struct field start_fields[] = {
     FIELD(struct msg_start, input, 5, FIELD_VALUE, .max = VALUE_BYTES_MAX,
           .meaning = "empty: null"),
     FIELD(struct msg_start, on_conflict, 6, FIELD_U8,
-          .meaning = "when the workflow id runs: 0 fail, 1 use existing, 2 terminate it"),
+          .meaning = "when the workflow id runs: 0 fail, 1 use existing, 2 terminate it, 3 queue"),
     FIELD(struct msg_start, on_reuse, 7, FIELD_U8,
           .meaning = "when the workflow id has ended: 0 allow, 1 if failed, 2 reject"),
     FIELD(struct msg_start, attributes, 8, FIELD_VALUE, .max = VALUE_BYTES_MAX,

@@ -157,7 +157,8 @@ struct msg_response {
 enum conflict_policy {
     ON_CONFLICT_FAIL = 0,
     ON_CONFLICT_USE_EXISTING = 1,
-    ON_CONFLICT_TERMINATE = 2
+    ON_CONFLICT_TERMINATE = 2,
+    ON_CONFLICT_QUEUE = 3
 };
 enum reuse_policy { ON_REUSE_ALLOW = 0, ON_REUSE_ALLOW_IF_FAILED = 1, ON_REUSE_REJECT = 2 };
 

@@ -50,6 +50,7 @@ static const struct limit {
     {COUNT, EVENTS_KEPT_MAX, "Kept events in a namespace, below cluster version 9 only"},
     {COUNT, EVENT_FILTERS_MAX, "Filters in a `listen` task"},
     {COUNT, LISTENERS_MAX, "Active filters of a run"},
+    {COUNT, QUEUED_RUNS_MAX, "Queued runs of a workflow ID"},
     {COUNT, ARRIVALS_MAX, "Unconsumed signals of a run"},
     {HEADING, 0, "Clients and clusters"},
     {MILLISECONDS, REQUEST_HORIZON_MS, "Time for which a request ID is remembered"},

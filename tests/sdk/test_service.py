@@ -36,6 +36,10 @@ def test_starts_values_middleware_and_failures(sdk):
     again = client.call('start', definition='strict', workflowId='open', inputJson='{"sku":1}',
                         onConflict='use-existing')
     assert again == first | {'existing': True}
+    queued = client.call('start', definition='strict', workflowId='open', inputJson='{"sku":2}',
+                         onConflict='queue')
+    assert (queued['status'], queued['existing']) == ('waiting', False)
+    assert client.call('show', workflowId='open')['nextRun'] == queued['run']
 
     for name in ('context', 'bytes', 'wrapped', 'unserialisable', 'throw'):
         client.deploy_task(name)

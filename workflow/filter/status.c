@@ -4,7 +4,7 @@
 
 #include "proto/base/suggestion.h"
 
-/* A run that runs is called so while only a moment in time, or an event, moves it on. */
+/* A run that runs is called so while only a moment in time, an event or its turn moves it on. */
 static const char called_waiting[] = "waiting";
 
 const char *query_status(const struct run_row *row)
@@ -14,7 +14,7 @@ const char *query_status(const struct run_row *row)
     for (size_t i = 0; i < row->tokens.count; i++)
         is_waiting =
             is_waiting && (token_row_is_waiting(&tokens[i]) || tokens[i].state == TOKEN_JOINED ||
-                           tokens[i].state == TOKEN_LISTEN);
+                           tokens[i].state == TOKEN_LISTEN || tokens[i].state == TOKEN_QUEUED);
     return is_waiting ? called_waiting : run_status_name(row->status);
 }
 

@@ -330,6 +330,14 @@ static void parent_pack(struct buffer *out, const struct run_row *row)
     pack_pair_id(out, "parent", row->parent.run);
 }
 
+static void queue_pack(struct buffer *out, const struct run_row *row)
+{
+    if (run_is_queued(row))
+        pack_pair_id(out, "queuedBehind", row->ahead);
+    if (!id128_is_none(row->behind))
+        pack_pair_id(out, "nextRun", row->behind);
+}
+
 static enum pawl_error show_pack(struct query *query, const struct query_run *run)
 {
     struct bytes input, result;
@@ -347,9 +355,11 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
         kinds += omitted[i].count > 0;
     pack_map(out, 15u + (run->row.priority != 0) + (kinds > 0) + (run->row.tokens.count > 1) +
                       (run->row.has_attributes ? 1 : 0) + !id128_is_none(run->row.parent.run) +
-                      (run->row.context != 0) + (run->row.arrivals.count > 0));
+                      (run->row.context != 0) + (run->row.arrivals.count > 0) +
+                      run_is_queued(&run->row) + !id128_is_none(run->row.behind));
     query_head_pack(out, run);
     parent_pack(out, &run->row);
+    queue_pack(out, &run->row);
     if (run->row.priority != 0)
         pack_pair_unsigned(out, "priority", run->row.priority);
     TRY(query_attributes_pack(query, run));

@@ -1,6 +1,8 @@
 /* What the rows of a run say of why it stands still. */
 #include "workflow/query/why.h"
 
+#include <stdio.h>
+
 #include "proto/base/array.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
@@ -231,6 +233,33 @@ static enum pawl_error event_tell(struct search *search, const struct token_row 
     return wait->detail.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
+static enum pawl_error queue_tell(struct search *search)
+{
+    const struct run_row *row = &search->run->row;
+    struct wait *wait = wait_add(search, WAIT_FOR_QUEUE);
+    struct workflow_row queue;
+    char ahead[37], first[37];
+    TRY(find_queue(&search->query->rows, row->namespace_name, row->workflow_id, &queue));
+    id128_format(row->ahead, ahead);
+    id128_format(queue.run, first);
+    char *text = arena_alloc(search->query->arena, EVENTS_TEXT_MAX);
+    if (text == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (id128_equal(queue.run, search->run->id))
+        snprintf(text, EVENTS_TEXT_MAX, "it is the first in its queue, and starts %s",
+                 row->is_held ? "when it is resumed" : "now");
+    else if (id128_equal(queue.run, row->ahead))
+        snprintf(text, EVENTS_TEXT_MAX, "it is queued behind run %s, which has the workflow ID",
+                 ahead);
+    else
+        snprintf(text, EVENTS_TEXT_MAX,
+                 "it is queued behind run %s; run %s has the workflow ID, and %u runs are queued",
+                 ahead, first, queue.queued_count);
+    wait->detail = bytes_string(text);
+    wait->since_us = row->started_us;
+    return PAWL_OK;
+}
+
 static enum pawl_error state_tell(struct search *search, const struct token_row *token)
 {
     switch ((enum token_state)token->state) {
@@ -249,6 +278,8 @@ static enum pawl_error state_tell(struct search *search, const struct token_row 
         return time_tell(search, token, WAIT_FOR_TURN);
     case TOKEN_LISTEN:
         return event_tell(search, token);
+    case TOKEN_QUEUED:
+        return queue_tell(search);
     case TOKEN_JOINED: /* what the other branches wait for is told */
         return PAWL_OK;
     }

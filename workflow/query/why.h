@@ -20,6 +20,7 @@ enum wait_cause {
     WAIT_FOR_CHILD,  /* another workflow does its step */
     WAIT_FOR_EVENT,
     WAIT_FOR_LIMIT, /* of its step's type; from due_us on as WAIT_FOR_WORKER */
+    WAIT_FOR_QUEUE, /* another run has its workflow ID */
     WAIT_CAUSES,
 };
 

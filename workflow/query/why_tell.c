@@ -1,11 +1,8 @@
 /* Why a run stands still, in sentences. */
 #include "workflow/query/why.h"
 
-#include <stdarg.h>
-#include <stdio.h>
-
-#include "proto/base/utf8.h"
 #include "workflow/definition/calls/connector.h"
+#include "workflow/query/why_words.h"
 #include "workflow/time/time.h"
 
 enum {
@@ -14,75 +11,6 @@ enum {
     /* A leader has just begun: workers may be on their way to it. */
     SETTLED_US = 15000000,
 };
-
-struct teller {
-    const struct why *why;
-    const struct workers_seen *workers;
-    uint64_t now_us;
-    struct arena *arena;
-    struct buffer *says; /* the sentence */
-    const char *because; /* the same for programs */
-};
-
-/* ---- words ---- */
-
-static void say(struct teller *teller, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-
-static void say(struct teller *teller, const char *format, ...)
-{
-    char text[1024];
-    va_list arguments;
-    va_start(arguments, format);
-    const int size = vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
-    const size_t written = size < 0 ? 0 : (size_t)size;
-    const struct bytes whole = bytes_of(text, written < sizeof text ? written : sizeof text - 1);
-    const struct bytes cut = utf8_cut(whole, sizeof text - 5);
-    buffer_append(teller->says, cut.data, cut.size);
-}
-
-static void say_bytes(struct teller *teller, struct bytes text)
-{
-    buffer_append(teller->says, text.data, text.size);
-}
-
-/* "'payment.charge'" */
-static void say_type(struct teller *teller, const struct wait *wait)
-{
-    say(teller, "'%.*s'", (int)wait->type.size, (const char *)wait->type.data);
-}
-
-static void say_time(struct teller *teller, uint64_t us)
-{
-    static const struct {
-        uint64_t seconds;
-        const char *name;
-    } units[] = {{86400, "days"}, {3600, "hours"}, {60, "minutes"}};
-    const uint64_t seconds = (us + 999999) / 1000000;
-    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++)
-        if (seconds >= 2 * units[i].seconds) {
-            say(teller, "%llu %s", (unsigned long long)(seconds / units[i].seconds), units[i].name);
-            return;
-        }
-    say(teller, "%llu s", (unsigned long long)seconds);
-}
-
-static uint64_t since(const struct teller *teller, uint64_t at_us)
-{
-    return teller->now_us > at_us ? teller->now_us - at_us : 0;
-}
-
-static uint64_t until(const struct teller *teller, uint64_t at_us)
-{
-    return at_us > teller->now_us ? at_us - teller->now_us : 0;
-}
-
-static void say_worker(struct teller *teller, const struct worker_seen *worker)
-{
-    const char *name = worker_name(worker, teller->arena);
-    say(teller, "%s", name != NULL ? name : "a worker");
-}
 
 /* ---- a step that no worker has ---- */
 
@@ -360,6 +288,12 @@ static void turn_tell(struct teller *teller, const struct wait *wait)
                     : "its next task starts when it is resumed");
 }
 
+static void queue_tell(struct teller *teller, const struct wait *wait)
+{
+    teller->because = "queued";
+    say_bytes(teller, wait->detail);
+}
+
 static void undo_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = "compensation";
@@ -450,6 +384,7 @@ static void wait_tell(struct teller *teller, const struct wait *wait)
         [WAIT_FOR_RESUME] = pause_tell,  [WAIT_FOR_TURN] = turn_tell,
         [WAIT_FOR_UNDO] = undo_tell,     [WAIT_FOR_RESCUE] = failure_tell,
         [WAIT_FOR_EVENT] = event_tell,   [WAIT_FOR_LIMIT] = limit_tell,
+        [WAIT_FOR_QUEUE] = queue_tell,
     };
     const uint32_t *items = wait->items.elements;
     buffer_reset(teller->says);

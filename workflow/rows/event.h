@@ -46,6 +46,8 @@ enum event_kind {
     EV_EVENT_DROPPED,  /* the run has ended first */
     EV_EVENT_EMITTED,
     EV_START_REFUSED, /* a workflow for which the run does not wait could not begin */
+    EV_WORKFLOW_QUEUED,
+    EV_WORKFLOW_DEQUEUED,
     EV_COUNT,
 };
 /* "workflow-started" and so on. */

@@ -61,6 +61,18 @@ enum pawl_error find_workflow(const struct changes *rows, struct bytes namespace
     return find_unnamed(rows, namespace_name, workflow_id, run_out);
 }
 
+enum pawl_error find_queue(const struct changes *rows, struct bytes namespace_name,
+                           struct bytes workflow_id, struct workflow_row *row_out)
+{
+    const enum pawl_error error =
+        changes_get_row(rows, TABLE_WORKFLOW, key_name(rows->arena, namespace_name, workflow_id),
+                        &schema_workflow_row, row_out);
+    if (error != PAWL_E_NOT_FOUND)
+        return error;
+    *row_out = (struct workflow_row){.queued_count = 0};
+    return find_unnamed(rows, namespace_name, workflow_id, &row_out->run);
+}
+
 enum pawl_error find_child(const struct changes *rows, struct id128 parent, struct id128 child,
                            struct id128 *run_out, struct run_row *row_out)
 {

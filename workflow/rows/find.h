@@ -17,6 +17,9 @@ MUST_USE enum pawl_error find_named(const struct changes *rows, struct bytes nam
 /* The newest run of a workflow id, whether it was given or is that of a request. */
 MUST_USE enum pawl_error find_workflow(const struct changes *rows, struct bytes namespace_name,
                                        struct bytes workflow_id, struct id128 *run_out);
+/* The run that has a workflow ID, as find_workflow, and the runs that are queued for the ID. */
+MUST_USE enum pawl_error find_queue(const struct changes *rows, struct bytes namespace_name,
+                                    struct bytes workflow_id, struct workflow_row *row_out);
 /* The run that `parent` has started for a step, by the step's `session`. Errors as above. */
 MUST_USE enum pawl_error find_child(const struct changes *rows, struct id128 parent,
                                     struct id128 child, struct id128 *run_out,

@@ -190,6 +190,8 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, priority, 33, FIELD_U8),
     FIELD(struct run_row, stored_bytes, 34, FIELD_U64),
     FIELD(struct run_row, is_quarantined, 40, FIELD_BOOL),
+    FIELD(struct run_row, ahead, 43, FIELD_ID),
+    FIELD(struct run_row, behind, 44, FIELD_ID),
     FIELD(struct run_row, since_index, 45, FIELD_U64),
 };
 SCHEMA_LOOPS(run_row)
@@ -297,6 +299,8 @@ const struct schema schema_timer_row = SCHEMA("timer-row", struct timer_row, tim
 
 static const struct field workflow_row_fields[] = {
     FIELD(struct workflow_row, run, 1, FIELD_ID),
+    FIELD(struct workflow_row, last_queued, 4, FIELD_ID),
+    FIELD(struct workflow_row, queued_count, 5, FIELD_U32),
 };
 const struct schema schema_workflow_row =
     SCHEMA("workflow-row", struct workflow_row, workflow_row_fields);
@@ -361,6 +365,7 @@ static const struct field request_row_fields[] = {
     FIELD(struct request_row, is_existing, 5, FIELD_BOOL),
     FIELD(struct request_row, namespace_name, 6, FIELD_STRING),
     FIELD(struct request_row, content, 7, FIELD_U32),
+    FIELD(struct request_row, is_queued, 12, FIELD_BOOL),
 };
 SCHEMA_LOOPS(request_row)
 const struct schema schema_request_row =

@@ -76,6 +76,7 @@ enum token_state {
     TOKEN_STOPPED = 5, /* an incident waits */
     TOKEN_JOINED = 8,  /* its branch has ended with `value`, and others have not */
     TOKEN_LISTEN = 9,  /* a listen task waits for events */
+    TOKEN_QUEUED = 10, /* the run waits for its workflow ID, and has no frame yet */
     /* Only where a run has failed: */
     TOKEN_LEAVE = 6,  /* about to leave the innermost task with `value`; then `flow` */
     TOKEN_RESUME = 7, /* what that task waited for has come, or its list has ended, with `value` */
@@ -246,13 +247,19 @@ struct run_row {
     uint32_t names;    /* value: those of tasks that are not called by their place (state/name.c) */
     struct id128 heir; /* run that undoes what this one has done, if need be; none: this one */
     struct parent parent;
-    struct list arrivals;  /* struct pending_event, in the order in which they came */
-    bool has_taken;        /* events: which, TABLE_TAKEN says */
-    bool is_scheduled;     /* it has begun by itself */
-    uint8_t priority;      /* 0: the usual one */
+    struct id128 ahead, behind; /* in the queue of its workflow ID (run/execute/id_queue.h) */
+    struct list arrivals;       /* struct pending_event, in the order in which they came */
+    bool has_taken;             /* events: which, TABLE_TAKEN says */
+    bool is_scheduled;          /* it has begun by itself */
+    uint8_t priority;           /* 0: the usual one */
     uint64_t stored_bytes; /* of its rows in TABLE_JOURNAL and TABLE_VALUE, without their keys */
     uint64_t since_index;  /* the first log entry whose events `since: run` considers; 0: all */
 };
+
+static inline bool run_is_queued(const struct run_row *run)
+{
+    return !id128_is_none(run->ahead);
+}
 
 static inline uint8_t step_priority(const struct run_row *run, const struct step_row *step)
 {
@@ -336,7 +343,9 @@ struct timer_row {
 };
 
 struct workflow_row {
-    struct id128 run; /* newest */
+    struct id128 run; /* that has the ID: the newest, except for those that are queued */
+    struct id128 last_queued;
+    uint32_t queued_count;
 };
 
 struct definition_row {
@@ -401,6 +410,7 @@ struct request_row {
     struct id128 run;         /* START */
     struct bytes workflow_id; /* START; empty: the request had to serve as one */
     bool is_existing;         /* START: the run was there before */
+    bool is_queued;           /* START: the run had to wait for its workflow ID */
     /* START: `request` is the workflow id of the run in this namespace, and the row stays as long
      * as the run does; empty: it is not */
     struct bytes namespace_name;
@@ -525,9 +535,10 @@ struct bytes key_timer(struct arena *arena, uint64_t due_us, struct id128 run, u
 /* The number of a timer whose key names a request or an event, and no run; and of the one that has
  * a run look for events. */
 enum { REQUEST_TIMER_NUMBER = 0 };
-#define LISTEN_TIMER_NUMBER UINT32_MAX
-#define EVENT_RANGE_PART    UINT32_MAX          /* ends the owner in the key of a range timer */
-#define TIMER_PARKED_US     ((uint64_t)1 << 62) /* the due time of all parked timers */
+#define LISTEN_TIMER_NUMBER  UINT32_MAX
+#define DEQUEUE_TIMER_NUMBER (UINT32_MAX - 1)
+#define EVENT_RANGE_PART     UINT32_MAX          /* ends the owner in the key of a range timer */
+#define TIMER_PARKED_US      ((uint64_t)1 << 62) /* the due time of all parked timers */
 bool key_timer_parse(struct bytes key, uint64_t *due_out, struct id128 *run_out,
                      uint32_t *number_out);
 struct bytes key_expiry(struct arena *arena, uint64_t due_us, struct id128 run);

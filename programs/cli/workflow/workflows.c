@@ -14,7 +14,8 @@ static void started_print(struct session *session, FILE *file)
     bool is_existing = value_map_is_true(session_value(session), BYTES_LITERAL("existing"));
     const char *id = pawl_answer_text(session->answer, "workflowId");
     const char *run = pawl_answer_text(session->answer, "run");
-    fputs(is_existing ? "existing " : "started ", file);
+    bool is_queued = value_map_is_true(session_value(session), BYTES_LITERAL("queued"));
+    fputs(is_existing ? "existing " : is_queued ? "queued " : "started ", file);
     text_print(file, bytes_string(id != NULL ? id : "-"));
     fprintf(file, "  run %s\n", run != NULL ? run : "-");
 }
@@ -69,7 +70,8 @@ static enum exit_code start_run(struct session *session, struct pawl_start *star
             "pawl def ls lists the deployed definitions; select another namespace with -n");
     if (error == PAWL_E_EXISTS && start->on_reuse == PAWL_REUSE_ALLOW)
         return session_fail(session, error,
-                            "pass --on-conflict use-existing to reuse the open run, or "
+                            "pass --on-conflict use-existing to reuse the open run, "
+                            "--on-conflict queue to run after it, or "
                             "--on-conflict terminate to replace it");
     snprintf(hint, sizeof hint, "to retry safely, repeat the command with --request %s",
              start->request_id != NULL ? start->request_id : "UUID");

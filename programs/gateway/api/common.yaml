@@ -164,7 +164,7 @@ components:
       description: The quota that rejected a request.
       required: [name, max]
       properties:
-        name: {type: string, enum: [open, starts, stored, payload, events], x-from: quota}
+        name: {type: string, enum: [open, starts, stored, payload, events, queued], x-from: quota}
         max: {type: integer, format: int64}
         retryAt:
           type: string

@@ -129,6 +129,7 @@ components:
     HistoryEventType:
       type: string
       enum: [workflow-started, workflow-completed, workflow-faulted, workflow-terminated,
+             workflow-queued, workflow-dequeued,
              workflow-cancelled, workflow-paused, workflow-resumed, task-completed, task-skipped,
              task-faulted, fault-caught, step-scheduled, step-dispatched, step-completed,
              step-failed, step-abandoned, step-returned, step-handed-over, step-skipped,

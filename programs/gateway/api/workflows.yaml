@@ -249,8 +249,10 @@ components:
           description: "The priority of the steps; 1 is first (default: the definition's, or 3)."
         onConflict:
           type: string
-          enum: [fail, use-existing, terminate]
-          description: 'The action if a workflow with this ID is open (default: `fail`).'
+          enum: [fail, use-existing, terminate, queue]
+          description: >-
+            The action if a workflow with this ID is open (default: `fail`). With `queue`, the new
+            run waits until the earlier runs of the ID have finished.
         onReuse:
           type: string
           enum: [allow, allow-if-failed, reject]
@@ -276,6 +278,7 @@ components:
       properties:
         <<: *resultProperties
         existing: {type: boolean, description: '`use-existing` found an open workflow.'}
+        queued: {type: boolean, description: 'The run had to wait for its workflow ID.'}
         error: {$ref: '#/components/schemas/WorkflowError', x-from: fault}
       example: {<<: *ids, status: running, existing: false}
     WorkflowSummary:
@@ -336,6 +339,8 @@ components:
       properties:
         <<: *summary
         parentRun: {type: string, description: The run that started this child., x-from: parent}
+        queuedBehind: {type: string, description: 'The run ahead, while this run is queued.'}
+        nextRun: {type: string, description: The run that is queued behind this run.}
         priority: {type: integer}
         position: &position
           type: string
@@ -464,7 +469,7 @@ components:
           type: string
           enum: [no-worker, workers-busy, workers-drained, workers-disconnected, dispatching,
                  step-running, limit, timer, event, retry, incident, paused, yielding,
-                 child-workflow, compensation, failed]
+                 child-workflow, queued, compensation, failed]
           x-from: because
           x-values:
             nobody-serves: no-worker

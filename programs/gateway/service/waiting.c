@@ -117,13 +117,16 @@ static void started_pack(const struct request *request, struct bytes status, str
     const char *ending = text_is(status, "completed")                             ? "output"
                          : value_kind_of(member_of(result, "fault")) == VALUE_MAP ? "fault"
                                                                                   : NULL;
-    pack_map(out, ending != NULL ? 6 : 5);
+    const bool is_queued = value_map_is_true(started, BYTES_LITERAL("queued"));
+    pack_map(out, 5u + (ending != NULL) + is_queued);
     pack_pair_string(out, "namespace", bytes_string(request->namespace_name));
     member_copy(started, "workflowId", out);
     member_copy(started, "run", out);
     pack_pair_string(out, "status", status);
     pack_text(out, "existing");
     pack_bool(out, value_map_is_true(started, BYTES_LITERAL("existing")));
+    if (is_queued)
+        member_copy(started, "queued", out);
     if (ending != NULL)
         member_copy(result, ending, out);
 }
@@ -139,9 +142,16 @@ static void started_conclude(struct request *request, struct bytes status, struc
     buffer_done(&value);
 }
 
+/* Returns the status of an open run as its start left it. */
+static struct bytes open_status(struct bytes started)
+{
+    return value_map_is_true(started, BYTES_LITERAL("queued")) ? BYTES_LITERAL("waiting")
+                                                               : BYTES_LITERAL("running");
+}
+
 static void started_stop_waiting(struct request *request)
 {
-    started_conclude(request, BYTES_LITERAL("running"), value_empty_map);
+    started_conclude(request, open_status(*(const struct bytes *)request->state), value_empty_map);
 }
 
 static void deleted_reply(struct request *request)
@@ -190,7 +200,7 @@ static void started(struct request *request, struct pawl_answer *answer)
     snprintf(location, sizeof location, "/v1/namespaces/%s/runs/%s", request->namespace_name,
              target.run != NULL ? target.run : "");
     request_add_header(request, "Location", location);
-    const struct bytes status = has_failed(*kept) ? status_of(*kept) : BYTES_LITERAL("running");
+    const struct bytes status = has_failed(*kept) ? status_of(*kept) : open_status(*kept);
     if (wait_ms == 0) {
         struct buffer value = {0};
         started_pack(request, status, *kept, &value);
@@ -219,6 +229,7 @@ void service_start(struct request *request)
         .input_msgpack_bytes = input.size,
         .on_conflict = text_is(conflict, "use-existing") ? PAWL_CONFLICT_USE_EXISTING
                        : text_is(conflict, "terminate")  ? PAWL_CONFLICT_TERMINATE
+                       : text_is(conflict, "queue")      ? PAWL_CONFLICT_QUEUE
                                                          : PAWL_CONFLICT_FAIL,
         .on_reuse = text_is(reuse, "allow-if-failed") ? PAWL_REUSE_ALLOW_IF_FAILED
                     : text_is(reuse, "reject")        ? PAWL_REUSE_REJECT

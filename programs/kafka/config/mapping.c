@@ -82,12 +82,15 @@ static enum pawl_error start_read(const struct document *document, struct bytes 
                       NAMES("definition", "version", "workflowId", "input", "attributes",
                             "onConflict", "onReuse", "requestId")));
     TRY(document_require(document, node, "'start'", "definition"));
-    TRY(document_choice(document, node, "onConflict", NAMES("fail", "use-existing", "terminate"),
-                        &on_conflict));
+    TRY(document_choice(document, node, "onConflict",
+                        NAMES("fail", "use-existing", "terminate", "queue"), &on_conflict));
     TRY(document_choice(document, node, "onReuse", NAMES("allow", "allow-if-failed", "reject"),
                         &on_reuse));
     rule->on_conflict = (enum pawl_on_conflict)on_conflict;
     rule->on_reuse = (enum pawl_on_reuse)on_reuse;
+    if (rule->on_conflict == PAWL_CONFLICT_QUEUE && rule->on_reuse != PAWL_REUSE_ALLOW)
+        return document_fail(document, node,
+                             "'onConflict: queue' reuses the workflow ID; remove 'onReuse'");
     rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
                                 !has_expression(member_of(node, "version"));
     code_append(code, member_of(node, "input").size > 0 ? "{}" : "{input: .}");

@@ -293,6 +293,8 @@ const (
 	HistoryEventTypeWorkflowCompleted         HistoryEventType = "workflow-completed"
 	HistoryEventTypeWorkflowFaulted           HistoryEventType = "workflow-faulted"
 	HistoryEventTypeWorkflowTerminated        HistoryEventType = "workflow-terminated"
+	HistoryEventTypeWorkflowQueued            HistoryEventType = "workflow-queued"
+	HistoryEventTypeWorkflowDequeued          HistoryEventType = "workflow-dequeued"
 	HistoryEventTypeWorkflowCancelled         HistoryEventType = "workflow-cancelled"
 	HistoryEventTypeWorkflowPaused            HistoryEventType = "workflow-paused"
 	HistoryEventTypeWorkflowResumed           HistoryEventType = "workflow-resumed"
@@ -491,7 +493,8 @@ type StartRequest struct {
 	Definition string `json:"definition"`
 	// Any JSON value (default: null).
 	Input any `json:"input,omitempty"`
-	// The action if a workflow with this ID is open (default: "fail").
+	// The action if a workflow with this ID is open (default: "fail"). With "queue", the new run
+	// waits until the earlier runs of the ID have finished.
 	OnConflict string `json:"onConflict,omitempty"`
 	// The policy if a workflow with this ID has finished (default: "allow").
 	OnReuse string `json:"onReuse,omitempty"`
@@ -511,10 +514,12 @@ type StartedWorkflow struct {
 	Existing  bool   `json:"existing"`
 	Namespace string `json:"namespace"`
 	// The output, once the workflow has completed.
-	Output     json.RawMessage `json:"output,omitempty"`
-	Run        string          `json:"run"`
-	Status     WorkflowStatus  `json:"status"`
-	WorkflowID string          `json:"workflowId"`
+	Output json.RawMessage `json:"output,omitempty"`
+	// The run had to wait for its workflow ID.
+	Queued     bool           `json:"queued,omitempty"`
+	Run        string         `json:"run"`
+	Status     WorkflowStatus `json:"status"`
+	WorkflowID string         `json:"workflowId"`
 }
 
 // TaskMap is a schema of the HTTP API. Maps a task to its name or path in the target version.
@@ -602,7 +607,9 @@ type Workflow struct {
 	// The input of the workflow.
 	Input     json.RawMessage `json:"input"`
 	Namespace string          `json:"namespace"`
-	Omitted   *OmittedCounts  `json:"omitted,omitempty"`
+	// The run that is queued behind this run.
+	NextRun string         `json:"nextRun,omitempty"`
+	Omitted *OmittedCounts `json:"omitted,omitempty"`
 	// The output, once the run has completed.
 	Output json.RawMessage `json:"output,omitempty"`
 	// The run that started this child.
@@ -612,11 +619,13 @@ type Workflow struct {
 	// The current task, or the task that failed. Empty after any other finish.
 	Position string `json:"position"`
 	// The position of each branch, if the run has several.
-	Positions []Position     `json:"positions,omitempty"`
-	Priority  int64          `json:"priority,omitempty"`
-	Run       string         `json:"run"`
-	StartedAt *time.Time     `json:"startedAt"`
-	Status    WorkflowStatus `json:"status"`
+	Positions []Position `json:"positions,omitempty"`
+	Priority  int64      `json:"priority,omitempty"`
+	// The run ahead, while this run is queued.
+	QueuedBehind string         `json:"queuedBehind,omitempty"`
+	Run          string         `json:"run"`
+	StartedAt    *time.Time     `json:"startedAt"`
+	Status       WorkflowStatus `json:"status"`
 	// The newest steps, in order.
 	Steps []WorkflowStep `json:"steps"`
 	// The value of "$context", while the run is open or has failed.

@@ -50,6 +50,14 @@ def test_start_options_and_results(client, deploy):
     with pytest.raises(PawlError, match="TIMEOUT: workflow 'one' is still waiting"):
         first.result(timeout=0.05)
 
+    ahead = client.start("wait", id="queue")
+    queued = [client.start("copy", n, id="queue", on_conflict="queue") for n in (1, 2)]
+    ahead.cancel()
+    assert [(handle.status, handle.result()) for handle in queued] == [
+        ("waiting", 1),
+        ("waiting", 2),
+    ]
+
     client.start("wait", id="one", on_conflict="terminate")
     with pytest.raises(WorkflowFailed) as failure:
         first.result()

@@ -18,6 +18,8 @@ MISTAKES = [
     (IN + 'start: { definition: a, workflowId: "${ .id" }', '5:39: an expression is missing'),
     (IN + 'start: { definition: a, input: { b: "${ $recrod }" } }', '5:39: invalid expression'),
     (IN + 'start: { definition: a, onConflict: fial }', "5:39: unknown value 'fial'"),
+    (IN + 'start: { definition: a, onConflict: queue, onReuse: reject }',
+     "5:10: 'onConflict: queue' reuses"),
     (IN + 'signal: { type: a }', "5:11: 'signal' needs 'workflowId'"),
     (IN + 'event: { ttl: 8d }', "5:17: 'ttl' must be from"),
     (IN + 'event: {}\n  start: { definition: a }', '4:3: a rule needs exactly one'),

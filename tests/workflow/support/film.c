@@ -176,8 +176,9 @@ static bool do_start(struct film *film, const struct line *line)
     if (option(line, "priority") != NULL)
         start.priority = (uint8_t)atoi(option(line, "priority"));
     if (conflict != NULL)
-        start.on_conflict =
-            strcmp(conflict, "use") == 0 ? ON_CONFLICT_USE_EXISTING : ON_CONFLICT_TERMINATE;
+        start.on_conflict = strcmp(conflict, "use") == 0     ? ON_CONFLICT_USE_EXISTING
+                            : strcmp(conflict, "queue") == 0 ? ON_CONFLICT_QUEUE
+                                                             : ON_CONFLICT_TERMINATE;
     if (reuse != NULL)
         start.on_reuse = strcmp(reuse, "failed") == 0 ? ON_REUSE_ALLOW_IF_FAILED : ON_REUSE_REJECT;
     film->last =

@@ -7,8 +7,8 @@
  *   worker NAME CREDIT TYPE...      a session that serves types
  *   gone NAME                       it is gone, and every lease it held is lost
  *   deploy [request=N] [file=PATH]  the text under it, or a file
- *   start DEFINITION ID [JSON] [conflict=use|terminate] [reuse=failed|reject] [request=N]
- *         [version=V] [priority=P]
+ *   start DEFINITION ID [JSON] [conflict=use|terminate|queue] [reuse=failed|reject]
+ *         [request=N] [version=V] [priority=P]
  *   complete ID STEP [JSON] [handout=K]
  *                                   by the session of the step's newest hand-out, or of its K-th
  *   fail ID STEP TYPE [JSON] [handout=K] [final] [after=MS]

@@ -8,6 +8,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/publication.h"
+#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/look.h"
 
 static enum pawl_error publish_check(struct decide *decide)
@@ -50,6 +51,7 @@ enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes e
         return PAWL_OK;
     if (!run_status_is_open(run->row.status))
         return wf_refuse_ended(decide, run);
+    TRY(wf_id_queue_reject(decide, run, true));
     TRY(wf_run_define(decide, run));
     /* A full mailbox is backpressure: the same signal succeeds once the run has listened. */
     const bool is_full = run->row.arrivals.count >= ARRIVALS_MAX;

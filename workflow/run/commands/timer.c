@@ -10,6 +10,7 @@
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/fire.h"
+#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/throttle/verdict.h"
@@ -51,6 +52,10 @@ static enum pawl_error run_timer(struct decide *decide, struct run *run, uint32_
     bool is_found = false;
     if (number == LISTEN_TIMER_NUMBER)
         return wf_events_look(decide, run);
+    if (number == DEQUEUE_TIMER_NUMBER) {
+        TRY(wf_id_queue_release(decide, run));
+        return wf_advance(decide, run);
+    }
     for (struct token *token = run->tokens; token != NULL && !is_found; token = token->next) {
         if (token->row.timer == number)
             return token_timer(decide, run, token);

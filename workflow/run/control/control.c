@@ -17,6 +17,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/child.h"
+#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/time/time.h"
 
@@ -312,6 +313,16 @@ uint8_t wf_control_named(struct bytes name)
     return act;
 }
 
+/* A queued run can also leave a quarantine. */
+static enum pawl_error queued_check(struct decide *decide, const struct run *run,
+                                    const struct act *act)
+{
+    const bool is_pause = act == &acts[CONTROL_PAUSE];
+    if (act->ends_as != 0 || (run->row.is_quarantined && !is_pause))
+        return PAWL_OK;
+    return wf_id_queue_reject(decide, run, is_pause || act == &acts[CONTROL_RESUME]);
+}
+
 enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
 {
     const struct msg_control *control = &decide->command->control;
@@ -324,6 +335,7 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
                                   .detail = control->reason};
     if (act->ends_as == RUN_FORGOTTEN)
         return run_delete(decide, run);
+    TRY(queued_check(decide, run, act));
     if (control->act == CONTROL_TERMINATE || control->act == CONTROL_PAUSE)
         TRY(wf_quarantine_with_version(decide, run));
     if (run->row.is_quarantined)

@@ -5,6 +5,7 @@
 #include "workflow/run/events/coming.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/fire.h"
+#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/step.h"
 
 enum pawl_error wf_pause(struct decide *decide, struct run *run)
@@ -55,6 +56,8 @@ static enum pawl_error token_resume(struct decide *decide, struct run *run, stru
     case TOKEN_RESUME:
         move_again(token);
         return PAWL_OK;
+    case TOKEN_QUEUED:
+        return wf_id_queue_resume(decide, run);
     case TOKEN_LISTEN:
     case TOKEN_STOPPED:
     case TOKEN_JOINED:

@@ -17,6 +17,7 @@
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/fire.h"
+#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/execute/report.h"
@@ -324,12 +325,14 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
 
 /* ---- all of it ---- */
 
-static enum pawl_error start_again(struct replay *replay, const struct journal_event *event,
+static enum pawl_error start_again(struct replay *replay, const struct lived *lived,
                                    const struct command *start)
 {
     replay->command = *start;
-    replay->command.start.input = event->value;
+    replay->command.start.input = lived->event->value;
     TRY(wf_run_enter(replay->decide, replay->run));
+    if (lived->event + 1 < lived->record_end && lived->event[1].kind == EV_WORKFLOW_QUEUED)
+        return wf_id_queue_hold(replay->decide, replay->run);
     return wf_advance(replay->decide, replay->run);
 }
 
@@ -338,7 +341,10 @@ static enum pawl_error live(struct replay *replay, const struct lived *lived,
 {
     switch (lived->event->kind) {
     case EV_WORKFLOW_STARTED:
-        return start_again(replay, lived->event, start);
+        return start_again(replay, lived, start);
+    case EV_WORKFLOW_DEQUEUED:
+        TRY(wf_id_queue_release(replay->decide, replay->run));
+        return wf_advance(replay->decide, replay->run);
     case EV_TIMER_FIRED:
         return timer_again(replay, lived->event);
     case EV_CONTROLLED:

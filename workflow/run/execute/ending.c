@@ -9,6 +9,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/events/schedule_rows.h"
 #include "workflow/run/execute/child.h"
+#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/fault.h"
@@ -191,6 +192,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     struct journal_event event = {.kind = (uint8_t)closing_event(status), .value_number = result};
     TRY(wf_value_get(decide, run, result, &event.value));
     TRY(wf_journal(decide, run, &event));
+    TRY(wf_id_queue_leave(decide, run));
     TRY(wf_child_ended(decide, run));
     if (run->row.is_scheduled)
         TRY(wf_schedule_goes_on(decide, run));

@@ -2,7 +2,9 @@
  * tasks. */
 #include "workflow/run/execute/start.h"
 #include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/messages/traceparent.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"
@@ -16,6 +18,7 @@
 #include "workflow/run/eval/priority.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/ending.h"
+#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/state/value.h"
 
 static const struct msg_start *start_of(const struct decide *decide)
@@ -27,6 +30,7 @@ static const struct msg_start *start_of(const struct decide *decide)
 struct target {
     struct bytes namespace_name, workflow_id, version;
     struct id128 before;   /* the newest run of the id; none: there is none */
+    bool is_queued;        /* the new run waits until that one has finished */
     uint8_t before_status; /* enum run_status */
     bool is_unnamed;       /* the request serves as workflow id, and nothing else names it */
 };
@@ -34,6 +38,20 @@ struct target {
 static bool is_name(struct bytes text)
 {
     return text.size == 0 || utf8_is_name(text);
+}
+
+static enum pawl_error queue_policy_check(struct decide *decide)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (start_of(decide)->on_reuse != ON_REUSE_ALLOW)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a queued start reuses its workflow ID, so its reuse policy must be "
+                         "'allow'; nothing was started");
+    if (decide->context->level < LEVEL_QUEUED_STARTS)
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "a queued start needs cluster version %d; upgrade all nodes first",
+                         LEVEL_QUEUED_STARTS);
+    return PAWL_OK;
 }
 
 static enum pawl_error start_check(struct decide *decide)
@@ -46,8 +64,10 @@ static enum pawl_error start_check(struct decide *decide)
         !is_name(start->version) || !is_name(start->workflow_id))
         return diag_fail(diag, PAWL_E_INVALID, "a name has at most %d bytes of text",
                          NAME_BYTES_MAX);
-    if (start->on_conflict > ON_CONFLICT_TERMINATE || start->on_reuse > ON_REUSE_REJECT)
+    if (start->on_conflict > ON_CONFLICT_QUEUE || start->on_reuse > ON_REUSE_REJECT)
         return diag_fail(diag, PAWL_E_INVALID, "the start has an unknown policy");
+    if (start->on_conflict == ON_CONFLICT_QUEUE)
+        TRY(queue_policy_check(decide));
     if (start->input.size > VALUE_BYTES_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "an input can have at most %zu bytes",
                          VALUE_BYTES_MAX);
@@ -102,12 +122,16 @@ static void answer_pairs_pack(struct buffer *buffer, struct id128 run, struct by
     pack_bool(buffer, is_existing);
 }
 
-static enum pawl_error answer_make(struct decide *decide, struct id128 run,
-                                   struct bytes workflow_id, bool is_existing)
+static enum pawl_error answer_make(struct decide *decide, const struct request_row *request,
+                                   struct bytes workflow_id)
 {
     size_t begin = decide->scratch->size;
-    pack_map(decide->scratch, 3);
-    answer_pairs_pack(decide->scratch, run, workflow_id, is_existing);
+    pack_map(decide->scratch, 3u + request->is_queued);
+    answer_pairs_pack(decide->scratch, request->run, workflow_id, request->is_existing);
+    if (request->is_queued) {
+        pack_text(decide->scratch, "queued");
+        pack_bool(decide->scratch, true);
+    }
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
 
@@ -115,11 +139,13 @@ static enum pawl_error answer_make(struct decide *decide, struct id128 run,
 static enum pawl_error answer_keep(struct decide *decide, struct id128 run,
                                    const struct target *target, bool is_existing)
 {
-    struct request_row request = {
-        .run = run, .workflow_id = start_of(decide)->workflow_id, .is_existing = is_existing};
+    struct request_row request = {.run = run,
+                                  .workflow_id = start_of(decide)->workflow_id,
+                                  .is_existing = is_existing,
+                                  .is_queued = target->is_queued};
     if (target->is_unnamed)
         request.namespace_name = target->namespace_name;
-    TRY(answer_make(decide, run, target->workflow_id, is_existing));
+    TRY(answer_make(decide, &request, target->workflow_id));
     return wf_request_keep(decide, &request);
 }
 
@@ -154,7 +180,7 @@ static enum pawl_error answer_again(struct decide *decide, const struct request_
         return decide->decision->answer.data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
     }
     TRY(workflow_id_default(decide, request->workflow_id, &workflow_id));
-    return answer_make(decide, request->run, workflow_id, request->is_existing);
+    return answer_make(decide, request, workflow_id);
 }
 
 static enum pawl_error exists_fail(struct decide *decide, const struct target *target,
@@ -162,7 +188,8 @@ static enum pawl_error exists_fail(struct decide *decide, const struct target *t
 {
     char text[37];
     id128_format(target->before, text);
-    TRY(answer_make(decide, target->before, target->workflow_id, true));
+    TRY(answer_make(decide, &(struct request_row){.run = target->before, .is_existing = true},
+                    target->workflow_id));
     return diag_fail(&decide->decision->diag, PAWL_E_EXISTS, "the workflow '%.*s' %s: run %s",
                      (int)target->workflow_id.size, (const char *)target->workflow_id.data, why,
                      text);
@@ -172,13 +199,19 @@ static enum pawl_error before_terminate(struct decide *decide, struct id128 id)
 {
     struct run run;
     TRY(wf_run_load(decide, id, &run));
+    if (!id128_is_none(run.row.behind))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the workflow '%.*s' has queued runs, which a start that terminates the "
+                         "open run would overtake; nothing was changed; queue this start too, or "
+                         "cancel the queued runs first",
+                         TEXT_OF(run.row.workflow_id));
     TRY(wf_run_define(decide, &run));
     TRY(wf_run_close(decide, &run, RUN_TERMINATED, 0));
     return wf_run_finish(decide, &run);
 }
 
 /* The policies. is_answered_out: the start is answered with the run that is there. */
-static enum pawl_error before_resolve(struct decide *decide, const struct target *target,
+static enum pawl_error before_resolve(struct decide *decide, struct target *target,
                                       bool *is_answered_out)
 {
     const struct msg_start *start = start_of(decide);
@@ -194,6 +227,9 @@ static enum pawl_error before_resolve(struct decide *decide, const struct target
     }
     if (start->on_conflict == ON_CONFLICT_TERMINATE)
         return before_terminate(decide, target->before);
+    target->is_queued = start->on_conflict == ON_CONFLICT_QUEUE;
+    if (target->is_queued)
+        return wf_id_queue_check_room(decide, target->namespace_name, target->workflow_id);
     if (start->on_conflict != ON_CONFLICT_USE_EXISTING)
         return exists_fail(decide, target, "is running already");
     *is_answered_out = true;
@@ -337,8 +373,11 @@ enum pawl_error wf_start(struct decide *decide)
     TRY(version_find(decide, &target));
     TRY(run_make(decide, &target, &run));
     TRY(answer_keep(decide, run.id, &target, false));
-    TRY(run_name(decide, &target, &run));
+    if (!target.is_queued)
+        TRY(run_name(decide, &target, &run));
     TRY(wf_run_enter(decide, &run));
+    if (target.is_queued)
+        TRY(wf_id_queue_append(decide, &run));
     TRY(wf_advance(decide, &run));
     if (run.row.status == RUN_FAULTED && !run.row.is_scheduled && id128_is_none(run.row.parent.run))
         TRY(answer_add_fault(decide, &run));

@@ -49,7 +49,7 @@ class _StartOptions(TypedDict, total=False):
     version: str | None
     attributes: Mapping[str, str | float | bool] | None
     priority: int | None
-    on_conflict: Literal["fail", "use-existing", "terminate"] | None
+    on_conflict: Literal["fail", "use-existing", "terminate", "queue"] | None
     on_reuse: Literal["allow", "allow-if-failed", "reject"] | None
     traceparent: str | None
     idempotency_key: str | None
@@ -141,7 +141,7 @@ class AsyncClient:
         version: str | None = None,
         attributes: Mapping[str, str | float | bool] | None = None,
         priority: int | None = None,
-        on_conflict: Literal["fail", "use-existing", "terminate"] | None = None,
+        on_conflict: Literal["fail", "use-existing", "terminate", "queue"] | None = None,
         on_reuse: Literal["allow", "allow-if-failed", "reject"] | None = None,
         traceparent: str | None = None,
         idempotency_key: str | None = None,

@@ -91,7 +91,7 @@ class Wait(TypedDict):
     reason: Literal[
         "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "dispatching",
         "step-running", "limit", "timer", "event", "retry", "incident", "paused", "yielding",
-        "child-workflow", "compensation", "failed",
+        "child-workflow", "queued", "compensation", "failed",
     ]
     message: str
     visit: NotRequired[str]
@@ -123,14 +123,15 @@ Attributes = dict[str, Any]
 
 HistoryEventType = Literal[
     "workflow-started", "workflow-completed", "workflow-faulted", "workflow-terminated",
-    "workflow-cancelled", "workflow-paused", "workflow-resumed", "task-completed",
-    "task-skipped", "task-faulted", "fault-caught", "step-scheduled", "step-dispatched",
-    "step-completed", "step-failed", "step-abandoned", "step-returned", "step-handed-over",
-    "step-skipped", "lease-lost", "report-rejected", "wait-started", "timer-fired",
-    "retry-scheduled", "decision-continued", "compensation-captured", "compensation-started",
-    "compensation-completed", "compensation-step-completed", "compensation-step-failed",
-    "incident-raised", "incident-resolved", "operator-request", "listen-started",
-    "event-received", "event-consumed", "event-dropped", "event-emitted", "start-rejected",
+    "workflow-queued", "workflow-dequeued", "workflow-cancelled", "workflow-paused",
+    "workflow-resumed", "task-completed", "task-skipped", "task-faulted", "fault-caught",
+    "step-scheduled", "step-dispatched", "step-completed", "step-failed", "step-abandoned",
+    "step-returned", "step-handed-over", "step-skipped", "lease-lost", "report-rejected",
+    "wait-started", "timer-fired", "retry-scheduled", "decision-continued",
+    "compensation-captured", "compensation-started", "compensation-completed",
+    "compensation-step-completed", "compensation-step-failed", "incident-raised",
+    "incident-resolved", "operator-request", "listen-started", "event-received",
+    "event-consumed", "event-dropped", "event-emitted", "start-rejected",
     "definition-deployed", "clock-jumped",
 ]
 
@@ -261,6 +262,8 @@ class Workflow(TypedDict):
     finishedAt: str | None
     attributes: NotRequired[Attributes]
     parentRun: NotRequired[str]
+    queuedBehind: NotRequired[str]
+    nextRun: NotRequired[str]
     priority: NotRequired[int]
     position: str
     dueAt: str | None

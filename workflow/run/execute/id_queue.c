@@ -1,0 +1,153 @@
+#include "workflow/run/execute/id_queue.h"
+
+#include <assert.h>
+
+#include "workflow/definition/read/node.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/decision/timer_rows.h"
+
+static const struct id128 none;
+
+static struct bytes queue_key(struct decide *decide, const struct run *run)
+{
+    return key_name(decide->arena, run->row.namespace_name, run->row.workflow_id);
+}
+
+static enum pawl_error queue_get(struct decide *decide, const struct run *run,
+                                 struct workflow_row *queue_out)
+{
+    return find_queue(&decide->changes, run->row.namespace_name, run->row.workflow_id, queue_out);
+}
+
+static enum pawl_error queue_put(struct decide *decide, const struct run *run,
+                                 const struct workflow_row *queue)
+{
+    return changes_put_row(&decide->changes, TABLE_WORKFLOW, queue_key(decide, run),
+                           &schema_workflow_row, queue, false);
+}
+
+enum pawl_error wf_id_queue_check_room(struct decide *decide, struct bytes namespace_name,
+                                       struct bytes workflow_id)
+{
+    struct workflow_row queue;
+    TRY(find_queue(&decide->changes, namespace_name, workflow_id, &queue));
+    if (queue.queued_count < QUEUED_RUNS_MAX)
+        return PAWL_OK;
+    TRY(wf_quota_answer(decide, "queued", QUEUED_RUNS_MAX, 0));
+    return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
+                     "the workflow '%.*s' has %d queued runs, which is the limit; nothing was "
+                     "started; try again when some have finished",
+                     TEXT_OF(workflow_id), QUEUED_RUNS_MAX);
+}
+
+enum pawl_error wf_id_queue_hold(struct decide *decide, struct run *run)
+{
+    const struct journal_event event = {.kind = EV_WORKFLOW_QUEUED};
+    if (!WF_MUTANT(QUEUE_OVERTAKEN))
+        wf_token_wait(run->tokens, TOKEN_QUEUED);
+    return wf_journal(decide, run, &event);
+}
+
+enum pawl_error wf_id_queue_append(struct decide *decide, struct run *run)
+{
+    struct workflow_row queue;
+    struct run_row last;
+    TRY(queue_get(decide, run, &queue));
+    run->row.ahead = queue.queued_count > 0 ? queue.last_queued : queue.run;
+    TRY(find_run(&decide->changes, run->row.ahead, &last));
+    assert(run_status_is_open(last.status) && id128_is_none(last.behind));
+    last.behind = run->id;
+    TRY(wf_header_put(decide, run->row.ahead, &last, false));
+    queue.last_queued = run->id;
+    queue.queued_count++;
+    TRY(queue_put(decide, run, &queue));
+    return wf_id_queue_hold(decide, run);
+}
+
+static enum pawl_error dequeue_later(struct decide *decide, struct id128 run)
+{
+    static const struct timer_row timer = {.kind = TIMER_CONTINUE};
+    return wf_timer_row_put(decide, decide->context->now_us, run, DEQUEUE_TIMER_NUMBER, &timer);
+}
+
+static enum pawl_error id_pass_on(struct decide *decide, const struct run *run,
+                                  struct workflow_row *queue)
+{
+    if (id128_is_none(run->row.behind))
+        return PAWL_OK;
+    assert(queue->queued_count > 0);
+    queue->run = run->row.behind;
+    if (--queue->queued_count == 0)
+        queue->last_queued = none;
+    TRY(queue_put(decide, run, queue));
+    return dequeue_later(decide, queue->run);
+}
+
+static enum pawl_error run_unlink(struct decide *decide, const struct run *run,
+                                  struct workflow_row *queue)
+{
+    struct run_row ahead, behind;
+    assert(queue->queued_count > 0);
+    TRY(find_run(&decide->changes, run->row.ahead, &ahead));
+    ahead.behind = run->row.behind;
+    TRY(wf_header_put(decide, run->row.ahead, &ahead, false));
+    queue->queued_count--;
+    if (id128_is_none(run->row.behind)) {
+        queue->last_queued = queue->queued_count > 0 ? run->row.ahead : none;
+    } else {
+        TRY(find_run(&decide->changes, run->row.behind, &behind));
+        behind.ahead = run->row.ahead;
+        TRY(wf_header_put(decide, run->row.behind, &behind, false));
+    }
+    if (queue->queued_count == 0 && ahead.is_unnamed) /* the row of its request names it */
+        return changes_delete(&decide->changes, TABLE_WORKFLOW, queue_key(decide, run));
+    return queue_put(decide, run, queue);
+}
+
+enum pawl_error wf_id_queue_leave(struct decide *decide, struct run *run)
+{
+    struct workflow_row queue;
+    if (id128_is_none(run->row.ahead) && id128_is_none(run->row.behind))
+        return PAWL_OK;
+    TRY(queue_get(decide, run, &queue));
+    TRY(id128_equal(queue.run, run->id) ? id_pass_on(decide, run, &queue)
+                                        : run_unlink(decide, run, &queue));
+    run->row.ahead = run->row.behind = none;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_id_queue_resume(struct decide *decide, const struct run *run)
+{
+    struct workflow_row queue;
+    if (run->reliving != NULL) /* its history says when */
+        return PAWL_OK;
+    TRY(queue_get(decide, run, &queue));
+    return id128_equal(queue.run, run->id) ? dequeue_later(decide, run->id) : PAWL_OK;
+}
+
+enum pawl_error wf_id_queue_release(struct decide *decide, struct run *run)
+{
+    const struct journal_event event = {.kind = EV_WORKFLOW_DEQUEUED};
+    if (run->tokens->row.state != TOKEN_QUEUED || run->row.is_held)
+        return PAWL_OK;
+    run->row.ahead = none;
+    run->tokens->row.state = 0;
+    wf_token_enter(run->tokens, 0, run->row.input);
+    return wf_journal(decide, run, &event);
+}
+
+enum pawl_error wf_id_queue_reject(struct decide *decide, const struct run *run,
+                                   bool is_allowed_next)
+{
+    struct workflow_row queue;
+    if (!run_is_queued(&run->row))
+        return PAWL_OK;
+    TRY(queue_get(decide, run, &queue));
+    if (is_allowed_next && id128_equal(queue.run, run->id))
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the run is queued, and accepts only cancel and terminate until its turn; "
+                     "nothing was changed");
+}
