@@ -9,6 +9,7 @@ add_executable(sim
   world/places.c plan.c check/engine/promises.c check/engine/quotas.c world/random.c actors/reader.c
   check/cluster/reads.c world/restoration.c world/rot.c sim.c world/staging.c
   actors/starter.c totals.c check/cluster/trail.c check/engine/versions.c actors/worker.c
+  actors/queued_starts.c check/engine/id_queues.c
   actors/workload.c actors/handlers.c actors/repairs.c actors/gateway.c actors/remote_worker.c
   actors/batch_loops.c
   actors/captures.c formation/check.c formation/growth.c formation/member.c formation/run.c
@@ -24,6 +25,9 @@ foreach(first 1 251)
   add_test(NAME sim_seeds_from_${first} COMMAND sim --seeds 250 --from ${first})
   set_tests_properties(sim_seeds_from_${first} PROPERTIES LABELS search TIMEOUT 3600 COST 1000)
 endforeach()
+# Seeds from QUEUE_SEED_FIRST (plan.h) on have queued starts.
+add_test(NAME sim_seeds_queued_starts COMMAND sim --seeds 20 --from 270000000000)
+set_tests_properties(sim_seeds_queued_starts PROPERTIES LABELS search TIMEOUT 3600 COST 100)
 # Seeds from BATCH_LOOP_SEED_FIRST (plan.h) on have concurrent loops.
 add_test(NAME sim_seeds_batch_loops COMMAND sim --seeds 20 --from 350000000000)
 set_tests_properties(sim_seeds_batch_loops PROPERTIES LABELS search TIMEOUT 3600 COST 100)

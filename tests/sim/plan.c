@@ -85,6 +85,7 @@ static void draw_mender(const struct random *root, struct plan *plan)
     struct random random = random_fork(root, NAME);
     plan->has_mender = random_chance(&random, 400000) || plan->has_event_budgets ||
                        plan->has_captures || plan->has_batch_loops;
+    plan->has_mender |= plan->has_queued_starts;
 }
 
 /* Which of the first three it is, a stream of its own says: so the seeds that failed once keep
@@ -197,6 +198,7 @@ struct plan plan_draw(const struct random *root, uint64_t seed)
     plan.has_keeper = random_chance(&random, 500000);
     plan.backup_bytes = (size_t)pick(&random, backups, 3);
     plan.lag_bytes_max = pick(&random, lags, 3);
+    plan.has_queued_starts = seed >= QUEUE_SEED_FIRST && seed < QUEUE_SEED_END;
     plan.has_event_budgets = seed >= BUDGET_SEED_FIRST && seed < REMOTE_SEED_FIRST;
     plan.has_batch_loops = seed >= BATCH_LOOP_SEED_FIRST && seed < CAPTURE_SEED_FIRST;
     plan.has_captures = seed >= CAPTURE_SEED_FIRST && seed < BUDGET_SEED_FIRST;

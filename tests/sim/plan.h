@@ -15,6 +15,9 @@ enum {
     BALLAST_BYTES_MAX = 60 << 10
 };
 
+/* Seeds from this one up to QUEUE_SEED_END also have the workload of actors/queued_starts.c. */
+#define QUEUE_SEED_FIRST 270000000000u
+#define QUEUE_SEED_END   280000000000u
 /* Seeds from this one up to CAPTURE_SEED_FIRST also have the workload of actors/batch_loops.c. */
 #define BATCH_LOOP_SEED_FIRST 350000000000u
 /* Seeds from this one up to BUDGET_SEED_FIRST also have the workload of actors/captures.c. */
@@ -102,6 +105,7 @@ struct plan {
     bool are_newcomers_ahead; /* their wall clocks, by a year: a minority's, and first learners' */
     uint32_t starter_count, reader_count, worker_count;
     bool has_keeper;
+    bool has_queued_starts;
     bool has_event_budgets, has_captures, has_batch_loops;
     bool has_gateways; /* and most workers are remote */
     bool recycles;     /* logs reuse segments without zeroing them */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "tests/sim/check/engine/id_queues.h"
 #include "tests/sim/actors/actors.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/world/rot.h"
@@ -157,6 +158,7 @@ static void check_end(struct sim *sim)
         ledger_check(sim);
         trail_check(sim);
         incidents_check(sim);
+        id_queues_check(sim);
         sim->is_finished = true;
     } else if (is_late && !workload_is_done(&sim->workload)) {
         sim_fail(sim, "liveness", "requests are still without an answer long after the healing");

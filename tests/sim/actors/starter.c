@@ -101,6 +101,8 @@ static void answer(void *self, const struct client_output *answer)
         return;
     }
     intent->is_done = true;
+    if (intent->kind == REQUEST_START && answer->error == PAWL_OK)
+        workload_note_run(&sim->workload, number, answer->answer);
     if (intent->kind == REQUEST_PUBLISH && answer->error == PAWL_OK)
         totals_count(&sim->totals, TOTAL_EVENTS_PUBLISHED);
     if (intent->kind == REQUEST_LIMIT && answer->error == PAWL_OK)

@@ -377,6 +377,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     add_quotas(workload, root, plan);
     add_bursts(workload, root, plan);
     workload_add_repairs(workload, root, plan);
+    workload_add_queued_starts(workload, root, plan);
     workload_add_captures(workload, root, plan);
     workload_add_batch_loops(workload, root, plan);
 }
@@ -459,6 +460,7 @@ static void control_encode(const struct intent *intent, struct buffer *out)
     char step[16], renamed[64];
     struct msg_control control = {.namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
                                   .workflow_id = bytes_string(intent->workflow_id),
+                                  .run = intent->run,
                                   .act = (uint8_t)intent->act};
     snprintf(step, sizeof step, "%u", (unsigned)intent->step);
     snprintf(renamed, sizeof renamed, "%s-from-%s", intent->workflow_id, step);

@@ -34,6 +34,8 @@ struct intent {
     uint32_t rate;            /* of a batch, runs a second */
     uint32_t spelling;        /* of a start whose retries spell the input differently; else 0 */
     struct id128 alias;       /* of a start that is also sent under another request ID */
+    bool is_by_run;           /* of a control: it names the run of the start before it ... */
+    struct id128 run;         /* ... once that is known */
     bool is_done;
 };
 
@@ -54,6 +56,11 @@ void workload_add_repairs(struct workload *workload, const struct random *root,
 /* batch_loops.c */
 void workload_add_batch_loops(struct workload *workload, const struct random *root,
                               const struct plan *plan);
+/* queued_starts.c */
+void workload_add_queued_starts(struct workload *workload, const struct random *root,
+                                const struct plan *plan);
+/* Passes the run in the answer to a start to the control that follows the start. */
+void workload_note_run(struct workload *workload, size_t number, struct bytes answer);
 /* captures.c */
 void workload_add_captures(struct workload *workload, const struct random *root,
                            const struct plan *plan);

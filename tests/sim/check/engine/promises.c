@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "tests/sim/actors/definitions.h"
+#include "tests/sim/check/engine/id_queues.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 #include "workflow/rows/state.h"
@@ -126,6 +127,7 @@ static void run_started(const struct page *page, struct id128 run)
     struct story story = {.run = run,
                           .request = row.request,
                           .has_parent = !id128_is_none(row.parent.run),
+                          .is_queued = run_is_queued(&row),
                           .is_scheduled = row.is_scheduled,
                           .is_in_ledger =
                               bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_REPAIRED)),
@@ -138,7 +140,8 @@ static void run_started(const struct page *page, struct id128 run)
         if (id128_equal(other->request, story.request) || id128_equal(other->run, story.run))
             sim_fail(page->sim, "P2", "entry %llu starts %s a second time for one request",
                      (ull)page->index, story.workflow_id);
-        if (!other->is_ended && strcmp(other->workflow_id, story.workflow_id) == 0)
+        if (!story.is_queued && !other->is_ended &&
+            strcmp(other->workflow_id, story.workflow_id) == 0)
             sim_fail(page->sim, "P2", "entry %llu starts %s while it runs", (ull)page->index,
                      story.workflow_id);
     }
@@ -578,6 +581,7 @@ static void story_goes_on(const struct page *page, struct story *story,
                  event_name(event->kind), story->workflow_id);
         return;
     }
+    id_queues_event(page->sim, page->index, story, event->kind);
     if (event->kind == EV_WORKFLOW_COMPLETED || event->kind == EV_WORKFLOW_TERMINATED)
         run_ended(page, story);
     else if (event->kind == EV_WORKFLOW_FAULTED)

@@ -52,6 +52,7 @@ struct story { /* of one run */
     struct id128 run, request;
     char workflow_id[40];
     bool is_ended, is_paused, is_cancelled;
+    bool is_queued;              /* id_queues.h */
     bool has_failed;             /* it has ended so */
     bool is_forgotten;           /* its rows are going, or gone */
     uint64_t resumed_index;      /* of the entry that let it go on last */

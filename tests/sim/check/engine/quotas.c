@@ -126,7 +126,19 @@ static void rate_check(const struct page *page, uint64_t now_us)
         sim_fail(page->sim, "quota", "entry %llu begins a run too early", (ull)page->index);
 }
 
-static void start_check(const struct page *page, struct bytes header, uint64_t now_us)
+/* Returns true if the entry terminates a run, whose slot a start can take. */
+static bool frees_slot(const struct page *page, const struct entry *entry)
+{
+    struct run_row run;
+    for (size_t i = 0; i < entry->write_count; i++)
+        if (entry->writes[i].table == TABLE_INSTANCE && !entry->writes[i].is_deleted &&
+            run_row_read(entry->writes[i].value, page->arena, &run) == PAWL_OK &&
+            run.status == RUN_TERMINATED)
+            return true;
+    return false;
+}
+
+static void start_check(const struct page *page, struct bytes header, const struct entry *entry)
 {
     const struct quota_rule *rule = &page->before.rule;
     const struct quota_use *used = &page->before.used;
@@ -135,12 +147,13 @@ static void start_check(const struct page *page, struct bytes header, uint64_t n
         !bytes_equal(run.namespace_name, space))
         return;
     totals_count(&page->sim->totals, TOTAL_QUOTA_STARTS);
-    if ((rule->open_count > 0 && (uint64_t)used->open_count >= rule->open_count) ||
+    if ((rule->open_count > 0 &&
+         (uint64_t)used->open_count >= rule->open_count + frees_slot(page, entry)) ||
         (rule->stored_bytes > 0 && (uint64_t)used->stored_bytes >= rule->stored_bytes))
         sim_fail(page->sim, "quota", "entry %llu begins a run beside %llu open ones and %llu bytes",
                  (ull)page->index, (ull)used->open_count, (ull)used->stored_bytes);
     if (rule->starts > 0 && id128_is_none(run.parent.run))
-        rate_check(page, now_us);
+        rate_check(page, entry->clock_us);
 }
 
 /* ---- the event budget ---- */
@@ -196,7 +209,7 @@ void quotas_entry(struct sim *sim, uint64_t index, const struct entry *entry)
         sim->quotas = (struct quotas){.first = sim->chain.first};
     for (size_t i = 0; i < entry->write_count; i++)
         if (entry->writes[i].table == TABLE_INSTANCE && entry->writes[i].is_new)
-            start_check(&page, entry->writes[i].value, entry->clock_us);
+            start_check(&page, entry->writes[i].value, entry);
     if (index % RECOUNT_ENTRIES == 0 || page.before.census.index != page.after.census.index)
         count_check(&page);
     budget_check(sim, index, entry);

@@ -1,0 +1,62 @@
+/* Queues bursts of starts for a few workflow IDs, from several clients. An operator cancels,
+ * terminates, retries and deletes some of the runs. check/engine/id_queues.h checks the order. */
+#include <stdio.h>
+
+#include "proto/value/value.h"
+#include "tests/sim/actors/workload.h"
+
+enum { ID_COUNT = 3, PLAIN_DEFINITIONS = 9, GAP_US_MAX = 700000, ACT_US_MAX = 2000000 };
+
+static void add_operation(struct workload *workload, struct random *random, struct intent intent)
+{
+    static const enum control_act acts[] = {CONTROL_CANCEL, CONTROL_CANCEL, CONTROL_TERMINATE,
+                                            CONTROL_RETRY, CONTROL_DELETE};
+    intent.kind = REQUEST_CONTROL;
+    intent.after = workload->intent_count;
+    intent.request = random_id(random);
+    intent.at_us += random_below(random, ACT_US_MAX);
+    intent.act = acts[random_below(random, sizeof acts / sizeof acts[0])];
+    intent.is_by_run = random_chance(random, 750000);
+    *intent_add(workload) = intent;
+}
+
+static void add_burst(struct workload *workload, struct random *random, const struct plan *plan,
+                      uint32_t number)
+{
+    struct intent intent = {.kind = REQUEST_START,
+                            .at_us =
+                                random_between(random, plan->start_from_us, plan->start_until_us)};
+    snprintf(intent.workflow_id, sizeof intent.workflow_id, "queue-%u", (unsigned)number);
+    for (uint64_t left = random_between(random, 4, 9); left > 0; left--) {
+        intent.starter = (uint32_t)random_below(random, plan->starter_count);
+        intent.definition = (uint32_t)random_below(random, PLAIN_DEFINITIONS);
+        intent.input = (int32_t)random_below(random, 100);
+        intent.request = random_id(random);
+        intent.at_us += random_below(random, GAP_US_MAX);
+        intent.on_conflict = random_chance(random, 850000)
+                                 ? ON_CONFLICT_QUEUE
+                                 : (uint8_t)random_below(random, ON_CONFLICT_QUEUE);
+        *intent_add(workload) = intent;
+        if (random_chance(random, 200000)) { /* another client repeats the request */
+            intent.starter = (intent.starter + 1) % plan->starter_count;
+            *intent_add(workload) = intent;
+        }
+        if (random_chance(random, 400000))
+            add_operation(workload, random, intent);
+    }
+}
+
+void workload_add_queued_starts(struct workload *workload, const struct random *root,
+                                const struct plan *plan)
+{
+    struct random random = random_fork(root, 83);
+    for (uint32_t i = 0; i < ID_COUNT && plan->has_queued_starts; i++)
+        add_burst(workload, &random, plan, i);
+}
+
+void workload_note_run(struct workload *workload, size_t number, struct bytes answer)
+{
+    struct intent *next = &workload->intents[number + 1];
+    if (number + 1 < workload->intent_count && next->is_by_run)
+        (void)id128_parse(value_map_string(answer, BYTES_LITERAL("run")), &next->run);
+}

@@ -1,0 +1,62 @@
+#include "tests/sim/check/engine/id_queues.h"
+
+#include "tests/sim/sim.h"
+#include "workflow/rows/state.h"
+
+/* Returns true if another open run of the ID was started earlier, or is not queued. */
+static bool has_run_ahead(const struct promises *promises, const struct story *story)
+{
+    for (size_t i = 0; i < promises->story_count; i++) {
+        const struct story *other = &promises->stories[i];
+        if (other != story && !other->is_ended && (other < story || !other->is_queued) &&
+            strcmp(other->workflow_id, story->workflow_id) == 0)
+            return true;
+    }
+    return false;
+}
+
+static bool is_work(uint8_t kind)
+{
+    return kind == EV_STEP_SCHEDULED || kind == EV_TASK_COMPLETED || kind == EV_WAIT_STARTED ||
+           kind == EV_LISTEN_STARTED || kind == EV_TIMER_FIRED || kind == EV_WORKFLOW_COMPLETED ||
+           kind == EV_WORKFLOW_FAULTED;
+}
+
+void id_queues_event(struct sim *sim, uint64_t index, struct story *story, uint8_t kind)
+{
+    const char *violation = NULL;
+    if (kind == EV_WORKFLOW_QUEUED && !has_run_ahead(&sim->promises, story))
+        violation = "although its ID is free";
+    if (kind == EV_WORKFLOW_DEQUEUED && has_run_ahead(&sim->promises, story))
+        violation = "before the run ahead of it has finished";
+    if (story->is_queued && is_work(kind))
+        violation = "while it is queued";
+    if (violation != NULL)
+        sim_fail(sim, "P2", "entry %llu: %s in %s %s", (unsigned long long)index, event_name(kind),
+                 story->workflow_id, violation);
+    if (kind == EV_WORKFLOW_DEQUEUED)
+        story->is_queued = false;
+}
+
+void id_queues_check(struct sim *sim)
+{
+    const struct chain *chain = &sim->chain;
+    struct rows_snapshot *snapshot = chain_snapshot(chain, chain_last_index(chain));
+    const struct bytes none = {NULL, 0};
+    struct arena arena = {0};
+    struct bytes begin = none, header;
+    struct row row;
+    size_t count;
+    while (chain->port.scan(chain->port.self, snapshot, TABLE_WORKFLOW, begin, none, false, 1, &row,
+                            &count) == PAWL_OK &&
+           count > 0) {
+        struct workflow_row named;
+        if (codec_decode(&schema_workflow_row, row.value, &arena, &named, NULL) != PAWL_OK ||
+            named.queued_count > 0 || !id128_is_none(named.last_queued) ||
+            chain->port.get(chain->port.self, snapshot, TABLE_INSTANCE, id128_bytes(&named.run),
+                            &header) != PAWL_OK)
+            sim_fail(sim, "P2", "the row of a workflow ID has a queue or a deleted run at the end");
+        begin = key_name(&arena, row.key, none); /* the key and a zero byte */
+    }
+    arena_done(&arena);
+}

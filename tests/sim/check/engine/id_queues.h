@@ -1,0 +1,21 @@
+/* Queued starts, by the history events of each entry. The log's order is that of the starts.
+ *
+ *   order     a run is dequeued only when every earlier run of its workflow ID has finished
+ *   alone     a queued run does nothing, and is dequeued only when no other run of its ID executes
+ *   needed    a run is queued only behind an open run
+ *   tidy      when all runs have finished, no row of an ID has a queue or names a deleted run
+ */
+#ifndef PAWL_SIM_ID_QUEUES_H
+#define PAWL_SIM_ID_QUEUES_H
+
+#include <stdint.h>
+
+struct sim;
+struct story;
+
+/* Checks a committed history event of a run; `kind` is an enum event_kind. */
+void id_queues_event(struct sim *sim, uint64_t index, struct story *story, uint8_t kind);
+/* Checks the rows after the last run has finished. */
+void id_queues_check(struct sim *sim);
+
+#endif
