@@ -1,3 +1,3 @@
 pawl_room(runtime
-  ROOMS proto)
+  ROOMS time proto)
 target_compile_definitions(pawl_runtime PRIVATE PAWL_VERSION="${PROJECT_VERSION}")

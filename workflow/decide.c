@@ -143,6 +143,7 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
         .random_state = seed,
         .arena_begin = context->arena->used,
         .fuel_end = MOVE_FUEL,
+        .zones = {.zones = engine_zones(engine)},
     };
     enum pawl_error error = wf_permit_command(&decide);
     if (error == PAWL_OK)

@@ -21,20 +21,19 @@
 #include "node/host/descriptors.h"
 #include "node/host/heap.h"
 #include "node/host/say.h"
-#include "node/host/zones.h"
 #include "node/http/http.h"
 #include "node/replica/replica.h"
 #include "node/storage/system.h"
 #include "node/storage/verdicts.h"
 #include "proto/base/array.h"
 #include "proto/base/failpoint.h"
+#include "runtime/zones.h"
 
 struct daemon {
     struct daemon_options options;
     struct data_dir dir;
-    struct arena arena; /* of the identity and the time zones */
+    struct arena arena; /* of the identity */
     struct identity identity;
-    struct zones zones;
     struct links links;
     struct forming *forming; /* NULL: no formation file */
     struct claim_calls claims;
@@ -110,7 +109,7 @@ static void init_take(void *self, uint64_t connection, const struct msg_request 
 
 static enum pawl_error open_replica(struct daemon *daemon, const struct replica_restored *restored)
 {
-    struct replica_options options = {.zones = &daemon->zones,
+    struct replica_options options = {.zones = zones_installed(),
                                       .links = {.self = daemon,
                                                 .peer_send = peer_send,
                                                 .client_send = client_send,
@@ -587,7 +586,6 @@ enum pawl_error daemon_run(const struct daemon_options *options, int stop_fd,
     notify_begin(&daemon.notify);
     TRY(system_begin(diag));
     TRY(data_dir_open(options->data_path, &daemon.dir, diag));
-    daemon.zones = zones_load(&daemon.arena);
     enum pawl_error error = open_all(&daemon, diag);
     if (error == PAWL_OK) {
         notify_say(&daemon.notify,

@@ -16,4 +16,13 @@ struct zones {
     size_t count;
 };
 
+enum { ZONE_USE_BITS = 1024 };
+
+/* The zones that expressions can name, and those that they have named. */
+struct zone_uses {
+    const struct zones *zones; /* NULL: none */
+    bool has_any;
+    uint64_t used[ZONE_USE_BITS / 64]; /* bit i: the zones whose index is i modulo ZONE_USE_BITS */
+};
+
 #endif

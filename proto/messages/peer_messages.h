@@ -64,6 +64,7 @@ enum {
     LEVEL_UNREAD_ITEMS = 10,
     LEVEL_DELETIONS = 10, /* of definition versions, and of a run with its children */
     LEVEL_RECEIPTS = 10,
+    LEVEL_TIME_ZONES = 10, /* in expressions; and timestamps in `wait` */
     RELEASE_LEVEL = 10,
 };
 

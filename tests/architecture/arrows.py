@@ -25,7 +25,7 @@ SHELL, EXEC, ADMIN, AUTHORING, EXPORT, MONITOR, VOCABULARY = (
 ARROWS = {
     "raft": ([], []),
     "proto": ([], ["msgpack", "sodium", "yaml"]),
-    "runtime": (["proto"], []),
+    "runtime": (["proto", "workflow/time"], []),
     "workflow/regex": (["proto"], ["oniguruma"]),
     "workflow/time": (["proto"], []),
     "workflow/expression": (["proto", "workflow/time", "workflow/regex"], []),

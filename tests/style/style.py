@@ -67,7 +67,7 @@ BASICS = {
         programs/cli/workflow/wait.c programs/common/exec/ending.c programs/common/shell/screen.c
         programs/connect/http/exchange.c"""),
     r"\b(fread|fscanf)\(|\bopen\([^;]*?O_RDONLY(?![^;]*O_DIRECTORY)": ("runtime/file.h", """
-        runtime/file.c node/host/usage.c node/host/zones.c node/offline/offline.c node/settings.c
+        runtime/file.c node/host/usage.c runtime/zones.c node/offline/offline.c node/settings.c
         node/store/lmdb/lmdb_file.c programs/cli/context.c programs/common/shell/text_file.c
         programs/connect/call/secrets.c programs/connect/fetch.c"""),
     r"(?<![\w.>\"])(bind|listen|connect|getaddrinfo)\(": ("runtime/tcp.h", """

@@ -333,7 +333,11 @@ $defs:
         type: [object, string]
         minProperties: 1
       switch: { $ref: '#/$defs/switch' }
-      wait: { $ref: '#/$defs/duration' }
+      wait:
+        description: A duration, or the timestamp at which the task completes.
+        anyOf:
+          - $ref: '#/$defs/duration'
+          - { type: string, pattern: '^(\d{4}-\d\d-\d\d([Tt ]\d.*)?|\d{8}T\d.*)$' }
       try: { description: Tasks whose errors are caught., $ref: '#/$defs/taskList' }
       catch: { $ref: '#/$defs/catch' }
       raise:

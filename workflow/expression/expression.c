@@ -60,6 +60,7 @@ static inline enum pawl_error run(struct machine *machine, const struct expressi
     const struct expression_context *context = machine->context;
     const size_t limit = context->arena->limit;
     context->arena->limit = arena_limit(context->arena, context->arena_bytes_max);
+    machine->work->zones = context->zones;
     enum pawl_error error = PAWL_OK;
     if (!machine_run(machine, expression->root, input))
         error = report(machine->work, context, error_out, diag);

@@ -14,6 +14,7 @@
 #include "proto/value/value.h"
 
 struct expression;
+struct zone_uses;
 
 enum { EXPRESSION_SLOTS_MAX = 64 };
 
@@ -38,6 +39,13 @@ bool expression_is_slot(const struct expression *expression, uint32_t slot);
 /* Returns false only if the outputs cannot depend on `.`. */
 bool expression_reads_input(const struct expression *expression);
 
+/* Returns true if it names a time zone. */
+bool expression_uses_zones(const struct expression *expression);
+/* Finds a time zone that it names with a literal, and that is not UTC, an offset or one that
+ * `exists` accepts. */
+bool expression_find_unknown_zone(const struct expression *expression,
+                                  bool (*exists)(struct bytes name), struct bytes *name_out);
+
 /* What it was compiled from: its text, and the name of a slot that it uses. */
 struct bytes expression_text(const struct expression *expression);
 struct bytes expression_slot_name(const struct expression *expression, uint32_t slot);
@@ -50,8 +58,9 @@ struct expression_context {
     const struct bytes *variables; /* by slot; an unused slot may be empty */
     uint64_t now_us;               /* `now`, microseconds since 1970 UTC */
     uint64_t *fuel;                /* what may be spent; counted down */
-    struct arena *arena;    /* results and work; results are views into it or into the inputs */
-    size_t arena_bytes_max; /* by which it may grow; 0: EXPRESSION_ARENA_MAX */
+    struct arena *arena;     /* results and work; results are views into it or into the inputs */
+    size_t arena_bytes_max;  /* by which it may grow; 0: EXPRESSION_ARENA_MAX */
+    struct zone_uses *zones; /* NULL: it can name only UTC and offsets */
 };
 
 /* The first output; value_null's bytes when there is none. PAWL_E_EXPRESSION: the expression

@@ -430,6 +430,7 @@ static const struct field journal_record_fields[] = {
     FIELD(struct journal_record, is_past, 6, FIELD_BOOL),
     FIELD(struct journal_record, computed_us, 10, FIELD_U64),
     FIELD(struct journal_record, has_discarded, 11, FIELD_BOOL),
+    FIELD(struct journal_record, zones, 15, FIELD_BINARY),
 };
 SCHEMA_LOOPS(journal_record)
 const struct schema schema_journal_record =

@@ -462,6 +462,7 @@ struct journal_record {
     bool is_past;         /* they happened in another run, whose past this one has */
     uint64_t computed_us; /* so much earlier was the time that expressions saw */
     bool has_discarded;   /* a task discarded items that nothing reads; a replay does the same */
+    struct bytes zones;   /* that expressions have used; see run/decision/used_zones.h */
 };
 /* How it begins: enough to follow the chain. */
 struct journal_link {

@@ -1,27 +1,80 @@
-/* wait: for a time. */
+/* wait: for a duration, or until a timestamp. */
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/time/duration.h"
+#include "workflow/time/timestamp.h"
+
+/* Returns true for a string that starts like 2026-12 or 20261231T, which no duration does. */
+static bool is_timestamp(struct bytes value, struct bytes *text_out)
+{
+    size_t digits = 0;
+    if (!value_string(value, text_out))
+        return false;
+    const struct bytes text = *text_out;
+    while (digits < text.size && text.data[digits] >= '0' && text.data[digits] <= '9')
+        digits++;
+    return digits < text.size &&
+           ((digits == 4 && text.data[digits] == '-') || (digits == 8 && text.data[digits] == 'T'));
+}
 
 static enum pawl_error wait_read(struct compile *compile, struct bytes node, struct task *task)
 {
+    struct bytes text;
+    size_t begin, end;
+    int64_t us;
     task->keeps_input = true;
     struct duration *wait = ARENA_NEW(compile->arena, struct duration);
     if (wait == NULL)
         return PAWL_E_NO_MEMORY;
     task->spec = wait;
-    return compile_duration(compile, node, "'wait'", wait);
+    if (!is_timestamp(node, &text) || text_expression_find(text, 0, &begin, &end))
+        return compile_duration(compile, node, "'wait'", wait);
+    const char *problem = timestamp_parse(text, &us);
+    if (problem != NULL)
+        return compile_fail(compile, node, PAWL_E_INVALID, "'wait' is not a valid timestamp: %s",
+                            problem);
+    compile_need_level(compile, LEVEL_TIME_ZONES);
+    return compile_template(compile, node, PLACE_TASK, &wait->text);
+}
+
+/* Returns 0 for a timestamp that has passed. */
+static enum pawl_error time_until(struct decide *decide, struct bytes text, uint64_t *us_out)
+{
+    int64_t us;
+    const char *problem = timestamp_parse(text, &us);
+    if (problem != NULL)
+        return wf_fault(decide, PROBLEM_EXPRESSION, "the expression gave an invalid timestamp: %s",
+                        problem);
+    if (decide->context->level < LEVEL_TIME_ZONES)
+        return wf_fault(decide, PROBLEM_EXPRESSION,
+                        "a timestamp in 'wait' needs cluster version %d; upgrade all nodes first",
+                        LEVEL_TIME_ZONES);
+    const int64_t left_us = us - (int64_t)decide->context->now_us;
+    if (left_us > (int64_t)DURATION_US_MAX)
+        return wf_fault(decide, PROBLEM_EXPRESSION,
+                        "the timestamp '%.*s' is more than 100 years from now", TEXT_OF(text));
+    *us_out = left_us > 0 ? (uint64_t)left_us : 0;
+    return PAWL_OK;
 }
 
 static enum pawl_error wait_run(struct decide *decide, struct run *run, struct token *token,
                                 const struct task *task)
 {
+    const struct duration *wait = task->spec;
     struct place place;
-    uint64_t wait_us;
+    struct bytes value, text;
+    uint64_t wait_us = wait->us;
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
-    TRY(wf_duration(decide, run, &place, task->spec, &wait_us));
+    if (wait->text != NULL) {
+        TRY(wf_render(decide, run, &place, wait->text, &value));
+        TRY(is_timestamp(value, &text) ? time_until(decide, text, &wait_us)
+                                       : wf_duration_read(decide, value, &wait_us));
+    }
     TRY(wf_token_wait_until(decide, run, token, TIMER_WAIT, decide->context->now_us + wait_us));
     struct journal_event event = {
         .kind = EV_WAIT_STARTED, .task = task->pointer, .due_us = token->row.due_us};

@@ -146,7 +146,7 @@ int32_t zone_ahead_s(const struct zone *zone, int64_t utc_s)
     return is_summer ? zone->summer_s : zone->standard_s;
 }
 
-static const struct zone_name *name_find(const struct zones *zones, struct bytes name)
+const struct zone_name *zone_named(const struct zones *zones, struct bytes name)
 {
     size_t begin = 0, end = zones != NULL ? zones->count : 0;
     while (begin < end) {
@@ -164,7 +164,7 @@ static const struct zone_name *name_find(const struct zones *zones, struct bytes
 
 struct bytes zone_rule(const struct zones *zones, struct bytes name)
 {
-    const struct zone_name *known = name_find(zones, name);
+    const struct zone_name *known = zone_named(zones, name);
     return known != NULL ? known->rule : name;
 }
 
@@ -176,10 +176,47 @@ bool zone_find(const struct zones *zones, struct bytes name, struct zone *zone_o
         *zone_out = (struct zone){.standard_s = offset_s};
         return true;
     }
-    const struct zone_name *known = name_find(zones, name);
+    const struct zone_name *known = zone_named(zones, name);
     if (!zone_read(known != NULL ? known->rule : name, zone_out))
         return false;
     if (known != NULL)
         zone_out->table = known->table;
     return true;
+}
+
+int64_t zone_utc_s(const struct zone *zone, int64_t local_s)
+{
+    const int32_t before_s = zone_ahead_s(zone, local_s - DAY_S);
+    const int32_t after_s = zone_ahead_s(zone, local_s + DAY_S);
+    const int64_t early_s = local_s - (before_s > after_s ? before_s : after_s);
+    const int64_t late_s = local_s - (before_s > after_s ? after_s : before_s);
+    return early_s + zone_ahead_s(zone, early_s) == local_s ? early_s : late_s;
+}
+
+/* ---- zones that expressions use ---- */
+
+bool zone_use(struct zone_uses *uses, struct bytes name, struct zone *zone_out)
+{
+    int32_t offset_s;
+    if (bytes_equal(name, BYTES_LITERAL("UTC")) || timestamp_parse_offset(name, &offset_s))
+        return zone_find(NULL, name, zone_out);
+    const struct zone_name *known = uses != NULL ? zone_named(uses->zones, name) : NULL;
+    if (known == NULL)
+        return false;
+    const size_t bit = (size_t)(known - uses->zones->names) % ZONE_USE_BITS;
+    uses->used[bit / 64] |= (uint64_t)1 << bit % 64;
+    uses->has_any = true;
+    return zone_find(uses->zones, name, zone_out);
+}
+
+bool zone_is_used(const struct zone_uses *uses, size_t index)
+{
+    return (uses->used[index % ZONE_USE_BITS / 64] >> index % 64 & 1) != 0;
+}
+
+void zone_uses_add(struct zone_uses *uses, const struct zone_uses *more)
+{
+    uses->has_any |= more->has_any;
+    for (size_t i = 0; i < ZONE_USE_BITS / 64; i++)
+        uses->used[i] |= more->used[i];
 }

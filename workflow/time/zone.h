@@ -22,6 +22,18 @@ struct zone {
 /* How far local time is ahead of UTC at a moment; seconds since 1970. */
 int32_t zone_ahead_s(const struct zone *zone, int64_t utc_s);
 
+/* Converts a wall-clock time to UTC as schedules do: a repeated time means its first occurrence,
+ * and a skipped one moves forward by the length of the gap. */
+int64_t zone_utc_s(const struct zone *zone, int64_t local_s);
+
+/* Returns NULL if `zones`, which may be NULL, has no zone of that name. */
+const struct zone_name *zone_named(const struct zones *zones, struct bytes name);
+/* Finds UTC, an offset or one of uses->zones, and notes its use. It rejects POSIX rules, whose sign
+ * is reversed. `uses` may be NULL. */
+bool zone_use(struct zone_uses *uses, struct bytes name, struct zone *zone_out);
+bool zone_is_used(const struct zone_uses *uses, size_t index);
+void zone_uses_add(struct zone_uses *uses, const struct zone_uses *more);
+
 /* The rule of a zone by its name; else the name, which may be a rule itself. */
 struct bytes zone_rule(const struct zones *zones, struct bytes name);
 /* By its name, by the rule itself or by an offset such as +02:00; zones NULL: none is known but

@@ -1,6 +1,7 @@
 #include "workflow/trial/answer.h"
 
 #include "proto/base/array.h"
+#include "proto/base/zones.h"
 #include "proto/text/json.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
@@ -80,6 +81,7 @@ struct rendering {
     struct arena *arena;
     struct bytes dot;
     uint64_t fuel;
+    struct zone_uses zones;
     struct buffer *out;
     struct pawl_diag *diag;
 };
@@ -91,6 +93,7 @@ static enum pawl_error evaluate(struct rendering *rendering, const struct expres
     const struct expression_context context = {.input = rendering->dot,
                                                .variables = nothing,
                                                .fuel = &rendering->fuel,
+.zones = &rendering->zones,
                                                .arena = rendering->arena,
                                                .arena_bytes_max = HEAVY_ARENA_MAX};
     return expression_evaluate(expression, &context, value_out, NULL, rendering->diag);
@@ -142,12 +145,12 @@ static enum pawl_error render(struct rendering *rendering, const struct template
     return PAWL_OK;
 }
 
-enum pawl_error answer_output(const struct answer *answer, struct bytes arguments,
-                              struct arena *arena, struct bytes *output_out, struct pawl_diag *diag)
+enum pawl_error answer_output(const struct answer *answer, struct bytes arguments, const struct zones *zones,
+ struct arena *arena, struct bytes *output_out, struct pawl_diag *diag)
 {
     struct buffer out = {.limit = 0};
     struct rendering rendering = {
-        .arena = arena, .dot = arguments, .fuel = HEAVY_FUEL, .out = &out, .diag = diag};
+        .arena = arena, .dot = arguments, .fuel = HEAVY_FUEL, .zones = {.zones = zones}, .out = &out, .diag = diag};
     *output_out = answer->is_echo ? arguments : value_null;
     if (answer->output == NULL)
         return PAWL_OK;

@@ -26,7 +26,7 @@ const struct answer *answer_find(const struct scenarios *scenarios, const struct
                                  struct arena *arena);
 /* What it returns to arguments, in the arena. An error of an expression is in diag. */
 MUST_USE enum pawl_error answer_output(const struct answer *answer, struct bytes arguments,
-                                       struct arena *arena, struct bytes *output_out,
-                                       struct pawl_diag *diag);
+                                       const struct zones *zones, struct arena *arena,
+                                       struct bytes *output_out, struct pawl_diag *diag);
 
 #endif

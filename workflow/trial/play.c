@@ -401,6 +401,7 @@ static enum pawl_error begin(struct play *play)
     play->is_published = arena_array(play->arena, play->scenario->event_count + 1, sizeof(bool));
     if (play->engine == NULL || play->dispatch == NULL || play->is_published == NULL)
         return PAWL_E_NO_MEMORY;
+    engine_know_zones(play->engine, play->scenarios->zones);
     for (size_t i = 0; i < play->scenario->event_count; i++)
         if (play->scenario->events[i].is_before_start)
             TRY(event_publish(play, &play->scenario->events[i]));
@@ -469,8 +470,8 @@ static enum pawl_error call_answer(struct play *play, struct call *call)
                             .outcome = answer->is_failure ? REPORT_FAILED : REPORT_COMPLETED,
                             .fault = answer->fault};
     if (!answer->is_failure)
-        TRY(answer_output(answer, call->handout.input, play->arena, &command.report.output,
-                          play->diag));
+        TRY(answer_output(answer, call->handout.input, play->scenarios->zones, play->arena,
+                          &command.report.output, play->diag));
     return decide(play, &command);
 }
 

@@ -72,6 +72,8 @@ struct staged {
     struct definition *definition;
 };
 
+struct zones;
+
 struct scenarios {
     struct bytes definition;   /* path of its file */
     struct bytes others;       /* a list of those that it runs; or empty */
@@ -82,7 +84,8 @@ struct scenarios {
     /* Filled by the caller: that definition, and behind it the others, read from these texts. */
     const struct staged *staged;
     size_t staged_count;
-    bool echoes_unmocked; /* a step without a response returns its arguments */
+    bool echoes_unmocked;      /* a step without a response returns its arguments */
+    const struct zones *zones; /* NULL: expressions know none, and schedules use UTC */
 };
 
 /* Everything lives in the arena, which must outlast it, the text's places included. PAWL_OK

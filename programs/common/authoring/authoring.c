@@ -7,6 +7,7 @@
 #include "proto/text/yaml.h"
 #include "runtime/clock.h"
 #include "runtime/file.h"
+#include "runtime/zones.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/time/tzif.h"
 #include "workflow/trial/judge.h"
@@ -56,7 +57,10 @@ enum pawl_error authoring_evaluate(const struct expression *expression, struct b
 {
     uint64_t fuel = HEAVY_FUEL;
     struct arena work = {.limit = HEAVY_ARENA_MAX};
+    struct zone_uses zones = {.zones =
+                                  expression_uses_zones(expression) ? zones_installed() : NULL};
     const struct expression_context context = {.input = input,
+                                               .zones = &zones,
                                                .variables = variables,
                                                .now_us = clock_wall_us(),
                                                .fuel = &fuel,
@@ -89,7 +93,9 @@ enum pawl_error authoring_run_scenario(const struct scenarios *scenarios, size_t
                                        struct findings *findings, struct played *played_out)
 {
     struct pawl_diag diag = {.line = 0};
-    enum pawl_error error = scenario_play(scenarios, number, findings->arena, played_out, &diag);
+    struct scenarios with_zones = *scenarios;
+    with_zones.zones = zones_installed()->count > 0 ? zones_installed() : NULL;
+    enum pawl_error error = scenario_play(&with_zones, number, findings->arena, played_out, &diag);
     if (error == PAWL_OK) {
         error = scenario_judge(scenarios, number, played_out);
     } else if (error != PAWL_E_NO_MEMORY) {

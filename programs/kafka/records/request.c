@@ -7,6 +7,7 @@
 #include "programs/kafka/records/cloudevent.h"
 #include "proto/base/limits.h"
 #include "proto/text/json.h"
+#include "runtime/zones.h"
 
 /* ---- identity ---- */
 
@@ -200,6 +201,8 @@ static enum pawl_error rules_apply(const struct mapping *mapping, const struct i
 {
     struct bytes arguments, traceparent = message_header(message, "traceparent");
     uint64_t fuel = HEAVY_FUEL;
+    struct zone_uses zones = {.zones = zones_installed()};
+    context.zones = &zones;
     context.fuel = &fuel;
     context.arena_bytes_max = HEAVY_ARENA_MAX;
     context.now_us = message->timestamp_ms > 0 ? (uint64_t)message->timestamp_ms * 1000 : 0;

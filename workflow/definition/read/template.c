@@ -93,6 +93,7 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
     }
     struct expression_names known = {names, SLOT_TASKS_FIRST + compile->variable_count};
     struct pawl_diag diag = {.line = 0};
+    struct bytes zone;
     enum pawl_error error = expression_compile(text, &known, compile->arena, expression_out, &diag);
     if (error == PAWL_OK) {
         compile_need_level(compile, expression_level(*expression_out));
@@ -100,6 +101,12 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
                                   (expression_slots_used(*expression_out) & BIT(SLOT_CONTEXT)) != 0;
         if (compile->task != NULL)
             reads_note(compile->task, *expression_out, place);
+        if (compile->zone_exists != NULL &&
+            expression_find_unknown_zone(*expression_out, compile->zone_exists, &zone))
+            return compile_fail(compile, node, PAWL_E_INVALID,
+                                "there is no time zone '%.*s'; write an IANA name such as "
+                                "Europe/Berlin, or an offset such as +02:00",
+                                TEXT_OF(zone));
         return patterns_check(compile, node, *expression_out);
     }
     if (error == PAWL_E_NO_MEMORY)

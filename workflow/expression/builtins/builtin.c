@@ -53,16 +53,16 @@ uint32_t builtin_level(const struct builtin *builtin)
         uint8_t arity;
         uint8_t level;
     } added[] = {
-        {"capture", 1, 3},   {"capture", 2, 3},   {"debug", 0, 3},      {"debug", 1, 3},
-        {"gsub", 2, 3},      {"gsub", 3, 3},      {"localtime", 0, 3},  {"match", 1, 3},
-        {"match", 2, 3},     {"scan", 1, 3},      {"scan", 2, 3},       {"skip", 2, 3},
-        {"split", 2, 3},     {"splits", 1, 3},    {"splits", 2, 3},     {"strflocaltime", 1, 3},
-        {"sub", 2, 3},       {"sub", 3, 3},       {"test", 1, 3},       {"test", 2, 3},
-        {"toboolean", 0, 3}, {"JOIN", 2, 5},      {"JOIN", 3, 5},       {"JOIN", 4, 5},
-        {"erf", 0, 5},       {"erfc", 0, 5},      {"j0", 0, 5},         {"j1", 0, 5},
-        {"jn", 2, 5},        {"nextafter", 2, 5}, {"nexttoward", 2, 5}, {"pow10", 0, 5},
-        {"remainder", 2, 5}, {"stderr", 0, 5},    {"y0", 0, 5},         {"y1", 0, 5},
-        {"yn", 2, 5},
+        {"capture", 1, 3},   {"capture", 2, 3},    {"debug", 0, 3},      {"debug", 1, 3},
+        {"gsub", 2, 3},      {"gsub", 3, 3},       {"localtime", 0, 3},  {"match", 1, 3},
+        {"match", 2, 3},     {"scan", 1, 3},       {"scan", 2, 3},       {"skip", 2, 3},
+        {"split", 2, 3},     {"splits", 1, 3},     {"splits", 2, 3},     {"strflocaltime", 1, 3},
+        {"sub", 2, 3},       {"sub", 3, 3},        {"test", 1, 3},       {"test", 2, 3},
+        {"toboolean", 0, 3}, {"JOIN", 2, 5},       {"JOIN", 3, 5},       {"JOIN", 4, 5},
+        {"erf", 0, 5},       {"erfc", 0, 5},       {"j0", 0, 5},         {"j1", 0, 5},
+        {"jn", 2, 5},        {"nextafter", 2, 5},  {"nexttoward", 2, 5}, {"pow10", 0, 5},
+        {"remainder", 2, 5}, {"stderr", 0, 5},     {"y0", 0, 5},         {"y1", 0, 5},
+        {"yn", 2, 5},        {"localtime", 1, 10}, {"mktime", 1, 10},    {"strftime", 2, 10},
     };
     for (size_t i = 0; i < sizeof added / sizeof added[0]; i++)
         if (added[i].arity == builtin->arity && strcmp(added[i].name, builtin->name) == 0)

@@ -1,4 +1,4 @@
-/* Dates in UTC: seconds since 1970, and jq's broken down time, an array of year, month (from 0),
+/* Dates: seconds since 1970, and jq's broken down time, an array of year, month (from 0),
  * day, hours, minutes, seconds, weekday (from Sunday) and day of the year (from 0). */
 #include <math.h>
 
@@ -7,6 +7,7 @@
 #include "workflow/expression/data/failure.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/time/timestamp.h"
+#include "workflow/time/zone.h"
 
 enum { BROKEN_DOWN_COUNT = 8, BROKEN_DOWN_NEEDED = 6 };
 
@@ -36,16 +37,48 @@ static bool seconds_of(struct work *work, struct datum number, const char *who, 
            work_fail(work, "%v is out of the range of dates", &number);
 }
 
+static const struct zone utc = {.has_summer = false};
+
+static bool zone_of(struct work *work, struct datum name, struct zone *zone_out)
+{
+    enum { ZONE_UNITS = 24 }; /* for the search, and for three conversions */
+    if (name.kind != DATUM_STRING)
+        return work_fail(work, "a time zone must be a string, not %v", &name);
+    if (!work_charge(work, ZONE_UNITS))
+        return false;
+    return zone_use(work->zones, datum_bytes(name), zone_out) ||
+           work_fail(
+               work,
+               "unknown time zone \"%a\"; use an IANA name such as Europe/Berlin, which needs "
+               "the package tzdata, or an offset such as +02:00",
+               &name);
+}
+
+static bool break_down(struct work *work, struct datum input, const struct zone *zone,
+                       const char *who, struct datum *output_out)
+{
+    double seconds;
+    if (!seconds_of(work, input, who, &seconds))
+        return false;
+    const double whole = floor(seconds);
+    const struct civil civil =
+        civil_of_seconds((int64_t)whole + zone_ahead_s(zone, (int64_t)whole));
+    return push_all(work, &civil, number_of_real(civil.second + (seconds - whole)), output_out);
+}
+
 bool date_gmtime(struct work *work, struct datum input, const struct datum *arguments,
                  struct datum *output_out)
 {
-    double seconds;
     (void)arguments;
-    if (!seconds_of(work, input, "gmtime()", &seconds))
-        return false;
-    const double whole = floor(seconds);
-    const struct civil civil = civil_of_seconds((int64_t)whole);
-    return push_all(work, &civil, number_of_real(civil.second + (seconds - whole)), output_out);
+    return break_down(work, input, &utc, "gmtime()", output_out);
+}
+
+bool date_localtime_in(struct work *work, struct datum input, const struct datum *arguments,
+                       struct datum *output_out)
+{
+    struct zone zone;
+    return zone_of(work, arguments[0], &zone) &&
+           break_down(work, input, &zone, "localtime/1", output_out);
 }
 
 /* A part of a broken down time, bounded so that sums of them cannot overflow. */
@@ -95,26 +128,51 @@ bool date_mktime(struct work *work, struct datum input, const struct datum *argu
     return true;
 }
 
-bool date_strftime(struct work *work, struct datum input, const struct datum *arguments,
-                   struct datum *output_out)
+bool date_mktime_in(struct work *work, struct datum input, const struct datum *arguments,
+                    struct datum *output_out)
+{
+    struct civil civil;
+    struct zone zone;
+    if (!zone_of(work, arguments[0], &zone) || !civil_of(work, input, "mktime", &civil))
+        return false;
+    *output_out = datum_integer(zone_utc_s(&zone, civil_seconds(&civil)));
+    return true;
+}
+
+/* A broken down input is a local time of the zone. */
+static bool format_in(struct work *work, struct datum input, struct datum format,
+                      const struct zone *zone, const char *who, struct datum *output_out)
 {
     struct civil civil;
     struct text text = {.work = work};
     double seconds = 0;
-    if (arguments[0].kind != DATUM_STRING)
-        return work_fail(work, "strftime/1 requires a string format");
-    if (datum_is_number(input) && !seconds_of(work, input, "strftime/1", &seconds))
-        return false;
+    if (format.kind != DATUM_STRING)
+        return work_fail(work, "%s requires a string format", who);
     if (!datum_is_number(input) && input.kind != DATUM_ARRAY)
-        return work_fail(work, "strftime/1 requires parsed datetime inputs");
-    if (datum_is_number(input))
-        civil = civil_of_seconds((int64_t)floor(seconds));
-    else if (!civil_of(work, input, "strftime/1", &civil))
+        return work_fail(work, "%s requires parsed datetime inputs", who);
+    if (datum_is_number(input) ? !seconds_of(work, input, who, &seconds)
+                               : !civil_of(work, input, who, &civil))
         return false;
-    else
-        civil = civil_of_seconds(civil_seconds(&civil));
-    civil_format(&text, datum_bytes(arguments[0]), &civil);
-    return text_take(&text, output_out) && work_charge_elements(work, arguments[0].size);
+    const int64_t utc_s =
+        datum_is_number(input) ? (int64_t)floor(seconds) : zone_utc_s(zone, civil_seconds(&civil));
+    const int32_t offset_s = zone_ahead_s(zone, utc_s);
+    civil = civil_of_seconds(utc_s + offset_s);
+    civil_format(&text, datum_bytes(format), &civil, offset_s);
+    return text_take(&text, output_out) && work_charge_elements(work, format.size);
+}
+
+bool date_strftime(struct work *work, struct datum input, const struct datum *arguments,
+                   struct datum *output_out)
+{
+    return format_in(work, input, arguments[0], &utc, "strftime/1", output_out);
+}
+
+bool date_strftime_in(struct work *work, struct datum input, const struct datum *arguments,
+                      struct datum *output_out)
+{
+    struct zone zone;
+    return zone_of(work, arguments[1], &zone) &&
+           format_in(work, input, arguments[0], &zone, "strftime/2", output_out);
 }
 
 bool date_strptime(struct work *work, struct datum input, const struct datum *arguments,

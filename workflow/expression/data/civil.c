@@ -117,8 +117,19 @@ static bool append_date(struct text *text, uint8_t conversion, const struct civi
     }
 }
 
+/* +0100, or with a separator +01:00. */
+static void append_offset(struct text *text, int32_t offset_s, const char *separator)
+{
+    const int32_t minutes = (offset_s < 0 ? -offset_s : offset_s) / 60;
+    text_append_byte(text, offset_s < 0 ? '-' : '+');
+    append_padded(text, minutes / 60, 2, '0');
+    text_append(text, bytes_string(separator));
+    append_padded(text, minutes % 60, 2, '0');
+}
+
 /* Times of day and the rest. */
-static void append_time(struct text *text, uint8_t conversion, const struct civil *civil)
+static void append_time(struct text *text, uint8_t conversion, const struct civil *civil,
+                        int32_t offset_s)
 {
     switch (conversion) {
     case 'H':
@@ -139,13 +150,15 @@ static void append_time(struct text *text, uint8_t conversion, const struct civi
         text_append(text, bytes_string(civil->hour < 12 ? "AM" : "PM"));
         return;
     case 's':
-        text_append_integer(text, civil_seconds(civil));
+        text_append_integer(text, civil_seconds(civil) - offset_s);
         return;
     case 'Z':
         text_append(text, BYTES_LITERAL("UTC"));
+        if (offset_s != 0)
+            append_offset(text, offset_s, ":");
         return;
     case 'z':
-        text_append(text, BYTES_LITERAL("+0000"));
+        append_offset(text, offset_s, "");
         return;
     case 'n':
     case 't':
@@ -160,7 +173,8 @@ static void append_time(struct text *text, uint8_t conversion, const struct civi
     }
 }
 
-void civil_format(struct text *text, struct bytes format, const struct civil *civil)
+void civil_format(struct text *text, struct bytes format, const struct civil *civil,
+                  int32_t offset_s)
 {
     for (size_t i = 0; i < format.size; i++) {
         if (format.data[i] != '%' || i + 1 == format.size) {
@@ -170,9 +184,9 @@ void civil_format(struct text *text, struct bytes format, const struct civil *ci
         const uint8_t conversion = format.data[++i];
         const char *composite = composite_of(conversion);
         if (composite != NULL)
-            civil_format(text, bytes_string(composite), civil);
+            civil_format(text, bytes_string(composite), civil, offset_s);
         else if (!append_date(text, conversion, civil))
-            append_time(text, conversion, civil);
+            append_time(text, conversion, civil, offset_s);
     }
 }
 

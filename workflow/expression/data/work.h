@@ -24,11 +24,13 @@ enum {
 
 struct extents;
 struct regexes;
+struct zone_uses;
 
 struct work {
     struct arena *arena;
     uint64_t fuel;
     uint64_t now_us;
+    struct zone_uses *zones;
     enum pawl_error failure;
     const char *limit;      /* which limit was passed, for people */
     const char *limit_unit; /* of limit_max; NULL: the limit has no number */

@@ -36,6 +36,7 @@ struct compiler {
     uint64_t slots_used;
     uint32_t level;
     const struct compiled *prelude; /* what of it is compiled already */
+    const struct zone_argument *zones;
     uint32_t depth;
     enum pawl_error error;
 };
@@ -242,6 +243,20 @@ static void need_level(struct compiler *compiler, uint32_t level)
         compiler->level = level;
 }
 
+static bool zone_note(struct compiler *compiler, const struct node *call, native_function native)
+{
+    if (native != date_localtime_in && native != date_mktime_in && native != date_strftime_in)
+        return true;
+    struct zone_argument *zone = ARENA_NEW(compiler->arena, struct zone_argument);
+    if (zone == NULL) {
+        compiler->error = diag_fail(compiler->diag, PAWL_E_LIMIT, "no memory for the expression");
+        return false;
+    }
+    *zone = (struct zone_argument){compiler->zones, call->child[0]}; /* the last argument */
+    compiler->zones = zone;
+    return true;
+}
+
 static bool resolve_builtin(struct compiler *compiler, struct node *node, const struct scope *scope)
 {
     const bool sees_internal = node->is_internal || root_of(scope)->is_prelude;
@@ -254,7 +269,8 @@ static bool resolve_builtin(struct compiler *compiler, struct node *node, const 
     need_level(compiler, builtin_level(builtin));
     switch ((enum builtin_kind)builtin->kind) {
     case BUILTIN_NATIVE:
-        return call_native(compiler, node, builtin->native, scope);
+        return call_native(compiler, node, builtin->native, scope) &&
+               zone_note(compiler, node, builtin->native);
     case BUILTIN_NODE:
         node->kind = builtin->node_kind;
         return resolve_children(compiler, node, scope);
@@ -401,7 +417,8 @@ static enum pawl_error compile(struct compiler *compiler, struct bytes text,
     need_level(compiler, parser.level);
     if (!resolve(compiler, program, &root))
         return compiler->error;
-    *expression = (struct expression){program, compiler->slots_used, compiler->level, text, NULL};
+    *expression = (struct expression){program, compiler->slots_used, compiler->level, text,
+                                      NULL,    compiler->zones};
     if (compiler->slots_used != 0 && !slot_names_keep(compiler, expression))
         return diag_fail(compiler->diag, PAWL_E_LIMIT, "no memory for the expression");
     *expression_out = expression;

@@ -12,12 +12,19 @@
 #include "workflow/expression/expression.h"
 #include "workflow/expression/syntax/node.h"
 
+/* The argument of a builtin that takes a time zone. */
+struct zone_argument {
+    const struct zone_argument *next;
+    const struct node *node;
+};
+
 struct expression {
     const struct node *root;
     uint64_t slots_used;
     uint32_t level; /* nodes below it do not know all that it names */
     struct bytes text;
     const struct bytes *slot_names; /* of those that are used, the lowest first */
+    const struct zone_argument *zones;
 };
 
 /* A function is called with the environment of the place where it was defined; this many hops means

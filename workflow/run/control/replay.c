@@ -15,6 +15,7 @@
 #include "workflow/run/control/quarantine.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/decision/used_zones.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/fire.h"
 #include "workflow/run/execute/id_queue.h"
@@ -469,7 +470,9 @@ enum pawl_error wf_replay(struct decide *decide, struct run *run, const struct p
     run->reliving = NULL;
     run->workflow_variable = run->stopped_by = bytes_of(NULL, 0);
     decide->decision->closed_count = 0; /* whatever it waited for or came to is over */
-    if (error == PAWL_OK || error == PAWL_E_CONFLICT)
-        TRY(wf_items_fork_check(decide, run, past, error == PAWL_OK));
+    if (error != PAWL_OK && error != PAWL_E_CONFLICT)
+        return error;
+    TRY(wf_used_zones_check(decide, past->records));
+    TRY(wf_items_fork_check(decide, run, past, error == PAWL_OK));
     return error;
 }

@@ -16,7 +16,7 @@ struct engine;
 struct zones;
 
 void engine_free(struct engine *engine);
-/* Time zones that schedules can name, beside UTC; they live as long as the engine. One that was
+/* Time zones that definitions can name, beside UTC; they live as long as the engine. One that was
  * never told of any takes all for UTC: nothing begins by itself where definitions are tried. */
 void engine_know_zones(struct engine *engine, const struct zones *zones);
 /* From now on it does not compile a definition whose row is larger: a decision wants that computed,

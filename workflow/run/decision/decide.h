@@ -10,6 +10,7 @@
 #define PAWL_WORKFLOW_RUN_DECIDE_H
 
 #include "proto/base/limits.h"
+#include "proto/base/zones.h"
 #include "workflow/definition/read/problem.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/mutant.h"
@@ -59,6 +60,7 @@ struct decide {
     bool is_version_quarantined; /* the decision stopped at one */
     const struct descendants *descendants; /* of the run that it deletes; NULL: there are none */
     struct fault fault;
+    struct zone_uses zones; /* by the expressions of the decision */
 };
 
 /* Blames the run for a defect from here on. */

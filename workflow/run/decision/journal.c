@@ -11,6 +11,7 @@
 
 #include "proto/base/array.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/used_zones.h"
 
 /* What an event takes beside its texts. */
 enum { EVENT_BYTES = 64 };
@@ -86,6 +87,8 @@ enum pawl_error wf_journal_write(struct decide *decide, struct run *run)
                                     .is_past = run->reliving != NULL,
                                     .has_discarded = run->has_discarded,
                                     .computed_us = decide->context->now_us - decide->begun_us};
+    if (decide->zones.has_any)
+        TRY(wf_used_zones_pack(decide, &record.zones));
     run->row.last_index = decide->context->index;
     run->row.last_ordinal = decide->record_count;
     events_shorten(run);

@@ -46,7 +46,7 @@ enum pawl_error computations_add(struct computations *computations,
 }
 
 /* Compiled once more: its definition may leave the engine's cache at any time. */
-static enum pawl_error expression_run(const struct computation *computation,
+static enum pawl_error expression_run(struct computation *computation,
                                       const struct schema_means *means, struct bytes *value_out,
                                       struct pawl_diag *diag)
 {
@@ -65,6 +65,7 @@ static enum pawl_error expression_run(const struct computation *computation,
     const struct expression_context context = {.input = operands[OPERAND_INPUT],
                                                .variables = variables,
                                                .now_us = computation->now_us,
+                                               .zones = &computation->zones,
                                                .fuel = means->fuel,
                                                .arena = means->arena,
                                                .arena_bytes_max = HEAVY_ARENA_MAX};

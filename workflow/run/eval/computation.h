@@ -14,6 +14,7 @@
 
 #include "proto/base/arena.h"
 #include "proto/base/error.h"
+#include "proto/base/zones.h"
 
 struct definition;
 struct task_kind;
@@ -44,6 +45,7 @@ struct computation {
     bool has_jq_patterns; /* of a schema */
     uint32_t ordinal;     /* among all evaluations of the decision */
     uint64_t now_us;
+    struct zone_uses zones;
     const struct task_kind *const *kinds; /* with which a definition is compiled */
     struct bytes *operands;
     size_t operand_count;

@@ -263,7 +263,7 @@ static enum pawl_error series_get(struct decide *decide, struct run *run, const 
     const struct expression_context context = {.variables = asked->variables,
                                                .now_us = decide->begun_us,
                                                .fuel = &fuel,
-                                               .arena = decide->arena};
+                                               .arena = decide->arena, .zones = &decide->zones};
     if (wf_heavy_is_next(decide))
         return PAWL_E_LIMIT;
     const enum pawl_error error = expression_series_evaluate(run->series, asked->expression,
@@ -546,10 +546,16 @@ enum pawl_error wf_duration(struct decide *decide, struct run *run, const struct
     *us_out = duration->us;
     if (duration->text == NULL)
         return PAWL_OK;
-    struct bytes value, text;
+    struct bytes value;
+    TRY(wf_render(decide, run, place, duration->text, &value));
+    return wf_duration_read(decide, value, us_out);
+}
+
+enum pawl_error wf_duration_read(struct decide *decide, struct bytes value, uint64_t *us_out)
+{
+    struct bytes text;
     const char *problem = "";
     int64_t us;
-    TRY(wf_render(decide, run, place, duration->text, &value));
     if (decide->context->level < LEVEL_WIDER_INPUT && value_string(value, &text) &&
         !duration_is_iso(text))
         return wf_fault(decide, PROBLEM_EXPRESSION, "the expression gave %s", duration_not_iso);

@@ -52,5 +52,8 @@ MUST_USE enum pawl_error wf_schema_hold(struct decide *decide, const struct run 
 MUST_USE enum pawl_error wf_duration(struct decide *decide, struct run *run,
                                      const struct place *place, const struct duration *duration,
                                      uint64_t *us_out);
+/* The same for a value that an expression has given. */
+MUST_USE enum pawl_error wf_duration_read(struct decide *decide, struct bytes value,
+                                          uint64_t *us_out);
 
 #endif

@@ -1,6 +1,7 @@
 #include "workflow/run/eval/heavy.h"
 
 #include "workflow/run/eval/cache.h"
+#include "workflow/time/zone.h"
 
 /* ---- expressions and schemas ---- */
 
@@ -47,6 +48,7 @@ static struct computation *computation_of(struct decide *decide,
                                    .kind = expression != NULL ? COMPUTE_EXPRESSION : COMPUTE_SCHEMA,
                                    .has_jq_patterns = evaluation->has_jq_patterns,
                                    .now_us = decide->begun_us,
+                                   .zones = {.zones = decide->zones.zones},
                                    .operands = operands,
                                    .operand_count = count};
     return wanted;
@@ -127,6 +129,7 @@ static enum pawl_error result_take(struct decide *decide, struct bytes *value_ou
     const struct computation *computed = heavy->next;
     heavy->next = wf_heavy_first(computed->next);
     heavy->count++;
+    zone_uses_add(&decide->zones, &computed->zones);
     heavy->bytes += (uint32_t)computed->result.size;
     heavy->fuel_spent += (uint32_t)computed->fuel_spent;
     if (computed->error == PAWL_E_NO_MEMORY)

@@ -46,7 +46,8 @@ MUST_USE static inline enum pawl_error wf_light_get(struct decide *decide,
                                                .variables = evaluation->variables,
                                                .now_us = decide->begun_us,
                                                .fuel = &fuel,
-                                               .arena = decide->arena};
+                                               .arena = decide->arena,
+                                               .zones = &decide->zones};
     if (wf_heavy_is_next(decide))
         return PAWL_E_LIMIT;
     const enum pawl_error error =

@@ -55,13 +55,25 @@ static void term_append(const struct template *template, struct buffer *out)
     code_append(is_map ? "})" : is_text ? "]|map(tostring)|add)" : "])", out);
 }
 
+/* The history must record which zone data a result depends on, so the node evaluates these. */
+static bool uses_zones(const struct template *template)
+{
+    if (template->kind == TEMPLATE_EXPRESSION)
+        return expression_uses_zones(template->expression);
+    for (size_t i = 0; i < template->count; i++)
+        if (uses_zones(&template->parts[i]))
+            return true;
+    return false;
+}
+
 /* The program is empty if the task has none. */
 static enum pawl_error program_of(struct decide *decide, const struct task *task,
                                   struct bytes *program_out)
 {
     const size_t begin = decide->scratch->size;
     *program_out = bytes_of(NULL, 0);
-    if (task->output_as == NULL || task->output_as->slots != 0 || !task_calls_http(task))
+    if (task->output_as == NULL || task->output_as->slots != 0 || !task_calls_http(task) ||
+        uses_zones(task->output_as))
         return PAWL_OK;
     if (task->output_as->kind == TEMPLATE_EXPRESSION) {
         *program_out = expression_text(task->output_as->expression);

@@ -360,7 +360,7 @@ export const KIND_FORMS: Record<Kind, ComponentType<FormProps>> = {
       type="duration"
       place="task"
       isRequired
-      hint="For example PT30S, P2D or 1h30m."
+      hint="For example PT30S, P2D or 1h30m, or a timestamp to wait for."
     />
   ),
   fork: ({ task }) => (

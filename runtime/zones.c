@@ -1,10 +1,12 @@
-#include "node/host/zones.h"
+#include "runtime/zones.h"
 
 #include <fts.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/base/arena.h"
 #include "proto/base/array.h"
 #include "workflow/time/tzif.h"
 
@@ -33,7 +35,7 @@ static int compare(const void *a, const void *b)
     return bytes_compare(left->name, right->name);
 }
 
-struct zones zones_load(struct arena *arena)
+static struct zones zones_load(struct arena *arena)
 {
     static char root[] = ZONES_DIRECTORY;
     char *const roots[] = {root, NULL};
@@ -51,4 +53,19 @@ struct zones zones_load(struct arena *arena)
     if (zones.count > 0)
         qsort(zones.names, zones.count, sizeof *zones.names, compare);
     return zones;
+}
+
+static struct zones installed;
+
+static void installed_load(void)
+{
+    static struct arena arena;
+    installed = zones_load(&arena);
+}
+
+const struct zones *zones_installed(void)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    (void)pthread_once(&once, installed_load);
+    return &installed;
 }
