@@ -106,6 +106,7 @@ $defs:
                 description: What workflows are found by, each an expression over their input.
                 type: object
               priority: { $ref: '#/$defs/priority' }
+              record: { $ref: '#/$defs/record' }
               limits:
                 description: What limits the steps of a type, whoever calls it; by that type.
                 type: object
@@ -566,7 +567,12 @@ $defs:
         description: While the breaker of its type is open it fails at once, with breaker-open.
         type: boolean
       priority: { $ref: '#/$defs/priority' }
+      record: { $ref: '#/$defs/record' }
     dependentRequired: { compensateOn: [compensate] }
+  record:
+    description: What the history records in addition. Readers of the event feed see it too.
+    type: array
+    items: { const: arguments }
   priority:
     description: Which of the steps that wait go first, from 1 (first) to 5; usually 3.
     anyOf: [{ type: integer, minimum: 1, maximum: 5 }, { type: string, pattern: '^\s*\$\{' }]

@@ -10,6 +10,7 @@
 #include "workflow/definition/clauses/depth.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/clauses/priority.h"
+#include "workflow/definition/clauses/record.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/version.h"
@@ -138,6 +139,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         {"onFault", NULL},
         {"schedule", NULL},
         {"runBy", NULL},
+        {"record", NULL},
         {"onCancel", "the command decides: wf cancel compensates, and wf terminate does not"},
         {NULL, NULL}};
     struct bytes pawl, part;
@@ -145,6 +147,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
     if (!node_get(node, "pawl", &pawl))
         return PAWL_OK;
     CHECK(compile, node_want_keys(compile, pawl, "document.metadata.pawl", rules));
+    CHECK(compile, compile_record(compile, pawl, &compile->definition->records_arguments));
     if (node_get(pawl, "runBy", &part))
         CHECK(compile, runners_check(compile, part));
     if (node_get(pawl, "attributes", &part))

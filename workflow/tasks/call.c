@@ -4,6 +4,7 @@
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/calls/function.h"
 #include "workflow/definition/clauses/priority.h"
+#include "workflow/definition/clauses/record.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/output_filter.h"
@@ -86,11 +87,12 @@ static enum pawl_error compensation_read(struct compile *compile, struct bytes n
 
 static enum pawl_error metadata_read(struct compile *compile, struct bytes node, struct task *task)
 {
-    static const struct key_rule rules[] = {{"compensate", NULL}, {"compensateOn", NULL},
-                                            {"atMostOnce", NULL}, {"failFast", NULL},
-                                            {"priority", NULL},   {NULL, NULL}};
+    static const struct key_rule rules[] = {
+        {"compensate", NULL}, {"compensateOn", NULL}, {"atMostOnce", NULL}, {"failFast", NULL},
+        {"priority", NULL},   {"record", NULL},       {NULL, NULL}};
     struct bytes part;
     CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a task", rules));
+    CHECK(compile, compile_record(compile, node, &task->records_arguments));
     if (node_get(node, "atMostOnce", &part))
         CHECK(compile, node_want_bool(compile, part, "atMostOnce", &task->is_at_most_once));
     if (node_get(node, "failFast", &part)) {
@@ -208,7 +210,12 @@ static enum pawl_error function_catch(struct decide *decide, struct run *run, st
 static enum pawl_error function_metadata(struct compile *compile, struct bytes node,
                                          struct task *task)
 {
+    struct bytes record;
     TRY(metadata_read(compile, node, task));
+    if (node_get(node, "record", &record))
+        return compile_fail(compile, record, PAWL_E_INVALID,
+                            "'record' applies to a step; set it inside the function, or on the "
+                            "document");
     if (task->is_at_most_once || task->fails_fast || task->priority != NULL ||
         (task->compensation != NULL && task->compensation->on_unknown))
         return compile_fail(compile, node, PAWL_E_INVALID,

@@ -159,7 +159,8 @@ components:
         attempt: {type: integer}
         actor: {type: string, description: The credential that made the request., x-from: by}
         detail: {type: string}
-        value: {description: 'The input, output, error or event.'}
+        value:
+          description: The input, output, error, event, recorded arguments or changed attributes.
         dueAt: {type: string, format: date-time, x-from: due}
         assignee:
           type: string

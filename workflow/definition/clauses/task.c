@@ -154,7 +154,8 @@ enum pawl_error compile_task_new(struct compile *compile, const struct task_plac
                           .owner = place->owner,
                           .name = place->name,
                           .pointer = place->pointer,
-                          .source = place->source};
+                          .source = place->source,
+                          .records_arguments = compile->definition->records_arguments};
     compile->tasks[compile->task_count++] = task;
     *task_out = task;
     return PAWL_OK;

@@ -67,10 +67,11 @@ struct task {
 
     const void *spec; /* what its kind has read for itself */
     /* What others ask for too: */
-    struct bytes call_type;                       /* of a call */
-    bool is_at_most_once;                         /* of a call */
-    bool fails_fast;                              /* likewise: while its type's breaker is open */
-    const struct template *priority;              /* of a call; NULL: that of its run */
+    struct bytes call_type;          /* of a call */
+    bool is_at_most_once;            /* of a call */
+    bool records_arguments;          /* of its steps and of its compensation, in the history */
+    bool fails_fast;                 /* likewise: while its type's breaker is open */
+    const struct template *priority; /* of a call; NULL: that of its run */
     const struct compensation_spec *compensation; /* NULL: none */
     bool awaits_child;                            /* of a `run`: the child may be compensated */
     struct catch_spec *catch_spec;                /* of a try */
@@ -113,6 +114,7 @@ struct definition {
     struct bytes namespace_name, name, version;
     struct bytes value;
     bool compensates_on_fault;
+    bool records_arguments; /* the default of its tasks */
     bool listens_since_run; /* its runs record where in the log they started */
     /* Imported from store format 4. A catch without `do` continues when its retries run out, `.` in
      * the conditions of a catch and of its retry is the try's input, and the conditions of a

@@ -125,6 +125,8 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
                                   .step = token->row.step,
                                   .attempt = 1,
                                   .detail = BYTES_LITERAL("undo")};
+    if (run->definition->tasks[pending->task]->records_arguments)
+        TRY(wf_step_record(decide, run, &step, &event));
     TRY(wf_journal(decide, run, &event));
     return wf_step_offer(decide, run, token, &step);
 }

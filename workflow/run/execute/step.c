@@ -95,6 +95,17 @@ enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct byte
     return PAWL_OK;
 }
 
+enum pawl_error wf_step_record(struct decide *decide, struct run *run, const struct step_row *step,
+                               struct journal_event *event)
+{
+    event->value = step->arguments;
+    event->value_number = step->arguments_value;
+    if (step->arguments_value == 0)
+        return PAWL_OK;
+    wf_value_retain(run, step->arguments_value);
+    return wf_value_get(decide, run, step->arguments_value, &event->value);
+}
+
 static bool text_copy(struct arena *arena, struct bytes text, struct bytes *out)
 {
     *out = arena_copy(arena, text);
@@ -414,11 +425,13 @@ enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct 
         frame->raw_input = frame->input = 0;
     token->row.step = number;
     wf_token_wait(token, TOKEN_STEP);
-    const struct journal_event event = {.kind = EV_STEP_SCHEDULED,
-                                        .task = step->pointer,
-                                        .type = step->type,
-                                        .step = number,
-                                        .attempt = step->attempt};
+    struct journal_event event = {.kind = EV_STEP_SCHEDULED,
+                                  .task = step->pointer,
+                                  .type = step->type,
+                                  .step = number,
+                                  .attempt = step->attempt};
+    if (task->records_arguments)
+        TRY(wf_step_record(decide, run, step, &event));
     TRY(wf_journal(decide, run, &event));
     return wf_step_offer(decide, run, token, step);
 }

@@ -54,5 +54,8 @@ MUST_USE enum pawl_error wf_handout_fill(struct arena *arena, const struct run_r
                                          struct id128 run, uint32_t number,
                                          const struct step_row *step,
                                          struct msg_handout *handout_out);
+/* Adds the step's arguments to its step-scheduled event. Large ones are stored once. */
+MUST_USE enum pawl_error wf_step_record(struct decide *decide, struct run *run,
+                                        const struct step_row *step, struct journal_event *event);
 
 #endif
