@@ -305,7 +305,11 @@ static void check_token(struct check *check, const struct token_row *token)
     case TOKEN_STOPPED:
         return;
     case TOKEN_LISTEN:
-        assert(token->timer == 0 && token_row_top(token)->listening.size > 0);
+        assert(token_row_top(token)->listening.size > 0);
+        if (token_row_is_gathering(token, token_row_top(token)))
+            check_own_timer(check, token, TIMER_WAIT);
+        else
+            assert(token->timer == 0);
         return;
     case TOKEN_QUEUED:
         assert(run_is_queued(&check->row) && token->frames.count == 0 && token->timer == 0);

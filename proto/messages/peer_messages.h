@@ -66,6 +66,7 @@ enum {
     LEVEL_RECEIPTS = 10,
     LEVEL_TIME_ZONES = 10, /* in expressions; and timestamps in `wait` */
     LEVEL_RECORDED_ARGUMENTS = 10,
+    LEVEL_GATHER = 10,
     RELEASE_LEVEL = 10,
 };
 

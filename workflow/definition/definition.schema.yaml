@@ -543,6 +543,15 @@ $defs:
       since:
         description: Ignore the events that were published before the run, or this task, started.
         enum: [run, task]
+      gather:
+        description: Collect events until the first of these limits, and output all of them.
+        type: object
+        minProperties: 1
+        additionalProperties: false
+        properties:
+          quiet: { description: The time after the latest event., $ref: '#/$defs/duration' }
+          max: { description: The time after the first event., $ref: '#/$defs/duration' }
+          count: { description: The number of events., type: integer, minimum: 1, maximum: 1000 }
   callMetadata:
     type: object
     additionalProperties: false

@@ -226,7 +226,8 @@ static enum pawl_error position_pack(struct buffer *out, const struct definition
 static void due_pack(struct buffer *out, const struct token_row *token)
 {
     pack_text(out, "due");
-    if (token_row_is_waiting(token))
+    if (token_row_is_waiting(token) ||
+        (token->frames.count > 0 && token_row_is_gathering(token, token_row_top(token))))
         time_pack(token->due_us, out);
     else
         pack_null(out);

@@ -37,6 +37,8 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, accepted, 15, FIELD_U8),
     FIELD(struct wait, obstacle, 16, FIELD_STRING),
     FIELD(struct wait, visit, 17, FIELD_STRING),
+    FIELD(struct wait, gathered, 24, FIELD_U32),
+    FIELD(struct wait, gather_due_us, 25, FIELD_U64),
     FIELD(struct wait, items, 30, FIELD_U32, .is_list = true),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
@@ -230,6 +232,8 @@ static enum pawl_error event_tell(struct search *search, const struct token_row 
     wait->task = task->pointer;
     wait->since_us = frame->started_us;
     wait->due_us = frame->timeout_us;
+    wait->gathered = task->gathers ? frame->round : 0;
+    wait->gather_due_us = token_row_is_gathering(token, frame) ? token->due_us : 0;
     return wait->detail.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 

@@ -58,9 +58,11 @@ struct wait {
     uint8_t help;            /* enum wait_help; of WAIT_FOR_RESCUE */
     struct bytes place;      /* where it helps, if the run is at several places; CHILD: the workflow
                                 that an incident stops, which `detail` tells */
-    uint8_t accepted;      /* HELP_OTHER and WAIT_FOR_RETRY: ACCEPTS_...; any help: ACCEPTS_MOVE */
-    struct bytes obstacle; /* HELP_OTHER: why retry is rejected */
-    struct bytes visit;    /* of its token (run/control/precondition.h); empty: it has none */
+    uint8_t accepted;       /* HELP_OTHER and WAIT_FOR_RETRY: ACCEPTS_...; any help: ACCEPTS_MOVE */
+    struct bytes obstacle;  /* HELP_OTHER: why retry is rejected */
+    uint32_t gathered;      /* WAIT_FOR_EVENT: the events that a task with `gather` has */
+    uint64_t gather_due_us; /* when it completes without another one; 0: never */
+    struct bytes visit;     /* of its token (run/control/precondition.h); empty: it has none */
 };
 
 struct why {

@@ -213,10 +213,16 @@ static void event_tell(struct teller *teller, const struct wait *wait)
     say(teller, ", ");
     say_time(teller, since(teller, wait->since_us));
     say(teller, " so far");
-    if (wait->due_us == 0)
+    if (wait->due_us != 0) {
+        say(teller, ", for at most another ");
+        say_time(teller, until(teller, wait->due_us));
+    }
+    if (wait->gathered > 0)
+        say(teller, "; it has gathered %u", wait->gathered);
+    if (wait->gather_due_us == 0)
         return;
-    say(teller, ", for at most another ");
-    say_time(teller, until(teller, wait->due_us));
+    say(teller, ", and without another one it continues in ");
+    say_time(teller, until(teller, wait->gather_due_us));
 }
 
 static void say_place(struct teller *teller, const struct wait *wait)

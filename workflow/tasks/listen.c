@@ -7,12 +7,14 @@
  * 3. With `foreach`, its tasks run for one event after the other, and what they give stands in its
  * place in the output. Later events wait meanwhile.
  * 4. Events of `until` end the task and are not in the output.
+ * 5. With `gather`, it ends as gather.h decides.
  */
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/clauses/event_strategy.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/listen.h"
@@ -20,6 +22,7 @@
 #include "workflow/run/state/listening.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/foreach.h"
+#include "workflow/tasks/gather.h"
 
 struct listen_spec {
     struct foreach_spec each;
@@ -28,6 +31,7 @@ struct listen_spec {
     bool has_condition;            /* `until` is one: */
     const struct expression *condition;
     enum event_reading read;
+    struct gather_spec gather;
 };
 
 /* ---- reading ---- */
@@ -85,12 +89,39 @@ static enum pawl_error listen_read(struct compile *compile, struct bytes node, s
     return PAWL_OK;
 }
 
+static enum pawl_error gathering_read(struct compile *compile, struct bytes node, struct task *task)
+{
+    const struct listen_spec *plain = task->spec;
+    struct bytes part;
+    if (plain->has_condition || plain->count < task->filter_count)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "'gather' and 'until' both decide when the task ends; use one of them");
+    if (node_get(task->source, "foreach", &part))
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "'gather' collects events for the next task, so it cannot have "
+                            "'foreach'; loop over its output with 'for'");
+    if (plain->to == TO_ALL)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "'all' ends after one event per filter, so it cannot have 'gather'; "
+                            "use 'any'");
+    struct listen_spec *spec = ARENA_NEW(compile->arena, struct listen_spec);
+    if (spec == NULL)
+        return PAWL_E_NO_MEMORY;
+    *spec = *plain;
+    task->spec = spec;
+    task->gathers = true;
+    task->may_discard = false;
+    return gather_read(compile, node, &spec->gather);
+}
+
 static enum pawl_error listen_read_metadata(struct compile *compile, struct bytes node,
                                             struct task *task)
 {
-    static const struct key_rule rules[] = {{"since", NULL}, {NULL, NULL}};
+    static const struct key_rule rules[] = {{"since", NULL}, {"gather", NULL}, {NULL, NULL}};
     struct bytes part, since;
     CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a 'listen'", rules));
+    if (node_get(node, "gather", &part))
+        CHECK(compile, gathering_read(compile, part, task));
     if (!node_get(node, "since", &part))
         return PAWL_OK;
     TRY(node_want_string(compile, part, "'since'", &since));
@@ -168,6 +199,7 @@ static enum pawl_error listen_take(struct decide *decide, struct run *run, struc
     filters[taker].is_met = spec->to == TO_ALL;
     TRY(wf_event_read(decide, spec->read, event, &value));
     TRY(wf_value_add(decide, run, value, &number));
+    TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer)); /* of `gather` */
     frame->phase = PHASE_EVENT;
     wf_token_resume(token, number);
     return PAWL_OK;
@@ -182,13 +214,15 @@ static enum pawl_error listen_run(struct decide *decide, struct run *run, struct
     return wf_listen_begin(decide, run, token);
 }
 
-static enum pawl_error is_over(struct decide *decide, struct run *run, const struct token *token,
+static enum pawl_error is_over(struct decide *decide, struct run *run, struct token *token,
                                bool *is_over_out)
 {
     const struct task_frame *frame = wf_token_top(token);
     const struct listen_spec *spec = wf_run_task(run, frame)->spec;
     struct place place = {.token = token, .frame = frame};
     struct listening listening;
+    if (spec->gather.count > 0)
+        return gather_continue(decide, run, token, &spec->gather, is_over_out);
     *is_over_out = spec->to == TO_ONE;
     if (spec->to == TO_ALL) {
         TRY(wf_listening_get(decide, frame, &listening));
@@ -228,7 +262,7 @@ static enum pawl_error value_take_in(struct decide *decide, struct run *run, str
             TRY(foreach_end(decide, run, token, &spec->each, value));
         return go_on(decide, run, token);
     }
-    if (frame->phase != PHASE_EVENT && value == frame->items) /* an event of `until` has come */
+    if (frame->phase != PHASE_EVENT && value == frame->items) /* by `until`, or `gather` */
         return foreach_leave(decide, run, token);
     if (frame->phase != PHASE_EVENT) { /* it is over */
         wf_token_leave(token, value, task->flow);
@@ -254,7 +288,11 @@ static void listen_check(const struct task *task, const struct token_row *token,
 {
     const struct listen_spec *spec = task->spec;
     const bool is_waiting = token->state == TOKEN_LISTEN && token_row_top(token) == frame;
+    const bool is_timed = spec->gather.quiet.is_given || spec->gather.max.is_given;
     assert(frame->listening.size > 0);
+    assert(!is_waiting || (frame->gather_end_us != 0) == (is_timed && frame->round > 0));
+    assert(!is_waiting || spec->gather.count == 0 || frame->round < spec->gather.count);
+    assert(!is_waiting || frame->gather_end_us == 0 || token->due_us <= frame->gather_end_us);
     assert(!is_waiting || frame->phase == PHASE_BODY);
     assert(is_waiting || spec->each.round != NULL || frame->phase != PHASE_ROUND);
 }

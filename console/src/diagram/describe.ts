@@ -21,7 +21,8 @@ function runText({ body }: Task): string {
 function listenText({ body }: Task): string {
   const filters = ['one', 'any', 'all'].flatMap((key) => valueAt(body, ['listen', 'to', key]));
   const types = filters.flatMap((filter) => stringAt(filter, ['with', 'type']) ?? []);
-  return `listen ${types.join(', ')}`;
+  const gathers = valueAt(body, ['metadata', 'pawl', 'gather']) !== undefined;
+  return `${gathers ? 'gather' : 'listen'} ${types.join(', ')}`;
 }
 
 function tryText({ body }: Task): string {

@@ -255,10 +255,17 @@ static struct bytes consume_of(const struct definition *definition, const struct
     return step->is_part ? part_of(step, "consume") : bytes_of(NULL, 0);
 }
 
+static struct bytes gather_of(const struct task *task)
+{
+    const struct bytes pawl = value_map_part(part_of(task, "metadata"), BYTES_LITERAL("pawl"));
+    return value_map_part(pawl, BYTES_LITERAL("gather"));
+}
+
 bool listen_is_same(const struct counterparts *found, const struct task *task)
 {
     const struct task *other = found->to->tasks[found->there[task->index]];
     return bytes_equal(part_of(task, "listen"), part_of(other, "listen")) &&
+           bytes_equal(gather_of(task), gather_of(other)) &&
            bytes_equal(consume_of(found->from, task), consume_of(found->to, other));
 }
 

@@ -79,6 +79,7 @@ struct task {
     const struct event_filter *filters;           /* of a listen: the events that it waits for */
     uint32_t filter_count;
     enum listen_since since;
+    bool gathers;
     bool has_scope; /* of a compensation or a commit: only what was done inside task `scope` */
     bool is_scope_a_round; /* and only in its current round */
     bool is_commit;

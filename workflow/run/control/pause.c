@@ -59,6 +59,9 @@ static enum pawl_error token_resume(struct decide *decide, struct run *run, stru
     case TOKEN_QUEUED:
         return wf_id_queue_resume(decide, run);
     case TOKEN_LISTEN:
+        return wf_token_is_gathering(token) && token->row.timer == 0
+                   ? wf_token_fire(decide, run, token)
+                   : PAWL_OK;
     case TOKEN_STOPPED:
     case TOKEN_JOINED:
         break;

@@ -188,7 +188,8 @@ static enum pawl_error token_reopen(struct decide *decide, struct run *run, stru
     }
     if (token->row.state == TOKEN_STEP)
         return step_reopen(decide, run, token);
-    if (token->row.state == TOKEN_WAIT && token->row.due_us > decide->context->now_us)
+    if ((token->row.state == TOKEN_WAIT || wf_token_is_gathering(token)) &&
+        token->row.due_us > decide->context->now_us)
         return wf_timer_set(decide, run, TIMER_WAIT, token->row.due_us, &token->row.timer);
     return PAWL_OK;
 }

@@ -212,7 +212,7 @@ static enum pawl_error breaker_again(struct replay *replay, const struct journal
 static struct token *waiting_in(const struct run *run, struct bytes task)
 {
     struct token *token = run->tokens;
-    while (token != NULL && (!token_row_is_waiting(&token->row) ||
+    while (token != NULL && (!(token_row_is_waiting(&token->row) || wf_token_is_gathering(token)) ||
                              !bytes_equal(wf_run_task(run, wf_token_top(token))->pointer, task)))
         token = token->next;
     return token;

@@ -26,6 +26,10 @@ enum pawl_error wf_token_fire(struct decide *decide, struct run *run, struct tok
         return PAWL_OK;
     }
     const struct task_frame *frame = wf_token_top(token);
+    if (token->row.state == TOKEN_LISTEN) {
+        wf_token_resume(token, frame->items);
+        return fired(decide, run, frame, "gather");
+    }
     TRY(fired(decide, run, frame, token->row.state == TOKEN_RETRY ? "retry" : "wait"));
     if (token->row.undoing.is_on)
         return wf_undo_again(decide, run, token);

@@ -46,6 +46,11 @@ static inline struct task_frame *wf_token_top(const struct token *token)
     return &token->frames[token->frame_count - 1];
 }
 
+static inline bool wf_token_is_gathering(const struct token *token)
+{
+    return token->frame_count > 0 && token_row_is_gathering(&token->row, wf_token_top(token));
+}
+
 /* The token's next move. */
 void wf_token_enter(struct token *token, uint32_t task, uint32_t value);
 void wf_token_leave(struct token *token, uint32_t value, struct flow flow);

@@ -308,6 +308,8 @@ const SINCE_OPTIONS = [
   ['task', 'Events since this task started'],
 ] as const;
 
+const GATHER = ['metadata', 'pawl', 'gather'];
+
 function ListenForm(props: FormProps) {
   const { source } = useDesigner();
   const base = props.task.path;
@@ -326,6 +328,17 @@ function ListenForm(props: FormProps) {
               : [{ op: 'set', path, value }],
         })}
       />
+      <ValueField
+        label="Gather until quiet for"
+        base={base}
+        path={[...GATHER, 'quiet']}
+        type="duration"
+        hint="With any of these three limits, the task collects several events."
+      />
+      <div className="field-pair">
+        <ValueField label="Gather at most for" base={base} path={[...GATHER, 'max']} type="duration" />
+        <ValueField label="Gather up to" base={base} path={[...GATHER, 'count']} type="number" />
+      </div>
     </>
   );
 }
