@@ -463,22 +463,36 @@ static void check_journal(struct check *check)
                has_row(check, TABLE_VALUE, numbered(check, events[i].value_number)));
 }
 
+/* Every attribute of the map has its row, unless `overriding` has its name. */
+static void check_attributes(struct check *check, struct attributes attributes,
+                             struct bytes overriding)
+{
+    struct bytes name;
+    struct value_head value;
+    while (attributes_next(&attributes, &name, &value))
+        assert(value_map_part(overriding, name).size > 0 ||
+               has_row(check, TABLE_SEARCH,
+                       key_search(&check->arena, check->row.namespace_name, name, &value,
+                                  &check->run)));
+    assert(!attributes.is_broken);
+}
+
 /* It is found by all that it has, and by its status if few have that. Runs that are older than the
  * rows for it may lack these. */
 static void check_found(struct check *check)
 {
     struct attributes attributes = {.has_begun = false};
     const struct bytes space = check->row.namespace_name;
-    struct bytes name, since;
-    struct value_head value;
+    const struct bytes changes = check->row.changed_attributes;
+    struct bytes since;
+    if (changes.size > 0)
+        check_attributes(check, (struct attributes){.map = changes, .has_nulls = true},
+                         bytes_of(NULL, 0));
     if (check->row.has_attributes) {
         enum pawl_error error = changes_get(&check->rows, TABLE_ATTRIBUTES,
                                             key_run(&check->arena, check->run), &attributes.map);
         assert(error == PAWL_OK);
-        while (attributes_next(&attributes, &name, &value))
-            assert(has_row(check, TABLE_SEARCH,
-                           key_search(&check->arena, space, name, &value, &check->run)));
-        assert(!attributes.is_broken);
+        check_attributes(check, attributes, changes);
     }
     if (changes_get(&check->rows, TABLE_META, META_SEARCH_SINCE, &since) != PAWL_OK ||
         check->row.started_us <= be64_get(since.data))

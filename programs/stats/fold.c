@@ -150,9 +150,12 @@ static enum pawl_error on_operation(struct fold *fold, enum slot slot)
     const enum pawl_error error = fold->options->describe_run(fold->options->user, fold->run, &run);
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    struct bytes attributes = value_map_part(run, BYTES_LITERAL("startAttributes"));
+    if (attributes.size == 0)
+        attributes = value_map_part(run, BYTES_LITERAL("attributes"));
     const struct bytes to = value_map_string(event->value, BYTES_LITERAL("to"));
     TRY(run_begin(fold, to.size > 0 ? to : value_map_string(run, BYTES_LITERAL("version")),
-                  value_map_part(run, BYTES_LITERAL("attributes")), RUN_FORKED));
+                  attributes, RUN_FORKED));
     TRY(fold_reopening_save(fold));
     return source_version_save(fold);
 }

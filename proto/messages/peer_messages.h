@@ -67,6 +67,7 @@ enum {
     LEVEL_TIME_ZONES = 10, /* in expressions; and timestamps in `wait` */
     LEVEL_RECORDED_ARGUMENTS = 10,
     LEVEL_GATHER = 10,
+    LEVEL_CHANGED_ATTRIBUTES = 10,
     RELEASE_LEVEL = 10,
 };
 

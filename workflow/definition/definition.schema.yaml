@@ -324,8 +324,8 @@ $defs:
       call:
         description: >-
           A type of steps that workers serve, one of use.functions, a connector, or the built-in
-          pawl.compensate or pawl.commit.
-        examples: [pawl.compensate, pawl.commit]
+          pawl.attributes, pawl.compensate or pawl.commit.
+        examples: [pawl.attributes, pawl.compensate, pawl.commit]
         type: string
         minLength: 1
       with: { description: What it is called with., type: object }
@@ -647,6 +647,13 @@ $defs:
   # ---- connectors ----
   call:
     allOf:
+      - if: { properties: { call: { const: pawl.attributes } } }
+        then:
+          required: [with]
+          properties:
+            with:
+              description: The search attributes to change; null removes one.
+              additionalProperties: { type: [string, number, boolean, 'null'] }
       - if: { properties: { call: { const: http } } }
         then: { required: [with], properties: { with: { $ref: '#/$defs/http' } } }
       - if: { properties: { call: { const: openapi } } }

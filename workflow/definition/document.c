@@ -107,15 +107,7 @@ static enum pawl_error dsl_read(struct compile *compile, struct bytes document)
 /* What its runs are found by, told from their input. */
 static enum pawl_error attributes_read(struct compile *compile, struct bytes node)
 {
-    struct node_pair pair;
-    TRY(node_want_map(compile, node, "attributes"));
-    struct node_pairs pairs = node_pairs_of(node);
-    while (node_pair_next(&pairs, &pair))
-        if (!attribute_name_is_valid(pair.key))
-            CHECK(compile, compile_fail(compile, pair.key_node, PAWL_E_INVALID,
-                                        "'%.*s' is not a valid attribute name: use up to %d "
-                                        "letters, digits, '_', '-' and '.', and no query keyword",
-                                        TEXT_OF(pair.key), ATTRIBUTE_NAME_BYTES_MAX));
+    TRY(compile_attribute_names(compile, node));
     compile_need_level(compile, LEVEL_SEARCH);
     return compile_template(compile, node, PLACE_WORKFLOW_INPUT, &compile->definition->attributes);
 }

@@ -60,9 +60,12 @@ static bool value_is_so(const struct filter *filter, const struct value_head *va
     return filter->order == IS_UNEQUAL;
 }
 
-static bool attribute_is_so(const struct filter *filter, struct bytes map)
+static bool attribute_is_so(const struct filter *filter, const struct filtered *run)
 {
-    struct attributes attributes = {.map = map};
+    const struct bytes changes = run->row->changed_attributes;
+    const bool is_changed = value_map_part(changes, filter->name).size > 0;
+    const struct bytes map = is_changed ? changes : run->attributes;
+    struct attributes attributes = {.map = map, .has_nulls = is_changed};
     struct bytes name;
     struct value_head value;
     while (map.size > 0 && attributes_next(&attributes, &name, &value))
@@ -107,7 +110,7 @@ static bool comparison_is_so(const struct filter *filter, const struct filtered 
     case OF_CHANGED:
         return moment_is_so(filter, row->last_index);
     case OF_ATTRIBUTE:
-        return attribute_is_so(filter, run->attributes);
+        return attribute_is_so(filter, run);
     }
     return false;
 }

@@ -226,7 +226,8 @@ static enum pawl_error summary_pairs(struct query *query, const struct query_run
     const bool has_parent = is_start && !id128_is_none(run->row.parent.run);
     if (has_parent)
         pack_pair_id(out, "parent", run->row.parent.run);
-    TRY(query_attributes_pack(query, run));
+    if (run->row.has_attributes) /* an event must read the same whenever it is read */
+        TRY(query_start_attributes_pack(query, run, "attributes"));
     *count_out = 1u + !is_start + has_parent + run->row.has_attributes;
     return query_answer_take(query, begin, pairs_out);
 }

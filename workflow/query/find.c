@@ -56,7 +56,7 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
     page->count++;
     if (page->limit == UINT32_MAX)
         return PAWL_OK;
-    pack_map(query->scratch, 8u + run.row.has_attributes);
+    pack_map(query->scratch, 8u + query_has_attributes(&run));
     query_head_pack(query->scratch, &run);
     return query_attributes_pack(query, &run);
 }

@@ -6,7 +6,9 @@
  * 1. Rows of one value sort by run, which is by time; those of one name by value. Texts sort by
  *    their first ATTRIBUTE_TERM_BYTES, numbers as the float64 nearest to them: whoever looks for a
  *    value finds all runs that have it, and perhaps some that do not.
- * 2. Attributes never change. What a run has of them stands in TABLE_ATTRIBUTES too, as a map.
+ * 2. Those of a run's start stand in TABLE_ATTRIBUTES too, as a map that never changes. Decisions
+ *    cannot read it, so later changes are a second map in the header, which overrides the first and
+ *    has null for a removed attribute. An overridden attribute of the start may keep its row.
  */
 #ifndef PAWL_WORKFLOW_ROWS_ATTRIBUTE_H
 #define PAWL_WORKFLOW_ROWS_ATTRIBUTE_H
@@ -55,8 +57,13 @@ struct attributes {
     struct value_cursor cursor;
     uint32_t left;
     bool has_begun, is_broken;
+    bool has_nulls; /* the map is one of changes; they are skipped */
 };
 bool attributes_next(struct attributes *attributes, struct bytes *name_out,
                      struct value_head *value_out);
+/* Packs the map `base` with `changes` applied, and returns its number of pairs. Both may be empty.
+ * Without keeps_nulls, a null removes its pair. */
+uint32_t attributes_merge(struct bytes base, struct bytes changes, bool keeps_nulls,
+                          struct buffer *out);
 
 #endif

@@ -193,6 +193,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, ahead, 43, FIELD_ID),
     FIELD(struct run_row, behind, 44, FIELD_ID),
     FIELD(struct run_row, since_index, 45, FIELD_U64),
+    FIELD(struct run_row, changed_attributes, 52, FIELD_BINARY),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);

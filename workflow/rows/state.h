@@ -266,6 +266,7 @@ struct run_row {
     uint8_t priority;           /* 0: the usual one */
     uint64_t stored_bytes; /* of its rows in TABLE_JOURNAL and TABLE_VALUE, without their keys */
     uint64_t since_index;  /* the first log entry whose events `since: run` considers; 0: all */
+    struct bytes changed_attributes; /* a map, see attribute.h; empty: none were changed */
 };
 
 static inline bool run_is_queued(const struct run_row *run)

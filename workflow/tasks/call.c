@@ -27,6 +27,10 @@ static enum pawl_error call_read(struct compile *compile, struct bytes node, str
         task->kind = &task_commit;
         return task->kind->read(compile, node, task);
     }
+    if (bytes_equal(name, BYTES_LITERAL("pawl.attributes"))) {
+        task->kind = &task_attributes;
+        return task->kind->read(compile, node, task);
+    }
     struct function_call call = {.with = NULL};
     CHECK(compile, compile_function_call(compile, task->source, PLACE_TASK, &call));
     task->call_type = call.type;

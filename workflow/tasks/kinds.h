@@ -11,7 +11,9 @@ extern const struct task_kind *const task_kinds[];
 extern const struct task_kind task_compensate;
 /* What a call of pawl.commit is. */
 extern const struct task_kind task_commit;
-/* Reads `with.scope` of either call: the name of an enclosing task. */
+/* What a call of pawl.attributes is. */
+extern const struct task_kind task_attributes;
+/* Reads `with.scope` of a compensate or a commit: the name of an enclosing task. */
 MUST_USE enum pawl_error task_scope_read(struct compile *compile, struct bytes node,
                                          struct task *task);
 struct for_spec;

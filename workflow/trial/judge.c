@@ -264,5 +264,7 @@ enum pawl_error scenario_judge(const struct scenarios *scenarios, size_t number,
                     "the list of compensations"));
     TRY(names_judge(compile, scenario->expected.emitted, &played->emitted, definition,
                     "the list of emitted events"));
+    if (scenario->expected.attributes.size > 0 && played->end != PLAYED_REJECTED)
+        TRY(value_judge(compile, scenario->expected.attributes, played->attributes, "attributes"));
     return took_judge(compile, scenario->expected.took, played);
 }

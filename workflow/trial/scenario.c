@@ -182,9 +182,10 @@ static enum pawl_error events_read(struct compile *compile, struct bytes map,
 static enum pawl_error expected_read(struct compile *compile, struct bytes map,
                                      struct expected *expected)
 {
-    static const struct key_rule rules[] = {{"path", NULL},    {"undone", NULL}, {"output", NULL},
-                                            {"error", NULL},   {"took", NULL},   {"incident", NULL},
-                                            {"emitted", NULL}, {NULL, NULL}};
+    static const struct key_rule rules[] = {
+        {"path", NULL},    {"undone", NULL},     {"output", NULL},
+        {"error", NULL},   {"took", NULL},       {"incident", NULL},
+        {"emitted", NULL}, {"attributes", NULL}, {NULL, NULL}};
     struct bytes node, text;
     struct duration took;
     if (!node_get(map, "expect", &node))
@@ -198,6 +199,8 @@ static enum pawl_error expected_read(struct compile *compile, struct bytes map,
     CHECK(compile, names_check(compile, expected->path, "'path'"));
     CHECK(compile, names_check(compile, expected->undone, "'undone'"));
     CHECK(compile, names_check(compile, expected->emitted, "'emitted'"));
+    if (node_get(node, "attributes", &expected->attributes))
+        CHECK(compile, node_want_map(compile, expected->attributes, "'attributes'"));
     if (node_get(node, "took", &expected->took))
         CHECK(compile, compile_duration(compile, expected->took, "'took'", &took));
     if (node_get(node, "incident", &expected->incident))

@@ -45,7 +45,8 @@ struct expected {
     struct bytes path, undone; /* tasks that ran; what was called to undo them */
     struct bytes emitted;      /* types of events */
     struct bytes output, error;
-    struct bytes incident; /* the task at which a person is asked */
+    struct bytes attributes; /* at the end */
+    struct bytes incident;   /* the task at which a person is asked */
     struct bytes took;
 };
 

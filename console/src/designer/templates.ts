@@ -48,6 +48,10 @@ const builtIn = (namespace: string): TemplateGroups => ({
     template('Fork', 'fork', 'parallel', 'Run branches concurrently', { fork: { branches: [] } }),
     template('Group', 'do', 'group', 'Run a list of tasks as one task', { do: [] }),
     template('Wait', 'wait', 'pause', 'Wait for a duration', { wait: 'PT1M' }),
+    template('Attributes', 'call', 'mark', 'Change the search attributes of the run', {
+      call: 'pawl.attributes',
+      with: { stage: 'started' },
+    }),
   ],
   Errors: [
     template('Try', 'try', 'attempt', 'Retry tasks or handle their errors', { try: [], catch: {} }),

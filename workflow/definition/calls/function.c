@@ -121,8 +121,8 @@ static enum pawl_error function_find(struct compile *compile, struct bytes node,
                             TEXT_OF(name), NAME_BYTES_MAX);
     if (bytes_have_prefix(name, BYTES_LITERAL("pawl.")))
         return compile_fail(compile, at, PAWL_E_INVALID,
-                            "'%.*s' is not a built-in function; those are pawl.compensate and "
-                            "pawl.commit",
+                            "'%.*s' is not a built-in function; those are pawl.attributes, "
+                            "pawl.compensate and pawl.commit",
                             TEXT_OF(name));
     use.type = name;
     *use_out = use;

@@ -1,6 +1,7 @@
 /* What the answers to reads are made of. */
 #include "workflow/query/scan/answer.h"
 
+#include "workflow/rows/attribute.h"
 #include "workflow/time/time.h"
 
 void query_head_pack(struct buffer *out, const struct query_run *run)
@@ -21,15 +22,28 @@ void query_head_pack(struct buffer *out, const struct query_run *run)
         pack_null(out);
 }
 
+static enum pawl_error attributes_pack(struct query *query, const struct query_run *run,
+                                       const char *key, struct bytes changes)
+{
+    struct bytes start = {NULL, 0};
+    if (run->row.has_attributes)
+        TRY(changes_get(&query->rows, TABLE_ATTRIBUTES, key_run(query->arena, run->id), &start));
+    pack_text(query->scratch, key);
+    (void)attributes_merge(start, changes, false, query->scratch);
+    return PAWL_OK;
+}
+
 enum pawl_error query_attributes_pack(struct query *query, const struct query_run *run)
 {
-    struct bytes attributes;
-    if (!run->row.has_attributes)
-        return PAWL_OK;
-    TRY(changes_get(&query->rows, TABLE_ATTRIBUTES, key_run(query->arena, run->id), &attributes));
-    pack_text(query->scratch, "attributes");
-    pack_value(query->scratch, attributes);
-    return PAWL_OK;
+    return query_has_attributes(run)
+               ? attributes_pack(query, run, "attributes", run->row.changed_attributes)
+               : PAWL_OK;
+}
+
+enum pawl_error query_start_attributes_pack(struct query *query, const struct query_run *run,
+                                            const char *key)
+{
+    return attributes_pack(query, run, key, bytes_of(NULL, 0));
 }
 
 enum pawl_error query_answer_take(struct query *query, size_t begin, struct bytes *answer_out)

@@ -28,8 +28,15 @@ MUST_USE enum pawl_error query_value(struct query *query, struct id128 run,
 /* namespace, workflowId, run, definition, version, status, startedAt and endedAt (null while it
  * runs): 8 pairs. */
 void query_head_pack(struct buffer *out, const struct query_run *run);
-/* Packs the pair `attributes` into the scratch buffer if the run has any. */
+static inline bool query_has_attributes(const struct query_run *run)
+{
+    return run->row.has_attributes || run->row.changed_attributes.size > 0;
+}
+/* Packs the pair `attributes`, with the current ones, if query_has_attributes. */
 MUST_USE enum pawl_error query_attributes_pack(struct query *query, const struct query_run *run);
+/* Packs a pair with those that the run started with, which may be an empty map. */
+MUST_USE enum pawl_error query_start_attributes_pack(struct query *query,
+                                                     const struct query_run *run, const char *key);
 /* How many rows have keys that begin with prefix, up to max. */
 MUST_USE enum pawl_error query_count(struct query *query, enum row_table table, struct bytes prefix,
                                      uint32_t max, uint32_t *count_out);

@@ -69,23 +69,30 @@ static enum pawl_error journal_add(struct sweep *sweep, struct expired_run *run)
     return PAWL_OK;
 }
 
+static enum pawl_error search_rows_add(struct sweep *sweep, struct id128 run,
+                                       struct bytes namespace_name, struct bytes map)
+{
+    struct attributes attributes = {.map = map, .has_nulls = true};
+    struct bytes name;
+    struct value_head value;
+    while (attributes_next(&attributes, &name, &value))
+        TRY(row_add(sweep, TABLE_SEARCH,
+                    key_search(sweep->arena, namespace_name, name, &value, &run)));
+    return attributes.is_broken ? PAWL_E_CORRUPT : PAWL_OK;
+}
+
 /* What it is found by: all of it at once, since the map alone says what else there is. */
 static enum pawl_error attributes_add(struct sweep *sweep, struct id128 run,
                                       struct bytes namespace_name)
 {
-    struct attributes attributes = {.has_begun = false};
-    struct bytes name;
-    struct value_head value;
+    struct bytes map;
     const enum pawl_error error =
-        sweep->view->get(sweep->view->self, TABLE_ATTRIBUTES, id128_bytes(&run), &attributes.map);
+        sweep->view->get(sweep->view->self, TABLE_ATTRIBUTES, id128_bytes(&run), &map);
     if (error == PAWL_E_NOT_FOUND) /* it went with an earlier piece */
         return PAWL_OK;
     TRY(error);
-    while (attributes_next(&attributes, &name, &value))
-        TRY(row_add(sweep, TABLE_SEARCH,
-                    key_search(sweep->arena, namespace_name, name, &value, &run)));
-    return attributes.is_broken ? PAWL_E_CORRUPT
-                                : row_add(sweep, TABLE_ATTRIBUTES, id128_bytes(&run));
+    TRY(search_rows_add(sweep, run, namespace_name, map));
+    return row_add(sweep, TABLE_ATTRIBUTES, id128_bytes(&run));
 }
 
 static enum pawl_error rows_add(struct sweep *sweep, struct expired_run *run)
@@ -115,6 +122,8 @@ static enum pawl_error run_add(struct sweep *sweep, uint64_t due_us, struct id12
     run->last_ordinal = run->left_ordinal = row.last_ordinal;
     if (row.has_attributes)
         TRY(attributes_add(sweep, id, row.namespace_name));
+    if (row.changed_attributes.size > 0)
+        TRY(search_rows_add(sweep, id, row.namespace_name, row.changed_attributes));
     TRY(rows_add(sweep, run));
     run->is_whole = !is_full(sweep);
     run->rows = (struct list){sweep->rows, sweep->row_count};

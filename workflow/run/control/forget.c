@@ -75,6 +75,7 @@ static enum pawl_error rows_delete(struct decide *decide, const struct expired_r
         return changes_delete(&decide->changes, TABLE_INSTANCE,
                               key_run(decide->arena, expired->run));
     }
+    row->changed_attributes = bytes_of(NULL, 0); /* their rows are in the first piece */
     row->last_index = expired->left_index;
     row->last_ordinal = expired->left_ordinal;
     return wf_header_put(decide, expired->run, row, false);

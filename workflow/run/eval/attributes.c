@@ -3,9 +3,11 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/attribute.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/state/fault.h"
 
 enum {
     ATTRIBUTES_MAX = 32, /* of one run */
@@ -157,6 +159,72 @@ enum pawl_error wf_attributes_give(struct decide *decide, struct run *run, struc
     if (given.size > 0)
         TRY(pairs_add(decide, &pairs, given));
     return pairs.count > 0 ? pairs_write(decide, run, &pairs) : PAWL_OK;
+}
+
+/* ---- changes ---- */
+
+static struct value_head head_of(struct bytes value)
+{
+    struct value_cursor cursor = value_cursor_of(value);
+    struct value_head head;
+    return value.size > 0 && value_next(&cursor, &head) == PAWL_OK
+               ? head
+               : (struct value_head){.kind = VALUE_NULL};
+}
+
+static enum pawl_error changes_check(struct decide *decide, struct bytes changes)
+{
+    struct node_pairs pairs = node_pairs_of(changes);
+    struct node_pair pair;
+    while (node_pair_next(&pairs, &pair)) {
+        const struct value_head value = head_of(pair.value);
+        if (value.kind != VALUE_NULL && !attribute_value_is_valid(&value))
+            return wf_fault(
+                decide, PROBLEM_EXPRESSION,
+                "the attribute '%.*s' must be a string without NUL, a number, a boolean "
+                "or null; no attribute was changed",
+                TEXT_OF(pair.key));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error rows_change(struct decide *decide, const struct run *run,
+                                   struct bytes changes)
+{
+    const struct bytes space = run->row.namespace_name;
+    struct node_pairs pairs = node_pairs_of(changes);
+    struct node_pair pair;
+    while (node_pair_next(&pairs, &pair)) {
+        const struct value_head before =
+            head_of(value_map_part(run->row.changed_attributes, pair.key));
+        const struct value_head after = head_of(pair.value);
+        if (before.kind != VALUE_NULL)
+            TRY(changes_delete(&decide->changes, TABLE_SEARCH,
+                               key_search(decide->arena, space, pair.key, &before, &run->id)));
+        if (after.kind != VALUE_NULL)
+            TRY(changes_put(&decide->changes, TABLE_SEARCH,
+                            key_search(decide->arena, space, pair.key, &after, &run->id),
+                            bytes_of("", 0)));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_attributes_change(struct decide *decide, struct run *run, struct bytes changes)
+{
+    const size_t begin = decide->scratch->size;
+    struct bytes merged;
+    TRY(changes_check(decide, changes));
+    const uint32_t count = attributes_merge(run->row.changed_attributes, changes,
+                                            run->row.has_attributes, decide->scratch);
+    TRY(wf_scratch_take(decide, begin, &merged));
+    if (count > ATTRIBUTES_MAX || merged.size > ATTRIBUTES_BYTES_MAX)
+        return wf_fault(decide, PROBLEM_EXPRESSION,
+                        "a run can change at most %d attributes, of %d bytes together; no "
+                        "attribute was changed",
+                        ATTRIBUTES_MAX, ATTRIBUTES_BYTES_MAX);
+    TRY(rows_change(decide, run, changes));
+    run->row.changed_attributes = count > 0 ? merged : bytes_of(NULL, 0);
+    return PAWL_OK;
 }
 
 /* ---- statuses ---- */

@@ -8,6 +8,10 @@
  * more. PAWL_E_INVALID: they cannot be attributes. */
 MUST_USE enum pawl_error wf_attributes_give(struct decide *decide, struct run *run,
                                             struct bytes input, struct bytes given);
+/* Applies a map of changes with valid names. A value that no attribute can have, or an exceeded
+ * limit, is a fault and changes nothing. */
+MUST_USE enum pawl_error wf_attributes_change(struct decide *decide, struct run *run,
+                                              struct bytes changes);
 /* Runs are found by their status from now on, if they were not before. */
 MUST_USE enum pawl_error wf_search_begin(struct decide *decide);
 /* The run comes from one status to another. */

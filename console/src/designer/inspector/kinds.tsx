@@ -41,7 +41,7 @@ function CallForm({ task: { path: base, body } }: FormProps) {
         path={['call']}
         isRequired
         suggestions={known}
-        hint={!known.includes(type) && 'No connected worker serves this type.'}
+        hint={!known.includes(type) && !type.startsWith('pawl.') && 'No connected worker serves this type.'}
       />
       {type === 'http' ? (
         <>
