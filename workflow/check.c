@@ -477,6 +477,20 @@ static void check_attributes(struct check *check, struct attributes attributes,
     assert(!attributes.is_broken);
 }
 
+/* A named run has a row for its ID if and only if it is not the newest with that ID. */
+static void check_id_found(struct check *check)
+{
+    const struct run_row *row = &check->row;
+    struct id128 newest = {{0}};
+    const enum pawl_error error =
+        find_named(&check->rows, row->namespace_name, row->workflow_id, &newest);
+    assert(error == PAWL_OK || error == PAWL_E_NOT_FOUND);
+    assert(
+        has_row(check, TABLE_SEARCH,
+                key_search_id(&check->arena, row->namespace_name, row->workflow_id, check->run)) ==
+        (!row->is_unnamed && !id128_equal(newest, check->run)));
+}
+
 /* It is found by all that it has, and by its status if few have that. Runs that are older than the
  * rows for it may lack these. */
 static void check_found(struct check *check)
@@ -484,7 +498,8 @@ static void check_found(struct check *check)
     struct attributes attributes = {.has_begun = false};
     const struct bytes space = check->row.namespace_name;
     const struct bytes changes = check->row.changed_attributes;
-    struct bytes since;
+    struct search_since since;
+    struct bytes value;
     if (changes.size > 0)
         check_attributes(check, (struct attributes){.map = changes, .has_nulls = true},
                          bytes_of(NULL, 0));
@@ -494,9 +509,11 @@ static void check_found(struct check *check)
         assert(error == PAWL_OK);
         check_attributes(check, attributes, changes);
     }
-    if (changes_get(&check->rows, TABLE_META, META_SEARCH_SINCE, &since) != PAWL_OK ||
-        check->row.started_us <= be64_get(since.data))
+    if (changes_get(&check->rows, TABLE_META, META_SEARCH_SINCE, &value) != PAWL_OK ||
+        !search_since_read(value, &since) || check->row.started_us <= since.statuses_us)
         return;
+    if (since.ids_us != 0 && check->row.started_us >= since.ids_us)
+        check_id_found(check);
     for (uint8_t status = RUN_RUNNING; status <= RUN_FORGOTTEN; status++)
         assert(has_row(check, TABLE_SEARCH,
                        key_search_status(&check->arena, space, status, check->run)) ==

@@ -68,6 +68,7 @@ enum {
     LEVEL_RECORDED_ARGUMENTS = 10,
     LEVEL_GATHER = 10,
     LEVEL_CHANGED_ATTRIBUTES = 10,
+    LEVEL_RELATION_SEARCH = 10, /* @task and @parent in batches; the index of reused IDs */
     RELEASE_LEVEL = 10,
 };
 

@@ -1,8 +1,10 @@
 /* Whether a run is wanted. */
 #include "workflow/filter/filter.h"
 
+#include "workflow/definition/clauses/task.h"
 #include "workflow/filter/status.h"
 #include "workflow/rows/attribute.h"
+#include "workflow/rows/find.h"
 
 static bool is_so(enum filter_order order, int compared)
 {
@@ -89,6 +91,43 @@ static bool has_incident(const struct run_row *row)
     return false;
 }
 
+/* Ignores whether the comparison is = or !=. */
+static bool text_matches(const struct filter *filter, struct bytes text)
+{
+    return text.size > 0 && text_is_so(filter, text) == (filter->order == IS_EQUAL);
+}
+
+static bool task_matches(const struct filter *filter, const struct definition *definition,
+                         uint32_t index)
+{
+    if (index == 0 || index >= definition->task_count)
+        return false;
+    const struct task *task = task_extended(definition->tasks[index]);
+    return text_matches(filter, task->name) || text_matches(filter, task->pointer);
+}
+
+static bool is_at_task(const struct filter *filter, const struct filtered *run)
+{
+    const struct token_row *tokens = run->row->tokens.elements;
+    for (size_t i = 0; run->definition != NULL && i < run->row->tokens.count; i++) {
+        const struct task_frame *frames = tokens[i].frames.elements;
+        if (task_matches(filter, run->definition, tokens[i].task))
+            return true;
+        for (size_t k = 0; k < tokens[i].frames.count; k++)
+            if (task_matches(filter, run->definition, frames[k].task))
+                return true;
+    }
+    return false;
+}
+
+static bool has_parent(const struct filter *filter, const struct filtered *run)
+{
+    char text[37];
+    id128_format(run->row->parent.run, text);
+    return !id128_is_none(run->row->parent.run) &&
+           (text_matches(filter, bytes_string(text)) || text_matches(filter, run->parent_id));
+}
+
 static bool comparison_is_so(const struct filter *filter, const struct filtered *run)
 {
     const struct run_row *row = run->row;
@@ -111,6 +150,10 @@ static bool comparison_is_so(const struct filter *filter, const struct filtered 
         return moment_is_so(filter, row->last_index);
     case OF_ATTRIBUTE:
         return attribute_is_so(filter, run);
+    case OF_TASK:
+        return is_at_task(filter, run) == (filter->order == IS_EQUAL);
+    case OF_PARENT:
+        return has_parent(filter, run) == (filter->order == IS_EQUAL);
     }
     return false;
 }
@@ -132,10 +175,33 @@ bool filter_wants(const struct filter *filter, const struct filtered *run)
     return false;
 }
 
-bool filter_has_attributes(const struct filter *filter)
+bool filter_has_subject(const struct filter *filter, enum filter_subject subject)
 {
     if (filter->kind == FILTER_COMPARE)
-        return filter->subject == OF_ATTRIBUTE;
-    return (filter->left != NULL && filter_has_attributes(filter->left)) ||
-           (filter->right != NULL && filter_has_attributes(filter->right));
+        return filter->subject == subject;
+    return (filter->left != NULL && filter_has_subject(filter->left, subject)) ||
+           (filter->right != NULL && filter_has_subject(filter->right, subject));
+}
+
+bool filter_has_attributes(const struct filter *filter)
+{
+    return filter_has_subject(filter, OF_ATTRIBUTE);
+}
+
+/* Compiling the definition of a quarantined run may be what fails. */
+bool filter_needs_definition(const struct filter *filter, const struct run_row *row)
+{
+    return row->tokens.count > 0 && !row->is_quarantined && filter_has_subject(filter, OF_TASK);
+}
+
+enum pawl_error filter_parent_find(const struct filter *filter, const struct changes *rows,
+                                   struct filtered *run)
+{
+    struct run_row parent;
+    if (id128_is_none(run->row->parent.run) || !filter_has_subject(filter, OF_PARENT))
+        return PAWL_OK;
+    const enum pawl_error error = find_run(rows, run->row->parent.run, &parent);
+    if (error == PAWL_OK && bytes_equal(parent.namespace_name, run->row->namespace_name))
+        run->parent_id = parent.workflow_id;
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }

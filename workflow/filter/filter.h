@@ -14,6 +14,7 @@
 
 #include "proto/base/arena.h"
 #include "proto/value/value.h"
+#include "workflow/rows/changes.h"
 #include "workflow/rows/state.h"
 
 enum filter_kind {
@@ -34,6 +35,8 @@ enum filter_subject {
     OF_INCIDENT,
     OF_CHANGED, /* the log index of the newest history event */
     OF_ATTRIBUTE,
+    OF_TASK,
+    OF_PARENT,
 };
 
 enum filter_order { IS_EQUAL, IS_UNEQUAL, IS_BELOW, IS_AT_MOST, IS_ABOVE, IS_AT_LEAST };
@@ -55,13 +58,23 @@ struct filter {
 MUST_USE enum pawl_error filter_read(struct bytes text, uint64_t now_us, struct arena *arena,
                                      const struct filter **filter_out, struct pawl_diag *diag);
 
+struct definition;
+
 /* A run, and what it is found by (a row of TABLE_ATTRIBUTES, or nothing). */
 struct filtered {
     const struct run_row *row;
     struct bytes attributes;
+    const struct definition *definition; /* for OF_TASK; NULL: the run is at no task */
+    struct bytes parent_id; /* for OF_PARENT: its workflow ID, if it is in the same namespace */
 };
 bool filter_wants(const struct filter *filter, const struct filtered *run);
+bool filter_has_subject(const struct filter *filter, enum filter_subject subject);
 /* It asks for attributes. */
 bool filter_has_attributes(const struct filter *filter);
+/* Returns true if filter_wants needs the definition of the run. */
+bool filter_needs_definition(const struct filter *filter, const struct run_row *row);
+/* Sets run->parent_id if the filter needs it. Errors are those of reading a row. */
+MUST_USE enum pawl_error filter_parent_find(const struct filter *filter, const struct changes *rows,
+                                            struct filtered *run);
 
 #endif

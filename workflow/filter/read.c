@@ -195,6 +195,7 @@ static const struct name {
     {"version", OF_VERSION, TYPE_TEXT},    {"id", OF_ID, TYPE_TEXT},
     {"started", OF_STARTED, TYPE_MOMENT},  {"ended", OF_ENDED, TYPE_MOMENT},
     {"incident", OF_INCIDENT, TYPE_TRUTH}, {"@changed", OF_CHANGED, TYPE_CURSOR},
+    {"@task", OF_TASK, TYPE_TEXT},         {"@parent", OF_PARENT, TYPE_TEXT},
 };
 
 static struct name name_of(struct bytes text)
@@ -348,6 +349,9 @@ static enum pawl_error typed_read(struct reader *reader, enum type type, struct 
                    ? PAWL_OK
                    : wrong(reader, piece, "the value must be true or false");
     case TYPE_TEXT:
+        if ((filter->subject == OF_TASK || filter->subject == OF_PARENT) &&
+            filter->order != IS_EQUAL && filter->order != IS_UNEQUAL)
+            return wrong(reader, piece, "@task and @parent can be compared only with = or !=");
         filter->value = (struct value_head){.kind = VALUE_STRING, .bytes = piece->text};
         return PAWL_OK;
     case TYPE_ANY:
@@ -461,6 +465,8 @@ static enum pawl_error comparison_read(struct reader *reader, const struct filte
     struct filter like = {.kind = FILTER_COMPARE, .subject = known.subject, .name = name};
     if (reader->piece.kind != PIECE_WORD || reader->piece.is_beginning)
         return wrong_piece(reader, "a field such as status or an attribute");
+    if (known.subject == OF_ATTRIBUTE && name.data[0] == '@')
+        return wrong_piece(reader, "@task or @parent");
     if (known.subject == OF_ATTRIBUTE && !attribute_name_is_valid(name))
         return wrong_piece(reader, "a field such as status or an attribute");
     go_on(reader);

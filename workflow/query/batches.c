@@ -11,8 +11,8 @@ static enum pawl_error left_pack(struct query *query, const struct batch *batch)
     uint64_t left = 0;
     bool are_more = false;
     if (batch->row.end.state == 0)
-        TRY(wf_batch_left(query->rows.view, &batch->row, &batch->progress, query->arena, &left,
-                          &are_more));
+        TRY(wf_batch_left(query->engine, query->rows.view, &batch->row, &batch->progress,
+                          query->arena, &left, &are_more));
     pack_pair_unsigned(query->scratch, "left", left);
     pack_text(query->scratch, "leftAreMore");
     pack_bool(query->scratch, are_more);

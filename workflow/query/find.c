@@ -43,6 +43,7 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
     struct query_run run = {.id = id};
     struct filtered filtered = {.row = &run.row};
     struct bytes header;
+    bool is_wanted;
     arena_reset(&page->row);
     TRY(view->get(view->self, TABLE_INSTANCE, id128_bytes(&id), &header));
     TRY(run_row_read(header, &page->row, &run.row));
@@ -51,7 +52,8 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
          !bytes_equal(page->namespace_name, run.row.namespace_name)))
         return PAWL_OK;
     TRY(attributes_get(query, page, &run, &filtered.attributes));
-    if (!filter_wants(page->filter, &filtered))
+    TRY(candidate_check(&page->search, page->filter, filtered, &page->row, &is_wanted));
+    if (!is_wanted)
         return PAWL_OK;
     page->count++;
     if (page->limit == UINT32_MAX)
@@ -167,8 +169,9 @@ static enum pawl_error page_open(struct query *query, const struct msg_list *lis
 enum pawl_error query_find(struct query *query, const struct msg_list *list,
                            struct bytes *answer_out)
 {
-    struct page page = {.search = {.view = query->rows.view, .arena = query->arena},
-                        .namespace_name = list->namespace_name};
+    struct page page = {
+        .search = {.engine = query->engine, .view = query->rows.view, .arena = query->arena},
+        .namespace_name = list->namespace_name};
     const size_t begin = query->scratch->size;
     if (query->rows.view->scan_back == NULL)
         return diag_fail(query->diag, PAWL_E_UNSUPPORTED, "lists need the view of a snapshot");

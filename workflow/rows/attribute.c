@@ -137,12 +137,46 @@ struct bytes key_search_status(struct arena *arena, struct bytes namespace_name,
     return key_search(arena, namespace_name, SEARCH_STATUS, &value, &run);
 }
 
+struct bytes key_search_id(struct arena *arena, struct bytes namespace_name,
+                           struct bytes workflow_id, struct id128 run)
+{
+    const struct value_head value = {.kind = VALUE_STRING, .bytes = workflow_id};
+    return key_search(arena, namespace_name, SEARCH_ID, &value, &run);
+}
+
 bool key_search_run(struct bytes key, struct id128 *run_out)
 {
     if (key.size < sizeof run_out->byte)
         return false;
     memcpy(run_out->byte, key.data + key.size - sizeof run_out->byte, sizeof run_out->byte);
     return true;
+}
+
+/* ---- since when ---- */
+
+#define SINCE_FOR_BOTH ((uint64_t)1 << 63)
+
+bool search_since_read(struct bytes row, struct search_since *since_out)
+{
+    if (row.size != 8 && row.size != 16)
+        return false;
+    const uint64_t first = be64_get(row.data);
+    since_out->statuses_us = first & ~SINCE_FOR_BOTH;
+    since_out->ids_us = row.size == 16                  ? be64_get(row.data + 8)
+                        : (first & SINCE_FOR_BOTH) != 0 ? since_out->statuses_us
+                                                        : 0;
+    return true;
+}
+
+struct bytes search_since_pack(struct arena *arena, struct search_since since)
+{
+    const bool is_same = since.ids_us == since.statuses_us;
+    uint8_t *row = arena_alloc(arena, 16);
+    if (row == NULL)
+        return bytes_of(NULL, 0);
+    be64_put(row, since.statuses_us | (is_same ? SINCE_FOR_BOTH : 0));
+    be64_put(row + 8, since.ids_us);
+    return bytes_of(row, is_same || since.ids_us == 0 ? 8 : 16);
 }
 
 /* ---- the map ---- */

@@ -20,9 +20,21 @@
 
 enum { ATTRIBUTE_TERM_BYTES = 64 };
 
-/* In TABLE_META: since when runs that come to a status of few are found by it; 8 bytes, in
- * microseconds. Earlier ones are not, and are looked through. */
+/* In TABLE_META: since when runs are indexed. Earlier ones are not, and are looked through. The row
+ * has 8 bytes for each member, in microseconds. The second is left out if it is 0, or if it equals
+ * the first, whose top bit is then set. */
 #define META_SEARCH_SINCE BYTES_LITERAL("search-since")
+struct search_since {
+    uint64_t statuses_us; /* by a status of few */
+    uint64_t ids_us;      /* by a workflow ID that another run has taken; 0: not yet */
+};
+/* Returns false if the row is corrupt. */
+bool search_since_read(struct bytes row, struct search_since *since_out);
+/* Returns no data if there is no memory. */
+struct bytes search_since_pack(struct arena *arena, struct search_since since);
+
+/* The name by which a run is found once a later one has its workflow ID. */
+#define SEARCH_ID BYTES_LITERAL("id")
 
 /* The name by which statuses are found. */
 #define SEARCH_STATUS BYTES_LITERAL("status")
@@ -47,6 +59,8 @@ struct bytes key_search_term(struct arena *arena, struct bytes namespace_name, s
                              const struct value_head *value);
 struct bytes key_search_status(struct arena *arena, struct bytes namespace_name, uint8_t status,
                                struct id128 run);
+struct bytes key_search_id(struct arena *arena, struct bytes namespace_name,
+                           struct bytes workflow_id, struct id128 run);
 /* The run at the end of such a key. False: it is none. */
 bool key_search_run(struct bytes key, struct id128 *run_out);
 

@@ -22,9 +22,8 @@ enum pawl_error find_ending(const struct changes *rows, struct id128 run, struct
     return PAWL_OK;
 }
 
-/* A run that was started without a workflow id has its request's for one. */
-static enum pawl_error find_unnamed(const struct changes *rows, struct bytes namespace_name,
-                                    struct bytes workflow_id, struct id128 *run_out)
+enum pawl_error find_unnamed(const struct changes *rows, struct bytes namespace_name,
+                             struct bytes workflow_id, struct id128 *run_out)
 {
     char text[37];
     struct id128 request;

@@ -14,6 +14,9 @@ MUST_USE enum pawl_error find_ending(const struct changes *rows, struct id128 ru
 /* The newest run that was started under a workflow id. Errors as above. */
 MUST_USE enum pawl_error find_named(const struct changes *rows, struct bytes namespace_name,
                                     struct bytes workflow_id, struct id128 *run_out);
+/* A run that was started without a workflow id has its request's for one. */
+MUST_USE enum pawl_error find_unnamed(const struct changes *rows, struct bytes namespace_name,
+                                      struct bytes workflow_id, struct id128 *run_out);
 /* The newest run of a workflow id, whether it was given or is that of a request. */
 MUST_USE enum pawl_error find_workflow(const struct changes *rows, struct bytes namespace_name,
                                        struct bytes workflow_id, struct id128 *run_out);

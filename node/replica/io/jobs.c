@@ -413,8 +413,8 @@ static enum pawl_error find_backlog(struct engine *engine, const struct view *vi
 static enum pawl_error scan(struct engine *engine, const struct view *view, struct job *job)
 {
     if (job->kind == JOB_BATCHES)
-        return wf_batch_plan(view, job->batches.now_us, job->batches.excluded, &job->work.run,
-                             &job->arena, &job->batches.steps);
+        return wf_batch_plan(engine, view, job->batches.now_us, job->batches.excluded,
+                             &job->work.run, &job->arena, &job->batches.steps);
     return job->kind == JOB_ENDED ? find_ended(view, job) : find_backlog(engine, view, job);
 }
 

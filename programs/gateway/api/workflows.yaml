@@ -53,7 +53,7 @@ paths:
         - &query
           name: q
           in: query
-          description: A search query, with the syntax of `pawl wf ls`.
+          description: A search query, with the syntax of `pawl wf ls`, such as `@task = charge`.
           schema: {type: string, maxLength: 4096}
           example: status = failed and started > 2h ago
         - &definition

@@ -2,14 +2,16 @@
  * world.h), and a model of what has been promised (play.h).
  *
  *   workflow_random_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating]
- *                        [--batches]
+ *                        [--batches] [--options]
  *
+ * With --options definitions have more of pawl's additions (see author.h).
  * With --migrating runs come to other versions all the time, whatever they are doing.
  * With a mutant the test succeeds when some seed finds it. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "tests/workflow/support/author.h"
 #include "tests/workflow/support/play.h"
 #include "workflow/rows/mutant.h"
 
@@ -29,7 +31,7 @@ static void play_once(struct play *play)
     uint64_t kind = play_draw(play, play->is_forked ? 26 : play->is_controlled ? 24 : 20);
     if (play->is_migrating && play_draw(play, 4) == 0)
         play_migrate(play);
-    else if (play->is_migrating && play_draw(play, 6) == 0)
+    else if ((play->is_migrating || author_adds_options) && play_draw(play, 6) == 0)
         event_deliver(play);
     else if (play_draw(play, 12) == 0)
         play_publish(play);
@@ -162,6 +164,8 @@ static bool plan_read(struct plan *plan, int argc, char **argv)
             plan->is_migrating = true;
         else if (strcmp(argv[i], "--batches") == 0)
             plan->has_batches = true;
+        else if (strcmp(argv[i], "--options") == 0)
+            author_adds_options = true;
         else if (strcmp(argv[i], "--seeds") == 0 && has_value)
             plan->seed_count = strtoull(argv[++i], NULL, 0);
         else if (strcmp(argv[i], "--mutant") == 0 && has_value)
@@ -181,7 +185,7 @@ int main(int argc, char **argv)
     if (!plan_read(&plan, argc, argv)) {
         fprintf(stderr,
                 "usage: %s [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating] "
-                "[--batches]\n",
+                "[--batches] [--options]\n",
                 argv[0]);
         return 2;
     }

@@ -5,6 +5,8 @@
 
 #include "proto/base/random.h"
 
+bool author_adds_options;
+
 struct author {
     struct buffer *out;
     uint64_t *random;
@@ -301,11 +303,39 @@ static void child_write(struct author *author)
         chance(author, 50) ? "latest" : "'1.0.0'");
 }
 
+static void gather_write(struct author *author)
+{
+    static const char *const limits[] = {"count: 2", "quiet: PT0.2S", "max: PT0.3S",
+                                         "quiet: PT0.2S, max: PT0.3S, count: 3",
+                                         "quiet: '${ { milliseconds: (.n * 100) } }'"};
+    say(author, "listen: { to: { any: [ %s",
+        chance(author, 70) ? "{ with: { type: 'e.' } }, " : "");
+    filter_write(author);
+    say(author, " ] } }, metadata: { pawl: { gather: { %s } } }", limits[pick(author, 5)]);
+}
+
+static void option_write(struct author *author)
+{
+    const unsigned kind = pick(author, 5);
+    if (kind < 3 && author->concurrent_count == 0)
+        gather_write(author);
+    else if (kind % 2 == 1)
+        say(author,
+            "wait: '${ now + %u | localtime(\"Europe/Berlin\") | mktime(\"Europe/Berlin\") | "
+            "todate }'",
+            pick(author, 2));
+    else
+        say(author, "call: pawl.attributes, with: { a%u: '${ .n }', b: %s }", pick(author, 2),
+            chance(author, 50) ? "null" : "'${ now }'");
+}
+
 static void kind_write(struct author *author, unsigned count)
 {
     unsigned kind = pick(author, author->depth >= 4 ? 12 : 20);
     const bool may_listen = author->concurrent_count == 0;
-    if (author->has_batches && author->depth < 4 && chance(author, 40 / author->depth))
+    if (author_adds_options && chance(author, 30))
+        option_write(author);
+    else if (author->has_batches && author->depth < 4 && chance(author, 40 / author->depth))
         batch_write(author);
     else if (author->depth < 4 && rich_chance(author, 25))
         (chance(author, 60) && may_listen ? listen_write : subscription_write)(author);
@@ -413,10 +443,14 @@ static void extension_write(struct author *author)
 static void document_write(struct author *author, const char *name, const char *version)
 {
     const uint64_t around = author->place;
+    const char *metadata = chance(author, author->is_rich ? 15 : 50)
+                               ? ", metadata: { pawl: { onFault: compensate } }"
+                               : "";
+    if (author_adds_options && chance(author, 60))
+        metadata =
+            ", metadata: { pawl: { record: [ arguments ], attributes: { a0: 1, b: start } } }";
     say(author, "document: { dsl: '1.0.3', namespace: test, name: %s, version: '%s'%s }\n", name,
-        version,
-        chance(author, author->is_rich ? 15 : 50) ? ", metadata: { pawl: { onFault: compensate } }"
-                                                  : "");
+        version, metadata);
     if (chance(author, 20))
         say(author, "timeout: { after: PT2S }\n");
     if (chance(author, author->is_rich ? 30 : 10))

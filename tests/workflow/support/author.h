@@ -7,6 +7,10 @@
 enum { AUTHOR_TYPES = 4 };  /* step types "t0" to "t3", their undos "u0" to "u3", and "shell" */
 enum { AUTHOR_EVENTS = 3 }; /* types of events "e0" to "e2" */
 
+/* Definitions also gather events, wait for timestamps, record arguments and change attributes.
+ * While it is false, nothing is drawn for these, so that recorded seeds keep their meaning. */
+extern bool author_adds_options;
+
 /* Append the text of a definition of namespace "test", whose name is "d" and a digit. The same
  * random state gives the same text, but for a few changes that another one draws; changes NULL:
  * none. */

@@ -579,8 +579,8 @@ static bool do_sweep(struct film *film, const struct line *line)
 {
     struct view view = world_view(&film->world);
     struct list found;
-    if (wf_batch_plan(&view, film->world.now_us, (struct list){NULL, 0}, &(struct id128){{0}},
-                      &film->lasting, &found) != PAWL_OK)
+    if (wf_batch_plan(film->world.engine, &view, film->world.now_us, (struct list){NULL, 0},
+                      &(struct id128){{0}}, &film->lasting, &found) != PAWL_OK)
         return false;
     const struct batch_step *steps = found.elements;
     for (size_t i = 0; i < found.count * (has_word(line, "twice") ? 2 : 1); i++) {

@@ -63,8 +63,7 @@ static enum pawl_error is_wanted(struct chase *chase, struct chased *chased, boo
         TRY(view->get(view->self, TABLE_ATTRIBUTES, id128_bytes(&chased->run),
                       &chased->attributes));
     const struct filtered run = {.row = &row, .attributes = chased->attributes};
-    *is_wanted_out = filter_wants(chase->filter, &run);
-    return PAWL_OK;
+    return candidate_check(&chase->search, chase->filter, run, &chase->header, is_wanted_out);
 }
 
 /* is_found_out false: there are no more, or enough has been looked at. */
@@ -85,11 +84,12 @@ static enum pawl_error chase_next(struct chase *chase, struct chased *chased_out
     return PAWL_OK;
 }
 
-enum pawl_error wf_batch_left(const struct view *view, const struct batch_row *row,
-                              const struct batch_progress *progress, struct arena *arena,
-                              uint64_t *left_out, bool *are_more_out)
+enum pawl_error wf_batch_left(struct engine *engine, const struct view *view,
+                              const struct batch_row *row, const struct batch_progress *progress,
+                              struct arena *arena, uint64_t *left_out, bool *are_more_out)
 {
-    struct chase chase = {.search = {.view = view, .arena = arena}, .looked_max = LOOKED_AT_MAX};
+    struct chase chase = {.search = {.engine = engine, .view = view, .arena = arena},
+                          .looked_max = LOOKED_AT_MAX};
     struct chased chased;
     enum pawl_error error = chase_begin(&chase, row, progress->next);
     uint64_t count = 0;
@@ -104,6 +104,7 @@ enum pawl_error wf_batch_left(const struct view *view, const struct batch_row *r
 /* ---- the steps of a while ---- */
 
 struct planning {
+    struct engine *engine;
     const struct view *view;
     struct arena *arena;
     uint64_t until_us;
@@ -213,8 +214,9 @@ static enum pawl_error batch_follow(struct planning *planning, struct chase *cha
 
 static enum pawl_error batch_add(struct planning *planning, const struct row *open)
 {
-    struct chase chase = {.search = {.view = planning->view, .arena = planning->arena},
-                          .looked_max = planning->looked_max};
+    struct chase chase = {
+        .search = {.engine = planning->engine, .view = planning->view, .arena = planning->arena},
+        .looked_max = planning->looked_max};
     struct batch_progress progress;
     struct batch_row row;
     struct bytes value;
@@ -254,9 +256,9 @@ static int sooner_first(const void *a, const void *b)
     return a_us < b_us ? -1 : a_us > b_us;
 }
 
-enum pawl_error wf_batch_plan(const struct view *view, uint64_t now_us, struct list excluded,
-                              struct id128 *batch_at_work, struct arena *arena,
-                              struct list *steps_out)
+enum pawl_error wf_batch_plan(struct engine *engine, const struct view *view, uint64_t now_us,
+                              struct list excluded, struct id128 *batch_at_work,
+                              struct arena *arena, struct list *steps_out)
 {
     const struct bytes none = {NULL, 0};
     struct row *open = arena_array(arena, OPEN_MAX, sizeof *open);
@@ -264,7 +266,8 @@ enum pawl_error wf_batch_plan(const struct view *view, uint64_t now_us, struct l
     if (open == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_BATCH_OPEN, none, none, OPEN_MAX, open, &count));
-    struct planning planning = {.view = view,
+    struct planning planning = {.engine = engine,
+                                .view = view,
                                 .arena = arena,
                                 .until_us = now_us + AHEAD_US,
                                 .excluded = excluded,

@@ -2,7 +2,10 @@
 
 #include <stdlib.h>
 
+#include "workflow/query/scan/children.h"
 #include "workflow/rows/attribute.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/eval/cache.h"
 
 enum { PICKED_MAX = 8192 }; /* runs with a value of a range */
 
@@ -222,21 +225,26 @@ static enum pawl_error attribute_source(struct search *search, const struct filt
 
 /* ---- statuses ---- */
 
-/* Runs that may have come to their status before these were found by it. */
-static enum pawl_error early_source(struct search *search, struct source **source_out)
+/* Runs that started before statuses, or reused IDs, were indexed. */
+static enum pawl_error early_source(struct search *search, bool is_of_ids,
+                                    struct source **source_out)
 {
     const struct view *view = search->view;
     const struct bytes none = {NULL, 0};
-    struct bytes since;
+    struct bytes value;
+    struct search_since since;
     struct row eldest;
     size_t count;
-    const enum pawl_error error = view->get(view->self, TABLE_META, META_SEARCH_SINCE, &since);
+    const enum pawl_error error = view->get(view->self, TABLE_META, META_SEARCH_SINCE, &value);
     if (error == PAWL_E_NOT_FOUND)
         return scan_new(search, source_out);
     TRY(error);
-    if (since.size != 8)
+    if (!search_since_read(value, &since))
         return PAWL_E_CORRUPT;
-    const struct id128 newest = run_id_bound(be64_get(since.data) - 1, 0xff);
+    if (is_of_ids && since.ids_us == 0)
+        return scan_new(search, source_out);
+    const struct id128 newest =
+        run_id_bound((is_of_ids ? since.ids_us : since.statuses_us) - 1, 0xff);
     TRY(view->scan(view->self, TABLE_INSTANCE, none, none, 1, &eldest, &count));
     if (count == 0 || bytes_compare(eldest.key, id128_bytes(&newest)) > 0)
         return source_new(search, SOURCE_NOTHING, source_out);
@@ -251,7 +259,7 @@ static enum pawl_error status_source(struct search *search, uint8_t status,
     const struct value_head value = {.kind = VALUE_STRING,
                                      .bytes = bytes_string(run_status_name(status))};
     struct source *early, *found;
-    TRY(early_source(search, &early));
+    TRY(early_source(search, false, &early));
     TRY(value_source(search, SEARCH_STATUS, &value, &found));
     return either_of(search, early, found, source_out);
 }
@@ -264,6 +272,89 @@ static enum pawl_error status_comparison_source(struct search *search, const str
             bytes_equal(filter->value.bytes, bytes_string(run_status_name(status))))
             return status_source(search, status, source_out);
     return scan_new(search, source_out);
+}
+
+/* ---- workflow IDs and parents ---- */
+
+/* Takes up to `capacity` runs; call picked_sort after adding them. */
+static enum pawl_error picked_new(struct search *search, size_t capacity,
+                                  struct source **source_out)
+{
+    TRY(source_new(search, SOURCE_PICKED, source_out));
+    (*source_out)->runs = arena_array(search->arena, capacity, sizeof(struct id128));
+    return (*source_out)->runs != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+static void picked_sort(struct source *source)
+{
+    qsort(source->runs, source->run_count, sizeof *source->runs, newest_first);
+}
+
+/* The run that has the ID, the one that has it from its request, and those that had it before. */
+static enum pawl_error id_source(struct search *search, const struct filter *filter,
+                                 struct source **source_out)
+{
+    const struct changes rows = {.view = search->view, .arena = search->arena};
+    const struct bytes id = filter->value.bytes;
+    struct source *newest, *earlier, *early;
+    if (filter->order != IS_EQUAL || filter->is_beginning || search->namespace_name.size == 0)
+        return scan_new(search, source_out);
+    if (id.size == 0 || id.size > NAME_BYTES_MAX)
+        return source_new(search, SOURCE_NOTHING, source_out);
+    TRY(picked_new(search, 2, &newest));
+    for (int i = 0; i < 2; i++) {
+        struct id128 *run = &newest->runs[newest->run_count];
+        struct ending ending;
+        enum pawl_error error =
+            (i == 0 ? find_named : find_unnamed)(&rows, search->namespace_name, id, run);
+        if (error == PAWL_OK) /* the request of a renamed run outlives it */
+            error = find_ending(&rows, *run, &ending);
+        if (error != PAWL_E_NOT_FOUND)
+            TRY(error);
+        newest->run_count += error == PAWL_OK;
+    }
+    picked_sort(newest);
+    TRY(value_source(search, SEARCH_ID, &filter->value, &earlier));
+    TRY(early_source(search, true, &early));
+    TRY(either_of(search, early, earlier, source_out));
+    return either_of(search, *source_out, newest, source_out);
+}
+
+/* Adds the children of the runs that have the workflow ID. */
+static enum pawl_error children_by_id(struct search *search, const struct filter *filter,
+                                      struct children *children)
+{
+    struct source *parents;
+    struct id128 parent = newest_of_all;
+    bool is_found = true;
+    TRY(id_source(search, filter, &parents));
+    children->is_incomplete |= parents->is_scan;
+    while (is_found && !children->is_incomplete) {
+        TRY(source_find(search, parents, parent, &parent, &is_found));
+        if (is_found)
+            TRY(children_add(search, parent, children));
+        is_found = is_found && id_step_back(&parent);
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error parent_source(struct search *search, const struct filter *filter,
+                                     struct source **source_out)
+{
+    struct children children = {.is_incomplete = false};
+    struct id128 run;
+    TRY(children_by_id(search, filter, &children));
+    if (id128_parse(filter->value.bytes, &run) && !children.is_incomplete && !children.has_parent)
+        TRY(children_add(search, run, &children));
+    if (children.is_incomplete)
+        return scan_new(search, source_out);
+    if (children.count == 0)
+        return source_new(search, SOURCE_NOTHING, source_out);
+    TRY(source_new(search, SOURCE_PICKED, source_out));
+    (*source_out)->runs = children.runs;
+    (*source_out)->run_count = children.count;
+    picked_sort(*source_out);
+    return PAWL_OK;
 }
 
 /* ---- the tree ---- */
@@ -283,10 +374,14 @@ static enum pawl_error comparison_source(struct search *search, const struct fil
         break;
     case OF_ATTRIBUTE:
         return attribute_source(search, filter, source_out);
+    case OF_ID:
+        return id_source(search, filter, source_out);
+    case OF_PARENT:
+        return parent_source(search, filter, source_out);
     case OF_DEFINITION:
     case OF_VERSION:
-    case OF_ID:
     case OF_CHANGED:
+    case OF_TASK:
         break;
     }
     return scan_new(search, source_out);
@@ -341,9 +436,23 @@ static enum pawl_error spaces_find(struct search *search)
 enum pawl_error candidates_of(struct search *search, const struct filter *filter,
                               struct bytes namespace_name, struct source **source_out)
 {
+    search->namespace_name = namespace_name;
     if (namespace_name.size > 0)
         search->spaces[search->space_count++] = namespace_name;
     else
         TRY(spaces_find(search));
     return filter_source(search, filter, source_out);
+}
+
+enum pawl_error candidate_check(const struct search *search, const struct filter *filter,
+                                struct filtered run, struct arena *scratch, bool *is_wanted_out)
+{
+    const struct changes rows = {.view = search->view, .arena = scratch};
+    if (filter_needs_definition(filter, run.row)) {
+        engine_trim(search->engine);
+        TRY(wf_definition_get(search->engine, &rows, run.row, &run.definition, NULL));
+    }
+    TRY(filter_parent_find(filter, &rows, &run));
+    *is_wanted_out = filter_wants(filter, &run);
+    return PAWL_OK;
 }

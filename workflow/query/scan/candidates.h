@@ -14,5 +14,9 @@
 /* namespace_name empty: of all. PAWL_E_NO_MEMORY, and errors of the view. */
 MUST_USE enum pawl_error candidates_of(struct search *search, const struct filter *filter,
                                        struct bytes namespace_name, struct source **source_out);
+/* Decides whether the filter wants a candidate, whose row and attributes the caller has set. */
+MUST_USE enum pawl_error candidate_check(const struct search *search, const struct filter *filter,
+                                         struct filtered run, struct arena *scratch,
+                                         bool *is_wanted_out);
 
 #endif

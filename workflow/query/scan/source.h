@@ -31,13 +31,18 @@ struct source {
 
 enum { SPACES_MAX = 64 };
 
+struct engine;
+
 struct search {
+    struct engine *engine;
     const struct view *view;
     struct arena *arena;
     struct bytes spaces[SPACES_MAX]; /* namespaces where runs are wanted and found by values */
     size_t space_count;
     bool has_more_spaces;
-    uint32_t looked_at; /* times that something was looked for */
+    struct bytes namespace_name; /* that was asked for; empty: all */
+    uint32_t looked_at;          /* times that something was looked for */
+    uint32_t history_records;    /* read to find children */
 };
 
 extern const struct id128 newest_of_all;

@@ -151,6 +151,12 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
                          "the query uses syntax that needs cluster version %d; no batch was "
                          "started; upgrade all nodes first",
                          LEVEL_WIDER_INPUT);
+    if ((filter_has_subject(filter, OF_TASK) || filter_has_subject(filter, OF_PARENT)) &&
+        decide->context->level < LEVEL_RELATION_SEARCH)
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "@task and @parent need cluster version %d; no batch was started; upgrade "
+                         "all nodes first",
+                         LEVEL_RELATION_SEARCH);
     return PAWL_OK;
 }
 

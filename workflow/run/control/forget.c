@@ -45,7 +45,7 @@ static enum pawl_error name_drop(struct decide *decide, struct id128 run, const 
     const enum pawl_error error =
         changes_get_row(&decide->changes, TABLE_WORKFLOW, key, &schema_workflow_row, &workflow);
     if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && !id128_equal(workflow.run, run)))
-        return PAWL_OK;
+        return wf_search_id_remove(decide, run, row);
     TRY(error);
     return changes_delete(&decide->changes, TABLE_WORKFLOW, key);
 }

@@ -15,6 +15,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/attributes.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/compensate.h"
@@ -108,6 +109,7 @@ enum pawl_error wf_run_rename(struct decide *decide, struct run *run, struct byt
     pack_map(decide->scratch, 1);
     pack_pair_string(decide->scratch, "workflowId", run->row.workflow_id);
     TRY(wf_scratch_take(decide, begin, value_out));
+    TRY(wf_search_id_remove(decide, run->id, &run->row));
     id128_format(run->id, text);
     run->row.workflow_id = arena_copy(decide->arena, bytes_of(text, 36));
     run->row.is_unnamed = false;
@@ -123,10 +125,12 @@ static enum pawl_error name_take(struct decide *decide, const struct run *run)
     const struct bytes name = run->row.workflow_id;
     const enum pawl_error error =
         find_workflow(&decide->changes, run->row.namespace_name, name, &newest);
-    if (error == PAWL_E_NOT_FOUND) /* who had was deleted */
+    if (error == PAWL_E_NOT_FOUND) { /* who had was deleted */
+        TRY(wf_search_id_remove(decide, run->id, &run->row));
         return changes_put_row(&decide->changes, TABLE_WORKFLOW,
                                key_name(decide->arena, run->row.namespace_name, name),
                                &schema_workflow_row, &row, true);
+    }
     TRY(error);
     if (id128_equal(newest, run->id))
         return PAWL_OK;

@@ -229,20 +229,51 @@ enum pawl_error wf_attributes_change(struct decide *decide, struct run *run, str
 
 /* ---- statuses ---- */
 
+static bool are_ids_indexed(const struct decide *decide)
+{
+    return decide->context->level >= LEVEL_RELATION_SEARCH;
+}
+
 enum pawl_error wf_search_begin(struct decide *decide)
 {
-    struct bytes since;
+    struct search_since since = {.statuses_us = decide->begun_us};
+    struct bytes row;
     if (!is_searched(decide))
         return PAWL_OK;
     const enum pawl_error error =
-        changes_get(&decide->changes, TABLE_META, META_SEARCH_SINCE, &since);
-    if (error != PAWL_E_NOT_FOUND)
-        return error;
-    uint8_t *now = arena_alloc(decide->arena, 8);
-    if (now == NULL)
-        return PAWL_E_NO_MEMORY;
-    be64_put(now, decide->begun_us);
-    return changes_put(&decide->changes, TABLE_META, META_SEARCH_SINCE, bytes_of(now, 8));
+        changes_get(&decide->changes, TABLE_META, META_SEARCH_SINCE, &row);
+    if (error != PAWL_E_NOT_FOUND) {
+        TRY(error);
+        if (!search_since_read(row, &since))
+            return PAWL_E_CORRUPT;
+        if (since.ids_us != 0 || !are_ids_indexed(decide))
+            return PAWL_OK;
+    }
+    /* A run of an earlier entry can have started in this very microsecond. */
+    if (are_ids_indexed(decide))
+        since.ids_us = error == PAWL_OK ? decide->context->now_us + 1 : decide->begun_us;
+    row = search_since_pack(decide->arena, since);
+    return row.data != NULL ? changes_put(&decide->changes, TABLE_META, META_SEARCH_SINCE, row)
+                            : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error wf_search_id_add(struct decide *decide, struct id128 run,
+                                 struct bytes namespace_name, struct bytes workflow_id)
+{
+    if (!are_ids_indexed(decide))
+        return PAWL_OK;
+    return changes_put(&decide->changes, TABLE_SEARCH,
+                       key_search_id(decide->arena, namespace_name, workflow_id, run),
+                       bytes_of("", 0));
+}
+
+enum pawl_error wf_search_id_remove(struct decide *decide, struct id128 run,
+                                    const struct run_row *row)
+{
+    if (!are_ids_indexed(decide))
+        return PAWL_OK;
+    return changes_delete(&decide->changes, TABLE_SEARCH,
+                          key_search_id(decide->arena, row->namespace_name, row->workflow_id, run));
 }
 
 enum pawl_error wf_search_move(struct decide *decide, struct id128 run, struct bytes namespace_name,

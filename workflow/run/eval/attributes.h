@@ -14,6 +14,11 @@ MUST_USE enum pawl_error wf_attributes_change(struct decide *decide, struct run 
                                               struct bytes changes);
 /* Runs are found by their status from now on, if they were not before. */
 MUST_USE enum pawl_error wf_search_begin(struct decide *decide);
+/* Indexes a run whose workflow ID a later one takes. The newest run has no such row. */
+MUST_USE enum pawl_error wf_search_id_add(struct decide *decide, struct id128 run,
+                                          struct bytes namespace_name, struct bytes workflow_id);
+MUST_USE enum pawl_error wf_search_id_remove(struct decide *decide, struct id128 run,
+                                             const struct run_row *row);
 /* The run comes from one status to another. */
 MUST_USE enum pawl_error wf_search_move(struct decide *decide, struct id128 run,
                                         struct bytes namespace_name, uint8_t from, uint8_t to);

@@ -100,13 +100,18 @@ struct text_cache *engine_texts(struct engine *engine)
     return &engine->texts;
 }
 
+void engine_trim(struct engine *engine)
+{
+    while (engine->cached_count > DEFINITIONS_CACHED_MAX ||
+           (engine->cached_count > 1 && engine->cached_bytes > DEFINITIONS_CACHED_BYTES_MAX))
+        cache_drop_oldest(engine);
+}
+
 struct buffer *engine_scratch(struct engine *engine)
 {
     buffer_reset(&engine->scratch);
     text_cache_trim(&engine->texts);
-    while (engine->cached_count > DEFINITIONS_CACHED_MAX ||
-           (engine->cached_count > 1 && engine->cached_bytes > DEFINITIONS_CACHED_BYTES_MAX))
-        cache_drop_oldest(engine);
+    engine_trim(engine);
     return &engine->scratch;
 }
 

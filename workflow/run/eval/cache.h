@@ -21,6 +21,8 @@ const struct task_kind *const *engine_kinds(const struct engine *engine);
 const struct zones *engine_zones(const struct engine *engine);
 struct text_cache *engine_texts(struct engine *engine);
 
+/* Makes room in the cache. Definitions that the engine returned earlier become invalid. */
+void engine_trim(struct engine *engine);
 /* Empties the engine's buffer for packing, makes room in the cache, and returns the buffer. */
 struct buffer *engine_scratch(struct engine *engine);
 

@@ -311,6 +311,17 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
     return wf_quota_start(decide, target->namespace_name);
 }
 
+/* A run that has the ID from its request is still found through that request. */
+static enum pawl_error before_index(struct decide *decide, const struct target *target)
+{
+    struct id128 named;
+    const enum pawl_error error =
+        find_named(&decide->changes, target->namespace_name, target->workflow_id, &named);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    return wf_search_id_add(decide, named, target->namespace_name, target->workflow_id);
+}
+
 /* The workflow id names the run from now on. */
 static enum pawl_error run_name(struct decide *decide, const struct target *target,
                                 const struct run *run)
@@ -318,6 +329,8 @@ static enum pawl_error run_name(struct decide *decide, const struct target *targ
     struct workflow_row row = {.run = run->id};
     if (target->is_unnamed) /* the request's row does it */
         return PAWL_OK;
+    if (!id128_is_none(target->before))
+        TRY(before_index(decide, target));
     return changes_put_row(&decide->changes, TABLE_WORKFLOW,
                            key_name(decide->arena, target->namespace_name, target->workflow_id),
                            &schema_workflow_row, &row, id128_is_none(target->before));

@@ -30,6 +30,8 @@ const FIELDS = new Map<string, { note: string; values?: string[] }>([
   ['started', { note: 'timestamp', values: TIMES }],
   ['ended', { note: 'timestamp', values: TIMES }],
   ['incident', { note: 'has an open incident', values: ['true', 'false'] }],
+  ['@task', { note: 'name or path of a current task' }],
+  ['@parent', { note: 'workflow ID or run ID of the parent' }],
 ]);
 
 type Expected = 'field' | 'operator' | 'value' | 'list' | 'connective';
