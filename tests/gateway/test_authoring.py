@@ -132,6 +132,7 @@ def check_expressions(gateway):
         'outputs': [2, 2**62 + 1],
         'hasMore': False,
     }
+    assert evaluate('0 | strftime("%R"; "Asia/Tokyo")')['outputs'] == ['09:00']
     assert evaluate('1 +\n $nope')['error']['line'] == 2
     result = evaluate('1, error("stop")')
     assert (result['outputs'], 'stop' in result['error']['message']) == ([1], True)

@@ -35,6 +35,14 @@ pawl_test(workflow_late_failure_test SOURCES run/late_failure_test.c ROOMS workf
   support_workflow)
 pawl_test(workflow_precondition_test SOURCES run/precondition_test.c ROOMS workflow LIBRARIES
   support_workflow)
+pawl_test(workflow_wait_test SOURCES tasks/wait_test.c support/driver.c ROOMS workflow
+  LIBRARIES support_workflow)
+pawl_test(workflow_record_test SOURCES tasks/record_test.c support/driver.c ROOMS workflow
+  LIBRARIES support_workflow)
+pawl_test(workflow_gather_test SOURCES tasks/gather_test.c support/driver.c ROOMS workflow
+  LIBRARIES support_workflow)
+pawl_test(workflow_search_test SOURCES query/search_test.c support/driver.c ROOMS workflow
+  LIBRARIES support_workflow)
 pawl_test(workflow_forget_test SOURCES run/forget_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_quota_test SOURCES run/quota_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_tokens_test SOURCES run/tokens_test.c ROOMS workflow LIBRARIES support_workflow)
@@ -108,7 +116,13 @@ pawl_test(workflow_random_test SOURCES run/engine_random_test.c support/play.c s
   support_workflow ARGS --seeds ${random_seeds} TIMEOUT 120)
 add_test(NAME workflow_random_migrating_test
          COMMAND workflow_random_test --migrating --seeds ${random_seeds})
-set_tests_properties(workflow_random_test workflow_random_migrating_test PROPERTIES
+math(EXPR options_seeds "${random_seeds} / 2")
+add_test(NAME workflow_random_options_test
+         COMMAND workflow_random_test --options --seeds ${options_seeds})
+add_test(NAME workflow_random_options_migrating_test
+         COMMAND workflow_random_test --options --migrating --seeds ${options_seeds})
+set_tests_properties(workflow_random_test workflow_random_migrating_test
+  workflow_random_options_test workflow_random_options_migrating_test PROPERTIES
   LABELS random TIMEOUT 600)
 pawl_failing_seeds(workflow_random_test)
 
