@@ -1,0 +1,13 @@
+definition: clean-up.yaml
+steps:
+  vm.create: { output: { id: vm-1 } }
+scenarios:
+  the build succeeds:
+    steps:
+      vm.build: { output: { image: i-1 } }
+    expect: { output: { image: i-1 }, undone: [ vm.delete ] }
+
+  the build hangs:
+    steps:
+      vm.build: { after: never }
+    expect: { error: timeout, undone: [ vm.delete ], took: PT1H }
