@@ -145,12 +145,17 @@ static enum pawl_error render(struct rendering *rendering, const struct template
     return PAWL_OK;
 }
 
-enum pawl_error answer_output(const struct answer *answer, struct bytes arguments, const struct zones *zones,
- struct arena *arena, struct bytes *output_out, struct pawl_diag *diag)
+enum pawl_error answer_output(const struct answer *answer, struct bytes arguments,
+                              const struct zones *zones, struct arena *arena,
+                              struct bytes *output_out, struct pawl_diag *diag)
 {
     struct buffer out = {.limit = 0};
-    struct rendering rendering = {
-        .arena = arena, .dot = arguments, .fuel = HEAVY_FUEL, .zones = {.zones = zones}, .out = &out, .diag = diag};
+    struct rendering rendering = {.arena = arena,
+                                  .dot = arguments,
+                                  .fuel = HEAVY_FUEL,
+                                  .zones = {.zones = zones},
+                                  .out = &out,
+                                  .diag = diag};
     *output_out = answer->is_echo ? arguments : value_null;
     if (answer->output == NULL)
         return PAWL_OK;

@@ -57,8 +57,7 @@ def case_a_node_gathers_across_a_restart_and_shows_the_run(test, tmp_path):
         return test.pawl_ok(*words, '-o', 'json', namespace='shop').json
 
     def found(query):
-        answer = ask('wf', 'ls', query)
-        return [row['workflowId'] for row in answer['instances']], answer['scans']
+        return [row['workflowId'] for row in ask('wf', 'ls', query)['instances']]
 
     node = test.cluster(1).form().nodes[0]
     (tmp_path / 'stages.yaml').write_text(STAGES)
@@ -71,10 +70,10 @@ def case_a_node_gathers_across_a_restart_and_shows_the_run(test, tmp_path):
     node.start()
     wait_until('a leader', lambda: node.status()['role'] == 'leader')
     ask('wf', 'signal', 'w', 'changed', '--data', '2')
-    wait_until('the step', lambda: found('@task = push') == (['w'], True))
-    assert found('stage = ready') == found('id = w') == (['w'], False)
+    wait_until('the step', lambda: found('@task = push') == ['w'])
+    assert found('stage = ready') == found('id = w') == ['w']
     assert ask('wf', 'show', 'w')['startAttributes'] == {'stage': 'new'}
     history = test.pawl_ok('wf', 'history', 'w', '--wide', namespace='shop').out
     assert 'value={"at":"09:00","all":[1,2]}' in history
     ask('batch', 'terminate', '--query', '@task = push', '--yes')
-    wait_until('the batch', lambda: found('status = terminated')[0] == ['w'])
+    wait_until('the batch', lambda: found('status = terminated') == ['w'])

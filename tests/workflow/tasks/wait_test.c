@@ -1,4 +1,5 @@
-/* `wait` with a timestamp, and time zones in expressions. The clock starts at 2023-11-14 22:13:20. */
+/* `wait` with a timestamp, and time zones in expressions.
+ * The clock starts at 2023-11-14 22:13:20. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

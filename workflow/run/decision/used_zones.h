@@ -7,8 +7,8 @@
 
 /* Returns the map for the zones that the decision has used so far. */
 MUST_USE enum pawl_error wf_used_zones_pack(struct decide *decide, struct bytes *map_out);
-/* Call it after a replay of `records` (struct journal_record). Returns PAWL_E_CONFLICT if the replay
- * may have seen other zone data than the original. */
+/* Call it after a replay of `records` (struct journal_record). Returns PAWL_E_CONFLICT if the
+ * replay may have seen other zone data than the original. */
 MUST_USE enum pawl_error wf_used_zones_check(struct decide *decide, struct list records);
 
 #endif

@@ -41,7 +41,11 @@ function CallForm({ task: { path: base, body } }: FormProps) {
         path={['call']}
         isRequired
         suggestions={known}
-        hint={!known.includes(type) && !type.startsWith('pawl.') && 'No connected worker serves this type.'}
+        hint={
+          !known.includes(type) &&
+          !type.startsWith('pawl.') &&
+          'No connected worker serves this type.'
+        }
       />
       {type === 'http' ? (
         <>
@@ -336,7 +340,12 @@ function ListenForm(props: FormProps) {
         hint="With any of these three limits, the task collects several events."
       />
       <div className="field-pair">
-        <ValueField label="Gather at most for" base={base} path={[...GATHER, 'max']} type="duration" />
+        <ValueField
+          label="Gather at most for"
+          base={base}
+          path={[...GATHER, 'max']}
+          type="duration"
+        />
         <ValueField label="Gather up to" base={base} path={[...GATHER, 'count']} type="number" />
       </div>
     </>
