@@ -139,3 +139,13 @@ test('each attempt of a compensation is a span, and no visit', () => {
   ]);
   expect(overlayOf(events, [])).toMatchObject({ path: [], failed: [], compensated: ['/a'] });
 });
+
+test('a listen that gathers lasts until its quiet period ends', () => {
+  const events = history(
+    ['listen-started', '/a'],
+    ['event-consumed', '/a'],
+    ['event-consumed', '/a'],
+    ['timer-fired', '/a', undefined, 'gather'],
+  );
+  expect(bars(events)).toEqual(['/a listen completed 0-3']);
+});

@@ -103,6 +103,9 @@ const CLOSES: ByEvent<Span['state']> = {
 
 const timeOf = ({ time }: HistoryEvent) => Date.parse(time);
 
+const isGathering = ({ event, detail }: HistoryEvent) =>
+  event === 'event-consumed' || (event === 'timer-fired' && detail === 'gather');
+
 interface OpenSpan {
   span: Span;
   /** The event after its first one. */
@@ -141,6 +144,8 @@ class SpanList {
       this.close(this.begin(instant, event), 'completed', event);
     } else if (event.event === 'step-dispatched') {
       this.dispatch(event, known?.span);
+    } else if (!known && isGathering(event)) {
+      this.prolong(event);
     } else if (closes) {
       // A skip or a move of a failed run ends the task in the moment in which it resumes.
       const isResumed = this.resumedBy && this.resumedBy.time !== event.time;
@@ -167,6 +172,13 @@ class SpanList {
 
   private close(span: Span, state: Span['state'], last: HistoryEvent): void {
     Object.assign(span, { state, last, end: timeOf(last) });
+  }
+
+  /** A listen that takes several events lasts beyond the first. */
+  private prolong(event: HistoryEvent): void {
+    const span =
+      this.resume(event.task) ?? this.spans.findLast(({ first }) => first.task === event.task);
+    if (span?.kind === 'listen') this.close(span, 'completed', event);
   }
 
   private abandon({ span, next, cutBy }: OpenSpan, by?: HistoryEvent): void {
