@@ -264,7 +264,10 @@ enum pawl_error scenario_judge(const struct scenarios *scenarios, size_t number,
                     "the list of compensations"));
     TRY(names_judge(compile, scenario->expected.emitted, &played->emitted, definition,
                     "the list of emitted events"));
-    if (scenario->expected.attributes.size > 0 && played->end != PLAYED_REJECTED)
-        TRY(value_judge(compile, scenario->expected.attributes, played->attributes, "attributes"));
+    if (played->shown.size > 0) {
+        const struct bytes found = value_map_part(played->shown, BYTES_LITERAL("attributes"));
+        TRY(value_judge(compile, scenario->expected.attributes,
+                        found.size > 0 ? found : value_empty_map, "attributes"));
+    }
     return took_judge(compile, scenario->expected.took, played);
 }

@@ -572,12 +572,8 @@ static enum pawl_error run(struct play *play)
     }
     if (!play->has_ended)
         play->played->end = PLAYED_ENDLESS;
-    if (play->scenario->expected.attributes.size == 0)
-        return PAWL_OK;
-    struct bytes shown;
-    TRY(ask(play, REQUEST_SHOW, &shown));
-    (void)value_map_get(shown, BYTES_LITERAL("attributes"), &play->played->attributes);
-    return PAWL_OK;
+    const bool is_asked = play->scenario->expected.attributes.size > 0;
+    return is_asked ? ask(play, REQUEST_SHOW, &play->played->shown) : PAWL_OK;
 }
 
 enum pawl_error scenario_play(const struct scenarios *scenarios, size_t number, struct arena *arena,
@@ -591,7 +587,7 @@ enum pawl_error scenario_play(const struct scenarios *scenarios, size_t number, 
                         .diag = diag,
                         .arena = arena,
                         .now_us = scenario->now_us};
-    *played_out = (struct played){.result = value_null, .attributes = value_empty_map};
+    *played_out = (struct played){.result = value_null};
     const enum pawl_error error = run(&play);
     if (error != PAWL_OK)
         played_out->end = PLAYED_REJECTED;

@@ -37,7 +37,7 @@ struct played {
     struct names path;       /* pointers of the tasks that ran */
     struct names undone;     /* types of the steps that undid something */
     struct names emitted;    /* types of events */
-    struct bytes attributes; /* a map, if the scenario expects some */
+    struct bytes shown;      /* the answer to REQUEST_SHOW, if the scenario expects attributes */
     uint64_t took_us;
     struct played_step *steps;
     size_t step_count, step_capacity;
