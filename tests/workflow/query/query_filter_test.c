@@ -141,7 +141,7 @@ static void test_query_that_means_nothing_is_told_where_and_why(void **state)
         {"started > 1y ago", "no fixed length"},
         {"started = 2026-12-01", "at column 11: timestamps are compared with < and >"},
         {"incident = 1", "at column 12: the value must be true or false"},
-        {"@tsak = x", "at column 1: expected @task or @parent"},
+        {"@tsak = x", "at column 1: expected @task, @parent or @changed"},
         {"@task > x", "at column 9: @task and @parent can be compared only with"},
         {"17 = x", "at column 1: expected a field"},
         {"customer > ac*", "at column 12: a string that ends with *"},

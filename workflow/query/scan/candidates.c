@@ -2,12 +2,14 @@
 
 #include <stdlib.h>
 
-#include "workflow/query/scan/children.h"
+#include "workflow/query/scan/descendants.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
 
 enum { PICKED_MAX = 8192 }; /* runs with a value of a range */
+/* For all parents of one query. Each page reads them again. */
+enum { HISTORY_ROWS_MAX = 10000 };
 
 static enum pawl_error source_new(struct search *search, enum source_kind kind,
                                   struct source **source_out)
@@ -320,34 +322,48 @@ static enum pawl_error id_source(struct search *search, const struct filter *fil
     return either_of(search, *source_out, newest, source_out);
 }
 
-/* Adds the children of the runs that have the workflow ID. */
-static enum pawl_error children_by_id(struct search *search, const struct filter *filter,
+/* Returns PAWL_E_LIMIT if only a scan finds them: the history is too long, or was deleted. */
+static enum pawl_error children_of(struct search *search, struct id128 parent,
+                                   struct children *children)
+{
+    const struct changes rows = {.view = search->view, .arena = search->arena};
+    const enum pawl_error error =
+        children_find(&rows, parent, HISTORY_ROWS_MAX, &search->history_rows, children);
+    if (error != PAWL_E_NOT_FOUND)
+        return error;
+    return parent.byte[6] >> 4 == 7 ? PAWL_E_LIMIT : PAWL_OK; /* run IDs are UUIDs of version 7 */
+}
+
+/* The value of the filter is a workflow ID or, if no run has that, a run ID. */
+static enum pawl_error children_named(struct search *search, const struct filter *filter,
                                       struct children *children)
 {
     struct source *parents;
     struct id128 parent = newest_of_all;
-    bool is_found = true;
+    bool is_found = true, has_any = false;
     TRY(id_source(search, filter, &parents));
-    children->is_incomplete |= parents->is_scan;
-    while (is_found && !children->is_incomplete) {
+    if (parents->is_scan)
+        return PAWL_E_LIMIT;
+    while (is_found) {
         TRY(source_find(search, parents, parent, &parent, &is_found));
         if (is_found)
-            TRY(children_add(search, parent, children));
+            TRY(children_of(search, parent, children));
+        has_any |= is_found;
         is_found = is_found && id_step_back(&parent);
     }
-    return PAWL_OK;
+    return !has_any && id128_parse(filter->value.bytes, &parent)
+               ? children_of(search, parent, children)
+               : PAWL_OK;
 }
 
 static enum pawl_error parent_source(struct search *search, const struct filter *filter,
                                      struct source **source_out)
 {
-    struct children children = {.is_incomplete = false};
-    struct id128 run;
-    TRY(children_by_id(search, filter, &children));
-    if (id128_parse(filter->value.bytes, &run) && !children.is_incomplete && !children.has_parent)
-        TRY(children_add(search, run, &children));
-    if (children.is_incomplete)
+    struct children children = {.count = 0};
+    const enum pawl_error error = children_named(search, filter, &children);
+    if (error == PAWL_E_LIMIT)
         return scan_new(search, source_out);
+    TRY(error);
     if (children.count == 0)
         return source_new(search, SOURCE_NOTHING, source_out);
     TRY(source_new(search, SOURCE_PICKED, source_out));

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "proto/base/array.h"
 #include "workflow/filter/status.h"
 #include "workflow/rows/find.h"
 
@@ -15,7 +16,9 @@ struct walk {
     bool deletes;
     struct buffer assignees, deleted; /* IDs */
     struct descendants found;
-    uint32_t work;
+    uint32_t work, work_max; /* rows read; work_max 0: no limit */
+    enum pawl_error (*add)(struct walk *walk, struct id128 run, const struct run_row *row);
+    struct children *children; /* for children_find */
 };
 
 static struct id128 id_at(const struct buffer *ids, size_t offset)
@@ -48,6 +51,8 @@ static enum pawl_error assignees_collect(struct walk *walk, struct id128 run)
     while (record.previous_index != 0) {
         struct bytes value;
         row_next(walk);
+        if (walk->work_max != 0 && walk->work > walk->work_max)
+            return PAWL_E_LIMIT;
         const struct bytes key =
             key_journal(&walk->row_arena, record.previous_index, record.previous_ordinal);
         const enum pawl_error error = changes_get(&walk->rows, TABLE_JOURNAL, key, &value);
@@ -100,7 +105,7 @@ static enum pawl_error children_add(struct walk *walk, struct id128 parent)
         row_next(walk);
         const enum pawl_error error = find_child(&walk->rows, parent, id_at(ids, at), &run, &row);
         if (error != PAWL_E_NOT_FOUND)
-            TRY(error == PAWL_OK ? child_add(walk, run, &row) : error);
+            TRY(error == PAWL_OK ? walk->add(walk, run, &row) : error);
     }
     return walk->deleted.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
@@ -121,7 +126,7 @@ enum pawl_error descendants_find(const struct changes *rows, struct id128 run, b
 {
     struct run_row row;
     struct arena arena = {.limit = 0};
-    struct walk walk = {.arena = &arena, .deletes = deletes};
+    struct walk walk = {.arena = &arena, .deletes = deletes, .add = child_add};
     struct bytes found = {NULL, 0};
     walk.rows = (struct changes){.view = rows->view, .arena = &walk.row_arena};
     TRY(find_run(rows, run, &row));
@@ -136,4 +141,30 @@ enum pawl_error descendants_find(const struct changes *rows, struct id128 run, b
     buffer_done(&walk.deleted);
     arena_done(&arena);
     return found_out->size == found.size ? error : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error child_list(struct walk *walk, struct id128 run, const struct run_row *row)
+{
+    struct children *children = walk->children;
+    (void)row;
+    if (!ARENA_RESERVE(walk->arena, &children->runs, &children->capacity, children->count + 1))
+        return PAWL_E_NO_MEMORY;
+    children->runs[children->count++] = run;
+    return PAWL_OK;
+}
+
+enum pawl_error children_find(const struct changes *rows, struct id128 parent, uint32_t work_max,
+                              uint32_t *work, struct children *children)
+{
+    struct walk walk = {.arena = rows->arena,
+                        .work = *work,
+                        .work_max = work_max,
+                        .add = child_list,
+                        .children = children};
+    walk.rows = (struct changes){.view = rows->view, .arena = &walk.row_arena};
+    const enum pawl_error error = children_add(&walk, parent);
+    *work = walk.work;
+    arena_done(&walk.row_arena);
+    buffer_done(&walk.assignees);
+    return error;
 }

@@ -42,7 +42,7 @@ struct search {
     bool has_more_spaces;
     struct bytes namespace_name; /* that was asked for; empty: all */
     uint32_t looked_at;          /* times that something was looked for */
-    uint32_t history_records;    /* read to find children */
+    uint32_t history_rows;       /* read to find children */
 };
 
 extern const struct id128 newest_of_all;
