@@ -225,8 +225,7 @@ struct pawl_target {
  *   startedAt, endedAt (null while it is open)
  *   parent         the run that has started it with a task of its own; left out if none has
  *   priority       left out if none was given
- *   attributes     by which it is found; left out if it has none. Once the run has changed them,
- *                  startAttributes has those of its start
+ *   attributes     by which it is found; left out if it has none
  *   position       the task it is at, or failed at; "" when it has ended otherwise
  *   due            when the wait that it is in ends, or its next attempt begins; else null
  *   input

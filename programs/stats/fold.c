@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "programs/stats/tasks.h"
+#include "proto/value/value_merge.h"
 
 #define MINUTES_KEPT_MS (2 * DAY_MS)
 
@@ -150,14 +151,40 @@ static enum pawl_error on_operation(struct fold *fold, enum slot slot)
     const enum pawl_error error = fold->options->describe_run(fold->options->user, fold->run, &run);
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-    struct bytes attributes = value_map_part(run, BYTES_LITERAL("startAttributes"));
-    if (attributes.size == 0)
-        attributes = value_map_part(run, BYTES_LITERAL("attributes"));
     const struct bytes to = value_map_string(event->value, BYTES_LITERAL("to"));
     TRY(run_begin(fold, to.size > 0 ? to : value_map_string(run, BYTES_LITERAL("version")),
-                  attributes, RUN_FORKED));
+                  value_map_part(run, BYTES_LITERAL("attributes")), RUN_FORKED));
     TRY(fold_reopening_save(fold));
     return source_version_save(fold);
+}
+
+/* A run counts for its latest attributes, as in a search. A large page omits the changes. */
+static enum pawl_error on_attributes_changed(struct fold *fold)
+{
+    struct bytes base = fold->tally.attributes, run;
+    if (fold->event.value.size == 0) {
+        const enum pawl_error error =
+            fold->options->describe_run(fold->options->user, fold->run, &run);
+        if (error != PAWL_OK)
+            return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+        base = value_map_part(run, BYTES_LITERAL("attributes"));
+    }
+    buffer_reset(&fold->copy);
+    (void)value_map_merge(base, fold->event.value, false, &fold->copy);
+    if (fold->copy.is_failed)
+        return PAWL_E_NO_MEMORY;
+    TRY(tally_run(&fold->tally, SLOT_STARTED, -1));
+    fold->tally.attributes = buffer_bytes(&fold->copy);
+    TRY(tally_run(&fold->tally, SLOT_STARTED, 1));
+    return run_save(fold, fold->state);
+}
+
+static enum pawl_error on_task_completed(struct fold *fold, enum slot slot)
+{
+    if (!bytes_equal(fold->event.detail, BYTES_LITERAL("pawl.attributes")))
+        return fold_on_task_completed(fold, slot);
+    TRY(fold_on_task(fold, slot));
+    return is_open(fold) ? on_attributes_changed(fold) : PAWL_OK;
 }
 
 /* Completed runs have no row, and only those resume without one. */
@@ -217,7 +244,7 @@ static const struct rule {
     {BYTES_INITIAL("workflow-terminated"), on_closed, SLOT_TERMINATED},
     {BYTES_INITIAL("workflow-resumed"), on_resumed, 0},
     {BYTES_INITIAL("asked-for"), on_operation, 0},
-    {BYTES_INITIAL("task-completed"), fold_on_task_completed, SLOT_COUNT},
+    {BYTES_INITIAL("task-completed"), on_task_completed, SLOT_COUNT},
     {BYTES_INITIAL("task-faulted"), fold_on_task, SLOT_FAILURES},
     {BYTES_INITIAL("wait-started"), fold_on_task, SLOT_COUNT},
     {BYTES_INITIAL("listen-started"), fold_on_task, SLOT_COUNT},

@@ -84,6 +84,33 @@ static void test_forks_and_compensated_children(void **state)
     EXPECT("sums", "[{\"attribute\":\"total\",\"started\":12.5,\"completed\":0}]");
 }
 
+#define MARK "\"task\":\"/do/0/mark\",\"detail\":\"pawl.attributes\""
+
+static void test_a_run_counts_for_its_latest_attributes(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1 SWISS);
+    event(0, 1, "task-completed", MARK ",\"value\":{\"country\":\"DE\"}");
+    fold_and_ask();
+    EXPECT("groups.0.value", "\"DE\"");
+    EXPECT("groups.0.open", "1");
+    EXPECT("groups.1", "null");
+    EXPECT("sums.0.started", "12.5");
+    EXPECT("tasks.0.branches", "[]");
+    event(0, 2, "task-completed", MARK ",\"value\":{\"country\":null,\"total\":2}");
+    fold_and_ask();
+    EXPECT("groups", "[]");
+    EXPECT("sums.0.started", "2");
+    parse("{" V1 SWISS "}", &fork_run);
+    event(0, 3, "task-completed", MARK); /* the page omits the value */
+    event(0, 4, "workflow-completed", V1 SWISS);
+    fold_and_ask();
+    EXPECT("runs.started", "1");
+    EXPECT("groups.0.value", "\"CH\"");
+    EXPECT("groups.0.completed", "1");
+    EXPECT("tasks.0.count", "3");
+}
+
 static void test_attribute_values_are_capped(void **state)
 {
     char members[128];
@@ -428,6 +455,7 @@ int main(void)
         cmocka_unit_test_teardown(test_steps_have_queue_and_work_times, teardown),
         cmocka_unit_test_teardown(test_a_retried_run_has_one_outcome, teardown),
         cmocka_unit_test_teardown(test_forks_and_compensated_children, teardown),
+        cmocka_unit_test_teardown(test_a_run_counts_for_its_latest_attributes, teardown),
         cmocka_unit_test_teardown(test_attribute_values_are_capped, teardown),
         cmocka_unit_test_teardown(test_the_retention_deletes_sums_and_runs, teardown),
         cmocka_unit_test_teardown(test_gaps_lag_and_wrong_input, teardown),

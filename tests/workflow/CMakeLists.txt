@@ -121,9 +121,11 @@ add_test(NAME workflow_random_options_test
          COMMAND workflow_random_test --options --seeds ${options_seeds})
 add_test(NAME workflow_random_options_migrating_test
          COMMAND workflow_random_test --options --migrating --seeds ${options_seeds})
+add_test(NAME workflow_random_options_batches_test
+         COMMAND workflow_random_test --options --batches --seeds ${options_seeds})
 set_tests_properties(workflow_random_test workflow_random_migrating_test
-  workflow_random_options_test workflow_random_options_migrating_test PROPERTIES
-  LABELS random TIMEOUT 600)
+  workflow_random_options_test workflow_random_options_migrating_test
+  workflow_random_options_batches_test PROPERTIES LABELS random TIMEOUT 600)
 pawl_failing_seeds(workflow_random_test)
 
 pawl_mutants(workflow workflow_random_test

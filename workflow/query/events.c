@@ -226,9 +226,11 @@ static enum pawl_error summary_pairs(struct query *query, const struct query_run
     const bool has_parent = is_start && !id128_is_none(run->row.parent.run);
     if (has_parent)
         pack_pair_id(out, "parent", run->row.parent.run);
-    if (run->row.has_attributes) /* an event must read the same whenever it is read */
-        TRY(query_start_attributes_pack(query, run, "attributes"));
-    *count_out = 1u + !is_start + has_parent + run->row.has_attributes;
+    struct query_run then = *run;
+    if (is_start)
+        then.row.changed_attributes = bytes_of(NULL, 0);
+    TRY(query_attributes_pack(query, &then));
+    *count_out = 1u + !is_start + has_parent + query_has_attributes(&then);
     return query_answer_take(query, begin, pairs_out);
 }
 

@@ -351,12 +351,11 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     const struct omitted omitted[3] = {{"steps", past_shown(run->row.step_last)},
                                        {"compensations", past_shown(run->row.undos.count)},
                                        {"incidents", past_shown(run->row.incident_last)}};
-    const bool has_changes = run->row.changed_attributes.size > 0;
     uint32_t kinds = 0;
     for (size_t i = 0; i < 3; i++)
         kinds += omitted[i].count > 0;
     pack_map(out, 15u + (run->row.priority != 0) + (kinds > 0) + (run->row.tokens.count > 1) +
-                      query_has_attributes(run) + has_changes + !id128_is_none(run->row.parent.run) +
+                      query_has_attributes(run) + !id128_is_none(run->row.parent.run) +
                       (run->row.context != 0) + (run->row.arrivals.count > 0) +
                       run_is_queued(&run->row) + !id128_is_none(run->row.behind));
     query_head_pack(out, run);
@@ -365,8 +364,6 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     if (run->row.priority != 0)
         pack_pair_unsigned(out, "priority", run->row.priority);
     TRY(query_attributes_pack(query, run));
-    if (has_changes)
-        TRY(query_start_attributes_pack(query, run, "startAttributes"));
     TRY(positions_pack(out, run, definition));
     pack_text(out, "input");
     pack_value(out, input);

@@ -75,9 +75,5 @@ struct attributes {
 };
 bool attributes_next(struct attributes *attributes, struct bytes *name_out,
                      struct value_head *value_out);
-/* Packs the map `base` with `changes` applied, and returns its number of pairs. Both may be empty.
- * Without keeps_nulls, a null removes its pair. */
-uint32_t attributes_merge(struct bytes base, struct bytes changes, bool keeps_nulls,
-                          struct buffer *out);
 
 #endif

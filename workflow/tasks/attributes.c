@@ -34,8 +34,9 @@ static enum pawl_error attributes_run(struct decide *decide, struct run *run, st
                                       const struct task *task)
 {
     struct place place = {.token = token, .frame = wf_token_top(token)};
-    struct journal_event event = {
-        .kind = EV_TASK_COMPLETED, .task = task->pointer, .detail = BYTES_LITERAL("attributes")};
+    struct journal_event event = {.kind = EV_TASK_COMPLETED,
+                                  .task = task->pointer,
+                                  .detail = BYTES_LITERAL("pawl.attributes")};
     TRY(wf_place_dot(decide, run, place.frame->input, &place));
     TRY(wf_render(decide, run, &place, task->spec, &event.value));
     TRY(wf_attributes_change(decide, run, event.value));

@@ -333,8 +333,7 @@ components:
       type: object
       description: >-
         One run. Tasks are named by their path in the definition, such as `/do/0/charge`. Each
-        list has at most 200 items. `startAttributes` is present once the run has changed its
-        `attributes`.
+        list has at most 200 items.
       required: [namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
                  position, dueAt, input, steps, compensations, incidents]
       properties:
@@ -343,7 +342,6 @@ components:
         queuedBehind: {type: string, description: 'The run ahead, while this run is queued.'}
         nextRun: {type: string, description: The run that is queued behind this run.}
         priority: {type: integer}
-        startAttributes: {$ref: '#/components/schemas/Attributes'}
         position: &position
           type: string
           description: The current task, or the task that failed. Empty after any other finish.

@@ -73,13 +73,12 @@ static void test_a_search_follows_the_changes(void **state)
     driver_complete();
     assert_found("stage = paid", "");
     assert_string_equal(driver_feed("[.events[].attributes.stage | values]"),
-                        "[\"new\",\"new\",\"new\"]");
+                        "[\"new\",\"new\",\"sent\"]");
     assert_string_equal(find("stage = sent", ".instances[0].attributes"),
                         "{\"shop\":1,\"total\":40,\"stage\":\"sent\"}");
-    assert_string_equal(driver_show("w", "[.output, .attributes.stage, .startAttributes.stage]"),
-                        "[40,\"sent\",\"new\"]");
+    assert_string_equal(driver_show("w", "[.output, .attributes.stage]"), "[40,\"sent\"]");
     assert_string_equal(
-        driver_history("w", "[.events[] | select(.detail == \"attributes\")][0].value"),
+        driver_history("w", "[.events[] | select(.detail == \"pawl.attributes\")][0].value"),
         "{\"stage\":\"paid\",\"due\":null,\"total\":40}");
 }
 
@@ -121,6 +120,9 @@ static void test_rejections(void **state)
     driver_assert_rejected(D("d", "{ a: { call: pawl.attributes } }"), "needs 'with'");
     driver_assert_rejected(D("d", MARK("a", "status: x")), "not a valid attribute name");
     driver_assert_rejected(D("d", MARK("a", "items: [ 1 ]")), "must be a string");
+    driver_assert_rejected(D("d", "{ a: { call: pawl.attributes, with: { a: 1 }, metadata: { pawl: "
+                                  "{ compensate: { call: undo } } } } }"),
+                           "metadata.pawl");
     driven.level = LEVEL_CHANGED_ATTRIBUTES - 1;
     assert_int_equal(driver_try_deploy(STAGES), PAWL_E_VERSION);
 }
@@ -154,6 +156,51 @@ static void test_a_task_matches_every_branch_and_what_encloses_it(void **state)
     assert_found("@task in (fir*, rest)", "early late");
     assert_found("@task != charge", "done early");
     assert_count("@task = d", "[0,true]");
+}
+
+static void test_a_finished_branch_is_at_no_task(void **state)
+{
+    (void)state;
+    driver_deploy(
+        D("d", "{ both: { fork: { branches: [ { rest: { wait: P1D } }, { work: { do: [ " WORK(
+                   "charge") " ] } } ] } } }"));
+    start("d", "w");
+    driver_complete();
+    assert_found("@task = rest", "w");
+    assert_found("@task in (charge, work)", "");
+}
+
+#define LOOP(body)                                                                                 \
+    "{ each: { for: { in: '[1, 2, 3]' }, metadata: { pawl: { concurrency: 2 } }, do: [ " body      \
+    " ] } }"
+
+static void test_concurrent_items_share_attributes_and_are_found(void **state)
+{
+    (void)state;
+    driver_deploy(D("leaf", "{ a: { set: { a: 1 } } }"));
+    driver_deploy(
+        D("d", LOOP(MARK("m", "item: '${ $item }'") ", " CHILD("c", "") ", " WORK("pay"))));
+    start("d", "p");
+    assert_found("item = 2 and @task = each and @task = pay", "p");
+    assert_found("item = 1 or @task = m", "");
+    assert_count("@parent = p", "[2,false]");
+    driver_complete();
+    assert_found("item = 3", "p");
+    assert_found("item = 2", "");
+    assert_count("@parent = p", "[3,false]");
+}
+
+static void test_a_long_history_is_replaced_by_a_scan(void **state)
+{
+    (void)state;
+    driven.is_checked_inside = false;
+    driver_deploy(D("leaf", "{ a: { set: { a: 1 } } }"));
+    driver_deploy(D("d", CHILD("c", "") ", { w: { wait: PT1S, then: w } }"));
+    start("d", "p");
+    driver_advance_ms(9000000);
+    assert_count("@parent = p", "[1,false]");
+    driver_advance_ms(1000000);
+    assert_count("@parent = p", "[1,true]");
 }
 
 static void test_a_batch_checks_the_task_again(void **state)
@@ -246,6 +293,9 @@ int main(void)
         TEST(test_a_bad_change_fails_the_task_and_changes_nothing),
         TEST(test_rejections),
         TEST(test_a_task_matches_every_branch_and_what_encloses_it),
+        TEST(test_a_finished_branch_is_at_no_task),
+        TEST(test_concurrent_items_share_attributes_and_are_found),
+        TEST(test_a_long_history_is_replaced_by_a_scan),
         TEST(test_a_batch_checks_the_task_again),
         TEST(test_children_are_found_by_their_parent),
         TEST(test_every_run_of_an_id_is_found_without_a_scan),

@@ -155,6 +155,11 @@ static void test_rejections(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
         driver_assert_rejected(cases[i][0], cases[i][1]);
+    driver_assert_rejected(
+        DRIVER_HEAD("d", "1.0.0",
+                    "") "do: [ { each: { for: { in: . }, metadata: { pawl: { concurrency: 2 } }, "
+                        "do: [ { g: { listen: { " ANY " }, " OPTION("count: 2") " } } ] } } ]",
+        "concurrency");
     driven.level = LEVEL_GATHER - 1;
     assert_int_equal(driver_try_deploy(D("count: 2")), PAWL_E_VERSION);
 }

@@ -57,6 +57,16 @@ static void test_large_arguments_outlive_their_step_and_reach_a_fork(void **stat
     }
 }
 
+static void test_each_concurrent_item_has_its_own_arguments(void **state)
+{
+    (void)state;
+    driver_deploy(ALL("{ each: { for: { in: . }, metadata: { pawl: { concurrency: 2 } },"
+                      "do: [ { a: { call: work, with: { n: '${ $item }' } } } ] } }"));
+    driver_start("d", "w", "[4, 5, 6]");
+    driver_complete();
+    assert_string_equal(driver_history("w", VALUES("step-scheduled") " | map(.n)"), "[4,5,6]");
+}
+
 static void test_rejections(void **state)
 {
     (void)state;
@@ -80,6 +90,7 @@ int main(void)
         TEST(test_only_a_task_that_asks_is_recorded),
         TEST(test_the_document_sets_the_default_also_for_compensations),
         TEST(test_large_arguments_outlive_their_step_and_reach_a_fork),
+        TEST(test_each_concurrent_item_has_its_own_arguments),
         TEST(test_rejections),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -57,6 +57,18 @@ static void test_values_of_the_expression(void **state)
     }
 }
 
+static void test_each_concurrent_item_waits_for_its_own_timestamp(void **state)
+{
+    (void)state;
+    driver_deploy(
+        D("{ each: { for: { in: . }, metadata: { pawl: { concurrency: 2 } }, do: ["
+          "{ until: { wait: '${ $item }' } }, { at: { set: '${ now | todate }' } } ] } }"));
+    driver_start("d", "w", "[\"2023-11-14T22:15:00Z\", \"2023-11-14T22:14:00Z\"]");
+    driver_advance_ms(100000);
+    assert_string_equal(driver_show("w", ".output"),
+                        "[\"2023-11-14T22:15:00Z\",\"2023-11-14T22:14:00Z\"]");
+}
+
 static void test_a_literal_is_checked_at_deployment(void **state)
 {
     (void)state;
@@ -154,6 +166,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_a_timestamp_fires_on_time_and_not_earlier),
         TEST(test_values_of_the_expression),
+        TEST(test_each_concurrent_item_waits_for_its_own_timestamp),
         TEST(test_a_literal_is_checked_at_deployment),
         TEST(test_an_older_cluster_accepts_neither),
         TEST(test_local_times),

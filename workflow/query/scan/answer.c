@@ -1,7 +1,7 @@
 /* What the answers to reads are made of. */
 #include "workflow/query/scan/answer.h"
 
-#include "workflow/rows/attribute.h"
+#include "proto/value/value_merge.h"
 #include "workflow/time/time.h"
 
 void query_head_pack(struct buffer *out, const struct query_run *run)
@@ -22,28 +22,16 @@ void query_head_pack(struct buffer *out, const struct query_run *run)
         pack_null(out);
 }
 
-static enum pawl_error attributes_pack(struct query *query, const struct query_run *run,
-                                       const char *key, struct bytes changes)
-{
-    struct bytes start = {NULL, 0};
-    if (run->row.has_attributes)
-        TRY(changes_get(&query->rows, TABLE_ATTRIBUTES, key_run(query->arena, run->id), &start));
-    pack_text(query->scratch, key);
-    (void)attributes_merge(start, changes, false, query->scratch);
-    return PAWL_OK;
-}
-
 enum pawl_error query_attributes_pack(struct query *query, const struct query_run *run)
 {
-    return query_has_attributes(run)
-               ? attributes_pack(query, run, "attributes", run->row.changed_attributes)
-               : PAWL_OK;
-}
-
-enum pawl_error query_start_attributes_pack(struct query *query, const struct query_run *run,
-                                            const char *key)
-{
-    return attributes_pack(query, run, key, bytes_of(NULL, 0));
+    struct bytes start = {NULL, 0};
+    if (!query_has_attributes(run))
+        return PAWL_OK;
+    if (run->row.has_attributes)
+        TRY(changes_get(&query->rows, TABLE_ATTRIBUTES, key_run(query->arena, run->id), &start));
+    pack_text(query->scratch, "attributes");
+    (void)value_map_merge(start, run->row.changed_attributes, false, query->scratch);
+    return PAWL_OK;
 }
 
 enum pawl_error query_answer_take(struct query *query, size_t begin, struct bytes *answer_out)

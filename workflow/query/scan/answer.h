@@ -34,9 +34,6 @@ static inline bool query_has_attributes(const struct query_run *run)
 }
 /* Packs the pair `attributes`, with the current ones, if query_has_attributes. */
 MUST_USE enum pawl_error query_attributes_pack(struct query *query, const struct query_run *run);
-/* Packs a pair with those that the run started with, which may be an empty map. */
-MUST_USE enum pawl_error query_start_attributes_pack(struct query *query,
-                                                     const struct query_run *run, const char *key);
 /* How many rows have keys that begin with prefix, up to max. */
 MUST_USE enum pawl_error query_count(struct query *query, enum row_table table, struct bytes prefix,
                                      uint32_t max, uint32_t *count_out);

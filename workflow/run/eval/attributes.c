@@ -2,6 +2,7 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/value/value_merge.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/attribute.h"
@@ -214,8 +215,8 @@ enum pawl_error wf_attributes_change(struct decide *decide, struct run *run, str
     const size_t begin = decide->scratch->size;
     struct bytes merged;
     TRY(changes_check(decide, changes));
-    const uint32_t count = attributes_merge(run->row.changed_attributes, changes,
-                                            run->row.has_attributes, decide->scratch);
+    const uint32_t count = value_map_merge(run->row.changed_attributes, changes,
+                                           run->row.has_attributes, decide->scratch);
     TRY(wf_scratch_take(decide, begin, &merged));
     if (count > ATTRIBUTES_MAX || merged.size > ATTRIBUTES_BYTES_MAX)
         return wf_fault(decide, PROBLEM_EXPRESSION,

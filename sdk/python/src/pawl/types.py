@@ -265,7 +265,6 @@ class Workflow(TypedDict):
     queuedBehind: NotRequired[str]
     nextRun: NotRequired[str]
     priority: NotRequired[int]
-    startAttributes: NotRequired[Attributes]
     position: str
     dueAt: str | None
     positions: NotRequired[list[Position]]
