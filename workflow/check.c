@@ -2,29 +2,16 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "workflow/check.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/engine.h"
 #include "workflow/gate/gate.h"
-#include "workflow/rows/attribute.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/state.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/events/event_ids.h"
-
-struct check {
-    struct changes rows;
-    struct arena arena;
-    struct id128 run;
-    struct run_row row;
-    const struct definition *definition;
-};
-
-static bool has_row(struct check *check, enum row_table table, struct bytes key)
-{
-    struct bytes value;
-    return changes_get(&check->rows, table, key, &value) == PAWL_OK;
-}
+#include "workflow/run/state/token.h"
 
 static struct bytes numbered(struct check *check, uint32_t number)
 {
@@ -463,63 +450,6 @@ static void check_journal(struct check *check)
                has_row(check, TABLE_VALUE, numbered(check, events[i].value_number)));
 }
 
-/* Every attribute of the map has its row, unless `overriding` has its name. */
-static void check_attributes(struct check *check, struct attributes attributes,
-                             struct bytes overriding)
-{
-    struct bytes name;
-    struct value_head value;
-    while (attributes_next(&attributes, &name, &value))
-        assert(value_map_part(overriding, name).size > 0 ||
-               has_row(check, TABLE_SEARCH,
-                       key_search(&check->arena, check->row.namespace_name, name, &value,
-                                  &check->run)));
-    assert(!attributes.is_broken);
-}
-
-/* A named run has a row for its ID if and only if it is not the newest with that ID. */
-static void check_id_found(struct check *check)
-{
-    const struct run_row *row = &check->row;
-    struct id128 newest = {{0}};
-    const enum pawl_error error =
-        find_named(&check->rows, row->namespace_name, row->workflow_id, &newest);
-    assert(error == PAWL_OK || error == PAWL_E_NOT_FOUND);
-    assert(
-        has_row(check, TABLE_SEARCH,
-                key_search_id(&check->arena, row->namespace_name, row->workflow_id, check->run)) ==
-        (!row->is_unnamed && !id128_equal(newest, check->run)));
-}
-
-/* It is found by all that it has, and by its status if few have that. Runs that are older than the
- * rows for it may lack these. */
-static void check_found(struct check *check)
-{
-    struct attributes attributes = {.has_begun = false};
-    const struct bytes space = check->row.namespace_name;
-    const struct bytes changes = check->row.changed_attributes;
-    struct search_since since;
-    struct bytes value;
-    if (changes.size > 0)
-        check_attributes(check, (struct attributes){.map = changes, .has_nulls = true},
-                         bytes_of(NULL, 0));
-    if (check->row.has_attributes) {
-        enum pawl_error error = changes_get(&check->rows, TABLE_ATTRIBUTES,
-                                            key_run(&check->arena, check->run), &attributes.map);
-        assert(error == PAWL_OK);
-        check_attributes(check, attributes, changes);
-    }
-    if (changes_get(&check->rows, TABLE_META, META_SEARCH_SINCE, &value) != PAWL_OK ||
-        !search_since_read(value, &since) || check->row.started_us <= since.statuses_us)
-        return;
-    if (since.ids_us != 0 && check->row.started_us >= since.ids_us)
-        check_id_found(check);
-    for (uint8_t status = RUN_RUNNING; status <= RUN_FORGOTTEN; status++)
-        assert(has_row(check, TABLE_SEARCH,
-                       key_search_status(&check->arena, space, status, check->run)) ==
-               (status == check->row.status && run_status_is_found(status)));
-}
-
 /* The definition knows all that the run has gone through. */
 static void check_versions(struct check *check)
 {
@@ -562,7 +492,7 @@ void wf_check(struct engine *engine, const struct view *view, struct id128 run)
     check_versions(&check);
     check_incidents(&check);
     check_journal(&check);
-    check_found(&check);
+    wf_check_found(&check);
     arena_done(&check.arena);
 }
 

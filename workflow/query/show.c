@@ -5,6 +5,7 @@
 #include "workflow/definition/clauses/task.h"
 #include "workflow/rows/topic.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/run/state/token.h"
 #include "workflow/time/time.h"
 
 enum { SHOWN_MAX = 200 }; /* the newest steps, and of what else a run has many */

@@ -14,6 +14,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/control/precondition.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/run/state/token.h"
 
 /* How far back the journal is asked for what rows do not keep: errors, reasons, hours. What has led
  * to a wait is near the end of it, for a run that waits writes little. */

@@ -45,10 +45,8 @@ struct task_frame {
     uint32_t timeout_timer;
     uint64_t timeout_us; /* due; with its timer's number */
     union {
-        uint64_t
-            lifetime_us; /* of a subscription: what an expression has said; 0: none was asked */
-        /* of a listen that gathers: when `max` ends, or UINT64_MAX; 0: its token has no timer */
-        uint64_t gather_end_us;
+        uint64_t lifetime_us;   /* of a subscription, by an expression; 0: none was asked */
+        uint64_t gather_end_us; /* of a listen: by `gather.max`, or UINT64_MAX; 0: no timer */
     };
     uint64_t attempt_us; /* limit of the attempt of a try */
     uint32_t attempt_timer;
@@ -191,13 +189,6 @@ static inline const struct task_frame *token_row_top(const struct token_row *tok
 {
     const struct task_frame *frames = token->frames.elements;
     return &frames[token->frames.count - 1];
-}
-
-/* The token listens, and completes its task at `due_us`. `top` is its innermost frame. */
-static inline bool token_row_is_gathering(const struct token_row *token,
-                                          const struct task_frame *top)
-{
-    return token->state == TOKEN_LISTEN && top->gather_end_us != 0;
 }
 
 /* A value that a run receives, as its input or from a step, and that is larger is written once: it

@@ -269,6 +269,26 @@ static void test_every_run_of_an_id_is_found_without_a_scan(void **state)
     assert_count("id = w", "[3,false]");
 }
 
+static void test_queued_runs_are_found_by_their_id(void **state)
+{
+    const struct msg_start queued = {.namespace_name = BYTES_LITERAL("test"),
+                                     .definition = BYTES_LITERAL("d"),
+                                     .workflow_id = BYTES_LITERAL("w"),
+                                     .input = value_null,
+                                     .on_conflict = ON_CONFLICT_QUEUE};
+    (void)state;
+    driver_deploy(D("d", WORK("a")));
+    for (int i = 0; i < 3; i++)
+        assert_int_equal(driver_decide((struct command){.kind = CMD_START, .start = queued}),
+                         PAWL_OK);
+    assert_found("@task = a", "w");
+    for (int i = 0; i < 3; i++) {
+        assert_count("id = w", "[3,false]");
+        driver_complete();
+    }
+    assert_count("id = w and status = completed", "[3,false]");
+}
+
 static void test_runs_from_before_the_index_are_scanned(void **state)
 {
     (void)state;
@@ -299,6 +319,7 @@ int main(void)
         TEST(test_a_batch_checks_the_task_again),
         TEST(test_children_are_found_by_their_parent),
         TEST(test_every_run_of_an_id_is_found_without_a_scan),
+        TEST(test_queued_runs_are_found_by_their_id),
         TEST(test_runs_from_before_the_index_are_scanned),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

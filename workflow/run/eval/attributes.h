@@ -14,7 +14,7 @@ MUST_USE enum pawl_error wf_attributes_change(struct decide *decide, struct run 
                                               struct bytes changes);
 /* Runs are found by their status from now on, if they were not before. */
 MUST_USE enum pawl_error wf_search_begin(struct decide *decide);
-/* Indexes a run whose workflow ID a later one takes. The newest run has no such row. */
+/* Indexes a run that loses its workflow ID, or waits for it. The holder has no such row. */
 MUST_USE enum pawl_error wf_search_id_add(struct decide *decide, struct id128 run,
                                           struct bytes namespace_name, struct bytes workflow_id);
 MUST_USE enum pawl_error wf_search_id_remove(struct decide *decide, struct id128 run,

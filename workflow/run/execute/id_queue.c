@@ -7,6 +7,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/attributes.h"
 
 static const struct id128 none;
 
@@ -63,6 +64,7 @@ enum pawl_error wf_id_queue_append(struct decide *decide, struct run *run)
     queue.last_queued = run->id;
     queue.queued_count++;
     TRY(queue_put(decide, run, &queue));
+    TRY(wf_search_id_add(decide, run->id, run->row.namespace_name, run->row.workflow_id));
     return wf_id_queue_hold(decide, run);
 }
 
@@ -82,6 +84,9 @@ static enum pawl_error id_pass_on(struct decide *decide, const struct run *run,
     if (--queue->queued_count == 0)
         queue->last_queued = none;
     TRY(queue_put(decide, run, queue));
+    if (!run->row.is_unnamed)
+        TRY(wf_search_id_add(decide, run->id, run->row.namespace_name, run->row.workflow_id));
+    TRY(wf_search_id_remove(decide, queue->run, &run->row));
     return dequeue_later(decide, queue->run);
 }
 

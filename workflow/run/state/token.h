@@ -46,6 +46,13 @@ static inline struct task_frame *wf_token_top(const struct token *token)
     return &token->frames[token->frame_count - 1];
 }
 
+/* The token listens, and completes its task at `due_us`. `top` is its innermost frame. */
+static inline bool token_row_is_gathering(const struct token_row *token,
+                                          const struct task_frame *top)
+{
+    return token->state == TOKEN_LISTEN && top->gather_end_us != 0;
+}
+
 static inline bool wf_token_is_gathering(const struct token *token)
 {
     return token->frame_count > 0 && token_row_is_gathering(&token->row, wf_token_top(token));
