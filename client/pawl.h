@@ -392,6 +392,10 @@ struct pawl_publish {
     const char *request_id;        /* a UUID, to try an earlier one again; NULL: drawn */
     uint32_t timeout_ms;           /* 0: the handle's */
     const char *visit;             /* of a signal: as in struct pawl_control */
+    /* A signal with start: this definition starts if workflow_id has no open run. NULL: none. */
+    const char *definition;
+    const char *version, *input_json; /* as in struct pawl_start */
+    bool reply;                       /* the signal asks for a reply, which pawl_reply reads */
 };
 
 /* Publish an event (docs/guides/events.md). Answer: id, source; known, true: an event with both had
@@ -399,13 +403,27 @@ struct pawl_publish {
  * events in the order in which they were published, and each once. PAWL_E_LIMIT: it is too large,
  * or, below cluster version 9, too many are kept. PAWL_E_QUOTA: the event budget is full; retry
  * later. Of a signal PAWL_E_CONFLICT: the run has ended. One that is acknowledged is
- * taken by the run when it listens for it; or the run ends first, and its history says so. */
+ * taken by the run when it listens for it; or the run ends first, and its history says so.
+ * A signal with start also needs the permission to start, and its answer has `started`. */
 enum pawl_error pawl_publish(struct pawl *pawl, const struct pawl_publish *publish,
                              struct pawl_answer **answer_out, struct pawl_diag *diag);
 PAWL_MUST_USE enum pawl_error pawl_publish_async(struct pawl *pawl,
                                                  const struct pawl_publish *publish,
                                                  pawl_answered answered, void *user,
                                                  struct pawl_diag *diag);
+
+/* A signal that asked for a reply. The strings are those in the answer of pawl_publish. */
+struct pawl_reply {
+    size_t size;
+    const char *run, *id, *source;
+    uint32_t wait_ms; /* for the reply, at most 7 days; 0: do not wait */
+};
+
+/* Reads or waits for the reply to a signal, with the permission to signal. Answer: run; replied,
+ * false if the wait has ended first; reply. Every call returns the same reply while the run is
+ * kept. PAWL_E_CONFLICT: the run has finished without a reply, or the signal asked for none. */
+enum pawl_error pawl_reply(struct pawl *pawl, const struct pawl_reply *signal,
+                           struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 struct pawl_events {
     size_t size;

@@ -2,6 +2,7 @@
 #include <assert.h>
 
 #include "workflow/engine.h"
+#include "workflow/run/commands/signals.h"
 #include "workflow/run/control/quarantine.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -148,6 +149,8 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
     enum pawl_error error = wf_permit_command(&decide);
     if (error == PAWL_OK)
         error = context->defect == NULL ? command_decide(&decide) : wf_quarantine(&decide);
+    if (error == PAWL_OK && decide.successions != NULL)
+        error = wf_successors_start(&decide);
     if (error == PAWL_OK && context->defect == NULL && !id128_is_none(command->alias))
         error = wf_request_alias_keep(&decide);
     if (error == PAWL_E_NOT_LOADED && decide.is_version_quarantined) {

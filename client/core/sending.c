@@ -125,7 +125,7 @@ static bool request_send(struct client_core *core, struct request *request,
     bool is_bound = place == REQUESTS_SENT;
     requests_sent(&core->requests, request, place, connection);
     request->sent_ms = core->now_ms;
-    const bool is_result = request->kind == REQUEST_RESULT || request->kind == REQUEST_AWAIT;
+    const bool is_result = request->kind == REQUEST_RESULT || request_awaits(request->kind);
     const struct msg_request message = {
         .correlation = request->correlation,
         .partition = PARTITION_FIRST,

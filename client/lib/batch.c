@@ -12,6 +12,12 @@ struct batch_values {
 static enum pawl_error values_read(const struct pawl_batch *batch, struct batch_values *values,
                                    struct pawl_diag *diag)
 {
+    struct pawl_publish event = {.size = sizeof event};
+    if (batch->event != NULL && batch->event->size >= sizeof event)
+        event = *batch->event;
+    if (event.reply || event.definition != NULL)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the signal of a batch cannot start a workflow or ask for a reply");
     if (batch->event != NULL)
         TRY(published_pack(batch->event, &values->event, diag));
     if (batch->input_json != NULL)

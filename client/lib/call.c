@@ -183,25 +183,49 @@ static bool await_follow_up(struct user_call *call, struct pawl_answer *answer)
     return true;
 }
 
+static enum pawl_error await_ask(struct pawl *pawl, struct question question, uint32_t wait_ms,
+                                 struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    enum { WAIT_MS_MAX = 7 * 24 * 3600 * 1000 };
+    if (wait_ms > WAIT_MS_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "the wait time can be at most 7 days");
+    question.follow_up = await_follow_up;
+    question.follow_up_timeout_ms = question_timeout_ms(pawl, question.timeout_ms);
+    question.timeout_ms = wait_ms > 0 ? wait_ms : question.follow_up_timeout_ms;
+    question.is_patient = wait_ms > 0;
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
 enum pawl_error pawl_await(struct pawl *pawl, const struct pawl_target *given, uint32_t wait_ms,
                            struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
-    enum { WAIT_MS_MAX = 7 * 24 * 3600 * 1000 };
     struct msg_target message;
     struct pawl_target target;
     if (answer_out != NULL)
         *answer_out = NULL;
     TRY(target_read(pawl, REQUEST_AWAIT, given, &target, &message, diag));
-    if (wait_ms > WAIT_MS_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "the wait time can be at most 7 days");
-    const uint32_t timeout_ms = question_timeout_ms(pawl, target.timeout_ms);
-    const struct question question = {.kind = REQUEST_AWAIT,
-                                      .message = &message,
-                                      .timeout_ms = wait_ms > 0 ? wait_ms : timeout_ms,
-                                      .is_patient = wait_ms > 0,
-                                      .follow_up = await_follow_up,
-                                      .follow_up_timeout_ms = timeout_ms};
-    return question_wait(pawl, &question, answer_out, diag);
+    const struct question question = {
+        .kind = REQUEST_AWAIT, .message = &message, .timeout_ms = target.timeout_ms};
+    return await_ask(pawl, question, wait_ms, answer_out, diag);
+}
+
+enum pawl_error pawl_reply(struct pawl *pawl, const struct pawl_reply *given,
+                           struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct pawl_reply signal = {.size = sizeof signal};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(options_take(&signal, sizeof signal, given, diag));
+    struct msg_target message = {.namespace_name = question_namespace(pawl),
+                                 .event_id = bytes_string(signal.id),
+                                 .event_source = bytes_string(signal.source)};
+    if (message.namespace_name.size == 0) /* as for the signal */
+        message.namespace_name = BYTES_LITERAL("default");
+    if (!id128_parse(bytes_string(signal.run), &message.run) || message.event_id.size == 0 ||
+        message.event_source.size == 0)
+        return diag_fail(diag, PAWL_E_INVALID, "a reply needs the signal's run, id and source");
+    const struct question question = {.kind = REQUEST_REPLY, .message = &message};
+    return await_ask(pawl, question, signal.wait_ms, answer_out, diag);
 }
 
 /* control */
@@ -298,7 +322,8 @@ enum pawl_error pawl_control_async(struct pawl *pawl, const struct pawl_control 
 /* publish */
 
 static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish *publish,
-                                   struct bytes event, struct way way, struct pawl_diag *diag)
+                                   struct bytes event, struct bytes input, struct way way,
+                                   struct pawl_diag *diag)
 {
     struct msg_publish message = {
         .namespace_name = question_namespace(pawl),
@@ -308,12 +333,18 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
         .is_for_run = publish->workflow_id != NULL || publish->run != NULL,
         .workflow_id = bytes_string(publish->workflow_id),
         .visit = bytes_string(publish->visit),
+        .wants_reply = publish->reply,
+        .definition = bytes_string(publish->definition),
+        .version = bytes_string(publish->version),
+        .input = input,
     };
     if (publish->run != NULL && !id128_parse(bytes_string(publish->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          publish->run);
-    const struct question question = {.kind = publish->visit != NULL ? REQUEST_PUBLISH_AT
-                                                                     : REQUEST_PUBLISH,
+    const bool has_options = publish->reply || publish->definition != NULL;
+    const struct question question = {.kind = has_options              ? REQUEST_SIGNAL
+                                              : publish->visit != NULL ? REQUEST_PUBLISH_AT
+                                                                       : REQUEST_PUBLISH,
                                       .message = &message,
                                       .request_id = publish->request_id,
                                       .timeout_ms = question_timeout_ms(pawl, publish->timeout_ms)};
@@ -324,15 +355,22 @@ static enum pawl_error publish_by(struct pawl *pawl, const struct pawl_publish *
                                   struct way way, struct pawl_diag *diag)
 {
     struct pawl_publish publish = {.size = sizeof publish};
-    struct buffer event = {0};
+    struct buffer event = {0}, input = {0};
     if (way.answer_out != NULL)
         *way.answer_out = NULL;
     TRY(options_take(&publish, sizeof publish, given, diag));
     TRY(text_given_check(publish.workflow_id, "the workflow id", diag));
     TRY(text_given_check(publish.visit, "the visit", diag));
+    TRY(text_given_check(publish.definition, "the definition name", diag));
+    TRY(text_given_check(publish.version, "the version", diag));
+    if (publish.definition != NULL)
+        TRY(text_edges_check(publish.workflow_id, "the workflow id", diag));
     enum pawl_error error = published_pack(&publish, &event, diag);
+    if (error == PAWL_OK && publish.input_json != NULL)
+        error = json_read(bytes_string(publish.input_json), NULL, &input, diag);
     if (error == PAWL_OK)
-        error = publish_ask(pawl, &publish, buffer_bytes(&event), way, diag);
+        error = publish_ask(pawl, &publish, buffer_bytes(&event), buffer_bytes(&input), way, diag);
+    buffer_done(&input);
     buffer_done(&event);
     return error;
 }

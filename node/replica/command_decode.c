@@ -66,6 +66,7 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
         return codec_decode(&schema_retention, request->body, arena, &out->retention, NULL);
     case REQUEST_PUBLISH:
     case REQUEST_PUBLISH_AT:
+    case REQUEST_SIGNAL:
         out->kind = CMD_PUBLISH;
         return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
         REQUESTS_READ(REQUEST_CASE)
@@ -94,7 +95,9 @@ uint32_t command_level(const struct command *command)
     if (command->kind == CMD_CONTROL)
         return command->control.act == CONTROL_DELETE ? 2 : 1;
     if (command->kind == CMD_PUBLISH)
-        return LEVEL_LISTEN;
+        return command->publish.wants_reply || command->publish.definition.size > 0
+                   ? LEVEL_SIGNAL_OPTIONS
+                   : LEVEL_LISTEN;
     if (command->kind == CMD_SCHEDULE)
         return LEVEL_SCHEDULES;
     if (command->kind == CMD_LIMIT)

@@ -87,6 +87,7 @@
 #define QUESTION_FUEL         2000 /* of an answer once DECIDE_FUEL is spent; more is heavy */
 #define LISTENERS_MAX         256  /* topics at which one run listens */
 #define ARRIVALS_MAX          256  /* events that one run has and has not looked at */
+#define STARTING_BYTES_MAX    ((size_t)1 << 20) /* of those that are signals with start */
 
 /* Sessions and connections */
 #define WORKER_TEXT_BYTES_MAX    (NAME_BYTES_MAX + 16) /* host:pid */

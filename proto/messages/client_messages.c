@@ -234,6 +234,10 @@ static const struct field target_fields[] = {
           .meaning = "result: also when it waits for a person"),
     FIELD(struct msg_target, after, 6, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "history: next of the page before"),
+    FIELD(struct msg_target, event_id, 7, FIELD_STRING, .max = PUBLISH_BYTES_MAX,
+          .meaning = "reply: of the signal"),
+    FIELD(struct msg_target, event_source, 8, FIELD_STRING, .max = PUBLISH_BYTES_MAX,
+          .meaning = "reply: of the signal"),
 };
 SCHEMA_LOOPS(target)
 const struct schema schema_target = SCHEMA_LOOPED("target", struct msg_target, target);
@@ -286,17 +290,22 @@ static const struct field publish_fields[] = {
           .meaning = "empty: default"),
     FIELD(struct msg_publish, event, 2, FIELD_VALUE, .is_required = true, .max = VALUE_BYTES_MAX,
           .meaning = "attributes and data as CloudEvents 1.0 has them; at least a type"),
-    FIELD(struct msg_publish, keep_ms, 3, FIELD_U64,
-          .meaning = "for whoever comes to listen later; 0: an hour"),
+    FIELD(struct msg_publish, keep_ms, 3, FIELD_U64, .meaning = "the time to live; 0: an hour"),
     FIELD(struct msg_publish, by, 4, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "who sends it, as the caller tells it"),
-    FIELD(struct msg_publish, is_for_run, 5, FIELD_BOOL,
-          .meaning = "for one run alone, which the next two name"),
+    FIELD(struct msg_publish, is_for_run, 5, FIELD_BOOL, .meaning = "for the run of the next two"),
     FIELD(struct msg_publish, workflow_id, 6, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "its newest run"),
     FIELD(struct msg_publish, run, 7, FIELD_ID, .meaning = "this one"),
     FIELD(struct msg_publish, visit, 8, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "only if the run is still at this task visit"),
+    FIELD(struct msg_publish, wants_reply, 9, FIELD_BOOL, .meaning = "for REPLY"),
+    FIELD(struct msg_publish, definition, 10, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "to start"),
+    FIELD(struct msg_publish, version, 11, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "to start"),
+    FIELD(struct msg_publish, input, 12, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "to start"),
 };
 const struct schema schema_publish = SCHEMA("publish", struct msg_publish, publish_fields);
 

@@ -215,6 +215,7 @@ struct msg_target {
     struct bytes before; /* history: what came before the page with this `previous` */
     bool is_told;        /* result: also when it waits for a person */
     struct bytes after;  /* history: what came after the page with this `next` */
+    struct bytes event_id, event_source; /* reply: of the signal */
 };
 
 /* What a person, or a program for one, asks of a run. */
@@ -269,6 +270,9 @@ struct msg_publish {
     struct bytes workflow_id;
     struct id128 run;
     struct bytes visit; /* as in struct msg_control */
+    bool wants_reply;   /* the run keeps what `pawl.reply` answers, for REPLY */
+    struct bytes definition, version,
+        input; /* to start if no run is open, as in struct msg_start */
 };
 
 /* How long runs are kept that have ended. */

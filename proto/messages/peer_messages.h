@@ -61,6 +61,7 @@ enum {
     LEVEL_BATCH_LOOPS = 10, /* concurrency, tolerate and collect on a `for` */
     LEVEL_LISTEN_SINCE = 10,
     LEVEL_QUEUED_STARTS = 10,
+    LEVEL_SIGNAL_OPTIONS = 10, /* a signal with start or with a reply, and pawl.reply */
     LEVEL_UNREAD_ITEMS = 10,
     LEVEL_DELETIONS = 10, /* of definition versions, and of a run with its children */
     LEVEL_RECEIPTS = 10,

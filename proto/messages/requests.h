@@ -26,6 +26,7 @@
     X(DECIDED, RETENTION_SET, 30, &schema_retention, TIMED,                                        \
       CONTROL)                                                 /* {namespace, rules[], ..} */      \
     X(DECIDED, PUBLISH, 52, &schema_publish, TIMED, SIGNAL)    /* {id, source, known, ..} */       \
+    X(DECIDED, SIGNAL, 140, &schema_publish, TIMED, SIGNAL)    /* PUBLISH with start or reply */   \
     X(DECIDED, SCHEDULE, 60, &schema_schedule, TIMED, CONTROL) /* the schedule */                  \
     X(DECIDED, LIMIT, 62, &schema_limit_act, TIMED, CONTROL)   /* what limits the type */          \
     X(DECIDED, BATCH, 70, &schema_batch, TIMED, CONTROL)       /* the batch */                     \
@@ -41,6 +42,7 @@
     X(READ, HISTORY, 6, &schema_target, NONE, READ)       /* {events[], previous}, newest first */ \
     X(READ, RESULT, 7, &schema_target, NONE, READ)        /* when the instance has ended */        \
     X(READ, AWAIT, 27, &schema_target, NONE, READ)        /* {run, status, output, ..} */          \
+    X(READ, REPLY, 141, &schema_target, NONE, SIGNAL)     /* {run, replied, reply} */              \
     X(READ, DEFINITION_LIST, 8, &schema_list, NONE, READ) /* {definitions[]} */                    \
     X(READ, DEFINITION_SHOW, 9, &schema_definition, NONE, READ) /* the definition */               \
     X(READ, BACKUP, 16, &schema_backup, NONE, ADMIN)            /* {data, place, isOver, index} */ \
@@ -107,11 +109,17 @@ struct request_rule {
     const struct schema *schema; /* NULL: it has no body */
 };
 
+/* Returns whether the request waits on a run for `wait_ms`, and without one answers immediately. */
+static inline bool request_awaits(enum request_kind kind)
+{
+    return kind == REQUEST_AWAIT || kind == REQUEST_REPLY;
+}
+
 /* Returns whether a node may keep such a request until something happens. These requests count
  * against CONNECTION_WAITS_MAX, and FRAME_CANCEL ends them. */
 static inline bool request_may_wait(enum request_kind kind)
 {
-    return kind == REQUEST_RESULT || kind == REQUEST_AWAIT || kind == REQUEST_EVENTS ||
+    return kind == REQUEST_RESULT || request_awaits(kind) || kind == REQUEST_EVENTS ||
            kind == REQUEST_POLL;
 }
 

@@ -42,9 +42,9 @@ enum row_table {
     TABLE_EVENT_ID = 24,   /* namespace NUL id, sum of source and id -> that the event has come */
     TABLE_QUESTION = 25,   /* namespace NUL type NUL sum -> what listeners ask of events */
     TABLE_TOPIC = 26,      /* namespace NUL question kind answer, event or listener */
-    TABLE_TAKEN = 27,      /* run, sum of source and id -> nothing: it has had that event */
-    TABLE_SCHEDULE = 28,   /* namespace NUL name -> when runs of that definition begin */
-    TABLE_LIMIT = 29,      /* namespace NUL type -> what limits its steps */
+    TABLE_TAKEN = 27,    /* run, sum of source and id -> it has had that event; enum reply_state */
+    TABLE_SCHEDULE = 28, /* namespace NUL name -> when runs of that definition begin */
+    TABLE_LIMIT = 29,    /* namespace NUL type -> what limits its steps */
     TABLE_LANE = 30,  /* namespace NUL type -> what is out of it; the same NUL key: of that key */
     TABLE_TURN = 31,  /* namespace NUL type NUL place, turn or time, key -> nothing: a queue that is
                         looked at there */

@@ -2,6 +2,7 @@ package pawl
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 
 	"pawl.example/pawl/api"
@@ -104,6 +105,49 @@ func (w *Workflow) Signal(
 	request := w.post("signals", &event)
 	request.operation, request.members = "signal", receiptMembers
 	return do[api.EventReceipt](ctx, w.client, request, opts...)
+}
+
+// SignalWithStart sends an event to the open run of this ID, or starts the definition with it. A run
+// that completes or fails before it consumes the event passes it to a new run.
+func (w *Workflow) SignalWithStart(
+	ctx context.Context, r api.SignalWithStartRequest, opts ...CallOption,
+) (*api.EventReceipt, error) {
+	request := (&Workflow{ID: w.ID}).post("signal-with-start", &r)
+	request.members = receiptMembers
+	return do[api.EventReceipt](ctx, w.client, request, opts...)
+}
+
+// SignalAndWait sends an event to the workflow, and waits for its pawl.reply or until ctx is done.
+// If the run finishes first, the [*Error] has the code "CONFLICT". A call with the same
+// [IdempotencyKey] reads the same reply.
+func SignalAndWait[Reply any](
+	ctx context.Context, w *Workflow, event api.CloudEvent, opts ...CallOption,
+) (reply Reply, err error) {
+	request := w.post("signals", &event)
+	request.operation, request.members = "signal-and-wait", receiptMembers
+	request.query, request.wait = queryOf("reply", "true"), longPoll
+	for _, option := range opts {
+		option(&request)
+	}
+	request.key = firstOf(request.key, newUUID())
+	var pace pacer
+	for {
+		receipt, err := do[api.EventReceipt](ctx, w.client, request)
+		if err != nil {
+			return reply, err
+		}
+		if !receipt.Replied {
+			pace.pause(ctx)
+			continue
+		}
+		if len(receipt.Reply) == 0 {
+			return reply, nil
+		}
+		if err := decodePayload(receipt.Reply, &reply); err != nil {
+			return reply, fmt.Errorf("pawl: the workflow sent an unexpected reply: %w", err)
+		}
+		return reply, nil
+	}
 }
 
 // Delete deletes a finished workflow and its history.

@@ -52,6 +52,8 @@ static const struct limit {
     {COUNT, LISTENERS_MAX, "Active filters of a run"},
     {COUNT, QUEUED_RUNS_MAX, "Queued runs of a workflow ID"},
     {COUNT, ARRIVALS_MAX, "Unconsumed signals of a run"},
+    {BYTES, STARTING_BYTES_MAX, "Unconsumed signals with start of a run, together"},
+    {BYTES, PUBLISH_BYTES_MAX, "A reply to a signal"},
     {HEADING, 0, "Clients and clusters"},
     {MILLISECONDS, REQUEST_HORIZON_MS, "Time for which a request ID is remembered"},
     {COUNT, SESSION_TYPES_MAX, "Step types of one worker"},

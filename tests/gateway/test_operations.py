@@ -252,6 +252,25 @@ def search_and_batch(api):
                                      status=400)['detail']
 
 
+def signal_with_start_and_reply(api):
+    api.deploy('''document: { dsl: '1.0.3', namespace: shop, name: desk, version: '1.0.0' }
+do:
+  - ask: { listen: { to: { one: { with: { type: asked } } } } }
+  - open: { listen: { to: { one: { with: { type: opened } } } } }
+  - answer: { call: pawl.reply }
+  - last: { listen: { to: { one: { with: { type: closed } } } } }
+''')
+    start = {'definition': 'desk', 'event': {'type': 'asked'}}
+    assert api.signalWithStart(start, workflowId='desk')['started'] is True
+    late = {'workflowId': 'desk', 'reply': 'true', 'headers': {'Idempotency-Key': 'late'}}
+    assert api.signalWorkflow({'type': 'other'}, status=202, **late)['replied'] is False
+    answered = api.signalWorkflow({'type': 'opened', 'data': PAYLOAD}, workflowId='desk',
+                                  reply='true', headers={'Prefer': 'wait=60'}, status=200)
+    assert answered['reply'] == [PAYLOAD]
+    api.terminateWorkflow({}, workflowId='desk')
+    assert api.signalWorkflow({'type': 'other'}, status=409, **late)['outcome'] == 'accepted'
+
+
 def read_the_feed(api):
     api.startWorkflow({'definition': 'hear', 'workflowId': 'traced', 'attributes': {'a': 1}},
                       headers={'traceparent': TRACEPARENT}, status=201)
@@ -407,6 +426,7 @@ def test_every_operation(test):
     api.getNamespaceStatistics()
     api.getDefinitionStatistics(name='trip', attribute='customer')
     explain_a_batch_loop(api)
+    signal_with_start_and_reply(api)
     change_schedules(api)
     limit_and_drain(api)
     set_quota_and_retention(api)

@@ -69,7 +69,7 @@ def test_the_stated_permission_is_enough(test):
     api = Api(Gateway(test).start())
     tokens = {permissions: api.createCredential({'namespace': 'shop',
                                                  'permissions': permissions.split(',')})['token']
-              for permissions in (*VERBS, '*/read', 'control,read')}
+              for permissions in (*VERBS, '*/read', 'control,read', 'signal,start')}
     wrong = []
     for operation in api.document.operations.values():
         permission = operation.spec.get('x-permission', 'signal').replace('serve', 'serve:*')
@@ -80,6 +80,9 @@ def test_the_stated_permission_is_enough(test):
         cases = [(permission, options, False)]
         if operation.id == 'resolveIncidents':
             cases = [('control', options, True), ('control,read', options, False)]
+        if operation.id == 'signalWithStart':
+            cases = [('signal', options, True), ('start', options, True),
+                     ('signal,start', options, False)]
         if any('*/read' in parameter.get('description', '') and parameter['name'] == 'namespace'
                for parameter in operation.parameters):
             everywhere = {**options, 'namespace': '-'}

@@ -8,6 +8,16 @@ from proxy import Proxy, script
 LARGE = 2**63 - 1
 
 
+def test_signal_with_start_and_reply(sdk):
+    client = sdk.client()
+    client.deploy('reply')
+    opening = {'workflowId': 'a/b', 'definition': 'reply', 'type': 'opened', 'dataJson': '1'}
+    assert client.call('signal-with-start', **opening)['started']
+    asking = {'workflowId': 'a/b', 'type': 'asked', 'dataJson': '"two"'}
+    assert client.call('signal-and-wait', **asking) == {'reply': {'both': [1, 'two']}}
+    assert client.error('signal-and-wait', **asking).code == 'CONFLICT'
+
+
 def test_calls(sdk):
     client = sdk.client()
     client.deploy('listen')

@@ -12,6 +12,7 @@ add_executable(sim
   actors/queued_starts.c check/engine/id_queues.c
   actors/workload.c actors/handlers.c actors/repairs.c actors/gateway.c actors/remote_worker.c
   actors/batch_loops.c
+  actors/signals.c check/engine/signals.c
   actors/captures.c formation/check.c formation/growth.c formation/member.c formation/run.c
   ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client)
@@ -31,6 +32,9 @@ set_tests_properties(sim_seeds_queued_starts PROPERTIES LABELS search TIMEOUT 36
 # Seeds from BATCH_LOOP_SEED_FIRST (plan.h) on have concurrent loops.
 add_test(NAME sim_seeds_batch_loops COMMAND sim --seeds 20 --from 350000000000)
 set_tests_properties(sim_seeds_batch_loops PROPERTIES LABELS search TIMEOUT 3600 COST 100)
+# Seeds from SIGNAL_SEED_FIRST (plan.h) on have signals with start and with replies.
+add_test(NAME sim_seeds_signals COMMAND sim --seeds 20 --from 314000000000)
+set_tests_properties(sim_seeds_signals PROPERTIES LABELS search TIMEOUT 3600 COST 100)
 # Seeds from CAPTURE_SEED_FIRST (plan.h) on have late failures of steps, and respelled retries.
 add_test(NAME sim_seeds_captures COMMAND sim --seeds 20 --from 400000000000)
 set_tests_properties(sim_seeds_captures PROPERTIES LABELS search TIMEOUT 3600 COST 100)

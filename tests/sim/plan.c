@@ -86,6 +86,7 @@ static void draw_mender(const struct random *root, struct plan *plan)
     plan->has_mender = random_chance(&random, 400000) || plan->has_event_budgets ||
                        plan->has_captures || plan->has_batch_loops;
     plan->has_mender |= plan->has_queued_starts;
+    plan->has_mender |= plan->has_signals;
 }
 
 /* Which of the first three it is, a stream of its own says: so the seeds that failed once keep
@@ -123,7 +124,8 @@ static void draw_members(const struct random *root, struct plan *plan)
 {
     enum { USUAL = 3 };
     plan->change = plan->is_calm ? CHANGE_NONE : draw_change(root, plan->node_count == USUAL);
-    draw_restoration(root, plan);
+    if (!plan->has_signals) /* their checker counts over one log */
+        draw_restoration(root, plan);
     if (plan->change == CHANGE_BEGIN)
         plan->node_count = 1;
     plan->founder_count = plan->voter_count = plan->node_count;
@@ -199,6 +201,7 @@ struct plan plan_draw(const struct random *root, uint64_t seed)
     plan.backup_bytes = (size_t)pick(&random, backups, 3);
     plan.lag_bytes_max = pick(&random, lags, 3);
     plan.has_queued_starts = seed >= QUEUE_SEED_FIRST && seed < QUEUE_SEED_END;
+    plan.has_signals = seed / 1000000000u == SIGNAL_SEED_FIRST / 1000000000u;
     plan.has_event_budgets = seed >= BUDGET_SEED_FIRST && seed < REMOTE_SEED_FIRST;
     plan.has_batch_loops = seed >= BATCH_LOOP_SEED_FIRST && seed < CAPTURE_SEED_FIRST;
     plan.has_captures = seed >= CAPTURE_SEED_FIRST && seed < BUDGET_SEED_FIRST;

@@ -18,6 +18,8 @@ enum {
 /* Seeds from this one up to QUEUE_SEED_END also have the workload of actors/queued_starts.c. */
 #define QUEUE_SEED_FIRST 270000000000u
 #define QUEUE_SEED_END   280000000000u
+/* This seed and the 999,999,999 after it also have the workload of actors/signals.c. */
+#define SIGNAL_SEED_FIRST 314000000000u
 /* Seeds from this one up to CAPTURE_SEED_FIRST also have the workload of actors/batch_loops.c. */
 #define BATCH_LOOP_SEED_FIRST 350000000000u
 /* Seeds from this one up to BUDGET_SEED_FIRST also have the workload of actors/captures.c. */
@@ -107,6 +109,7 @@ struct plan {
     bool has_keeper;
     bool has_queued_starts;
     bool has_event_budgets, has_captures, has_batch_loops;
+    bool has_signals;
     bool has_gateways; /* and most workers are remote */
     bool recycles;     /* logs reuse segments without zeroing them */
     bool has_mover;    /* leadership moves on purpose */

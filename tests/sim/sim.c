@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "tests/sim/check/engine/id_queues.h"
+#include "tests/sim/check/engine/signals.h"
 #include "tests/sim/actors/actors.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/world/rot.h"
@@ -154,11 +155,13 @@ static void check_end(struct sim *sim)
     if (!sim->is_healing)
         return;
     if (workload_is_done(&sim->workload) && ledger_all_ended(sim) && are_nodes_even(sim) &&
-        membership_is_settled(sim) && batching_is_over(sim) && quotas_are_counted(sim)) {
+        membership_is_settled(sim) && batching_is_over(sim) && quotas_are_counted(sim) &&
+        signals_are_over(sim)) {
         ledger_check(sim);
         trail_check(sim);
         incidents_check(sim);
         id_queues_check(sim);
+        signals_end(sim);
         sim->is_finished = true;
     } else if (is_late && !workload_is_done(&sim->workload)) {
         sim_fail(sim, "liveness", "requests are still without an answer long after the healing");

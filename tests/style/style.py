@@ -31,6 +31,8 @@ FILE_LINES = 600
 # Sources that may be longer, and why. One that has become short leaves the list.
 SUITE = "small tests over one fixture"
 LONG_FILES = {
+    "sdk/python/src/pawl/_async_client.py": "the one source of the synchronous client",
+    "sdk/python/src/pawl/_client.py": "generated from _async_client.py",
     "client/pawl.h": "all that a program can do, in the one header that it includes",
     "programs/common/vocabulary/names.def": "generated: a line for each field of the API",
     "tests/programs/cli_test.c": SUITE,

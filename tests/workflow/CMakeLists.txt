@@ -43,6 +43,8 @@ pawl_test(workflow_gather_test SOURCES tasks/gather_test.c support/driver.c ROOM
   LIBRARIES support_workflow)
 pawl_test(workflow_search_test SOURCES query/search_test.c support/driver.c ROOMS workflow
   LIBRARIES support_workflow)
+pawl_test(workflow_signal_options_test SOURCES run/signal_options_test.c ROOMS workflow
+  LIBRARIES support_workflow)
 pawl_test(workflow_forget_test SOURCES run/forget_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_quota_test SOURCES run/quota_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_tokens_test SOURCES run/tokens_test.c ROOMS workflow LIBRARIES support_workflow)

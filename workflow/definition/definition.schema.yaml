@@ -324,8 +324,8 @@ $defs:
       call:
         description: >-
           A type of steps that workers serve, one of use.functions, a connector, or the built-in
-          pawl.attributes, pawl.compensate or pawl.commit.
-        examples: [pawl.attributes, pawl.compensate, pawl.commit]
+          pawl.attributes, pawl.compensate, pawl.commit or pawl.reply.
+        examples: [pawl.attributes, pawl.compensate, pawl.commit, pawl.reply]
         type: string
         minLength: 1
       with: { description: What it is called with., type: object }

@@ -185,6 +185,8 @@ static enum pawl_error target_query(struct query *query, enum request_kind kind,
         return query_result(query, run.id, &ending, target.is_told, answer_out);
     if (kind == REQUEST_AWAIT)
         return query_await(query, &run, target.is_told, answer_out);
+    if (kind == REQUEST_REPLY)
+        return query_reply(query, &run, &target, answer_out);
     if (kind == REQUEST_SHOW)
         return query_show(query, &run, answer_out);
     if (kind == REQUEST_WHY)
@@ -325,6 +327,7 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
     case REQUEST_HISTORY:
     case REQUEST_RESULT:
     case REQUEST_AWAIT:
+    case REQUEST_REPLY:
     case REQUEST_WHY:
         return target_query(&query, kind, body, answer_out, run_out);
     case REQUEST_LIST:

@@ -40,6 +40,7 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, visit, 17, FIELD_STRING),
     FIELD(struct wait, gathered, 24, FIELD_U32),
     FIELD(struct wait, gather_due_us, 25, FIELD_U64),
+    FIELD(struct wait, signals, 28, FIELD_STRING),
     FIELD(struct wait, items, 30, FIELD_U32, .is_list = true),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
@@ -291,12 +292,28 @@ static enum pawl_error state_tell(struct search *search, const struct token_row 
     return PAWL_E_CORRUPT;
 }
 
+static struct bytes signals_tell(const struct run_row *row, const struct token_row *token)
+{
+    const struct pending_event *arrivals = row->arrivals.elements;
+    if (token->request.size > 0)
+        return BYTES_LITERAL("; the signal that it consumed last still waits for pawl.reply");
+    for (size_t i = 0; token == row->tokens.elements && i < row->arrivals.count; i++) {
+        if (arrivals[i].mode == SIGNAL_REQUEST)
+            return BYTES_LITERAL("; a signal that waits for a reply has not been consumed yet");
+        if (arrivals[i].mode != SIGNAL_PLAIN)
+            return BYTES_LITERAL("; a signal with start has not been consumed yet");
+    }
+    return bytes_of(NULL, 0);
+}
+
 static enum pawl_error token_tell(struct search *search, const struct token_row *token)
 {
     const size_t first = search->count;
     if (token->undoing.is_on)
         wait_add(search, WAIT_FOR_UNDO)->count = advice_undo_count(&search->adviser, token);
     TRY(state_tell(search, token));
+    if (search->count > first)
+        search->waits[search->count - 1].signals = signals_tell(&search->run->row, token);
     for (size_t i = first; i < search->count; i++)
         TRY(advice_items_find(&search->adviser, token, &search->waits[i]));
     return PAWL_OK;

@@ -63,6 +63,7 @@ struct wait {
     uint32_t gathered;      /* WAIT_FOR_EVENT: the events that a task with `gather` has */
     uint64_t gather_due_us; /* when it completes without another one; 0: never */
     struct bytes visit;     /* of its token (run/control/precondition.h); empty: it has none */
+    struct bytes signals;   /* a clause about the signals that depend on it; may be empty */
 };
 
 struct why {

@@ -398,6 +398,7 @@ static void wait_tell(struct teller *teller, const struct wait *wait)
         say(teller, "%s%u%s", i == 0 ? "item " : ",", items[i],
             i + 1 < wait->items.count ? "" : ": ");
     tell[wait->cause](teller, wait);
+    say_bytes(teller, wait->signals);
 }
 
 /* ---- as a value ---- */

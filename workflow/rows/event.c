@@ -44,6 +44,8 @@ static const char *const event_names[EV_COUNT] = {
     [EV_EVENT_DROPPED] = "event-dropped",
     [EV_EVENT_EMITTED] = "event-emitted",
     [EV_START_REFUSED] = "start-refused",
+    [EV_REPLY_SENT] = "reply-sent",
+    [EV_EVENT_FORWARDED] = "event-forwarded",
 };
 
 const char *event_name(uint8_t kind)

@@ -48,6 +48,8 @@ enum event_kind {
     EV_START_REFUSED, /* a workflow for which the run does not wait could not begin */
     EV_WORKFLOW_QUEUED,
     EV_WORKFLOW_DEQUEUED,
+    EV_REPLY_SENT,
+    EV_EVENT_FORWARDED, /* the run has finished first, and the next one has the signal */
     EV_COUNT,
 };
 /* "workflow-started" and so on. */

@@ -54,6 +54,7 @@ enum wf_mutant {
     WF_MUTANT_SPELLING_COMPARED,       /* a retry must have the same bytes as the first request */
     WF_MUTANT_SPELLING_ALIAS_LOST,     /* a request is not recognised by its alias */
     WF_MUTANT_QUEUE_OVERTAKEN,         /* a queued run does not wait for its turn */
+    WF_MUTANT_SIGNAL_NOT_FORWARDED,    /* a finishing run drops a signal with start */
 };
 
 #ifdef PAWL_MUTANTS

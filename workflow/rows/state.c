@@ -101,6 +101,7 @@ static const struct field token_fields[] = {
     FIELD(struct token_row, is_settled, 12, FIELD_BOOL),
     FIELD(struct token_row, flow_task, 13, FIELD_U32),
     FIELD(struct token_row, has_failed_item, 20, FIELD_BOOL),
+    FIELD(struct token_row, request, 24, FIELD_BINARY),
 };
 SCHEMA_LOOPS(token)
 static const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);

@@ -170,6 +170,7 @@ struct token_row {
     uint32_t incident; /* that stops it; 0: none */
     struct undoing undoing;
     struct step_row awaited; /* `step` while it is ready or out; state 0: none is */
+    struct bytes request;    /* that `pawl.reply` answers here (run/state/reply.h); empty: none */
 };
 
 /* Only a moment in time moves it on. */

@@ -78,6 +78,7 @@ static const struct field pending_event_fields[] = {
     FIELD(struct pending_event, value, 1, FIELD_U32),
     FIELD(struct pending_event, number.index, 2, FIELD_U64),
     FIELD(struct pending_event, number.ordinal, 3, FIELD_U32),
+    FIELD(struct pending_event, mode, 4, FIELD_U8),
 };
 const struct schema schema_pending_event =
     SCHEMA("pending-event", struct pending_event, pending_event_fields);

@@ -95,10 +95,24 @@ struct event_link {
     struct bytes name, value;
 };
 
+enum signal_mode {
+    SIGNAL_PLAIN = 0,
+    SIGNAL_REQUEST = 1,  /* its sender waits for a reply */
+    SIGNAL_STARTING = 2, /* a signal with start: the next run gets it if this one does not */
+    SIGNAL_INITIAL = 3,  /* likewise, but the run started with it and has consumed none so far */
+};
+
 /* An event that the run has, and that no task of it has taken. */
 struct pending_event {
     uint32_t value;
     struct event_number number;
+    uint8_t mode; /* enum signal_mode */
+};
+
+/* The first byte of a SIGNAL_REQUEST's row in TABLE_TAKEN. The row of another event is empty. */
+enum reply_state {
+    REPLY_AWAITED = 1, /* the event's ID follows */
+    REPLY_SENT = 2,    /* the reply follows */
 };
 
 extern const struct schema schema_event_row, schema_events_row, schema_pending_event,

@@ -19,6 +19,10 @@ static enum pawl_error call_read(struct compile *compile, struct bytes node, str
 {
     struct bytes name;
     TRY(node_want_string(compile, node, "'call'", &name));
+    if (bytes_equal(name, BYTES_LITERAL("pawl.reply"))) {
+        task->kind = &task_reply;
+        return task->kind->read(compile, node, task);
+    }
     if (bytes_equal(name, BYTES_LITERAL("pawl.compensate"))) {
         task->kind = &task_compensate;
         return task->kind->read(compile, node, task);

@@ -13,6 +13,7 @@
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/state/reply.h"
 #include "workflow/run/state/value.h"
 
 /* Of [what it was, [what each branch has made of it]]. What a branch left out of an object stays:
@@ -180,6 +181,8 @@ static enum pawl_error fork_resume(struct decide *decide, struct run *run, struc
         return PAWL_OK;
     }
     TRY(context_merge(decide, run, token, &ends));
+    for (uint32_t i = 0; i < ends.count; i++)
+        wf_reply_join(token, ends.branch[i]);
     if (!spec->is_competing) {
         struct bytes outputs;
         TRY(array_make(decide, run, &place, &ends, output_of, &outputs));

@@ -24,6 +24,8 @@ MUST_USE enum pawl_error batch_read(struct compile *compile, struct task *task,
 /* Checks a loop whose body has been read. It is the `read_metadata` of both kinds. */
 MUST_USE enum pawl_error batch_body_check(struct compile *compile, struct bytes options,
                                           struct task *task);
+/* What a call of pawl.reply is. */
+extern const struct task_kind task_reply;
 /* What `run: workflow` is. */
 extern const struct task_kind task_subflow;
 /* What `call: asyncapi` is that waits for messages. */

@@ -237,6 +237,22 @@ static enum pawl_error names_judge(const struct compile *compile, struct bytes n
     return fail(compile, node, what, came, shown(node).text);
 }
 
+static enum pawl_error replies_judge(const struct compile *compile, struct bytes node,
+                                     const struct names *replies)
+{
+    struct buffer all = {.limit = 0};
+    if (node.size == 0)
+        return PAWL_OK;
+    pack_array(&all, (uint32_t)replies->count);
+    for (size_t i = 0; i < replies->count; i++)
+        pack_value(&all, replies->name[i]);
+    const enum pawl_error error = all.is_failed
+                                      ? PAWL_E_NO_MEMORY
+                                      : value_judge(compile, node, buffer_bytes(&all), "replies");
+    buffer_done(&all);
+    return error;
+}
+
 static enum pawl_error took_judge(const struct compile *compile, struct bytes node,
                                   const struct played *played)
 {
@@ -269,5 +285,6 @@ enum pawl_error scenario_judge(const struct scenarios *scenarios, size_t number,
         TRY(value_judge(compile, scenario->expected.attributes,
                         found.size > 0 ? found : value_empty_map, "attributes"));
     }
+    TRY(replies_judge(compile, scenario->expected.replies, &played->replies));
     return took_judge(compile, scenario->expected.took, played);
 }

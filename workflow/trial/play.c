@@ -6,8 +6,6 @@
  */
 #include "workflow/trial/play.h"
 
-#include <stdio.h>
-
 #include "proto/base/array.h"
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/clauses/task.h"
@@ -16,8 +14,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/rows/shelf.h"
 #include "workflow/trial/answer.h"
-
-#define STAND_IN "workflow/" /* before the name of one, in the type of its step */
+#include "workflow/trial/outside.h"
 
 /* A call that a worker has. */
 struct call {
@@ -145,6 +142,8 @@ static enum pawl_error event_note(struct play *play, const struct journal_event 
                                                                  : path_add(play, event->task);
     case EV_UNDO_COMPLETED:
         return name_add(play, event->type, &play->played->undone);
+    case EV_REPLY_SENT:
+        return name_add(play, event->value, &play->played->replies);
     case EV_INCIDENT_RAISED:
         incident_note(play, event);
         return PAWL_OK;
@@ -158,8 +157,12 @@ static enum pawl_error journal_note(struct play *play, struct bytes value)
     struct journal_record record;
     TRY(journal_record_read(value, &play->work, &record));
     const struct journal_event *events = record.events.elements;
-    if (id128_is_none(play->run))
-        play->run = record.run;
+    const struct view view = shelf_view(&play->rows);
+    const struct changes rows = {.view = &view, .arena = &play->work};
+    if (record.events.count > 0 &&
+        events[0].kind == EV_WORKFLOW_STARTED) /* it may be a successor */
+        (void)!find_named(&rows, definition_namespace(play->definition), BYTES_LITERAL("scenario"),
+                          &play->run);
     for (size_t i = 0; i < record.events.count; i++) {
         if (events[i].kind == EV_STEP_SCHEDULED)
             TRY(step_note(play, record.run, &events[i]));
@@ -335,55 +338,20 @@ static enum pawl_error definition_deploy(struct play *play, struct bytes source)
     return decide(play, &deploy);
 }
 
-static bool is_staged(const struct play *play, struct bytes space, struct bytes name)
-{
-    for (size_t i = 0; i < play->scenarios->staged_count; i++)
-        if (bytes_equal(definition_name(play->scenarios->staged[i].definition), name) &&
-            bytes_equal(definition_namespace(play->scenarios->staged[i].definition), space))
-            return true;
-    return false;
-}
-
-/* A workflow that only calls a step, which the scenario answers. All that are played may run it. */
 static enum pawl_error stand_in_begin(struct play *play, const struct task *task)
 {
-    const struct bytes name = workflow_run_by(task),
-                       run = value_map_part(task->source, BYTES_LITERAL("run")),
-                       wanted = value_map_part(run, BYTES_LITERAL("workflow"));
-    const struct bytes space = value_map_string(wanted, BYTES_LITERAL("namespace"));
-    struct bytes version = value_map_string(wanted, BYTES_LITERAL("version"));
-    struct buffer source = {.limit = 0};
-    char text[600], type[NAME_BYTES_MAX + sizeof STAND_IN];
-    if (name.size == 0 || is_staged(play, space, name))
+    struct stand_in stand_in;
+    TRY(stand_in_write(play->scenarios, task, play->arena, &stand_in));
+    if (stand_in.source.size == 0)
         return PAWL_OK;
-    if (bytes_equal(version, BYTES_LITERAL("latest")))
-        version = BYTES_LITERAL("1.0.0");
-    snprintf(type, sizeof type, STAND_IN "%.*s", (int)name.size, (const char *)name.data);
-    TRY(worker_begin(play, space, bytes_string(type)));
-    snprintf(text, sizeof text,
-             "do: [ { it: { call: '%s' } } ]\n"
-             "document: { dsl: '1.0.3', namespace: '%.*s', name: '%.*s', version: '%.*s', "
-             "metadata: { pawl: { runBy: [ '",
-             type, (int)space.size, (const char *)space.data, (int)name.size,
-             (const char *)name.data, (int)version.size, (const char *)version.data);
-    buffer_append(&source, text, strlen(text));
-    for (size_t i = 0; i < play->scenarios->staged_count; i++) {
-        const struct bytes runner = definition_namespace(play->scenarios->staged[i].definition);
-        const char *behind = i + 1 < play->scenarios->staged_count ? "', '" : "' ] } } }";
-        buffer_append(&source, runner.data, runner.size);
-        buffer_append(&source, behind, strlen(behind));
-    }
-    const enum pawl_error error =
-        source.is_failed ? PAWL_E_NO_MEMORY : definition_deploy(play, buffer_bytes(&source));
-    buffer_done(&source);
-    return error;
+    TRY(worker_begin(play, stand_in.namespace_name, stand_in.type));
+    return definition_deploy(play, stand_in.source);
 }
 
 static enum pawl_error event_publish(struct play *play, const struct timed_event *event)
 {
     struct command publish = {.kind = CMD_PUBLISH,
-                              .publish = {.namespace_name = definition_namespace(play->definition),
-                                          .event = event->event}};
+                              .publish = event_request(play->definition, play->scenario, event)};
     play->is_published[event - play->scenario->events] = true;
     return decide(play, &publish);
 }
@@ -495,6 +463,9 @@ static enum pawl_error end_find(struct play *play)
         return PAWL_OK;
     if (error != PAWL_OK && error != PAWL_E_WORKFLOW_FAILED)
         return error;
+    for (size_t i = 0; i < play->scenario->event_count; i++)
+        if (play->scenario->events[i].starts && !play->is_published[i])
+            return PAWL_OK; /* another run follows */
     play->has_ended = true;
     play->played->end = error == PAWL_OK ? PLAYED_COMPLETED : PLAYED_FAILED;
     play->played->result = answer;

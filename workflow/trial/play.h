@@ -38,6 +38,7 @@ struct played {
     struct names undone;     /* types of the steps that undid something */
     struct names emitted;    /* types of events */
     struct bytes shown;      /* the answer to REQUEST_SHOW, if the scenario expects attributes */
+    struct names replies;    /* values */
     uint64_t took_us;
     struct played_step *steps;
     size_t step_count, step_capacity;

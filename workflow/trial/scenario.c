@@ -146,8 +146,8 @@ static enum pawl_error names_check(const struct compile *compile, struct bytes n
 static enum pawl_error event_read(struct compile *compile, struct bytes node,
                                   struct timed_event *event)
 {
-    static const struct key_rule rules[] = {
-        {"after", NULL}, {"beforeStart", NULL}, {"with", NULL}, {NULL, NULL}};
+    static const struct key_rule rules[] = {{"after", NULL}, {"beforeStart", NULL}, {"with", NULL},
+                                            {"reply", NULL}, {"start", NULL},       {NULL, NULL}};
     struct duration after = {.us = 0};
     struct bytes part;
     CHECK(compile, node_want_keys(compile, node, "an event", rules));
@@ -159,6 +159,13 @@ static enum pawl_error event_read(struct compile *compile, struct bytes node,
     if (event->is_before_start && after.is_given)
         return compile_fail(compile, part, PAWL_E_INVALID,
                             "an event cannot have both 'beforeStart' and 'after'");
+    if (node_get(node, "reply", &part))
+        CHECK(compile, node_want_bool(compile, part, "'reply'", &event->wants_reply));
+    if (node_get(node, "start", &part))
+        CHECK(compile, node_want_bool(compile, part, "'start'", &event->starts));
+    if (event->is_before_start + event->wants_reply + event->starts > 1)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "an event can have only one of 'beforeStart', 'reply' and 'start'");
     TRY(node_want(compile, node, "an event", "with", &event->event));
     return node_want_map(compile, event->event, "the 'with' of an event");
 }
@@ -183,9 +190,9 @@ static enum pawl_error expected_read(struct compile *compile, struct bytes map,
                                      struct expected *expected)
 {
     static const struct key_rule rules[] = {
-        {"path", NULL},    {"undone", NULL},     {"output", NULL},
-        {"error", NULL},   {"took", NULL},       {"incident", NULL},
-        {"emitted", NULL}, {"attributes", NULL}, {NULL, NULL}};
+        {"path", NULL},    {"undone", NULL},   {"output", NULL},  {"error", NULL},
+        {"took", NULL},    {"incident", NULL}, {"emitted", NULL}, {"attributes", NULL},
+        {"replies", NULL}, {NULL, NULL}};
     struct bytes node, text;
     struct duration took;
     if (!node_get(map, "expect", &node))
@@ -201,6 +208,8 @@ static enum pawl_error expected_read(struct compile *compile, struct bytes map,
     CHECK(compile, names_check(compile, expected->emitted, "'emitted'"));
     if (node_get(node, "attributes", &expected->attributes))
         CHECK(compile, node_want_map(compile, expected->attributes, "'attributes'"));
+    if (node_get(node, "replies", &expected->replies))
+        CHECK(compile, node_want_array(compile, expected->replies, "'replies'"));
     if (node_get(node, "took", &expected->took))
         CHECK(compile, compile_duration(compile, expected->took, "'took'", &took));
     if (node_get(node, "incident", &expected->incident))

@@ -44,6 +44,7 @@ struct answers_list {
 struct expected {
     struct bytes path, undone; /* tasks that ran; what was called to undo them */
     struct bytes emitted;      /* types of events */
+    struct bytes replies;      /* values of pawl.reply, as they were sent */
     struct bytes output, error;
     struct bytes attributes; /* at the end */
     struct bytes incident;   /* the task at which a person is asked */
@@ -55,6 +56,7 @@ struct timed_event {
     struct bytes event;
     uint64_t after_us; /* the beginning */
     bool is_before_start;
+    bool wants_reply, starts; /* either makes it a signal */
 };
 
 struct scenario {

@@ -70,6 +70,7 @@ const builtIn = (namespace: string): TemplateGroups => ({
       listen: { to: { one: { with: { type: 'event.type' } } } },
       timeout: { after: 'P1D' },
     }),
+    template('Reply', 'call', 'reply', 'Answer the last signal', { call: 'pawl.reply' }),
     template('Emit', 'emit', 'publish', 'Publish an event', {
       emit: { event: { with: { type: 'event.type' } } },
     }),

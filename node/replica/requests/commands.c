@@ -164,7 +164,8 @@ void commands_answer(struct partition *partition, struct origin origin, enum paw
 static bool is_new_work(const struct command *command)
 {
     return command->kind == CMD_START || command->kind == CMD_DEPLOY ||
-           (command->kind == CMD_PUBLISH && !command->publish.is_for_run);
+           (command->kind == CMD_PUBLISH &&
+            (!command->publish.is_for_run || command->publish.definition.size > 0));
 }
 
 /* What makes the cluster hold more is refused before what lets it hold less. Only when it is

@@ -358,13 +358,13 @@ static bool wants_snapshot(enum request_kind kind)
 static bool waits_for_end(const struct reading *reading)
 {
     return reading->kind == REQUEST_RESULT ||
-           (reading->kind == REQUEST_AWAIT && reading->expires_us != UINT64_MAX);
+           (request_awaits(reading->kind) && reading->expires_us != UINT64_MAX);
 }
 
 /* An AWAIT that does not wait succeeds with the status of the open run. */
 static enum pawl_error error_of_query(const struct reading *reading, enum pawl_error error)
 {
-    return error == PAWL_E_NOT_READY && reading->kind == REQUEST_AWAIT ? PAWL_OK : error;
+    return error == PAWL_E_NOT_READY && request_awaits(reading->kind) ? PAWL_OK : error;
 }
 
 /* The bytes of the answer, as far as there was one at once. */

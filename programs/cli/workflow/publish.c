@@ -8,6 +8,7 @@
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/target.h"
+#include "proto/text/json.h"
 #include "proto/value/value.h"
 
 static void told(struct bytes answer)
@@ -17,12 +18,54 @@ static void told(struct bytes answer)
     if (value_map_is_true(answer, BYTES_LITERAL("known"))) {
         fputs("the event is a duplicate and was ignored", stdout);
     } else {
+        if (value_map_is_true(answer, BYTES_LITERAL("started")))
+            fputs("started the workflow and ", stdout);
         fputs(workflow.size > 0 ? "delivered the event to " : "published the event", stdout);
         text_print(stdout, workflow);
     }
     fputs(" (event ID ", stdout);
     text_print(stdout, id);
     puts(")");
+}
+
+/* The signal has been delivered, so no error may report that nothing changed. */
+static enum exit_code reply_await(struct session *session, const char *request_id)
+{
+    enum { WAIT_MS_MAX = 7 * 24 * 3600 * 1000 };
+    const struct pawl_reply signal = {.size = sizeof signal,
+                                      .run = pawl_answer_text(session->answer, "run"),
+                                      .id = pawl_answer_text(session->answer, "id"),
+                                      .source = pawl_answer_text(session->answer, "source"),
+                                      .wait_ms = session->timeout_ms > 0 &&
+                                                         session->timeout_ms < WAIT_MS_MAX
+                                                     ? session->timeout_ms
+                                                     : WAIT_MS_MAX};
+    struct pawl_answer *answer;
+    struct buffer text = {0};
+    struct bytes reply = {0};
+    char hint[128];
+    size_t size;
+    enum pawl_error error = pawl_reply(session->pawl, &signal, &answer, &session->diag);
+    if (error == PAWL_OK) {
+        const void *data = pawl_answer_msgpack(answer, &size);
+        if (value_map_get(bytes_of(data, size), BYTES_LITERAL("reply"), &reply))
+            json_write(reply, JSON_COMPACT, &text);
+        else
+            error = diag_fail(&session->diag, PAWL_E_TIMEOUT,
+                              "the signal was delivered, but the workflow has not replied in time");
+    }
+    if (error == PAWL_OK) {
+        json_text_print(stdout, buffer_bytes(&text));
+        putchar('\n');
+    }
+    buffer_done(&text);
+    pawl_answer_free(answer);
+    snprintf(hint, sizeof hint, "to keep waiting, repeat the command with --request %s",
+             request_id != NULL ? request_id : "UUID");
+    return error == PAWL_OK
+               ? EXIT_OK
+               : error_print_outcome(session->arguments, error, session->diag.text,
+                                     pawl_error_is_retryable(error) ? hint : NULL, "accepted");
 }
 
 static enum exit_code publish(struct session *session, struct pawl_publish *event)
@@ -41,7 +84,9 @@ static enum exit_code publish(struct session *session, struct pawl_publish *even
     }
     const enum pawl_error error =
         pawl_publish(session->pawl, event, &session->answer, &session->diag);
-    if (error == PAWL_E_NOT_FOUND)
+    if (error == PAWL_OK && event->reply)
+        return reply_await(session, event->request_id);
+    if (error == PAWL_E_NOT_FOUND && event->definition == NULL)
         return session_missed_or(session, "the workflow ID comes first: pawl wf signal ID TYPE");
     if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN)
         return session_answered(session, error, told);
@@ -86,15 +131,49 @@ enum exit_code event_publish(const struct arguments *arguments)
 
 static enum exit_code signal_send(struct session *session, const struct pawl_target *target)
 {
-    struct pawl_publish event = {
-        .size = sizeof event, .workflow_id = target->workflow_id, .run = target->run};
+    struct pawl_publish event = {.size = sizeof event,
+                                 .workflow_id = target->workflow_id,
+                                 .run = target->run,
+                                 .reply = session->arguments->values[OPTION_REPLY] != NULL};
     const enum exit_code code = event_send(session, session->arguments->words[1], &event);
-    if (code == EXIT_OK && !wants_json(session->arguments))
+    if (code == EXIT_OK && !event.reply && !wants_json(session->arguments))
         pending_events_print(session, target, stderr);
+    return code;
+}
+
+/* The ID is a workflow ID, which need not exist yet. */
+static enum exit_code signal_with_start(const struct arguments *arguments)
+{
+    const char *given = arguments->values[OPTION_INPUT];
+    struct session session;
+    struct buffer input = {0};
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+    const enum pawl_error error =
+        arguments->values[OPTION_BY] != NULL
+            ? diag_fail(&session.diag, PAWL_E_INVALID,
+                        "--by cannot be used with --start, which takes a workflow ID")
+            : json_given_text("--input", given, &input, &session.diag);
+    struct pawl_publish event = {.size = sizeof event,
+                                 .workflow_id = arguments->words[0],
+                                 .definition = arguments->values[OPTION_START],
+                                 .version = arguments->values[OPTION_VERSION],
+                                 .input_json = (const char *)input.data,
+                                 .reply = arguments->values[OPTION_REPLY] != NULL};
+    code = error == PAWL_OK ? event_send(&session, arguments->words[1], &event)
+                            : session_fail(&session, error, NULL);
+    buffer_done(&input);
+    session_close(&session);
     return code;
 }
 
 enum exit_code workflow_signal(const struct arguments *arguments)
 {
+    if (arguments->values[OPTION_START] != NULL)
+        return signal_with_start(arguments);
+    if (arguments->values[OPTION_INPUT] != NULL || arguments->values[OPTION_VERSION] != NULL)
+        return error_print_outcome(arguments, PAWL_E_INVALID, "--input and --version need --start",
+                                   "pass the event's data with --data", "none");
     return with_target(arguments, signal_send);
 }

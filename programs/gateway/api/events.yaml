@@ -20,6 +20,13 @@ paths:
             A `visit` from `why`. The signal is rejected with 409 if the run has moved on since, or
             if the task of that visit does not accept it.
           schema: {type: string, minLength: 1, maxLength: 64}
+        - name: reply
+          in: query
+          description: >-
+            Ask for the workflow's `pawl.reply`, and wait for it with `Prefer`. After a 202, repeat
+            the request with the same `Idempotency-Key`. A run that finishes first gives 409.
+          schema: {type: boolean}
+        - $ref: '#/components/parameters/Prefer'
       requestBody: &event
         content:
           application/json: &structured
@@ -28,11 +35,34 @@ paths:
           application/cloudevents+json: *structured
           '*/*':
             schema: {type: string, format: binary, description: The data in binary mode.}
-      responses: &receipt
-        '200':
+      responses:
+        '200': &stored
           description: The event is stored.
-          content: {application/json: {schema: {$ref: '#/components/schemas/EventReceipt'}}}
+          content: &receipt
+            application/json: {schema: {$ref: '#/components/schemas/EventReceipt'}}
+        '202':
+          description: The signal is stored, and the reply that it asks for has not been sent yet.
+          content: *receipt
         default: &problem {$ref: '#/components/responses/Problem'}
+  /v1/namespaces/{namespace}/workflows/{workflowId}/signal-with-start:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/WorkflowId'
+    post:
+      operationId: signalWithStart
+      tags: [events]
+      summary: Send an event to one workflow, and start it if it is not open
+      description: >-
+        Also needs the permission `start`. A run that completes or fails before it consumes the
+        event passes it to a new run.
+      x-permission: signal
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/SignalWithStartRequest'}}
+      responses: {'200': *stored, default: *problem}
   /v1/namespaces/{namespace}/runs/{run}/signals:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -55,7 +85,7 @@ paths:
           description: 'How long to keep the event for later listeners (default: one hour).'
           schema: {type: integer, minimum: 1, maximum: 604800000}
       requestBody: *event
-      responses: *receipt
+      responses: {'200': *stored, default: *problem}
     get:
       operationId: listEvents
       tags: [events]
@@ -113,6 +143,20 @@ components:
         datacontenttype: {type: string}
         dataschema: {type: string}
       example: {type: order.paid, data: {order: order-17}}
+    SignalWithStartRequest:
+      type: object
+      required: [definition, event]
+      additionalProperties: false
+      properties:
+        definition: {type: string, minLength: 1, maxLength: 128}
+        version:
+          type: string
+          description: 'The version of a new run (default: the latest release).'
+          minLength: 1
+          maxLength: 128
+        input: {description: The input of a new run.}
+        event: {$ref: '#/components/schemas/CloudEvent'}
+      example: {definition: account, event: {type: deposited, data: {amount: 10}}}
     EventReceipt:
       type: object
       required: [id, source, duplicate]
@@ -125,6 +169,9 @@ components:
           x-from: known
         workflowId: {type: string, description: The recipient of a signal.}
         run: {type: string, description: The run that received a signal.}
+        started: {type: boolean, description: Whether a signal with start has started that run.}
+        replied: {type: boolean, description: Present if the signal asks for a reply.}
+        reply: {description: The value of `pawl.reply`.}
       example: {id: payment-81, source: /shop, duplicate: false}
     HistoryEventType:
       type: string
@@ -138,7 +185,7 @@ components:
              compensation-completed, compensation-step-completed, compensation-step-failed,
              incident-raised, incident-resolved, operator-request, listen-started, event-received,
              event-consumed, event-dropped, event-emitted, start-rejected, definition-deployed,
-             clock-jumped]
+             clock-jumped, reply-sent, event-forwarded]
       x-values:
         step-handed-out: step-dispatched
         undo-completed: compensation-step-completed

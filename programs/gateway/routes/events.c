@@ -5,6 +5,7 @@
 
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/routes/route.h"
+#include "programs/gateway/routes/signals.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
@@ -265,6 +266,7 @@ static void event_send(struct request *request, struct buffer *event, request_co
                                          .workflow_id = request_text(request, "workflowId"),
                                          .run = request_text(request, "run"),
                                          .visit = request_text(request, "visit"),
+                                         .reply = request_flag(request, "reply"),
                                          .keep_ms = (uint64_t)request_integer(request, "ttlMs", 0)};
     REQUEST_CALL(request, sent, pawl_publish, &publish);
 }
@@ -287,11 +289,11 @@ static void binary_sent(struct request *request, struct pawl_answer *answer)
 {
     struct buffer event = {0};
     if (needs_legacy_reading(request, answer) && read_binary(request, true, &event) == PAWL_OK) {
-        event_send(request, &event, request_relay);
+        event_send(request, &event, route_event_sent);
         return;
     }
     buffer_done(&event);
-    request_relay(request, answer);
+    route_event_sent(request, answer);
 }
 
 void route_send_event(struct request *request)
@@ -309,5 +311,5 @@ void route_send_event(struct request *request)
         route_fail(request, error);
         return;
     }
-    event_send(request, &event, mode == MODE_BINARY ? binary_sent : request_relay);
+    event_send(request, &event, mode == MODE_BINARY ? binary_sent : route_event_sent);
 }

@@ -139,13 +139,29 @@ static enum pawl_error request_id_read(const struct document *document, struct b
     return members_append(document, action, NAMES("requestId"), true, code);
 }
 
+/* The `start` of a signal. Its input defaults to null, because the record is the event's data. */
+static enum pawl_error signal_start_read(const struct document *document, struct bytes node,
+                                         struct in_rule *rule, struct buffer *code)
+{
+    TRY(document_keys(document, node, "the 'start' of a signal",
+                      NAMES("definition", "version", "input")));
+    TRY(document_require(document, node, "the 'start' of a signal", "definition"));
+    rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
+                                !has_expression(member_of(node, "version"));
+    TRY(members_append(document, node, NAMES("definition", "version"), true, code));
+    return members_append(document, node, NAMES("input"), false, code);
+}
+
 static enum pawl_error event_read(const struct document *document, struct bytes node,
                                   struct in_rule *rule, struct buffer *code)
 {
     const bool is_signal = rule->action == ACTION_SIGNAL;
     TRY(document_keys(document, node, is_signal ? "'signal'" : "'event'",
                       NAMES("type", "source", "id", "subject", "data", "requestId",
-                            is_signal ? "workflowId" : "ttl", is_signal ? "wait" : NULL)));
+                            is_signal ? "workflowId" : "ttl", is_signal ? "wait" : NULL, "start")));
+    const struct bytes start = member_of(node, "start");
+    if (start.size > 0 && member_of(node, "wait").size > 0)
+        return document_fail(document, start, "a signal with 'start' has no 'wait'; remove one");
     if (is_signal) {
         TRY(document_require(document, node, "'signal'", "workflowId"));
         TRY(wait_read(document, member_of(node, "wait"), &rule->wait_ms));
@@ -158,6 +174,8 @@ static enum pawl_error event_read(const struct document *document, struct bytes 
     TRY(members_append(document, node, NAMES("type", "source", "id", "subject"), true, code));
     TRY(members_append(document, node, NAMES("data"), false, code));
     code_append(code, ")}");
+    if (start.size > 0)
+        TRY(signal_start_read(document, start, rule, code));
     return members_append(document, node, NAMES("workflowId"), true, code);
 }
 

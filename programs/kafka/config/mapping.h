@@ -13,8 +13,8 @@ enum rule_action { ACTION_START, ACTION_SIGNAL, ACTION_EVENT };
 struct in_rule {
     const struct expression *condition; /* NULL: every record */
     enum rule_action action;
-    /* Gives a map: the members of a start; or `event`, and for a signal `workflowId`. Any rule
-     * can add `requestId`. */
+    /* Gives a map: the members of a start; or `event`, and for a signal `workflowId` and the
+     * members of its `start`. Any rule can add `requestId`. */
     const struct expression *arguments;
     bool is_definition_fixed; /* no record can change the definition or its version */
     enum pawl_on_conflict on_conflict;

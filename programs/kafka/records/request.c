@@ -126,7 +126,15 @@ static enum pawl_error rule_find(const struct in_topic *topic,
 
 /* ---- arguments ---- */
 
-enum part { PART_DEFINITION, PART_VERSION, PART_WORKFLOW, PART_ATTRIBUTES, PART_EVENT, PART_TRACE };
+enum part {
+    PART_DEFINITION,
+    PART_VERSION,
+    PART_WORKFLOW,
+    PART_ATTRIBUTES,
+    PART_EVENT,
+    PART_INPUT,
+    PART_TRACE
+};
 enum { PART_COUNT = PART_TRACE + 1 };
 
 /* Appends a member as a C string: a name as it is, otherwise as JSON. */
@@ -164,6 +172,9 @@ static void calls_fill(struct request *request, const char *const parts[PART_COU
     request->publish = (struct pawl_publish){.size = sizeof request->publish,
                                              .event_json = parts[PART_EVENT],
                                              .workflow_id = parts[PART_WORKFLOW],
+                                             .definition = parts[PART_DEFINITION],
+                                             .version = parts[PART_VERSION],
+                                             .input_json = parts[PART_INPUT],
                                              .keep_ms = request->rule->ttl_ms,
                                              .request_id = request->request_id};
 }
@@ -172,15 +183,17 @@ static enum pawl_error arguments_take(struct request *request, struct bytes argu
                                       struct bytes traceparent, struct pawl_diag *diag)
 {
     static const char *const keys[PART_TRACE] = {"definition", "version", "workflowId",
-                                                 "attributes", "event"};
-    const struct bytes input = member_of(arguments, "input");
+                                                 "attributes", "event",   "input"};
+    /* A start takes its input as a value, and a signal with start as JSON. */
+    const bool is_start = request->rule->action == ACTION_START;
+    const struct bytes input = is_start ? member_of(arguments, "input") : bytes_of(NULL, 0);
     struct buffer *storage = &request->storage;
     const char *parts[PART_COUNT];
     size_t bounds[PART_COUNT + 1] = {input.size};
     buffer_append(storage, input.data, input.size);
     for (size_t i = 0; i < PART_TRACE; i++) {
         const struct bytes value = member_of(arguments, keys[i]);
-        if (value.size > 0)
+        if (value.size > 0 && !(is_start && i == PART_INPUT))
             TRY(part_append(value, keys[i], i <= PART_WORKFLOW, storage, diag));
         bounds[i + 1] = storage->size;
     }
@@ -267,7 +280,8 @@ enum entry_outcome request_outcome(const struct request *request, enum pawl_erro
     /* A definition that is not deployed yet is no fault of the record. */
     if (error == PAWL_E_NOT_FOUND && request->rule->is_definition_fixed)
         return OUTCOME_RETRY;
-    if (error == PAWL_E_NOT_FOUND && request->rule->action == ACTION_SIGNAL)
+    if (error == PAWL_E_NOT_FOUND && request->rule->action == ACTION_SIGNAL &&
+        request->publish.definition == NULL)
         return OUTCOME_WAIT;
     /* Earlier releases report a namespace that is full of events, and a full mailbox, like this. */
     if (error == PAWL_E_LIMIT && (starts_with(detail, "the namespace keeps ") ||

@@ -121,9 +121,15 @@ type EventReceipt struct {
 	// An event with this ID and source was received before, so nothing changed.
 	Duplicate bool   `json:"duplicate"`
 	ID        string `json:"id"`
+	// Present if the signal asks for a reply.
+	Replied bool `json:"replied,omitempty"`
+	// The value of "pawl.reply".
+	Reply json.RawMessage `json:"reply,omitempty"`
 	// The run that received a signal.
 	Run    string `json:"run,omitempty"`
 	Source string `json:"source"`
+	// Whether a signal with start has started that run.
+	Started bool `json:"started,omitempty"`
 	// The recipient of a signal.
 	WorkflowID string `json:"workflowId,omitempty"`
 }
@@ -177,7 +183,7 @@ type FeedEvent struct {
 	Traceparent string `json:"traceparent,omitempty"`
 	// The step type, the event type or the operation.
 	Type string `json:"type,omitempty"`
-	// The input, output, error or event.
+	// The input, output, error, event, recorded arguments or changed attributes.
 	Value json.RawMessage `json:"value,omitempty"`
 	// The value did not fit; read the history.
 	ValueOmitted bool `json:"valueOmitted,omitempty"`
@@ -280,7 +286,7 @@ type HistoryEvent struct {
 	Traceparent string `json:"traceparent,omitempty"`
 	// The step type, the event type or the operation.
 	Type string `json:"type,omitempty"`
-	// The input, output, error or event.
+	// The input, output, error, event, recorded arguments or changed attributes.
 	Value json.RawMessage `json:"value,omitempty"`
 }
 
@@ -332,6 +338,8 @@ const (
 	HistoryEventTypeStartRejected             HistoryEventType = "start-rejected"
 	HistoryEventTypeDefinitionDeployed        HistoryEventType = "definition-deployed"
 	HistoryEventTypeClockJumped               HistoryEventType = "clock-jumped"
+	HistoryEventTypeReplySent                 HistoryEventType = "reply-sent"
+	HistoryEventTypeEventForwarded            HistoryEventType = "event-forwarded"
 )
 
 // IncidentKind is a schema of the HTTP API. Such as "fault", "compensation-exhausted",

@@ -137,6 +137,11 @@ export class Caller {
     return (await enter(0)) as Answer;
   }
 
+  /** Generates an idempotency key that several calls share. */
+  newKey(): string {
+    return this.#platform.randomUUID();
+  }
+
   #prepare(route: Route, path: string, options: CallOptions): Prepared {
     const { method } = route;
     const isStart = method === 'POST' && path === 'workflows';

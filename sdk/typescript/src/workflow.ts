@@ -11,6 +11,10 @@ export interface ResultOptions extends ReadOptions {
 
 export type EventOptions = Omit<Schemas['CloudEvent'], 'type' | 'data'> & WriteOptions;
 
+export type SignalWithStartOptions = Omit<Schemas['SignalWithStartRequest'], 'event'> &
+  Pick<Schemas['CloudEvent'], 'id' | 'source'> &
+  WriteOptions;
+
 type Control<Request extends keyof Schemas> = Schemas[Request] & WriteOptions;
 type Controlled = Promise<Schemas['ControlResult']>;
 
@@ -93,6 +97,45 @@ export class WorkflowHandle<Output = unknown> {
   /** Sends an event to this workflow, which keeps it until a `listen` task consumes it. */
   signal(type: string, data?: unknown, options?: EventOptions): Promise<Schemas['EventReceipt']> {
     return this.#post('signals', { ...options, type, data }, SIGNAL);
+  }
+
+  /**
+   * Sends an event to the open run of this ID, or starts `definition` with it. A run that completes
+   * or fails before it consumes the event passes it to a new run.
+   */
+  signalWithStart(
+    type: string,
+    data: unknown,
+    options: SignalWithStartOptions,
+  ): Promise<Schemas['EventReceipt']> {
+    const { signal, idempotencyKey, id, source, ...start } = options;
+    return this.#caller.call(
+      { ...SIGNAL, operation: 'signal-with-start' },
+      `workflows/${segment(this.id)}/signal-with-start`,
+      { signal, idempotencyKey, body: { ...start, event: { type, data, id, source } } },
+    );
+  }
+
+  /**
+   * Sends an event to this workflow, and waits for its `pawl.reply`. Rejects with `CONFLICT` if the
+   * run finishes first. A call with the same `idempotencyKey` reads the same reply.
+   */
+  async signalAndWait<Reply = unknown>(
+    type: string,
+    data?: unknown,
+    options: EventOptions = {},
+  ): Promise<Reply> {
+    const { signal, idempotencyKey = this.#caller.newKey(), ...event } = options as WriteOptions;
+    const body = { ...event, type, data };
+    const call = { signal, idempotencyKey, body, query: { reply: true }, waitS: WAIT_S };
+    for (const pacer = new Pacer(); ; await pacer.pause(signal)) {
+      const answer: Schemas['EventReceipt'] = await this.#caller.call(
+        { ...SIGNAL, operation: 'signal-and-wait' },
+        `${this.#path}/signals`,
+        call,
+      );
+      if (answer.replied) return answer.reply as Reply;
+    }
   }
 
   /** Runs the compensations, and then finishes the workflow. */

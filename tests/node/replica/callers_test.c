@@ -166,6 +166,8 @@ static const struct msg_batch pausing = {.namespace_name = BYTES_INITIAL("defaul
 /* Most that are of no namespace say nothing, or next to nothing. */
 static union body cluster_body_of(enum request_kind kind)
 {
+    if (kind == REQUEST_REPLY)
+        return (union body){.target = {.namespace_name = BYTES_INITIAL("default"), .run = {{1}}}};
     if (kind == REQUEST_CREDENTIAL)
         return (union body){.credential = newcomer};
     if (kind == REQUEST_REVOKE)
@@ -187,10 +189,11 @@ static union body cluster_body_of(enum request_kind kind)
     return (union body){.backup = {.place = {NULL, 0}}};
 }
 
+static const struct bytes space = BYTES_INITIAL("default"), one = BYTES_INITIAL("one");
+
 /* A request that is in order, so that only its caller can be what is wrong with it. */
 static union body body_of(enum request_kind kind, struct id128 run)
 {
-    const struct bytes space = BYTES_LITERAL("default"), one = BYTES_LITERAL("one");
     switch (kind) {
     case REQUEST_START:
         return (union body){.start = {.namespace_name = space, .definition = one}};
@@ -202,8 +205,7 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_CONTROL_AT:
         return (union body){.control = {.namespace_name = space, .run = run, .act = CONTROL_PAUSE}};
     case REQUEST_SCHEDULE:
-        return (union body){
-            .schedule = {.namespace_name = space, .definition = one, .act = SCHEDULE_PAUSE}};
+        return (union body){.schedule = {space, one, SCHEDULE_PAUSE, 0, 0}};
     case REQUEST_LIMIT:
         return (union body){.limit = {.namespace_name = space, .type = one, .act = LIMIT_PAUSE}};
     case REQUEST_QUOTA:
@@ -219,6 +221,7 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.retention = {.namespace_name = space, .keep_s = 60}};
     case REQUEST_PUBLISH:
     case REQUEST_PUBLISH_AT:
+    case REQUEST_SIGNAL:
         return (union body){.publish = {.namespace_name = space, .event = event_value}};
     case REQUEST_SHOW:
     case REQUEST_HISTORY:
@@ -245,6 +248,7 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.definition = {.namespace_name = space, .name = one}};
     case REQUEST_UNDEPLOY:
         return (union body){.definition = {space, one, BYTES_LITERAL("9.0.0")}};
+    case REQUEST_REPLY:
     case REQUEST_CREDENTIAL:
     case REQUEST_REVOKE:
     case REQUEST_CREDENTIAL_LIST:

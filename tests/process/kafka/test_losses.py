@@ -42,6 +42,26 @@ def start_event(event_id, name, workflow_id):
         'ce_specversion': '1.0', 'ce_source': '/shop', 'ce_type': 'placed', 'ce_id': event_id}}
 
 
+def test_a_signal_starts_its_workflow(test):
+    test.cluster(1).form()
+    kafka = kafka_start(test, False, {'orders': 1, 'shop.dead-letters': 1})
+    deploy(test, 'three', '''
+do:
+  - hear: { listen: { to: { any: [ { with: { type: note } } ], until: 'length == 3' } } }
+  - tell: { set: { notes: '${ . }', input: '${ $workflow.input }' } }
+''')
+    kafka.produce('orders', [{'value': {'to': 'a', 'n': n}} for n in range(3)])
+    Bridge(test, kafka, '''
+in:
+  - topic: orders
+    signal: { workflowId: '${ .to }', type: note, data: '${ .n }',
+              start: { definition: three, input: { first: '${ .n }' } } }
+''').start()
+    wait_committed(kafka, 'orders', [3])
+    result = test.pawl_ok('-o', 'json', 'wf', 'result', 'a', namespace='shop').json
+    assert result == {'notes': [0, 1, 2], 'input': {'first': 0}}
+
+
 def test_signals_wait_for_their_start_and_for_room_in_the_mailbox(test):
     test.cluster(1).form()
     kafka = kafka_start(test, False, {'orders': 1, 'copies': 4, 'shop.dead-letters': 1})

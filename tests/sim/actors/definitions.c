@@ -560,8 +560,9 @@ const struct sim_definition sim_definitions[] = {
     {SIM_REPAIRED "-late", HEAD(SIM_REPAIRED "-late") CAPTURES,
      LATER(SIM_REPAIRED "-late") CAPTURES, false},
     {SIM_BATCH, sim_batch_source, sim_batch_later, false},
+    {SIM_SIGNALLED, sim_signalled_source, sim_signalled_later, false},
 };
-const size_t sim_definition_count = sizeof sim_definitions / sizeof sim_definitions[0] - 2;
+const size_t sim_definition_count = sizeof sim_definitions / sizeof sim_definitions[0] - 3;
 const char sim_rounds_result[] = "[[0,0],[0,1],0,1,[2,0],2]";
 
 const char *const sim_step_types[] = {

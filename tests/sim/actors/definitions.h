@@ -17,7 +17,7 @@ struct sim_definition {
 };
 
 extern const struct sim_definition sim_definitions[];
-extern const size_t sim_definition_count; /* without the last two: captures.c, batch_loops.c */
+extern const size_t sim_definition_count; /* without those of the special seed ranges */
 /* The last of them are for nodes of the newest release, and some wait for a person now and then. */
 enum { SIM_NEWEST_COUNT = 11 };
 /* The last of all begins by itself, until somebody pauses that. */
@@ -29,6 +29,8 @@ enum { SIM_NEWEST_COUNT = 11 };
 #define SIM_REPAIRED "repaired"
 #define SIM_BATCH    SIM_REPAIRED "-items"
 extern const char sim_batch_source[], sim_batch_later[];
+#define SIM_SIGNALLED "signalled" /* the definition of signals.c, and the type of its events */
+extern const char sim_signalled_source[], sim_signalled_later[];
 enum { SIM_REPAIRED_TASKS = 12 };
 extern const char *const sim_repaired_tasks[SIM_REPAIRED_TASKS]; /* pointers */
 /* What a run of "rounds" comes to whenever it completes: its steps, each once, in their order. */

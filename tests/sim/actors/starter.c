@@ -61,7 +61,8 @@ static void trace(const struct host *host, const struct intent *intent,
         [REQUEST_DEPLOY] = "deploy",     [REQUEST_START] = "start",
         [REQUEST_PUBLISH] = "event for", [REQUEST_LIMIT] = "limit",
         [REQUEST_QUOTA] = "quota",       [REQUEST_BATCH] = "batch",
-        [REQUEST_SCHEDULE] = "schedule", [REQUEST_RETENTION_SET] = "retention"};
+        [REQUEST_SCHEDULE] = "schedule", [REQUEST_RETENTION_SET] = "retention",
+        [REQUEST_SIGNAL] = "signal"};
     static const char *const acts[] = {
         [CONTROL_CANCEL] = "cancel", [CONTROL_TERMINATE] = "terminate", [CONTROL_PAUSE] = "pause",
         [CONTROL_RESUME] = "resume", [CONTROL_RETRY] = "retry",         [CONTROL_DELETE] = "delete",
@@ -103,6 +104,7 @@ static void answer(void *self, const struct client_output *answer)
     intent->is_done = true;
     if (intent->kind == REQUEST_START && answer->error == PAWL_OK)
         workload_note_run(&sim->workload, number, answer->answer);
+    intent->is_acknowledged = answer->error == PAWL_OK;
     if (intent->kind == REQUEST_PUBLISH && answer->error == PAWL_OK)
         totals_count(&sim->totals, TOTAL_EVENTS_PUBLISHED);
     if (intent->kind == REQUEST_LIMIT && answer->error == PAWL_OK)

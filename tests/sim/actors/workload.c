@@ -27,7 +27,8 @@ struct intent *intent_add(struct workload *workload)
 static void add_deploys(struct workload *workload, struct random *random, const struct plan *plan)
 {
     workload->definition_count = sim_definition_count - (plan->has_mender ? 0 : SIM_NEWEST_COUNT);
-    const size_t extra_count = plan->has_batch_loops ? 2 : plan->has_captures;
+    const size_t extra_count =
+        plan->has_signals ? 3 : (plan->has_batch_loops ? 2u : plan->has_captures);
     for (size_t i = 0; i < (workload->definition_count + extra_count) * SIM_VERSIONS; i++) {
         struct intent *intent = intent_add(workload);
         intent->kind = REQUEST_DEPLOY;
@@ -380,6 +381,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     workload_add_queued_starts(workload, root, plan);
     workload_add_captures(workload, root, plan);
     workload_add_batch_loops(workload, root, plan);
+    workload_add_signals(workload, root, plan);
 }
 
 void workload_done(struct workload *workload)
@@ -544,6 +546,10 @@ void workload_encode(const struct intent *intent, struct buffer *out)
     }
     if (intent->kind == REQUEST_PUBLISH) {
         publish_encode(intent, out);
+        return;
+    }
+    if (intent->kind == REQUEST_SIGNAL) {
+        workload_signal_encode(intent, out);
         return;
     }
     if (intent->kind == REQUEST_BATCH) {

@@ -36,7 +36,9 @@ struct intent {
     struct id128 alias;       /* of a start that is also sent under another request ID */
     bool is_by_run;           /* of a control: it names the run of the start before it ... */
     struct id128 run;         /* ... once that is known */
-    bool is_done;
+    bool wants_reply;         /* of a REQUEST_SIGNAL, which otherwise has a start */
+    uint32_t consumed_count, reply_count; /* of that signal, in committed entries */
+    bool is_done, is_acknowledged;
 };
 
 struct workload {
@@ -61,6 +63,10 @@ void workload_add_queued_starts(struct workload *workload, const struct random *
                                 const struct plan *plan);
 /* Passes the run in the answer to a start to the control that follows the start. */
 void workload_note_run(struct workload *workload, size_t number, struct bytes answer);
+/* signals.c */
+void workload_add_signals(struct workload *workload, const struct random *root,
+                          const struct plan *plan);
+void workload_signal_encode(const struct intent *intent, struct buffer *out);
 /* captures.c */
 void workload_add_captures(struct workload *workload, const struct random *root,
                            const struct plan *plan);

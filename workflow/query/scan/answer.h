@@ -57,6 +57,10 @@ MUST_USE enum pawl_error query_answer_take(struct query *query, size_t begin,
 
 MUST_USE enum pawl_error query_show(struct query *query, const struct query_run *run,
                                     struct bytes *answer_out); /* show.c */
+/* Returns PAWL_E_NOT_READY, and the answer too, while the reply can still come. */
+MUST_USE enum pawl_error query_reply(struct query *query, const struct query_run *run,
+                                     const struct msg_target *target,
+                                     struct bytes *answer_out); /* reply.c */
 /* body: of INCIDENTS. */
 MUST_USE enum pawl_error query_incidents(struct query *query, struct bytes body,
                                          struct bytes *answer_out); /* incidents.c */

@@ -107,7 +107,8 @@ static enum pawl_error later_look(struct search *search, const struct journal_ev
 {
     struct query *query = search->query;
     const bool is_undo = event->kind == EV_STEP_SCHEDULED && event->detail.size > 0;
-    if (event->kind == EV_EVENT_RECEIVED || event->kind == EV_EVENT_TAKEN)
+    if (event->kind == EV_EVENT_RECEIVED || event->kind == EV_EVENT_TAKEN ||
+        event->kind == EV_EVENT_FORWARDED)
         return later_keep(search, event);
     if (event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("fork")))
         return fork_look(search, event->value);
@@ -147,7 +148,8 @@ static enum pawl_error signal_look(struct search *search, struct signal_search *
 {
     struct arena *arena = search->query->arena;
     struct list *signals = &search->past.signals.events;
-    if (event.kind == EV_EVENT_TAKEN && !are_concurrent(event.task, search->past.task)) {
+    if (event.kind == EV_EVENT_FORWARDED ||
+        (event.kind == EV_EVENT_TAKEN && !are_concurrent(event.task, search->past.task))) {
         if (!ARENA_RESERVE(arena, &found->consumed, &found->consumed_capacity,
                            found->consumed_count + 1))
             return PAWL_E_NO_MEMORY;

@@ -1,4 +1,6 @@
 /* Publishing an event: for all who listen in a namespace, or for one run alone. */
+#include "workflow/definition/read/node.h"
+#include "workflow/run/commands/signals.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/precondition.h"
 #include "workflow/run/decision/commands.h"
@@ -8,8 +10,25 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/publication.h"
-#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/look.h"
+#include "workflow/run/state/reply.h"
+
+static enum pawl_error options_check(const struct msg_publish *publish, struct pawl_diag *diag)
+{
+    const bool starts = publish->definition.size > 0;
+    if (publish->wants_reply && !publish->is_for_run)
+        return diag_fail(diag, PAWL_E_INVALID, "only a signal to one workflow can have a reply");
+    if (starts && publish->wants_reply)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a signal cannot both start its workflow and wait for a reply, because it "
+                         "may pass to another run; start the workflow first");
+    if (starts && (!publish->is_for_run || !id128_is_none(publish->run) || publish->visit.size > 0))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a signal with start needs a workflow id, and takes no run id or visit");
+    if (!starts && (publish->version.size > 0 || publish->input.size > 0))
+        return diag_fail(diag, PAWL_E_INVALID, "a version or an input needs a definition to start");
+    return PAWL_OK;
+}
 
 static enum pawl_error publish_check(struct decide *decide)
 {
@@ -22,7 +41,7 @@ static enum pawl_error publish_check(struct decide *decide)
     if (publish->keep_ms > EVENT_KEPT_MS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "an event can be kept for %d days at most",
                          (int)(EVENT_KEPT_MS_MAX / (24 * 3600 * 1000)));
-    return PAWL_OK;
+    return options_check(publish, diag);
 }
 
 /* `known`: it had come before, and nothing has happened now. */
@@ -31,7 +50,8 @@ static enum pawl_error answer_make(struct decide *decide, struct bytes event, bo
 {
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
-    pack_map(out, run != NULL ? 5 : 3);
+    const bool starts = decide->command->publish.definition.size > 0;
+    pack_map(out, run != NULL ? 5u + starts : 3);
     pack_pair_string(out, "id", value_map_string(event, BYTES_LITERAL("id")));
     pack_pair_string(out, "source", value_map_string(event, BYTES_LITERAL("source")));
     pack_text(out, "known");
@@ -40,23 +60,25 @@ static enum pawl_error answer_make(struct decide *decide, struct bytes event, bo
         pack_pair_id(out, "run", run->id);
         pack_pair_string(out, "workflowId", run->row.workflow_id);
     }
+    if (run != NULL && starts) {
+        pack_text(out, "started");
+        pack_bool(out, run->is_new);
+    }
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
 
-enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
-                          const struct journal_event *sent, bool *is_known_out)
+static enum pawl_error signal_give(struct decide *decide, struct run *run, struct bytes event,
+                                   const struct journal_event *sent, bool *is_known_out)
 {
-    TRY(wf_event_is_had(decide, run, event, is_known_out)); /* also by one that has ended since */
-    if (*is_known_out)
+    TRY(wf_signal(decide, run, event, sent, is_known_out));
+    if (*is_known_out || !decide->command->publish.wants_reply)
         return PAWL_OK;
-    if (!run_status_is_open(run->row.status))
-        return wf_refuse_ended(decide, run);
-    TRY(wf_id_queue_reject(decide, run, true));
-    TRY(wf_run_define(decide, run));
-    /* A full mailbox is backpressure: the same signal succeeds once the run has listened. */
-    const bool is_full = run->row.arrivals.count >= ARRIVALS_MAX;
-    const enum pawl_error error = wf_event_receive(decide, run, event, sent, is_known_out);
-    return error == PAWL_E_LIMIT && is_full ? PAWL_E_QUOTA : error;
+    if (!run->definition->has_reply)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "version %.*s of '%.*s' never calls pawl.reply; nothing was changed; send "
+                         "the signal without asking for a reply",
+                         TEXT_OF(run->row.version), TEXT_OF(run->row.definition));
+    return wf_reply_expect(decide, run, event);
 }
 
 /* A duplicate is answered as one, although its first delivery has moved the run on. */
@@ -68,7 +90,7 @@ static enum pawl_error signal_at(struct decide *decide, struct run *run, struct 
     if (*is_known_out)
         return PAWL_OK;
     TRY(wf_precondition_check(decide, run, decide->command->publish.visit, &token));
-    TRY(wf_signal(decide, run, event, sent, is_known_out));
+    TRY(signal_give(decide, run, event, sent, is_known_out));
     return wf_event_offer_now(decide, run, token);
 }
 
@@ -80,13 +102,20 @@ static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_
                                        .session = decide->command->session};
     struct run run;
     bool is_known;
-    TRY(wf_run_find(decide, namespace_name, publish->workflow_id, publish->run, &run));
-    TRY(publish->visit.size > 0 ? signal_at(decide, &run, event, &sent, &is_known)
-                                : wf_signal(decide, &run, event, &sent, &is_known));
+    if (publish->definition.size > 0) {
+        TRY(wf_signal_start(decide, namespace_name, event, &sent, &run, &is_known));
+    } else {
+        TRY(wf_run_find(decide, namespace_name, publish->workflow_id, publish->run, &run));
+        TRY(publish->visit.size > 0 ? signal_at(decide, &run, event, &sent, &is_known)
+                                    : signal_give(decide, &run, event, &sent, &is_known));
+    }
     if (!is_known)
         TRY(wf_quota_payload(decide, namespace_name, "the signal", publish->event));
     TRY(answer_make(decide, event, is_known, &run));
-    TRY(wf_request_answer_keep(decide));
+    /* The request of a start expires after its run has finished. */
+    TRY(run.is_new
+            ? wf_request_keep(decide, &(struct request_row){.answer = decide->decision->answer})
+            : wf_request_answer_keep(decide));
     return is_known ? PAWL_OK : wf_run_finish(decide, &run);
 }
 
@@ -116,6 +145,8 @@ enum pawl_error wf_publish(struct decide *decide)
     bool is_answered, is_known;
     TRY(publish_check(decide));
     TRY(wf_permit(decide, namespace_name));
+    if (publish->definition.size > 0)
+        TRY(wf_signal_start_permit(decide, namespace_name));
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
         return PAWL_OK;

@@ -64,7 +64,7 @@ bool wf_is_meant(const struct decide *decide, const struct run *run, const struc
 MUST_USE enum pawl_error wf_move(struct decide *decide, struct run *run);
 /* set.c */
 MUST_USE enum pawl_error wf_set(struct decide *decide, struct run *run);
-/* publish.c: an event for this run alone. is_known_out: it has had that one before, and nothing
+/* signals.c: an event for this run alone. is_known_out: it has had that one before, and nothing
  * happens; else the run is still to be finished. */
 MUST_USE enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
                                    const struct journal_event *sent, bool *is_known_out);

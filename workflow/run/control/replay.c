@@ -329,11 +329,16 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
 static enum pawl_error start_again(struct replay *replay, const struct lived *lived,
                                    const struct command *start)
 {
+    const struct journal_event *event = lived->event;
     replay->command = *start;
     replay->command.start.input = lived->event->value;
     TRY(wf_run_enter(replay->decide, replay->run));
-    if (lived->event + 1 < lived->record_end && lived->event[1].kind == EV_WORKFLOW_QUEUED)
-        return wf_id_queue_hold(replay->decide, replay->run);
+    if (event + 1 < lived->record_end && event[1].kind == EV_WORKFLOW_QUEUED) {
+        TRY(wf_id_queue_hold(replay->decide, replay->run));
+        event++;
+    }
+    while (++event < lived->record_end && event->kind == EV_EVENT_RECEIVED) /* signals with start */
+        TRY(event_again(replay, event));
     return wf_advance(replay->decide, replay->run);
 }
 

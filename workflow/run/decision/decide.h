@@ -59,6 +59,7 @@ struct decide {
     struct id128 quarantined;    /* the run at whose quarantine the decision stopped, if any */
     bool is_version_quarantined; /* the decision stopped at one */
     const struct descendants *descendants; /* of the run that it deletes; NULL: there are none */
+    struct succession *successions;        /* runs to start after the command; NULL: none */
     struct fault fault;
     struct zone_uses zones; /* by the expressions of the decision */
 };

@@ -151,6 +151,7 @@ void wf_decision_forget(struct decide *decide)
     decide->handout_capacity = decide->release_capacity = 0;
     decide->readied_capacity = decide->closed_capacity = 0;
     decide->record_count = decide->event_count = 0;
+    decide->successions = NULL;
 }
 
 enum pawl_error wf_decide_instead(struct decide *decide, const struct command *command,

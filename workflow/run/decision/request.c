@@ -69,6 +69,11 @@ static uint32_t content_of(const struct command *command, bool is_by_meaning)
         return 0;
     if (command->kind == CMD_PUBLISH && command->publish.visit.size > 0)
         sum = wf_sum(sum, command->publish.visit);
+    if (command->kind == CMD_PUBLISH && command->publish.wants_reply)
+        sum = wf_sum(sum, BYTES_LITERAL("reply"));
+    if (command->kind == CMD_PUBLISH && command->publish.definition.size > 0)
+        sum = wf_sum(wf_sum(wf_sum(sum, command->publish.definition), command->publish.version),
+                     payload_of(or_else(command->publish.input, value_null), true, room));
     if (command->kind == CMD_CONTROL && command->control.visit.size > 0)
         sum = wf_sum(sum, command->control.visit);
     return (uint32_t)sum | 1;

@@ -14,6 +14,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
+#include "workflow/run/state/succession.h"
 #include "workflow/run/state/value.h"
 
 enum { ENDING_FUEL = EXPRESSION_FUEL / 4 }; /* at least, to note how to undo a step */
@@ -178,6 +179,8 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     }
     if (status != RUN_FAULTED)
         run->failed = (struct list){NULL, 0};
+    if (run->row.arrivals.count > 0 && (status == RUN_COMPLETED || status == RUN_FAULTED))
+        TRY(wf_successor_plan(decide, run));
     TRY(arrivals_drop(decide, run));
     if (run->failed.count == 0 && (status != RUN_COMPLETED || run->row.parent.step == 0))
         TRY(wf_undos_drop(decide, run));

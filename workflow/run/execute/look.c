@@ -17,6 +17,7 @@
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/state/listening.h"
+#include "workflow/run/state/reply.h"
 #include "workflow/run/state/value.h"
 
 enum {
@@ -108,6 +109,7 @@ static enum pawl_error taken_tell(struct decide *decide, struct run *run,
         struct listener *listener = &listeners->all[i];
         if (!listener->has_taken)
             continue;
+        listener->token->row.request = bytes_of(NULL, 0);
         told.task = wf_run_task(run, listener->frame)->pointer;
         TRY(wf_journal(decide, run, &told));
         TRY(wf_listening_move(decide, run, listener->frame, &listener->listening));
@@ -142,7 +144,7 @@ static enum pawl_error arrival_add(struct decide *decide, struct run *run, uint3
         return PAWL_E_NO_MEMORY;
     if (count > 0)
         memcpy(arrivals, run->row.arrivals.elements, count * sizeof *arrivals);
-    arrivals[count] = (struct pending_event){value, number};
+    arrivals[count] = (struct pending_event){.value = value, .number = number};
     run->row.arrivals = (struct list){arrivals, count + 1};
     return PAWL_OK;
 }
@@ -214,18 +216,35 @@ static enum pawl_error topic_take(struct decide *decide, struct run *run,
     return is_wanted ? arrive(decide, run, event, number, &nobody, has_had_out) : PAWL_OK;
 }
 
+/* Records what follows from the consumption of a signal that is not plain. */
+static enum pawl_error mode_apply(struct decide *decide, struct run *run,
+                                  const struct listeners *listeners, struct bytes event,
+                                  enum signal_mode mode)
+{
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    for (size_t i = 0; mode == SIGNAL_REQUEST && i < listeners->count; i++)
+        if (listeners->all[i].has_taken)
+            TRY(wf_reply_owe(decide, listeners->all[i].token, event));
+    for (size_t i = 0; mode >= SIGNAL_STARTING && i < run->row.arrivals.count; i++)
+        if (arrivals[i].mode == SIGNAL_INITIAL)
+            arrivals[i].mode = SIGNAL_STARTING;
+    return PAWL_OK;
+}
+
 static enum pawl_error arrival_take(struct decide *decide, struct run *run,
                                     const struct listeners *listeners, size_t place,
                                     bool *is_taken_out)
 {
-    const uint32_t value = ((struct pending_event *)run->row.arrivals.elements)[place].value;
+    const struct pending_event arrival =
+        ((struct pending_event *)run->row.arrivals.elements)[place];
     struct bytes event;
-    TRY(wf_value_get(decide, run, value, &event));
+    TRY(wf_value_get(decide, run, arrival.value, &event));
     TRY(event_offer(decide, run, listeners, (struct offer){event, 0}, is_taken_out));
     if (!*is_taken_out)
         return PAWL_OK;
     arrival_remove(run, place);
-    return taken_tell(decide, run, listeners, event, value);
+    TRY(taken_tell(decide, run, listeners, event, arrival.value));
+    return mode_apply(decide, run, listeners, event, arrival.mode);
 }
 
 /* ---- looking ---- */

@@ -33,6 +33,7 @@ struct target {
     bool is_queued;        /* the new run waits until that one has finished */
     uint8_t before_status; /* enum run_status */
     bool is_unnamed;       /* the request serves as workflow id, and nothing else names it */
+    bool is_successor;     /* it replaces a run that has finished in this decision */
 };
 
 static bool is_name(struct bytes text)
@@ -308,7 +309,7 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
     if (run->definition->listens_since_run)
         run->row.since_index = decide->command->event_index != 0 ? decide->command->event_index
                                                                  : decide->context->index;
-    return wf_quota_start(decide, target->namespace_name);
+    return target->is_successor ? PAWL_OK : wf_quota_start(decide, target->namespace_name);
 }
 
 /* A run that has the ID from its request is still found through that request. */
@@ -365,6 +366,37 @@ enum pawl_error wf_run_new(struct decide *decide, struct run *run)
     target.is_unnamed = false;
     TRY(run_make(decide, &target, run));
     return run_name(decide, &target, run);
+}
+
+enum pawl_error wf_run_succeed(struct decide *decide, struct run *run)
+{
+    /* No target_find: the generated request ID would be another missing row in each attempt. */
+    struct target target = {.namespace_name = start_of(decide)->namespace_name,
+                            .workflow_id = start_of(decide)->workflow_id};
+    TRY(before_find(decide, &target));
+    target.version = start_of(decide)->version;
+    target.is_successor = true;
+    target.is_queued = run_status_is_open(target.before_status); /* a queued run has the ID now */
+    TRY(run_make(decide, &target, run));
+    if (!target.is_queued)
+        TRY(run_name(decide, &target, run));
+    TRY(changes_put_row(
+        &decide->changes, TABLE_REQUEST, key_run(decide->arena, run->row.request),
+        &schema_request_row,
+        &(struct request_row){.kind = CMD_START, .run = run->id, .workflow_id = target.workflow_id},
+        true));
+    const struct bytes input = start_of(decide)->input;
+    TRY(wf_value_receive(decide, run, input, &run->row.input));
+    run->row.priority = start_of(decide)->priority;
+    /* After a migration the input may not suit the attributes, which must not lose the signals. */
+    const enum pawl_error error = wf_attributes_give(decide, run, input, bytes_of(NULL, 0));
+    if (error != PAWL_E_INVALID && error != PAWL_E_LIMIT)
+        TRY(error);
+    wf_token_enter(run->tokens, 0, run->row.input);
+    const struct journal_event started = {
+        .kind = EV_WORKFLOW_STARTED, .value_number = run->row.input, .value = input};
+    TRY(wf_journal(decide, run, &started));
+    return target.is_queued ? wf_id_queue_append(decide, run) : PAWL_OK;
 }
 
 enum pawl_error wf_start(struct decide *decide)

@@ -48,7 +48,8 @@ enum pawl_error wf_token_split(struct decide *decide, struct token *token, struc
     if (other == NULL || frames == NULL)
         return PAWL_E_NO_MEMORY;
     memcpy(frames, token->frames, bytes);
-    *other = (struct token){.frames = frames,
+    *other = (struct token){.row.request = token->row.request,
+                            .frames = frames,
                             .frame_count = token->frame_count,
                             .frame_capacity = token->frame_count,
                             .next = token->next};

@@ -33,6 +33,18 @@ function CallForm({ task: { path: base, body } }: FormProps) {
   const endpoint = isObject(valueAt(body, ['with', 'endpoint']))
     ? ['with', 'endpoint', 'uri']
     : ['with', 'endpoint'];
+  if (type === 'pawl.reply')
+    return (
+      <ValueField
+        label="Reply"
+        base={base}
+        path={['with']}
+        type="yaml"
+        place="task"
+        placeholder={'# Default: the input\naccepted: true'}
+        hint="Answers the signal that this branch consumed last, if its sender waits for a reply."
+      />
+    );
   return (
     <>
       <ValueField

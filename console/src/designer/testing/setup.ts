@@ -45,6 +45,7 @@ export function mockOf({ mocks }: TestSetup, type: string): Mock {
 
 function stepTypeOf({ kind, body }: Task): string | undefined {
   if (body.call === 'pawl.commit' || body.call === 'pawl.attributes') return undefined;
+  if (body.call === 'pawl.reply') return undefined;
   if (kind === 'call') return stringAt(body, ['call']);
   if (kind !== 'run') return undefined;
   const program = ['shell', 'script', 'container'].find((key) => valueAt(body, ['run', key]));

@@ -22,6 +22,14 @@ interface SignalDialogProps {
 
 const ANY_EVENT: ExpectedEvent = { type: '', data: {}, attributes: {} };
 
+type Mode = 'plain' | 'reply' | 'start';
+
+function outcomeOf({ started, replied, reply }: Schemas['EventReceipt']): string {
+  if (started) return 'The signal started a new run.';
+  if (replied) return `The workflow replied: ${displayValue(reply)}`;
+  return `The signal was sent.${replied === false ? ' The history will show its reply.' : ''}`;
+}
+
 export function SignalDialog({ opened, live, document, wait, onClose }: SignalDialogProps) {
   const { workflow } = opened;
   const at = visitOf(opened, live, wait?.task);
@@ -35,7 +43,17 @@ export function SignalDialog({ opened, live, document, wait, onClose }: SignalDi
   const [form, setForm] = useState(() => formOf(0));
   const path = { namespace: workflow.namespace, run: workflow.run };
   const body = { ...form.attributes, type: form.type, data: tryParseJson(form.text).value };
-  const query = { visit: at.visit };
+  const [mode, setMode] = useState<Mode>('plain');
+  const query = { visit: at.visit, reply: mode === 'reply' || undefined };
+  const isStale = at.isStale && mode !== 'start';
+  const send = (requestId: string) =>
+    mode === 'start'
+      ? api.post('/v1/namespaces/{namespace}/workflows/{workflowId}/signal-with-start', {
+          path: { namespace: workflow.namespace, workflowId: workflow.workflowId },
+          body: { definition: workflow.definition, input: workflow.input, event: body },
+          requestId,
+        })
+      : api.post('/v1/namespaces/{namespace}/runs/{run}/signals', { path, query, body, requestId });
   const others = live.waits
     .filter((other) => wait && other.reason === 'event' && other.task !== wait.task)
     .filter(({ detail = '' }) =>
@@ -45,23 +63,13 @@ export function SignalDialog({ opened, live, document, wait, onClose }: SignalDi
     <ActionDialog
       title={`Send a signal to ${workflow.workflowId}`}
       submitLabel="Send signal"
-      disabledReason={at.isStale ? STALE_REASON : undefined}
-      warning={at.isStale && <MovedOn opened={opened} live={live} />}
-      values={body}
-      send={(requestId) =>
-        andReload(
-          workflow.run,
-          api.post('/v1/namespaces/{namespace}/runs/{run}/signals', {
-            path,
-            query,
-            body,
-            requestId,
-          }),
-        )
-      }
+      disabledReason={isStale ? STALE_REASON : undefined}
+      warning={isStale && <MovedOn opened={opened} live={live} />}
+      values={{ body, mode }}
+      send={(requestId) => andReload(workflow.run, send(requestId))}
       onClose={onClose}
-      onDone={() => {
-        toast('The signal was sent.');
+      onDone={(receipt) => {
+        toast(outcomeOf(receipt));
         onClose();
       }}
     >
@@ -109,6 +117,13 @@ export function SignalDialog({ opened, live, document, wait, onClose }: SignalDi
         text={form.text}
         onChange={(text) => setForm({ ...form, text })}
       />
+      <Field label="Delivery">
+        <Select value={mode} onChange={(event) => setMode(event.target.value as Mode)}>
+          <option value="plain">Send to this run</option>
+          <option value="reply">Send to this run, and ask for a reply</option>
+          <option value="start">Start another run with the same input if this one finishes</option>
+        </Select>
+      </Field>
     </ActionDialog>
   );
 }

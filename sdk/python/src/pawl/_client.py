@@ -34,6 +34,8 @@ _FORMS: dict[str, Form | None] = {  # by operation; the answers of all others de
     "start": _STARTED,
     "execute": _STARTED,
     "signal": _RECEIPT,
+    "signal-with-start": _RECEIPT,
+    "signal-and-wait": having("id", "source", "replied"),
     "publish": _RECEIPT,
     "search": having("workflows", "next"),
     "count": having("count", "next"),
@@ -444,6 +446,63 @@ class Workflow:
             _given(type=type, data=data, id=id, source=source), idempotency_key=idempotency_key,
         )
         return answer
+
+    def signal_with_start(
+        self,
+        type: str,
+        data: Any = None,
+        *,
+        definition: str,
+        input: Any = None,
+        version: str | None = None,
+        id: str | None = None,
+        source: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> api.EventReceipt:
+        """Send an event to the open run of this ID, or start `definition` with it.
+
+        A run that completes or fails before it consumes the event passes it to a new run.
+        """
+        event = _given(type=type, data=data, id=id, source=source)
+        answer: api.EventReceipt = self._client._request(
+            "signal-with-start", "POST", f"workflows/{segment(self.id)}/signal-with-start",
+            _given(definition=definition, version=version, input=input, event=event),
+            idempotency_key=idempotency_key,
+        )
+        return answer
+
+    def signal_and_wait(
+        self,
+        type: str,
+        data: Any = None,
+        *,
+        timeout: float | None = None,
+        id: str | None = None,
+        source: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> Any:
+        """Send an event to this workflow, and return its `pawl.reply`.
+
+        Raises PawlError with the code `CONFLICT` if the run finishes first, and with `TIMEOUT`
+        after about `timeout` seconds. A call with the error's `idempotency_key` waits again.
+        """
+        key, deadline, pacer = idempotency_key or str(uuid.uuid4()), _deadline(timeout), Pacer()
+        event = _given(type=type, data=data, id=id, source=source)
+        while True:
+            remaining = deadline - time.monotonic()
+            answer = self._client._request(
+                "signal-and-wait", "POST", f"{self._path}/signals", event, query={"reply": True},
+                wait=_WAIT, idempotency_key=key, until=deadline,
+            )
+            if answer["replied"]:
+                return answer.get("reply")
+            if remaining <= 0:
+                detail = f"workflow {self.id!r} has the signal, but no reply after {timeout} s"
+                error = PawlError(detail, code="TIMEOUT", retryable=True)
+                error.outcome, error.idempotency_key = "accepted", key
+                raise error
+            pause = 0.1 if remaining < 1 else pacer.pause()
+            time.sleep(max(min(pause, deadline - time.monotonic()), 0))
 
     def cancel(self, **options: Unpack[_ControlOptions]) -> api.ControlResult:
         """Run the compensations, then finish."""

@@ -69,6 +69,9 @@ class EventReceipt(TypedDict):
     duplicate: bool
     workflowId: NotRequired[str]
     run: NotRequired[str]
+    started: NotRequired[bool]
+    replied: NotRequired[bool]
+    reply: NotRequired[Any]
 
 
 class Worker(TypedDict):
@@ -132,7 +135,7 @@ HistoryEventType = Literal[
     "compensation-step-completed", "compensation-step-failed", "incident-raised",
     "incident-resolved", "operator-request", "listen-started", "event-received",
     "event-consumed", "event-dropped", "event-emitted", "start-rejected",
-    "definition-deployed", "clock-jumped",
+    "definition-deployed", "clock-jumped", "reply-sent", "event-forwarded",
 ]
 
 

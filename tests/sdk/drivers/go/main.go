@@ -85,6 +85,12 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 		return workflow.History(ctx)
 	case "signal":
 		return workflow.Signal(ctx, event)
+	case "signal-with-start":
+		request := api.SignalWithStartRequest{Definition: c.Definition, Event: event}
+		return workflow.SignalWithStart(ctx, request)
+	case "signal-and-wait":
+		reply, err := pawl.SignalAndWait[any](ctx, workflow, event)
+		return object{"reply": reply}, err
 	case "publish":
 		return client.Publish(ctx, event, 0)
 	case "cancel":

@@ -177,6 +177,11 @@ async def execute(client, command):
     workflow = client.workflow(command['workflowId'])
     if op == 'result':
         return {'outputJson': json.dumps(await call(workflow.result))}
+    if op == 'signal-with-start':
+        return await call(workflow.signal_with_start, command['type'], value,
+                          definition=command['definition'])
+    if op == 'signal-and-wait':
+        return {'reply': await call(workflow.signal_and_wait, command['type'], value)}
     if op == 'signal':
         return await call(workflow.signal, command['type'], value)
     return await call(getattr(workflow, op))

@@ -105,6 +105,12 @@ async function execute(client, command) {
       return { outputJson: pawl.stringifyJson(await client.workflow(id).result()) };
     case 'signal':
       return client.workflow(id).signal(command.type, data);
+    case 'signal-with-start': {
+      const { type, definition } = command;
+      return client.workflow(id).signalWithStart(type, data, { definition });
+    }
+    case 'signal-and-wait':
+      return { reply: await client.workflow(id).signalAndWait(command.type, data) };
     case 'publish':
       return client.publish(command.type, data);
     case 'request':

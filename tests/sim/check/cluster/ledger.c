@@ -544,6 +544,8 @@ static void story_check(struct sim *sim, const struct story *story)
 {
     if (strncmp(story->workflow_id, "guest", 5) == 0)
         return; /* passes.c knows who has asked */
+    if (strncmp(story->workflow_id, "signalled-", 10) == 0)
+        return; /* a signal or the previous run has asked; see signals.c */
     if (story->has_parent || story->is_scheduled)
         return; /* another run has, or the time had come */
     for (size_t i = 0; i < sim->ledger.operation_count; i++) {

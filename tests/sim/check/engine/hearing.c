@@ -197,7 +197,7 @@ static void ended(const struct page *page, const struct journal_record *record)
         left += events[i].kind == EV_EVENT_RECEIVED;
         left -= events[i].kind == EV_EVENT_TAKEN && is_another &&
                 was_waiting(page, record->run, &row, value_of(page, record->run, &events[i]));
-        told += events[i].kind == EV_EVENT_DROPPED;
+        told += events[i].kind == EV_EVENT_DROPPED || events[i].kind == EV_EVENT_FORWARDED;
     }
     if (left != told)
         sim_fail(page->sim, "P7", "entry %llu: %.*s ends with %zu events and tells of %zu",

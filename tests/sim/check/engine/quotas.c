@@ -138,13 +138,27 @@ static bool frees_slot(const struct page *page, const struct entry *entry)
     return false;
 }
 
+/* Returns true if the new run follows one of its ID that the entry completes. It needs no quota. */
+static bool is_successor(const struct page *page, const struct entry *entry,
+                         const struct run_row *new_run)
+{
+    struct run_row run;
+    for (size_t i = 0; i < entry->write_count && page->sim->plan.has_signals; i++)
+        if (entry->writes[i].table == TABLE_INSTANCE && !entry->writes[i].is_deleted &&
+            !entry->writes[i].is_new &&
+            run_row_read(entry->writes[i].value, page->arena, &run) == PAWL_OK &&
+            run.status == RUN_COMPLETED && bytes_equal(run.workflow_id, new_run->workflow_id))
+            return true;
+    return false;
+}
+
 static void start_check(const struct page *page, struct bytes header, const struct entry *entry)
 {
     const struct quota_rule *rule = &page->before.rule;
     const struct quota_use *used = &page->before.used;
     struct run_row run;
     if (run_row_read(header, page->arena, &run) != PAWL_OK ||
-        !bytes_equal(run.namespace_name, space))
+        !bytes_equal(run.namespace_name, space) || is_successor(page, entry, &run))
         return;
     totals_count(&page->sim->totals, TOTAL_QUOTA_STARTS);
     if ((rule->open_count > 0 &&

@@ -1,0 +1,78 @@
+/* Signals that start their workflow, and signals that wait for a reply. */
+#include "programs/gateway/routes/signals.h"
+
+#include <stdio.h>
+
+void route_signal_with_start(struct request *request)
+{
+    const struct pawl_publish signal = {.size = sizeof signal,
+                                        .event_json = body_json(request, "event"),
+                                        .workflow_id = request_text(request, "workflowId"),
+                                        .definition = body_text(request, "definition"),
+                                        .version = body_text(request, "version"),
+                                        .input_json = body_json(request, "input")};
+    REQUEST_CALL(request, request_relay, pawl_publish, &signal);
+}
+
+/* `reply` is empty if there is none yet. */
+static void conclude(struct request *request, struct bytes reply)
+{
+    static const char *const keys[] = {"id", "source", "known", "run", "workflowId"};
+    enum { KEY_COUNT = sizeof keys / sizeof *keys };
+    const struct bytes *receipt = request->state;
+    struct buffer out = {0};
+    pack_map(&out, KEY_COUNT + 1u + (reply.size > 0));
+    for (size_t i = 0; i < KEY_COUNT; i++) {
+        pack_text(&out, keys[i]);
+        pack_value(&out, member_of(*receipt, keys[i]));
+    }
+    pack_text(&out, "replied");
+    pack_bool(&out, reply.size > 0);
+    if (reply.size > 0) {
+        pack_text(&out, "reply");
+        pack_value(&out, reply);
+    }
+    request_reply_take(request, reply.size > 0 ? 200 : 202, &out);
+}
+
+static void stop_waiting(struct request *request)
+{
+    conclude(request, bytes_of(NULL, 0));
+}
+
+static void on_reply(struct request *request, struct pawl_answer *answer)
+{
+    const enum pawl_error error = pawl_answer_error(answer);
+    const uint32_t wait_s = request_wait_ms(request) / 1000;
+    char text[32];
+    snprintf(text, sizeof text, "wait=%u", wait_s);
+    if (error == PAWL_OK && wait_s > 0)
+        request_add_header(request, "Preference-Applied", text);
+    if (error == PAWL_OK)
+        conclude(request, member_of(answer_value(answer), "reply"));
+    else if (pawl_error_is_retryable(error))
+        stop_waiting(request);
+    else
+        request_relay(request, answer);
+}
+
+void route_event_sent(struct request *request, struct pawl_answer *answer)
+{
+    if (pawl_answer_error(answer) != PAWL_OK || !request_flag(request, "reply")) {
+        request_relay(request, answer);
+        return;
+    }
+    request->has_taken_effect = true;
+    struct bytes *receipt = route_state(request, sizeof *receipt);
+    if (receipt == NULL)
+        return;
+    *receipt = request_keep(request, answer_value(answer));
+    const struct pawl_reply signal = {.size = sizeof signal,
+                                      .run = request_member_text(request, *receipt, "run"),
+                                      .id = request_member_text(request, *receipt, "id"),
+                                      .source = request_member_text(request, *receipt, "source"),
+                                      .wait_ms = request_wait_ms(request)};
+    request_body_release(request);
+    request_next_call(request, &(struct call_options){.on_drain = stop_waiting});
+    REQUEST_CALL(request, on_reply, pawl_reply, &signal);
+}

@@ -1,0 +1,72 @@
+#include "tests/sim/check/engine/signals.h"
+
+#include "tests/sim/sim.h"
+#include "workflow/rows/state.h"
+
+/* Returns the intent that sends the event with this ID, or NULL. */
+static struct intent *sender_of(struct sim *sim, struct bytes event_id)
+{
+    struct id128 request;
+    if (!id128_parse(event_id, &request))
+        return NULL;
+    for (size_t i = 0; i < sim->workload.intent_count; i++) {
+        struct intent *intent = &sim->workload.intents[i];
+        if (intent->kind == REQUEST_SIGNAL && id128_equal(intent->request, request))
+            return intent;
+    }
+    return NULL;
+}
+
+static void event_check(struct sim *sim, unsigned long long index,
+                        const struct journal_event *event)
+{
+    struct intent *intent = sender_of(sim, event->detail);
+    if (intent == NULL)
+        return;
+    if (event->kind == EV_EVENT_TAKEN && ++intent->consumed_count > 1)
+        sim_fail(sim, "P7", "entry %llu: %s consumes a signal again", index, intent->workflow_id);
+    if (event->kind == EV_REPLY_SENT &&
+        (!intent->wants_reply || ++intent->reply_count > 1 ||
+         !bytes_equal(value_map_string(event->value, BYTES_LITERAL("id")), event->detail)))
+        sim_fail(sim, "P7", "entry %llu: %s sends a wrong reply", index, intent->workflow_id);
+}
+
+void signals_entry(struct sim *sim, uint64_t index, const struct entry *entry)
+{
+    struct arena arena = {.limit = 0};
+    for (size_t i = 0; i < entry->write_count && sim->plan.has_signals; i++) {
+        const struct row_write *write = &entry->writes[i];
+        struct journal_record record;
+        if (write->table != TABLE_JOURNAL || write->is_deleted ||
+            journal_record_read(write->value, &arena, &record) != PAWL_OK)
+            continue;
+        const struct journal_event *events = record.events.elements;
+        for (size_t k = 0; k < record.events.count && !sim_has_failed(sim); k++)
+            event_check(sim, index, &events[k]);
+    }
+    arena_done(&arena);
+}
+
+bool signals_are_over(const struct sim *sim)
+{
+    for (size_t i = 0; i < sim->promises.story_count; i++) {
+        const struct story *story = &sim->promises.stories[i];
+        if (!story->is_ended && strncmp(story->workflow_id, "signalled-", 10) == 0)
+            return false;
+    }
+    return true;
+}
+
+void signals_end(struct sim *sim)
+{
+    for (size_t i = 0; i < sim->workload.intent_count && !sim_has_failed(sim); i++) {
+        const struct intent *intent = &sim->workload.intents[i];
+        if (intent->kind != REQUEST_SIGNAL || !intent->is_acknowledged)
+            continue;
+        if (!intent->wants_reply && intent->consumed_count == 0)
+            sim_fail(sim, "P7", "no run of %s has consumed an acknowledged signal with start",
+                     intent->workflow_id);
+        if (intent->wants_reply && intent->reply_count != intent->consumed_count)
+            sim_fail(sim, "P7", "%s has consumed a request without a reply", intent->workflow_id);
+    }
+}

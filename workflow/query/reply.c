@@ -1,0 +1,48 @@
+/* The reply to a signal. */
+#include "workflow/query/scan/answer.h"
+#include "workflow/run/decision/sum.h"
+
+static enum pawl_error state_get(struct query *query, struct id128 run,
+                                 const struct msg_target *target, struct bytes *row_out)
+{
+    const size_t begin = query->scratch->size;
+    struct bytes event;
+    uint64_t sum[2];
+    pack_map(query->scratch, 2);
+    pack_pair_string(query->scratch, "id", target->event_id);
+    pack_pair_string(query->scratch, "source", target->event_source);
+    TRY(query_answer_take(query, begin, &event));
+    wf_event_sum(event, sum);
+    const enum pawl_error error =
+        changes_get(&query->rows, TABLE_TAKEN, key_taken(query->arena, run, sum), row_out);
+    if (error == PAWL_E_NOT_FOUND)
+        return diag_fail(query->diag, error, "the run has received no signal with that ID");
+    return error;
+}
+
+enum pawl_error query_reply(struct query *query, const struct query_run *run,
+                            const struct msg_target *target, struct bytes *answer_out)
+{
+    struct buffer *out = query->scratch;
+    struct bytes row;
+    TRY(state_get(query, run->id, target, &row));
+    if (row.size == 0)
+        return diag_fail(query->diag, PAWL_E_CONFLICT,
+                         "the signal with that ID was first sent without asking for a reply");
+    const bool has_reply = row.data[0] == REPLY_SENT;
+    if (!has_reply && !run_status_is_open(run->row.status))
+        return diag_fail(query->diag, PAWL_E_CONFLICT,
+                         "the signal was delivered, but the run finished as %s without a reply",
+                         query_status(&run->row));
+    const size_t begin = out->size;
+    pack_map(out, 2u + has_reply);
+    pack_pair_id(out, "run", run->id);
+    pack_text(out, "replied");
+    pack_bool(out, has_reply);
+    if (has_reply) {
+        pack_text(out, "reply");
+        pack_value(out, bytes_of(row.data + 1, row.size - 1));
+    }
+    TRY(query_answer_take(query, begin, answer_out));
+    return has_reply ? PAWL_OK : PAWL_E_NOT_READY;
+}

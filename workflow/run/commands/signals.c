@@ -1,0 +1,187 @@
+#include "workflow/run/commands/signals.h"
+
+#include "workflow/definition/read/node.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/control/control.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/ending.h"
+#include "workflow/run/execute/id_queue.h"
+#include "workflow/run/execute/look.h"
+#include "workflow/run/execute/start.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/succession.h"
+#include "workflow/run/state/value.h"
+
+enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
+                          const struct journal_event *sent, bool *is_known_out)
+{
+    TRY(wf_event_is_had(decide, run, event, is_known_out)); /* also by one that has ended since */
+    if (*is_known_out)
+        return PAWL_OK;
+    if (!run_status_is_open(run->row.status))
+        return wf_refuse_ended(decide, run);
+    TRY(wf_id_queue_reject(decide, run, true));
+    TRY(wf_run_define(decide, run));
+    /* A full mailbox is backpressure: the same signal succeeds once the run has listened. */
+    const bool is_full = run->row.arrivals.count >= ARRIVALS_MAX;
+    const enum pawl_error error = wf_event_receive(decide, run, event, sent, is_known_out);
+    return error == PAWL_E_LIMIT && is_full ? PAWL_E_QUOTA : error;
+}
+
+/* Gives a signal with start to a run that has not run its first task. The history record must be
+ * that of the start, where a replay looks for the signal. */
+static enum pawl_error initial_give(struct decide *decide, struct run *run, struct bytes event,
+                                    const struct journal_event *sent)
+{
+    bool is_known;
+    TRY(wf_event_receive(decide, run, event, sent, &is_known));
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    arrivals[run->row.arrivals.count - 1].mode = SIGNAL_INITIAL;
+    return PAWL_OK;
+}
+
+static struct command start_of(const struct decide *decide, struct bytes namespace_name)
+{
+    const struct command *signal = decide->command;
+    return (struct command){.kind = CMD_START,
+                            .verb = VERB_START,
+                            .request = signal->request,
+                            .session = signal->session,
+                            .start = {.namespace_name = namespace_name,
+                                      .workflow_id = signal->publish.workflow_id,
+                                      .definition = signal->publish.definition,
+                                      .version = signal->publish.version,
+                                      .input = signal->publish.input}};
+}
+
+static enum pawl_error start_permit(struct decide *decide)
+{
+    return wf_permit(decide, decide->command->start.namespace_name);
+}
+
+enum pawl_error wf_signal_start_permit(struct decide *decide, struct bytes namespace_name)
+{
+    const struct command start = start_of(decide, namespace_name);
+    return wf_decide_instead(decide, &start, start_permit);
+}
+
+static enum pawl_error listen_check(struct decide *decide, const struct run *run)
+{
+    for (uint32_t i = 0; i < run->definition->task_count; i++)
+        if (run->definition->tasks[i]->filter_count > 0)
+            return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "version %.*s of '%.*s' has no 'listen' task to consume the signal; nothing "
+                     "was changed",
+                     TEXT_OF(run->row.version), TEXT_OF(run->row.definition));
+}
+
+/* decide->command is the start. */
+static enum pawl_error new_run_signal(struct decide *decide, struct bytes event,
+                                      const struct journal_event *sent, struct run *run)
+{
+    TRY(wf_run_new(decide, run));
+    TRY(listen_check(decide, run));
+    TRY(wf_run_enter(decide, run));
+    TRY(initial_give(decide, run, event, sent));
+    TRY(wf_advance(decide, run));
+    if (wf_has_fault(run))
+        return wf_refuse_fault(decide, "the new run would fail before it consumes the signal");
+    if (!run_status_is_open(run->row.status))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the new run would complete before it consumes the signal; nothing was "
+                         "changed");
+    return PAWL_OK;
+}
+
+/* Checks that the run can pass the signals on, which it does in one decision. */
+static enum pawl_error open_run_check(struct decide *decide, struct run *run)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    const struct token *ending = wf_ending_token(run);
+    struct pawl_diag *diag = &decide->decision->diag;
+    size_t bytes = 0;
+    if (!bytes_equal(run->row.definition, decide->command->publish.definition))
+        return diag_fail(diag, PAWL_E_CONFLICT,
+                         "the open workflow '%.*s' has the definition '%.*s', not '%.*s'; nothing "
+                         "was changed",
+                         TEXT_OF(run->row.workflow_id), TEXT_OF(run->row.definition),
+                         TEXT_OF(decide->command->publish.definition));
+    if (run->row.is_unnamed || run->row.is_scheduled || !id128_is_none(run->row.parent.run))
+        return diag_fail(diag, PAWL_E_CONFLICT,
+                         "a signal with start cannot go to a child, a scheduled run or a run with "
+                         "a generated ID; nothing was changed; send a plain signal");
+    if (ending != NULL && ending->row.undoing.is_for_cancel)
+        return diag_fail(diag, PAWL_E_BUSY,
+                         "the run is being cancelled; nothing was changed; repeat the request");
+    for (size_t i = 0; i < run->row.arrivals.count; i++)
+        for (size_t k = 0; arrivals[i].mode >= SIGNAL_STARTING && k < run->slot_count; k++)
+            bytes += run->slots[k].number == arrivals[i].value ? run->slots[k].value.size : 0;
+    if (bytes > STARTING_BYTES_MAX)
+        return diag_fail(diag, PAWL_E_QUOTA,
+                         "the run would have %zu bytes of unconsumed signals with start; the limit "
+                         "is %zu; nothing was changed; repeat the request when it has consumed one",
+                         bytes, STARTING_BYTES_MAX);
+    return listen_check(decide, run);
+}
+
+static enum pawl_error open_run_signal(struct decide *decide, struct bytes event,
+                                       const struct journal_event *sent, struct run *run,
+                                       bool *is_known_out)
+{
+    TRY(wf_signal(decide, run, event, sent, is_known_out));
+    if (*is_known_out)
+        return PAWL_OK;
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    arrivals[run->row.arrivals.count - 1].mode = SIGNAL_STARTING;
+    return open_run_check(decide, run);
+}
+
+enum pawl_error wf_signal_start(struct decide *decide, struct bytes namespace_name,
+                                struct bytes event, const struct journal_event *sent,
+                                struct run *run_out, bool *is_known_out)
+{
+    const struct command *signal = decide->command;
+    const struct command start = start_of(decide, namespace_name);
+    struct id128 id;
+    *is_known_out = false;
+    enum pawl_error error =
+        find_workflow(&decide->changes, namespace_name, signal->publish.workflow_id, &id);
+    if (error == PAWL_OK)
+        error = wf_run_load(decide, id, run_out);
+    if (error == PAWL_OK && run_status_is_open(run_out->row.status))
+        return open_run_signal(decide, event, sent, run_out, is_known_out);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    decide->command = &start;
+    error = new_run_signal(decide, event, sent, run_out);
+    decide->command = signal;
+    return error;
+}
+
+static enum pawl_error successor_start(struct decide *decide)
+{
+    static const struct journal_event nobody = {.kind = 0};
+    const struct succession *succession = decide->successions;
+    struct run run;
+    decide->successions = succession->next;
+    decide->fault = (struct fault){.step = 0};
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    TRY(wf_run_succeed(decide, &run));
+    for (size_t i = 0; i < succession->count; i++)
+        TRY(initial_give(decide, &run, succession->signals[i], &nobody));
+    TRY(wf_advance(decide, &run));
+    return wf_run_finish(decide, &run);
+}
+
+enum pawl_error wf_successors_start(struct decide *decide)
+{
+    while (decide->successions != NULL) {
+        const struct command start = {
+            .kind = CMD_START, .request = wf_id_make(decide), .start = decide->successions->start};
+        TRY(wf_decide_instead(decide, &start, successor_start));
+    }
+    return PAWL_OK;
+}

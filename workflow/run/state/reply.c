@@ -1,0 +1,79 @@
+#include "workflow/run/state/reply.h"
+
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/sum.h"
+
+/* A token's request: the log index at which it was consumed, and the two sums of its key. */
+enum { REQUEST_BYTES = 24 };
+
+static enum pawl_error state_put(struct decide *decide, struct bytes key, enum reply_state state,
+                                 struct bytes rest)
+{
+    uint8_t *row = arena_room(decide->arena, 1 + rest.size);
+    if (row == NULL)
+        return PAWL_E_NO_MEMORY;
+    row[0] = (uint8_t)state;
+    memcpy(row + 1, rest.data, rest.size);
+    return changes_put(&decide->changes, TABLE_TAKEN, key, bytes_of(row, 1 + rest.size));
+}
+
+enum pawl_error wf_reply_expect(struct decide *decide, struct run *run, struct bytes event)
+{
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    uint64_t sum[2];
+    wf_event_sum(event, sum);
+    arrivals[run->row.arrivals.count - 1].mode = SIGNAL_REQUEST;
+    return state_put(decide, key_taken(decide->arena, run->id, sum), REPLY_AWAITED,
+                     value_map_string(event, BYTES_LITERAL("id")));
+}
+
+enum pawl_error wf_reply_owe(struct decide *decide, struct token *token, struct bytes event)
+{
+    uint8_t *request = arena_room(decide->arena, REQUEST_BYTES);
+    uint64_t sum[2];
+    if (request == NULL)
+        return PAWL_E_NO_MEMORY;
+    wf_event_sum(event, sum);
+    be64_put(request, decide->context->index);
+    be64_put(request + 8, sum[0]);
+    be64_put(request + 16, sum[1]);
+    token->row.request = bytes_of(request, REQUEST_BYTES);
+    return PAWL_OK;
+}
+
+static uint64_t consumed_index(const struct token *token)
+{
+    return token->row.request.size == REQUEST_BYTES ? be64_get(token->row.request.data) : 0;
+}
+
+void wf_reply_join(struct token *token, const struct token *other)
+{
+    if (consumed_index(other) > consumed_index(token))
+        token->row.request = other->row.request;
+}
+
+enum pawl_error wf_reply_send(struct decide *decide, struct run *run, struct token *token,
+                              struct bytes reply)
+{
+    const struct bytes request = token->row.request;
+    struct bytes row;
+    if (request.size != REQUEST_BYTES)
+        return PAWL_OK;
+    const uint64_t sum[2] = {be64_get(request.data + 8), be64_get(request.data + 16)};
+    const struct bytes key = key_taken(decide->arena, run->id, sum);
+    TRY(changes_get(&decide->changes, TABLE_TAKEN, key, &row));
+    for (struct token *each = run->tokens; each != NULL; each = each->next)
+        if (bytes_equal(each->row.request, request))
+            each->row.request = bytes_of(NULL, 0);
+    if (row.size == 0 || row.data[0] != REPLY_AWAITED)
+        return PAWL_OK;
+    const struct journal_event sent = {.kind = EV_REPLY_SENT,
+                                       .task = wf_run_task(run, wf_token_top(token))->pointer,
+                                       .detail = bytes_of(row.data + 1, row.size - 1),
+                                       .value = reply};
+    TRY(wf_journal(decide, run, &sent));
+    TRY(state_put(decide, key, REPLY_SENT, reply));
+    run->row.stored_bytes += reply.size;
+    return wf_decision_closed(decide, run->id); /* wakes the clients that wait on the run */
+}

@@ -1,0 +1,45 @@
+#include "workflow/run/state/succession.h"
+
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/state/value.h"
+
+static enum pawl_error succession_add(struct decide *decide, struct run *run, struct bytes *signals,
+                                      size_t count)
+{
+    struct succession *succession = ARENA_NEW(decide->arena, struct succession);
+    if (succession == NULL)
+        return PAWL_E_NO_MEMORY;
+    *succession = (struct succession){.next = decide->successions,
+                                      .start = {.namespace_name = run->row.namespace_name,
+                                                .workflow_id = run->row.workflow_id,
+                                                .definition = run->row.definition,
+                                                .version = run->row.version,
+                                                .priority = run->row.priority},
+                                      .signals = signals,
+                                      .count = count};
+    decide->successions = succession;
+    return wf_value_get(decide, run, run->row.input, &succession->start.input);
+}
+
+enum pawl_error wf_successor_plan(struct decide *decide, struct run *run)
+{
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    struct bytes *signals = arena_array(decide->arena, run->row.arrivals.count, sizeof *signals);
+    size_t count = 0, kept = 0;
+    if (signals == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < run->row.arrivals.count; i++) {
+        if (arrivals[i].mode != SIGNAL_STARTING || WF_MUTANT(SIGNAL_NOT_FORWARDED)) {
+            arrivals[kept++] = arrivals[i];
+            continue;
+        }
+        TRY(wf_value_get(decide, run, arrivals[i].value, &signals[count]));
+        const struct bytes event = signals[count++];
+        const struct journal_event told = {.kind = EV_EVENT_FORWARDED,
+                                           .type = value_map_string(event, BYTES_LITERAL("type")),
+                                           .detail = value_map_string(event, BYTES_LITERAL("id"))};
+        TRY(wf_journal(decide, run, &told));
+    }
+    run->row.arrivals.count = kept;
+    return count > 0 ? succession_add(decide, run, signals, count) : PAWL_OK;
+}

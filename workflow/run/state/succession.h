@@ -1,0 +1,22 @@
+/* Successors: a run that completes or fails with unconsumed signals with start passes them to a new
+ * run of its definition version and input, in the same decision.
+ *
+ * A run that has consumed none of the signals with start keeps those that it started with, or its
+ * successors would never end.
+ */
+#ifndef PAWL_WORKFLOW_RUN_SUCCESSION_H
+#define PAWL_WORKFLOW_RUN_SUCCESSION_H
+
+#include "workflow/run/eval/run.h"
+
+struct succession {
+    struct succession *next;
+    struct msg_start start;
+    struct bytes *signals; /* in their order */
+    size_t count;
+};
+
+/* Moves the signals that the closing run passes on from its arrivals to decide->successions. */
+MUST_USE enum pawl_error wf_successor_plan(struct decide *decide, struct run *run);
+
+#endif
