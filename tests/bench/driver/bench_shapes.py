@@ -1,4 +1,4 @@
-"""Measure concurrent loops next to `steps`, and how their cost grows with ten times the items."""
+"""Measure concurrent loops and queued starts next to `steps`, and how a loop's cost grows."""
 
 import argparse
 import json
@@ -16,6 +16,7 @@ from harness import (
     background,
     build,
     cluster,
+    commas,
     cpu_seconds,
     status_number,
 )
@@ -23,6 +24,7 @@ from options import add_json, add_shared, positive
 
 OPEN_STEPS = 64
 CHILDREN_AT_A_TIME = 8
+RUNS_PER_KEY = 3  # one executes, so that a new start almost always has to wait
 
 
 def loop(items: str, concurrency: int, collect: str, task: dict[str, Any]) -> list[dict[str, Any]]:
@@ -78,6 +80,19 @@ def measure_shape(nodes: Cluster, shape: str, count: int, size: int, steps_per_s
     }
 
 
+def measure_queued(nodes: Cluster, options: argparse.Namespace, steps_per_s: int) -> Figures:
+    """Runs the workflow of `steps`, with a queue behind the running workflow of every key."""
+    figures = nodes.run_json(
+        *(PROGRAMS / 'steps', '--pids', commas(nodes.node_pids), '--seconds', options.seconds),
+        *('--keys', options.keys, '--concurrency', RUNS_PER_KEY * options.keys),
+    )
+    return {
+        'steps_per_s': figures['steps_per_s'],
+        'ratio_to_steps': round(figures['steps_per_s'] / steps_per_s, 2),
+        'queued_share': round(figures['queued_per_s'] / max(figures['workflows_per_s'], 1), 2),
+    }
+
+
 def measure(options: argparse.Namespace) -> Figures:
     with cluster(options.nodes) as nodes:
         steps_per_s = nodes.native_steps(OPEN_STEPS, options.seconds, 200)['steps_per_s']
@@ -89,11 +104,12 @@ def measure(options: argparse.Namespace) -> Figures:
             if worker.stdout is None or not worker.stdout.readline():
                 raise BenchError('the worker did not start')
             page = options.items // 10
-            return {
+            figures = {
                 'steps_per_s': steps_per_s,
                 'items': measure_shape(nodes, 'items', options.items, 1, steps_per_s),
                 'children': measure_shape(nodes, 'children', options.children, page, steps_per_s),
             }
+        return figures | {'queued': measure_queued(nodes, options, steps_per_s)}
 
 
 def at_least_ten(text: str) -> int:
@@ -107,6 +123,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     for name, default, text in (
         ('items', 10000, 'items of one loop; each child has a tenth of them'),
         ('children', 100, 'child workflows'),
+        ('keys', 1000, 'workflow IDs of the queued starts'),
     ):
         text += f' (default: {default})'
         parser.add_argument(f'--{name}', type=at_least_ten, default=default, metavar='N', help=text)
@@ -122,3 +139,8 @@ def main(options: argparse.Namespace) -> None:
     print(f'steps at {OPEN_STEPS} open: {figures["steps_per_s"]} steps/s')
     rows = [[shape, *figures[shape].values()] for shape in ('items', 'children')]
     print(table([['shape', *figures['items']], *rows]))
+    queued = figures['queued']
+    print(
+        f'queued starts over {options.keys} keys: {queued["steps_per_s"]} steps/s, '
+        f'{queued["ratio_to_steps"]} of steps; {queued["queued_share"]} of the starts waited'
+    )

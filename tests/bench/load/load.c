@@ -25,8 +25,8 @@ struct load {
     char *input;
     pthread_mutex_t mutex;
     pthread_cond_t changed;
-    uint64_t started, ended, failed; /* workflows */
-    uint64_t acknowledged, refused;  /* reports */
+    uint64_t started, ended, failed, queued; /* workflows */
+    uint64_t acknowledged, refused;          /* reports */
     unsigned open;
     bool is_counting, is_stopping;
     uint64_t *latencies;
@@ -37,6 +37,7 @@ struct load {
 struct workflow {
     struct load *load;
     uint64_t begin_us;
+    unsigned key;
     char run[40];
 };
 
@@ -79,7 +80,7 @@ static void acknowledged(const struct pawl_task *task, enum pawl_error error, vo
 
 /* ---- workflows ---- */
 
-static void start_one(struct load *load);
+static void start_one(struct load *load, unsigned key);
 
 static void workflow_ended(struct workflow *workflow, bool is_good)
 {
@@ -94,9 +95,10 @@ static void workflow_ended(struct workflow *workflow, bool is_good)
     const bool must_stop = load->is_stopping;
     pthread_cond_signal(&load->changed);
     pthread_mutex_unlock(&load->mutex);
+    const unsigned key = workflow->key;
     free(workflow);
     if (!must_stop)
-        start_one(load);
+        start_one(load, key);
 }
 
 static void result_answered(struct pawl_answer *answer, void *user)
@@ -114,26 +116,38 @@ static void start_answered(struct pawl_answer *answer, void *user)
         return;
     }
     snprintf(workflow->run, sizeof workflow->run, "%s", run);
+    if (workflow->load->options.key_count > 0 && strstr(pawl_answer_json(answer), "\"queued\"")) {
+        pthread_mutex_lock(&workflow->load->mutex);
+        workflow->load->queued++;
+        pthread_mutex_unlock(&workflow->load->mutex);
+    }
     const struct pawl_target target = {.size = sizeof target, .run = workflow->run};
     if (pawl_result_async(workflow->load->pawl, &target, result_answered, workflow, NULL) !=
         PAWL_OK)
         workflow_ended(workflow, false);
 }
 
-static void start_one(struct load *load)
+static void start_one(struct load *load, unsigned key)
 {
     struct workflow *workflow = calloc(1, sizeof *workflow);
     struct pawl_diag diag = {0};
     if (workflow == NULL)
         load_die("out of memory", "");
     workflow->load = load;
+    workflow->key = key;
     workflow->begin_us = load_now_us();
     pthread_mutex_lock(&load->mutex);
     load->started++;
     load->open++;
     pthread_mutex_unlock(&load->mutex);
-    const struct pawl_start start = {
+    struct pawl_start start = {
         .size = sizeof start, .definition = "steps", .input_json = load->input};
+    char workflow_id[16];
+    if (load->options.key_count > 0) {
+        snprintf(workflow_id, sizeof workflow_id, "key-%u", key);
+        start.workflow_id = workflow_id;
+        start.on_conflict = PAWL_CONFLICT_QUEUE;
+    }
     if (pawl_start_async(load->pawl, &start, start_answered, workflow, &diag) != PAWL_OK)
         load_die("cannot start", diag.text);
 }
@@ -169,6 +183,7 @@ struct load_sample load_take_sample(struct load *load)
     pthread_mutex_lock(&load->mutex);
     sample.at_us = load_now_us();
     sample.workflows = load->ended;
+    sample.queued = load->queued;
     sample.acknowledged = load->acknowledged;
     pthread_mutex_unlock(&load->mutex);
     return sample;
@@ -293,7 +308,7 @@ struct load *load_new(const struct load_options *options)
 void load_begin(struct load *load)
 {
     for (unsigned i = 0; i < load->options.concurrency; i++)
-        start_one(load);
+        start_one(load, load->options.key_count > 0 ? i % load->options.key_count : 0);
 }
 
 void load_free(struct load *load)

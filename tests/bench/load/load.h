@@ -21,6 +21,7 @@ struct load_options {
     size_t pid_count;
     unsigned concurrency, payload_bytes;
     unsigned worker_count; /* 0: one */
+    unsigned key_count;    /* the open workflows queue for so many workflow IDs; 0: none queue */
     /* Each report that was acknowledged, on the library's thread; NULL: nobody asks. */
     void (*on_acknowledged)(void *user, uint64_t at_us);
     void *user;
@@ -30,6 +31,7 @@ struct load_options {
 struct load_sample {
     uint64_t at_us;
     uint64_t workflows, acknowledged;           /* ended well; reports */
+    uint64_t queued;                            /* starts that had to wait for their ID */
     uint64_t server_us[SERVERS_MAX], client_us; /* CPU time */
     uint64_t commits, syncs;                    /* of the node that was asked */
 };

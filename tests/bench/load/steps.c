@@ -1,10 +1,11 @@
 /* Steps per second, end to end: one load program with libpawl against a running cluster.
  *
- *   steps --pids P,P,P --concurrency C --seconds S [--payload BYTES] [--workers N]
+ *   steps --pids P,P,P --concurrency C --seconds S [--payload BYTES] [--workers N] [--keys K]
  *
  * pids are those of the servers, for their CPU time. The steps go to N workers, each on a
  * connection of its own; the first on that which starts. A second of warm-up is not counted. Prints
- * one line of JSON. Exit status 1: something was lost.
+ * one line of JSON. With K, the C open workflows queue for K workflow IDs.
+ * Exit status 1: something was lost.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -21,7 +22,7 @@ struct options {
 };
 
 struct figures {
-    double steps_per_s, workflows_per_s;
+    double steps_per_s, workflows_per_s, queued_per_s;
     double p50_ms, p99_ms, p999_ms; /* of a workflow */
     double servers_us, leader_us, followers_us, client_us;
     double syncs_per_s, syncs_per_step; /* of the node asked */
@@ -52,6 +53,7 @@ static struct figures figures_of(const struct options *options, const struct loa
     struct figures figures = {
         .steps_per_s = steps / seconds,
         .workflows_per_s = (double)(end->workflows - begin->workflows) / seconds,
+        .queued_per_s = (double)(end->queued - begin->queued) / seconds,
         .syncs_per_s = (double)(end->syncs - begin->syncs) / seconds,
         .syncs_per_step = (double)(end->syncs - begin->syncs) / steps,
         .commits_per_step = (double)(end->commits - begin->commits) / steps,
@@ -66,10 +68,10 @@ static void report(const struct figures *f, const struct load_options *load)
            "ms\":%.3f,"
            "\"p99_ms\":%.3f,\"p999_ms\":%.3f,\"cpu_us_per_step\":{\"servers\":%.1f,\"leader\":%.1f,"
            "\"followers\":%.1f,\"client\":%.1f},\"syncs_per_s\":%.0f,\"syncs_per_step\":%.4f,"
-           "\"commits_per_step\":%.3f,\"lost\":%" PRIu64 "}\n",
+           "\"commits_per_step\":%.3f,\"queued_per_s\":%.0f,\"lost\":%" PRIu64 "}\n",
            load->concurrency, load->worker_count, f->steps_per_s, f->workflows_per_s, f->p50_ms,
            f->p99_ms, f->p999_ms, f->servers_us, f->leader_us, f->followers_us, f->client_us,
-           f->syncs_per_s, f->syncs_per_step, f->commits_per_step, f->lost);
+           f->syncs_per_s, f->syncs_per_step, f->commits_per_step, f->queued_per_s, f->lost);
 }
 
 static struct options read_options(int argc, char **argv)
@@ -87,6 +89,8 @@ static struct options read_options(int argc, char **argv)
             options.seconds = (unsigned)strtoul(argv[++i], NULL, 10);
         else if (strcmp(argv[i], "--payload") == 0)
             options.load.payload_bytes = (unsigned)strtoul(argv[++i], NULL, 10);
+        else if (strcmp(argv[i], "--keys") == 0)
+            options.load.key_count = (unsigned)strtoul(argv[++i], NULL, 10);
         else if (strcmp(argv[i], "--workers") == 0)
             options.load.worker_count = (unsigned)strtoul(argv[++i], NULL, 10);
         else

@@ -86,10 +86,11 @@ def test_wrong_arguments_are_rejected_before_anything_is_built(words, message):
 @pytest.mark.release
 def test_shapes_measures_both_loops():
     result = bench('shapes', '--nodes', '1', '--runs', '1', '--seconds', '1', '--items', '200',
-                   '--children', '10', '--json')
+                   '--children', '10', '--keys', '10', '--json')
     assert result.returncode == 0, result.stderr
     figures = json.loads(result.stdout)
     assert figures['items']['steps_per_s'] > 0 and figures['children']['steps_per_s'] > 0
+    assert figures['queued']['queued_share'] > 0
 
 
 @pytest.mark.release
