@@ -140,3 +140,19 @@ test('the panel stays with a drained leader', async ({ page, cluster }) => {
   await button(page, `Resume ${leader}`).click();
   await submit(page, 'Resume');
 });
+
+test('a start is queued from the form, and links to the run ahead', async ({ page, cluster }) => {
+  await deploy(cluster, 'turns', 'do: [rest: {wait: P1D}]');
+  await start(cluster, 'turns');
+  await page.goto('/n/repairs/definitions');
+  await button(page, 'Start turns').click();
+  await page.getByLabel('Workflow ID').fill('turns');
+  await page.getByLabel('If a run with this ID is open').selectOption('queue');
+  await submit(page, 'Start');
+  await expect(why(page)).toContainText('queued behind run');
+  await button(page, 'Actions').click();
+  await expect(page.getByRole('menuitem')).toHaveText(['Cancel workflow', 'Terminate']);
+  await page.keyboard.press('Escape');
+  await page.getByRole('link', { name: /^…/ }).click();
+  await expect(page.getByRole('main')).toContainText('Next in queue');
+});

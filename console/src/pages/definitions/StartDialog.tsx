@@ -8,7 +8,7 @@ import { defaultsOf, fieldsOf } from '../../forms/schema';
 import { stringifyJson, tryParseJson, valueAt } from '../../lib/json';
 import { workflowLink } from '../../shell/links';
 import { useDenial } from '../../shell/session';
-import { CodeBlock, Field, Input, Loading } from '../../ui';
+import { CodeBlock, Field, Input, Loading, Select } from '../../ui';
 import { curlCommand } from './snippets';
 
 interface StartDialogProps {
@@ -27,12 +27,14 @@ export function StartDialog({ namespace, name, version, input, onClose }: StartD
   const fields = fieldsOf(valueAt(definition.data?.definition, 'input', 'schema', 'document'));
   const [edited, setText] = useState<string>();
   const [workflowId, setWorkflowId] = useState('');
+  const [onConflict, setOnConflict] = useState('fail');
   const denial = useDenial('start', namespace);
   const text = edited ?? stringifyJson(input ?? defaultsOf(fields), 2);
   const body = {
     definition: name,
     version,
     workflowId: workflowId.trim() || undefined,
+    onConflict: workflowId.trim() && onConflict === 'queue' ? ('queue' as const) : undefined,
     input: tryParseJson(text).value,
   };
   return (
@@ -50,13 +52,21 @@ export function StartDialog({ namespace, name, version, input, onClose }: StartD
         navigate(workflowLink(namespace, started.workflowId, started.run));
       }}
     >
-      <Field label="Workflow ID (optional)" hint="Unique among open workflows. Default: generated.">
+      <Field label="Workflow ID (optional)" hint="Default: generated.">
         <Input
           maxLength={128}
           value={workflowId}
           onChange={(event) => setWorkflowId(event.target.value)}
         />
       </Field>
+      {body.workflowId && (
+        <Field label="If a run with this ID is open">
+          <Select value={onConflict} onChange={(event) => setOnConflict(event.target.value)}>
+            <option value="fail">Do not start</option>
+            <option value="queue">Queue behind it</option>
+          </Select>
+        </Field>
+      )}
       {definition.isPending ? (
         <Loading />
       ) : (

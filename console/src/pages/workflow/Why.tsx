@@ -29,6 +29,7 @@ const EXPLANATIONS: Partial<Record<Wait['reason'], Explanation>> = {
   timer: { title: 'Waiting for a timer', tone: 'accent', operations: ['skip'] },
   event: { title: 'Waiting for an event', tone: 'accent' },
   'child-workflow': { title: 'Waiting for a child workflow', tone: 'accent' },
+  queued: { title: 'Queued', tone: 'accent' },
   compensation: { title: 'Compensating', tone: 'warning' },
 };
 

@@ -4,7 +4,7 @@ import type { Schemas } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
 import { useApi } from '../../api/queries';
 import { displayValue } from '../../lib/json';
-import { definitionLink, searchLink } from '../../shell/links';
+import { definitionLink, searchLink, workflowLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
 import {
   Badge,
@@ -47,6 +47,10 @@ function ParentLink({ run }: { run: string }) {
 
 function Summary({ workflow }: { workflow: Workflow }) {
   const { namespace, definition, version, run, parentRun, attributes = {} } = workflow;
+  const runLink = (other?: string) =>
+    other && (
+      <Link to={workflowLink(namespace, workflow.workflowId, other)}>…{other.slice(-12)}</Link>
+    );
   return (
     <Facts
       inline
@@ -67,6 +71,8 @@ function Summary({ workflow }: { workflow: Workflow }) {
           </span>,
         ],
         ['Parent', parentRun && <ParentLink run={parentRun} />],
+        ['Queued behind', runLink(workflow.queuedBehind)],
+        ['Next in queue', runLink(workflow.nextRun)],
         ['Priority', workflow.priority],
         ...Object.entries(attributes).map(([name, value]): [string, ReactNode] => [
           name,
@@ -79,6 +85,9 @@ function Summary({ workflow }: { workflow: Workflow }) {
   );
 }
 
+/** A queued run that is paused is the first in its queue, and can be resumed. */
+const QUEUED_OPERATIONS: Operation[] = ['cancel', 'terminate', 'resume'];
+
 function Actions({ state, open }: { state: RunState; open: (dialog: OpenDialog) => void }) {
   const { workflow, waits } = state;
   const denials = {
@@ -88,12 +97,14 @@ function Actions({ state, open }: { state: RunState; open: (dialog: OpenDialog) 
   };
   const items = (Object.keys(OPERATIONS) as Operation[])
     .filter((operation) => OPERATIONS[operation].applies(workflow, waits))
+    .filter((operation) => !workflow.queuedBehind || QUEUED_OPERATIONS.includes(operation))
     .map((operation) => ({
       label: OPERATIONS[operation].label,
       icon: OPERATIONS[operation].icon,
       disabledReason: denials.control,
       onSelect: () => open({ kind: 'control', operation }),
     }));
+  const takesSignals = isOpen(workflow.status) && !workflow.queuedBehind;
   const signal = {
     label: 'Send a signal',
     icon: 'send' as const,
@@ -108,7 +119,7 @@ function Actions({ state, open }: { state: RunState; open: (dialog: OpenDialog) 
         </Button>
       )}
       {items.length > 0 && (
-        <Menu label="Actions" items={isOpen(workflow.status) ? [signal, ...items] : items} />
+        <Menu label="Actions" items={takesSignals ? [signal, ...items] : items} />
       )}
     </>
   );
