@@ -72,6 +72,18 @@ class Target:
         return sorted(wait['reason'] for wait in self.explain_()['waits'])
 
 
+def queue_a_start(api):
+    body = {'definition': 'ask', 'workflowId': 'turns', 'onConflict': 'queue'}
+    first, second = (api.startWorkflow(body, status=201) for _ in range(2))
+    assert (second['queued'], second['status']) == (True, 'waiting')
+    assert api.getRun(run=first['run'])['nextRun'] == second['run']
+    assert api.getRun(run=second['run'])['queuedBehind'] == first['run']
+    assert api.explainRun(run=second['run'])['waits'][0]['reason'] == 'queued'
+    for started in (second, first):
+        api.terminateRun({}, run=started['run'])
+        api.deleteRun(run=started['run'])
+
+
 def deploy_definitions(api):
     for name in ('ask', 'hear', 'hold'):
         api.deploy(pathlib.Path(SUPPORT, f'{name}.yaml').read_text())
@@ -416,6 +428,7 @@ def test_every_operation(test):
     gateway = Gateway(test, *Stats(test).start().gateway_options).start()
     api = Api(gateway)
     deploy_definitions(api)
+    queue_a_start(api)
     for by in ('Workflow', 'Run'):
         complete_a_trip(api, by)
         fail_and_compensate_a_trip(api, by)
