@@ -43,6 +43,8 @@ struct schema_loops {
     uint8_t *(*encode)(struct encoder *encoder, const uint8_t *message, uint8_t *at);
     /* Pairs as long as they come in the order of the fields; any others are left. */
     enum pawl_error (*decode)(struct decoder *decoder, uint8_t *message);
+    /* Returns a bit for each field, by its place, that a difference needs (codec_delta.h). */
+    uint64_t (*compare)(const uint8_t *base, const uint8_t *message);
 };
 
 #define SCHEMA_LOOPS(name)                                                                         \
@@ -56,7 +58,11 @@ struct schema_loops {
         return fields_decode(name##_fields, sizeof name##_fields / sizeof name##_fields[0],        \
                              decoder, message);                                                    \
     }                                                                                              \
-    static const struct schema_loops name##_loops = {name##_encode, name##_decode};
+    static uint64_t name##_compare(const uint8_t *base, const uint8_t *message) \
+    { \
+        return fields_compare(name##_fields, sizeof name##_fields / sizeof name##_fields[0], base, message); \
+    } \
+    static const struct schema_loops name##_loops = {name##_encode, name##_decode, name##_compare};
 
 #ifdef __clang__
 #define UNROLLED
@@ -162,6 +168,36 @@ static ALWAYS_INLINE uint8_t *fields_encode(const struct field *fields, size_t f
             return NULL;
     }
     return at;
+}
+
+/* --- comparing --- */
+
+/* A list with elements always counts as different, so that a reader copies it. */
+static ALWAYS_INLINE bool field_differs(const struct field *field, const void *a, const void *b)
+{
+    if (field->is_list)
+        return field_measure(field, a) != 0 || field_measure(field, b) != 0;
+    if (field->kind == FIELD_MESSAGE)
+        return field->schema->loops->compare(a, b) != 0;
+    if (field->kind == FIELD_ID)
+        return memcmp(a, b, sizeof(struct id128)) != 0;
+    if (element_measure(field, a) != element_measure(field, b))
+        return true;
+    if (field_is_fixed(field))
+        return false;
+    const struct bytes *left = a, *right = b;
+    return left->data != right->data && !bytes_equal(*left, *right);
+}
+
+static ALWAYS_INLINE uint64_t fields_compare(const struct field *fields, size_t field_count,
+                                             const uint8_t *a, const uint8_t *b)
+{
+    uint64_t changed = 0;
+    UNROLLED
+    for (size_t i = 0; i < field_count; i++)
+        if (field_differs(&fields[i], a + fields[i].offset, b + fields[i].offset))
+            changed |= (uint64_t)1 << i;
+    return changed;
 }
 
 /* --- reading --- */

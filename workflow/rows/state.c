@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/codec/codec_delta.h"
 #include "proto/codec/codec_loops.h"
 
 /* A fence among the fields around it, with four keys: most rows of a step have two. */
@@ -190,6 +191,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, is_scheduled, 32, FIELD_BOOL),
     FIELD(struct run_row, priority, 33, FIELD_U8),
     FIELD(struct run_row, stored_bytes, 34, FIELD_U64),
+    FIELD(struct run_row, lanes, 39, FIELD_BINARY),
     FIELD(struct run_row, is_quarantined, 40, FIELD_BOOL),
     FIELD(struct run_row, ahead, 43, FIELD_ID),
     FIELD(struct run_row, behind, 44, FIELD_ID),
@@ -238,11 +240,28 @@ const struct step_row *awaited_step(const struct run_row *row, uint32_t number)
     return NULL;
 }
 
+enum pawl_error run_row_lanes_pack(struct run_row *row, struct arena *arena, struct buffer *scratch)
+{
+    const size_t begin = scratch->size;
+    codec_deltas_encode(&schema_token, row->tokens, scratch);
+    if (scratch->is_failed)
+        return PAWL_E_NO_MEMORY;
+    row->lanes = arena_copy(arena, bytes_of(scratch->data + begin, scratch->size - begin));
+    row->tokens = (struct list){NULL, 0};
+    scratch->size = begin;
+    return row->lanes.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 enum pawl_error run_row_read(struct bytes value, struct arena *arena, struct run_row *row_out)
 {
     char text[37];
     struct run_row row;
     enum pawl_error error = codec_decode(&schema_run_row, value, arena, &row, NULL);
+    if (error == PAWL_OK && row.lanes.size > 0) {
+        error = codec_deltas_decode(&schema_token, row.lanes, arena, &row.tokens);
+        row.has_lanes = true;
+        row.lanes = bytes_of(NULL, 0);
+    }
     if (error != PAWL_OK)
         return error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
     row.is_unnamed = row.workflow_id.size == 0;

@@ -247,7 +247,9 @@ struct run_row {
     struct list values;              /* struct live_value */
     struct list undos;               /* struct pending_undo, ascending */
     struct list tokens;              /* struct token_row; of a run that has failed: where it did */
-    struct list past_versions;       /* struct past_version, the first one first */
+    bool has_lanes;                  /* not stored: the tokens include those of a concurrent loop */
+    struct bytes lanes;        /* only in the stored row: replaces such `tokens` (codec_delta.h) */
+    struct list past_versions; /* struct past_version, the first one first */
     uint32_t names;    /* value: those of tasks that are not called by their place (state/name.c) */
     struct id128 heir; /* run that undoes what this one has done, if need be; none: this one */
     struct parent parent;
@@ -489,6 +491,9 @@ const struct step_row *awaited_step(const struct run_row *row, uint32_t number);
 /* A row of TABLE_INSTANCE, what it leaves out filled in. PAWL_E_CORRUPT, PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error run_row_read(struct bytes value, struct arena *arena,
                                       struct run_row *row_out);
+/* Moves the tokens of a concurrent loop to `lanes`, before the row is encoded. */
+MUST_USE enum pawl_error run_row_lanes_pack(struct run_row *row, struct arena *arena,
+                                            struct buffer *scratch);
 /* A value that is in the header, of the values there; no bytes: it is not. */
 struct bytes inlined_value(const struct list *values, uint32_t number);
 /* A row of TABLE_JOURNAL, every event as it was noted. PAWL_E_CORRUPT, PAWL_E_NO_MEMORY. */

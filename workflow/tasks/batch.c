@@ -176,7 +176,7 @@ static enum pawl_error batch_run(struct decide *decide, struct run *run, struct 
         TRY(wf_token_split(decide, token, &token));
         *wf_token_top(token) = next;
         lane_enter(run, token);
-        run->has_opened_lanes = true;
+        run->has_opened_lanes = run->row.has_lanes = true;
     }
     return PAWL_OK;
 }

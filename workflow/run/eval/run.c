@@ -192,6 +192,8 @@ enum pawl_error wf_header_put(struct decide *decide, struct id128 id, const stru
     struct run_row stored = *row;
     if (row->is_unnamed)
         stored.workflow_id = bytes_of(NULL, 0);
+    if (row->has_lanes && row->tokens.count > 1)
+        TRY(run_row_lanes_pack(&stored, decide->arena, decide->scratch));
     const struct bytes header = codec_encode_in(decide->arena, &schema_run_row, &stored);
     if (header.data == NULL)
         return PAWL_E_NO_MEMORY;

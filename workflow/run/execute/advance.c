@@ -325,6 +325,8 @@ static uint64_t sweep_fuel(const struct run *run)
     uint64_t frame_count = 0;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         frame_count += token->frame_count;
+    if (run->row.has_lanes) /* their values are many, and are found by bisection */
+        return (run->slot_count + frame_count) / LOOKS_PER_UNIT;
     return run->slot_count * frame_count / LOOKS_PER_UNIT;
 }
 

@@ -82,6 +82,9 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
                            &schema_step_row, &over, !step->has_row);
 }
 
+/* Each decision writes the arguments of all lanes again, unless they are in rows of their own. */
+enum { LANE_ARGUMENTS_BYTES_MAX = 48 };
+
 enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct bytes arguments,
                              struct step_row *step)
 {
@@ -89,7 +92,8 @@ enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct byte
     step->arguments_value = wf_value_lasting(run, arguments);
     if (step->arguments_value != 0)
         return PAWL_OK;
-    if (arguments.size > VALUE_REPEATED_BYTES_MAX)
+    if (arguments.size > VALUE_REPEATED_BYTES_MAX ||
+        (run->row.has_lanes && arguments.size > LANE_ARGUMENTS_BYTES_MAX))
         return wf_value_add(decide, run, arguments, &step->arguments_value);
     step->arguments = arguments;
     return PAWL_OK;

@@ -5,8 +5,9 @@
 #include "workflow/run/state/value.h"
 
 enum {
-    CHUNK_BYTES = 4096,
+    CHUNK_BYTES = 768,
     WORD_BYTES = 4,
+    LIST_BYTES = 64 * WORD_BYTES,      /* a list of so many chunks moves into the next one */
     ENTRY_HEAD_BYTES = 2 * WORD_BYTES, /* an entry is an item's index, a size, and its results */
     ARRAY_HEAD_BYTES = 5,
 };
@@ -67,7 +68,7 @@ static enum pawl_error collected_put(struct decide *decide, struct run *run,
     return wf_value_add(decide, run, value, number_out);
 }
 
-/* Moves the entries to a new chunk. */
+/* Moves the entries to a new chunk: an array of two binaries, its entries and older chunks. */
 static enum pawl_error chunk_add(struct decide *decide, struct run *run,
                                  struct collected *collected)
 {
@@ -75,7 +76,12 @@ static enum pawl_error chunk_add(struct decide *decide, struct run *run,
     uint8_t word[WORD_BYTES];
     struct bytes chunk;
     uint32_t number;
+    const bool is_list_full = collected->chunks.size >= LIST_BYTES;
+    pack_array(decide->scratch, 2);
     pack_binary(decide->scratch, collected->entries);
+    pack_binary(decide->scratch, is_list_full ? collected->chunks : bytes_of(NULL, 0));
+    if (is_list_full)
+        collected->chunks.size = 0;
     TRY(wf_scratch_take(decide, begin, &chunk));
     TRY(wf_value_add(decide, run, chunk, &number));
     wf_value_retain(run, number);
@@ -158,14 +164,21 @@ static enum pawl_error entries_place(struct bytes entries, const struct ordered 
     return entries.size == 0 ? PAWL_OK : PAWL_E_CORRUPT;
 }
 
+static enum pawl_error chunks_place(struct decide *decide, struct run *run, struct bytes chunks,
+                                    const struct ordered *ordered);
+
 static enum pawl_error chunk_place(struct decide *decide, struct run *run, uint32_t number,
                                    const struct ordered *ordered)
 {
-    struct bytes chunk, entries;
+    struct bytes chunk, entries, older;
+    struct value_head head;
     TRY(wf_value_recall(decide, run, number, &chunk));
     struct value_cursor cursor = value_cursor_of(chunk);
+    TRY(value_next(&cursor, &head));
     TRY(binary_take(&cursor, &entries));
-    return entries_place(entries, ordered);
+    TRY(binary_take(&cursor, &older));
+    TRY(entries_place(entries, ordered));
+    return chunks_place(decide, run, older, ordered);
 }
 
 /* Asks for every chunk, so that those that are not in memory are loaded together. */

@@ -1,5 +1,7 @@
 #include "workflow/run/state/value.h"
 
+#include <assert.h>
+
 #include "proto/base/array.h"
 #include "workflow/run/decision/decision.h"
 
@@ -136,48 +138,76 @@ uint32_t wf_value_lasting(const struct run *run, struct bytes value)
     return 0;
 }
 
-static bool token_names(const struct token_row *row, const struct task_frame *frames,
-                        size_t frame_count, uint32_t number)
+/* The slots ascend by number. */
+static void slot_mark(const struct run *run, uint32_t number)
 {
-    if (number == row->value || number == row->awaited.arguments_value)
-        return true;
-    for (size_t i = 0; i < frame_count; i++) {
-        const struct task_frame *frame = &frames[i];
-        if (number == frame->raw_input || number == frame->input || number == frame->error ||
-            number == frame->items || number == frame->context || number == frame->collected)
-            return true;
-    }
-    return false;
+    struct slot *slot = run->slots;
+    if (run->slot_count == 0)
+        return;
+    for (size_t count = run->slot_count; count > 1; count -= count / 2)
+        slot += slot[count / 2].number <= number ? count / 2 : 0;
+    slot->is_named |= slot->number == number;
 }
 
-static bool is_named(const struct run *run, uint32_t number)
+static inline void value_mark(const struct run *run, uint32_t number, uint32_t marked)
+{
+    if (number != marked)
+        slot_mark(run, number);
+}
+
+/* Skips what the frames in `marked`, those of the previous token, name in the same place. */
+static void token_mark(const struct run *run, const struct token_row *row, struct list frames,
+                       struct list marked)
+{
+    static const struct task_frame none;
+    value_mark(run, row->value, 0);
+    value_mark(run, row->awaited.arguments_value, 0);
+    for (size_t i = 0; i < frames.count; i++) {
+        const struct task_frame *frame = (const struct task_frame *)frames.elements + i;
+        const struct task_frame *known =
+            i < marked.count ? (const struct task_frame *)marked.elements + i : &none;
+        value_mark(run, frame->raw_input, known->raw_input);
+        value_mark(run, frame->input, known->input);
+        value_mark(run, frame->error, known->error);
+        value_mark(run, frame->items, known->items);
+        value_mark(run, frame->context, known->context);
+        value_mark(run, frame->collected, known->collected);
+    }
+}
+
+/* Sets `is_named` in every slot. */
+static void values_mark(const struct run *run)
 {
     const struct run_row *row = &run->row;
-    if (number == row->input || number == row->context || number == row->result ||
-        number == row->names)
-        return true;
+    struct list marked = {NULL, 0};
+    for (size_t i = 0; i < run->slot_count; i++) {
+        const uint32_t number = run->slots[i].number;
+        assert(i == 0 || run->slots[i - 1].number < number);
+        run->slots[i].is_named = number == row->input || number == row->context ||
+                                 number == row->result || number == row->names;
+    }
     const struct pending_event *arrivals = row->arrivals.elements;
     for (size_t i = 0; i < row->arrivals.count; i++)
-        if (number == arrivals[i].value)
-            return true;
-    for (const struct token *token = run->tokens; token != NULL; token = token->next)
-        if (number == token->move.value ||
-            token_names(&token->row, token->frames, token->frame_count, number))
-            return true;
+        value_mark(run, arrivals[i].value, 0);
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const struct list frames = {token->frames, token->frame_count};
+        value_mark(run, token->move.value, 0);
+        token_mark(run, &token->row, frames, marked);
+        marked = frames;
+    }
     const struct token_row *failed = run->failed.elements;
     for (size_t i = 0; i < run->failed.count && !run_status_is_open(row->status); i++)
-        if (token_names(&failed[i], failed[i].frames.elements, failed[i].frames.count, number))
-            return true;
-    return false;
+        token_mark(run, &failed[i], failed[i].frames, marked);
 }
 
 struct values_bytes wf_values_sweep(struct run *run)
 {
     struct values_bytes bytes = {0, 0};
     size_t kept = 0;
+    values_mark(run);
     for (size_t i = 0; i < run->slot_count; i++) {
         const struct slot slot = run->slots[i];
-        bool is_kept = is_named(run, slot.number);
+        bool is_kept = slot.is_named;
         if (is_kept)
             bytes.live += slot.value.size;
         if ((is_kept || slot.is_lasting) && !slot.is_stored)
@@ -219,13 +249,14 @@ static enum pawl_error deferred_encode(struct decide *decide, struct run *run)
 {
     for (struct slot *slot = run->slots; slot < run->slots + run->slot_count; slot++)
         if (slot->deferred != NULL && slot->value.data == NULL &&
-            (slot->is_lasting || is_named(run, slot->number)))
+            (slot->is_lasting || slot->is_named))
             TRY(slot_fill(decide, run, slot));
     return PAWL_OK;
 }
 
 enum pawl_error wf_values_finish(struct decide *decide, struct run *run)
 {
+    values_mark(run);
     if (run->series != NULL)
         TRY(deferred_encode(decide, run));
     struct live_value *live = arena_room(decide->arena, run->slot_count * sizeof *live);
@@ -235,7 +266,7 @@ enum pawl_error wf_values_finish(struct decide *decide, struct run *run)
     for (size_t i = 0; i < run->slot_count; i++) {
         struct slot *slot = &run->slots[i];
         struct bytes key = key_run_number(decide->arena, run->id, slot->number);
-        bool is_kept = is_named(run, slot->number);
+        bool is_kept = slot->is_named;
         slot->is_inlined = is_kept && is_for_header(run, slot);
         if ((is_kept || slot->is_lasting) && !slot->is_stored && !slot->is_inlined)
             TRY(value_store(decide, run, key, slot->value));

@@ -11,6 +11,7 @@ struct slot {
     struct bytes value;           /* data NULL: not loaded yet, or deferred */
     const struct datum *deferred; /* a result of run->series that is encoded on demand */
     uint32_t element_bytes;       /* of that one; 0: none was */
+    bool is_named;                /* by the header, as of the last sweep */
     bool is_stored;               /* has a row already */
     bool is_inlined;              /* is in the header, and has none */
     bool is_lasting; /* its row stays, whether anything but the journal names it or not */
