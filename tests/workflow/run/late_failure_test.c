@@ -25,6 +25,9 @@
     "  nested: { call: shaped, output: { as: . } },\n"                                             \
     "  plain: { call: charge, output: { as: . } },\n"                                              \
     "  inner: { do: [ { a: { call: charge, " BY_INPUT " } }, { b: { set: '${ error }' } } ] },\n"  \
+    "  listed: { do: [ { a: { do: [ { b: { call: charge } } ] } } ] },\n"                          \
+    "  last: { do: [ { a: { call: charge, output: { as: error } } } ] },\n"                        \
+    "  looped: { for: { in: [1, 2] }, do: [ { a: { call: charge, output: { as: error } } } ] },\n" \
     "  partial: { do: [ { a: { call: charge, output: { as: error } } }, { b: { call: ship } } ] "  \
     "} } }\n"
 
@@ -176,6 +179,10 @@ static void test_function_whose_result_fails(void **state)
         {"call: nested, " BY_INPUT, REFUNDED, {COMPLETES}},
         {"call: plain, " BY_INPUT, REFUNDED, {IS_UNDELIVERABLE}},
         {"call: plain, " BY_INPUT, KEPT, {FAILS}},
+        {"call: listed, " BY_INPUT, REFUNDED, {IS_UNDELIVERABLE}},
+        {"call: listed, " BY_INPUT, KEPT, {FAILS}},
+        {"call: last, " BY_INPUT, REFUNDED, {COMPLETES}},
+        {"call: looped, " BY_INPUT, KEPT, {COMPLETES}},
         {"call: partial, " BY_INPUT, KEPT, {COMPLETES}},
     };
     check_all(examples, sizeof examples / sizeof examples[0]);
