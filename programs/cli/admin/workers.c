@@ -142,6 +142,38 @@ enum exit_code worker_drain(const struct arguments *arguments)
 
 /* ---- why ---- */
 
+enum { ITEMS_SHOWN = 3 };
+
+/* Whether two items of a batch loop wait at one task for the same reason. */
+static bool is_alike(struct bytes a, struct bytes b)
+{
+    static const char *const keys[] = {"task", "because", "detail", "incident"};
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
+        if (!bytes_equal(value_map_part(a, bytes_string(keys[i])),
+                         value_map_part(b, bytes_string(keys[i]))))
+            return false;
+    struct bytes items;
+    return value_map_get(a, BYTES_LITERAL("items"), &items);
+}
+
+/* Counts the waits that are like `wait`: all of them, and those before it. */
+static uint32_t alike_count(struct bytes waits, struct bytes wait, uint32_t *earlier_out)
+{
+    struct value_cursor cursor = value_cursor_of(waits);
+    struct value_head head;
+    struct bytes other;
+    uint32_t count = 0;
+    *earlier_out = 0;
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return 0;
+    for (uint32_t i = 0; i < head.count && value_take(&cursor, &other) == PAWL_OK; i++)
+        if (is_alike(wait, other)) {
+            count++;
+            *earlier_out += other.data < wait.data;
+        }
+    return count;
+}
+
 static void why_print(struct bytes answer)
 {
     const struct bytes status = value_map_string(answer, BYTES_LITERAL("status"));
@@ -158,9 +190,18 @@ static void why_print(struct bytes answer)
     }
     for (uint32_t i = 0; i < head.count && value_take(&cursor, &wait) == PAWL_OK; i++) {
         const struct bytes task = value_map_string(wait, BYTES_LITERAL("task"));
+        uint32_t earlier;
+        const uint32_t alike = alike_count(waits, wait, &earlier);
+        if (earlier > ITEMS_SHOWN)
+            continue;
         if (task.size > 0) {
             text_print(stdout, task);
             fputs(": ", stdout);
+        }
+        if (earlier == ITEMS_SHOWN && alike > ITEMS_SHOWN + 1) {
+            printf("%u more items wait for the same reason; -o json lists them\n",
+                   alike - ITEMS_SHOWN);
+            continue;
         }
         text_print(stdout, value_map_string(wait, BYTES_LITERAL("says")));
         putchar('\n');

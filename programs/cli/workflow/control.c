@@ -38,6 +38,7 @@ static void told_fork(struct bytes answer)
 /* A pause does not reach the children that the workflow waits for. */
 static void children_print(struct bytes answer)
 {
+    enum { CHILDREN_SHOWN = 3 };
     struct bytes children, child;
     struct value_head head;
     if (!value_map_get(answer, BYTES_LITERAL("awaitedChildren"), &children))
@@ -45,13 +46,18 @@ static void children_print(struct bytes answer)
     struct value_cursor cursor = value_cursor_of(children);
     if (value_next(&cursor, &head) != PAWL_OK)
         return;
-    while (value_take(&cursor, &child) == PAWL_OK) {
+    const uint32_t shown = head.count > CHILDREN_SHOWN + 1 ? CHILDREN_SHOWN : head.count;
+    for (uint32_t i = 0; i < shown && value_take(&cursor, &child) == PAWL_OK; i++) {
         const struct bytes id = value_map_string(child, BYTES_LITERAL("workflowId"));
         printf("its child workflow is not paused; to pause it: pawl wf pause %.*s -n ",
                (int)id.size, (const char *)id.data);
         text_print(stdout, value_map_string(child, BYTES_LITERAL("namespace")));
         putchar('\n');
     }
+    if (shown < head.count)
+        printf("%u more child workflows are not paused; repeat the command with -o json to list "
+               "them\n",
+               head.count - shown);
 }
 
 /* What has become of it, in a sentence. */

@@ -93,3 +93,39 @@ def case_item_is_not_repeated_after_an_interrupted_compensation(test):
     test.write('retried.yaml', RETRIED)
     outcome = test.pawl('def', 'test', test.write('retried.test.yaml', INTERRUPTIONS))
     assert outcome.code == 0 and '4 scenarios, 0 failed' in outcome.out + outcome.err, outcome
+
+
+FAMILY = """
+document: { dsl: '1.0.3', namespace: default, name: family, version: '1.0.0' }
+do:
+  - each:
+      for: { in: '[range(20)]' }
+      metadata: { pawl: { concurrency: 20 } }
+      do:
+        - own: { if: $item < 4, call: charge }
+        - check:
+            try: [ { fail: { if: $item > 13, raise: { error: { type: runtime, status: 500 } } } } ]
+            catch: { when: 'false' }
+            metadata: { pawl: { onFault: pause } }
+        - child:
+            run: { workflow: { namespace: default, name: bill, version: latest, input: { n: 1 } } }
+"""
+CHILD = """
+document: { dsl: '1.0.3', namespace: default, name: bill, version: '1.0.0' }
+do: [ { charge: { call: charge } } ]
+"""
+
+
+def case_why_and_pause_summarise_many_children(test):
+    test.cluster(1).form()
+    for source in (CHILD, FAMILY):
+        test.pawl_ok('def', 'deploy', '-', stdin=source)
+    test.pawl_ok('wf', 'start', 'family', '--id', 'w')
+    assert len(_waits(test)) == 20
+    why = test.pawl_ok('wf', 'why', 'w').out
+    assert why.count('no worker serves') == 4 and why.count('must resolve incident') == 6, why
+    assert why.count('its child workflow') == 3, why
+    assert '/child: 7 more items wait for the same reason' in why and len(why.splitlines()) == 14
+    paused = test.pawl_ok('wf', 'pause', 'w').out
+    assert paused.count('to pause it') == 3 and '7 more child workflows' in paused, paused
+    assert len(test.pawl_ok('-o', 'json', 'wf', 'pause', 'w').json['awaitedChildren']) == 10
