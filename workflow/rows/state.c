@@ -56,6 +56,7 @@ static const struct field undoing_fields[] = {
     FIELD(struct undoing, began_us, 8, FIELD_U64),
     FIELD(struct undoing, count, 9, FIELD_U32),
     FIELD(struct undoing, is_for_cancel, 10, FIELD_BOOL),
+    FIELD(struct undoing, is_overdue, 11, FIELD_BOOL),
 };
 SCHEMA_LOOPS(undoing)
 static const struct schema schema_undoing = SCHEMA_LOOPED("undoing", struct undoing, undoing);
@@ -123,6 +124,7 @@ static const struct field pending_undo_fields[] = {
     FIELD(struct pending_undo, visit, 3, FIELD_STRING),
     FIELD(struct pending_undo, is_inherited, 4, FIELD_BOOL),
     FIELD(struct pending_undo, item, 5, FIELD_BINARY),
+    FIELD(struct pending_undo, is_overdue, 6, FIELD_BOOL),
 };
 static const struct schema schema_pending_undo =
     SCHEMA("pending-undo", struct pending_undo, pending_undo_fields);

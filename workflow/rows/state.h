@@ -90,6 +90,7 @@ struct undoing {
     bool is_on;
     bool is_for_fault;  /* the run ends as faulted afterwards */
     bool is_for_cancel; /* the run ends as cancelled afterwards */
+    bool is_overdue;    /* a `try` finishes interrupted compensations before its next attempt */
     bool has_scope;
     uint32_t scope;    /* task inside which things are undone */
     uint32_t mark;     /* undos with higher numbers */
@@ -209,6 +210,7 @@ struct pending_undo {
     struct bytes visit; /* of the task, as in its row */
     struct bytes item;  /* of the innermost batch around the task (run/state/item.h) */
     bool is_inherited;  /* the run's heir undoes it */
+    bool is_overdue;    /* an item of a batch was interrupted before it had run this one */
     bool was_started;   /* not stored: in this decision, or in the history that a fork replays */
 };
 

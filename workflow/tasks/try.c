@@ -9,6 +9,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/retry.h"
 #include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/state/value.h"
 
@@ -97,8 +98,11 @@ static enum pawl_error try_resume(struct decide *decide, struct run *run, struct
 {
     const struct task_frame *frame = wf_token_top(token);
     const struct task *task = wf_run_task(run, frame);
-    if (frame->phase == PHASE_RETRY)
-        return attempt_begin(decide, run, token, task);
+    if (frame->phase == PHASE_RETRY) {
+        bool is_compensating;
+        TRY(wf_compensate_overdue(decide, run, token, &is_compensating));
+        return is_compensating ? PAWL_OK : attempt_begin(decide, run, token, task);
+    }
     wf_token_leave(token, value,
                    frame->phase == PHASE_CATCH ? *task_flow_caught(task) : task->flow);
     return PAWL_OK;
@@ -234,7 +238,8 @@ static void try_check(const struct task *task, const struct token_row *token,
     const bool is_top = token_row_top(token) == frame;
     assert(!is_top || token->state != TOKEN_RETRY || frame->phase == PHASE_RETRY);
     assert(frame->phase != PHASE_RETRY ||
-           (is_top && (token->state == TOKEN_RETRY || token->state == TOKEN_STOPPED)));
+           (is_top && (token->state == TOKEN_RETRY || token->state == TOKEN_STOPPED ||
+                       token->undoing.is_overdue)));
 }
 
 static bool try_way(const struct task *task, uint32_t number, struct way_on *way_out)

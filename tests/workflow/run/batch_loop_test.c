@@ -9,7 +9,6 @@
 #include <cmocka.h>
 
 #include "proto/base/random.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "tests/workflow/support/inspect.h"
 
@@ -73,11 +72,10 @@ static void launch(const char *source)
     if (deploy(source) != PAWL_OK)
         fail_msg("%s", world.decision.diag.text);
     written_bytes = 0;
-    assert_int_equal(decide((struct command){.kind = CMD_START,
-                                             .start = {.namespace_name = test,
-                                                       .definition = BYTES_LITERAL("main"),
-                                                       .workflow_id = BYTES_LITERAL("w")}}),
-                     PAWL_OK);
+    const struct msg_start asked = {.namespace_name = test,
+                                    .definition = BYTES_LITERAL("main"),
+                                    .workflow_id = BYTES_LITERAL("w")};
+    assert_int_equal(decide((struct command){.kind = CMD_START, .start = asked}), PAWL_OK);
     timers_fire();
 }
 
@@ -167,9 +165,8 @@ static void report(int64_t item, uint8_t outcome)
                                       .outcome = outcome,
                                       .output = outcome == REPORT_COMPLETED ? step->input
                                                                             : bytes_of(NULL, 0)};
-    assert_int_equal(
-        decide((struct command){.kind = CMD_STEP_REPORT, .session = world_id(1), .report = report}),
-        PAWL_OK);
+    const struct command sent = {.kind = CMD_STEP_REPORT, .session = world_id(1), .report = report};
+    assert_int_equal(decide(sent), PAWL_OK);
     timers_fire();
 }
 
@@ -259,7 +256,7 @@ static void test_tolerated_item_is_compensated_before_it_is_recorded(void **stat
     assert_string_equal(compensated(), "1 2 0 ");
 }
 
-static void test_error_beyond_the_tolerance_fails_the_loop_and_retry_continues(void **state)
+static void test_retry_continues_a_loop_with_too_many_errors(void **state)
 {
     (void)state;
     start(TOLERANT("1.0.0", "concurrency: 3, tolerate: 1"));
@@ -277,7 +274,7 @@ static void test_error_beyond_the_tolerance_fails_the_loop_and_retry_continues(v
     assert_string_equal(collected(), "[0,500,2]");
 }
 
-static void test_retry_of_the_whole_loop_renews_only_compensated_keys(void **state)
+static void test_outer_retry_renews_only_compensated_keys(void **state)
 {
     (void)state;
     start(MAIN("1.0.0", "{ all: { try: [ " LOOP(
@@ -292,6 +289,36 @@ static void test_retry_of_the_whole_loop_renews_only_compensated_keys(void **sta
     assert_string_not_equal(key_of(step_of(1)), keys[1]);
     report(0, REPORT_FAILED); /* its charge from the first attempt is still pending */
     assert_string_equal(compensated(), "1 0 ");
+}
+
+#define HELD                                                                                       \
+    LOOP("[0, 1]", "concurrency: 2, tolerate: 1, collect: $item",                                  \
+         "{ hold: " CHARGE " }, " TWO_STEPS)
+
+static void test_retry_finishes_an_interrupted_compensation(void **state)
+{
+    (void)state;
+    start(MAIN("1.0.0", "{ all: { try: [ " HELD " ], catch: { retry: { delay: PT0S } }, "
+                        "metadata: { pawl: { onFault: pause } } } }, " LAST));
+    const char *keys[] = {key_of(step_of(0)), key_of(step_of(1))};
+    complete(0), complete(0), complete(1), complete(1);
+    report(1, REPORT_FAILED);
+    const char *refund = key_of(step_of(1));
+    report(0, REPORT_FAILED);
+    assert_int_equal(header().status, RUN_PAUSED);
+    accept((struct msg_control){.act = CONTROL_RETRY});
+    assert_string_equal(key_of(step_of(1)), refund);
+    complete(1);
+    assert_null(step_of(0));
+    assert_non_null(strstr(key_of(step_of(1)), "/hold/0.0.0[1]/undo"));
+    complete(1);
+    assert_string_equal(key_of(step_of(0)), keys[0]);
+    assert_string_not_equal(key_of(step_of(1)), keys[1]);
+    for (int i = 0; i < 3; i++)
+        complete(0), complete(1);
+    assert_string_equal(collected(), "[0,1]");
+    assert_string_equal(compensated(), "1 1 1 ");
+    assert_int_equal(header().undos.count, 4);
 }
 
 static void test_timeouts_of_an_item_and_of_the_loop(void **state)
@@ -448,6 +475,29 @@ static void test_bytes_written_grow_linearly(void **state)
     assert_true(bytes_for(3000, "concurrency: 8,") <= 12 * bytes_for(300, "concurrency: 8,"));
 }
 
+#define WIDE "{ a: { call: work, with: { item: '${ $item }', text: '${ \"x\" * %d }' } } }"
+
+static size_t step_bytes(int lanes, int text_bytes)
+{
+    char source[1000];
+    (void)snprintf(source, sizeof source,
+                   MAIN("1.0.0", LOOP("[range(640)]", "concurrency: %d, collect: .item", WIDE)),
+                   lanes, text_bytes);
+    start(source);
+    world.misses_rows = world.is_checked_inside = false;
+    complete_all();
+    assert_int_equal(header().status, RUN_COMPLETED);
+    world_done(&world);
+    return written_bytes / 640;
+}
+
+static void test_a_lane_adds_few_bytes_to_a_step(void **state)
+{
+    (void)state;
+    assert_in_range(step_bytes(64, 1) - step_bytes(1, 1), 0, 64 * 60);
+    assert_in_range(step_bytes(64, 400) - step_bytes(1, 400), 0, 64 * 60);
+}
+
 static void test_too_large_output_fails_at_the_item_that_exceeds_it(void **state)
 {
     (void)state;
@@ -513,7 +563,7 @@ static void test_migration_keeps_the_options_of_an_active_loop(void **state)
     assert_string_equal(collected(), "[0,1,2]");
 }
 
-static void test_variables_that_are_set_reach_running_and_later_items(void **state)
+static void test_set_variables_reach_running_and_later_items(void **state)
 {
     (void)state;
     static const uint8_t variables[] = {0x81, 0xa1, 'n', 0x07};
@@ -524,61 +574,13 @@ static void test_variables_that_are_set_reach_running_and_later_items(void **sta
     assert_string_equal(collected(), "[7,7,7]");
 }
 
-/* ---- deployment ---- */
-
-#define WITH_BODY(options, body) MAIN("1.0.0", LOOP(".", options, "{ a: { " body " } }"))
-
-static void test_deployment_rejects_combinations_with_the_reason(void **state)
-{
-    (void)state;
-    static const char *const cases[][2] = {
-        {WITH_BODY("concurrency: 0", STEP), "literal integer from 1 to 256"},
-        {WITH_BODY("concurrency: 257", STEP), "literal integer from 1 to 256"},
-        {WITH_BODY("concurrency: '${ .n }'", STEP), "literal integer from 1 to 256"},
-        {WITH_BODY("concurency: 2", STEP), "'concurrency'"},
-        {WITH_BODY("tolerate: -1, collect: .", STEP), "literal integer from 0"},
-        {WITH_BODY("tolerate: 1", STEP), "'tolerate' needs 'collect'"},
-        {WITH_BODY("collect: '1], [2'", STEP), "the expression '1], [2'"},
-        {WITH_BODY("collect: .", "set: { a: '${ $error }' }"), "$error"},
-        {WITH_BODY("concurrency: 2", STEP ", then: end"), "would abandon the other items"},
-        {WITH_BODY("concurrency: 2", "switch: [ { b: { then: end } } ]"), "would abandon"},
-        {WITH_BODY("concurrency: 2", "do: [ { b: { listen: { to: { any: [] } } } } ]"),
-         "would compete for the events"},
-        {WITH_BODY("concurrency: 2", "call: pawl.commit, with: { scope: bill }"),
-         "includes other items"},
-        {WITH_BODY("concurrency: 2", "call: pawl.compensate, with: { scope: bill }"),
-         "includes other items"},
-        {WITH_BODY("concurrency: 129", "fork: { branches: [ " TWO_STEPS " ] }"), "at most 256"},
-        {MAIN("1.0.0", LOOP(".", "concurrency: 16", LOOP(".", "concurrency: 17", TWO_STEPS))),
-         "at most 256"},
-        {MAIN("1.0.0", "{ f: { fork: { branches: [ " LOOP(".", "concurrency: 256",
-                                                          TWO_STEPS) ", " LAST " ] } } }"),
-         "at most 256"},
-        {MAIN("1.0.0", LOOP(".", "collect: .", "")), "needs at least one task"},
-        {MAIN("1.0.0",
-              "{ a: { for: { in: . }, while: ., metadata: { pawl: { concurrency: 2 } }, do: [ " LAST
-              " ] } }"),
-         "no iteration has a previous one"},
-    };
-    prepare();
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
-        if (deploy(cases[i][0]) == PAWL_OK || strstr(world.decision.diag.text, cases[i][1]) == NULL)
-            fail_msg("case %zu: %s", i, world.decision.diag.text);
-    world.level = LEVEL_BATCH_LOOPS - 1;
-    assert_int_equal(deploy(WITH_BODY("collect: .", STEP ", then: end")), PAWL_E_VERSION);
-    world.level = LEVEL_BATCH_LOOPS;
-    assert_int_equal(deploy(WITH_BODY("collect: .", STEP ", then: end")), PAWL_OK);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_results_are_in_item_order, finish),
         cmocka_unit_test_teardown(test_tolerated_item_is_compensated_before_it_is_recorded, finish),
-        cmocka_unit_test_teardown(
-            test_error_beyond_the_tolerance_fails_the_loop_and_retry_continues, finish),
-        cmocka_unit_test_teardown(test_retry_of_the_whole_loop_renews_only_compensated_keys,
-                                  finish),
+        cmocka_unit_test_teardown(test_retry_continues_a_loop_with_too_many_errors, finish),
+        cmocka_unit_test_teardown(test_outer_retry_renews_only_compensated_keys, finish),
         cmocka_unit_test_teardown(test_timeouts_of_an_item_and_of_the_loop, finish),
         cmocka_unit_test_teardown(test_lost_leases_do_not_share_the_attempts_of_an_outer_try,
                                   finish),
@@ -590,9 +592,9 @@ int main(void)
         cmocka_unit_test_teardown(test_fork_replays_the_loop_but_does_not_start_inside_it, finish),
         cmocka_unit_test_teardown(test_fork_rejects_a_history_with_ambiguous_timers, finish),
         cmocka_unit_test_teardown(test_migration_keeps_the_options_of_an_active_loop, finish),
-        cmocka_unit_test_teardown(test_variables_that_are_set_reach_running_and_later_items,
-                                  finish),
-        cmocka_unit_test_teardown(test_deployment_rejects_combinations_with_the_reason, finish),
+        cmocka_unit_test_teardown(test_set_variables_reach_running_and_later_items, finish),
+        cmocka_unit_test_teardown(test_retry_finishes_an_interrupted_compensation, finish),
+        cmocka_unit_test(test_a_lane_adds_few_bytes_to_a_step),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

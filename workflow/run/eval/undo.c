@@ -289,15 +289,38 @@ enum pawl_error wf_undo_capture_unknown(struct decide *decide, struct run *run, 
     return error;
 }
 
-/* The token compensates inside a `fork`, and its scope includes the other branches. */
-static bool is_concurrent(const struct run *run, const struct token *token)
+bool wf_undo_is_inside(const struct run *run, const struct token *token,
+                       const struct undoing *undoing, const struct pending_undo *pending)
+{
+    struct item_buffer buffer;
+    if (pending->number <= undoing->mark || (undoing->is_overdue && !pending->is_overdue))
+        return false;
+    if (!undoing->has_scope)
+        return true;
+    const struct task *scope = run->definition->tasks[undoing->scope];
+    return pending->task >= scope->index && pending->task <= scope->last &&
+           bytes_have_prefix(pending->item, wf_item_of_scope(run, token, undoing, &buffer));
+}
+
+void wf_undos_mark_overdue(struct run *run, const struct token *token)
+{
+    if (wf_item_depth(run, token) == 0)
+        return;
+    for (size_t i = 0; i < run->undo_count; i++)
+        run->undos[i].is_overdue |=
+            wf_undo_is_inside(run, token, &token->row.undoing, &run->undos[i]);
+}
+
+/* The token's scope has work that must keep its keys: other branches of a `fork` that the token is
+ * in, or steps whose compensations are not overdue. */
+static bool is_partial(const struct run *run, const struct token *token)
 {
     const struct undoing *undoing = &token->row.undoing;
     for (uint32_t i = 0; i < token->frame_count; i++)
         if (wf_run_task(run, &token->frames[i])->kind->has_branches &&
             (!undoing->has_scope || token->frames[i].task >= undoing->scope))
             return true;
-    return false;
+    return undoing->is_overdue;
 }
 
 /* A `try` that has captured it is still open, so its next attempt would repeat that visit. */
@@ -316,8 +339,7 @@ static bool may_recur(const struct run *run, const struct pending_undo *pending)
 enum pawl_error wf_undo_key_renew(struct decide *decide, struct run *run, const struct token *token,
                                   const struct pending_undo *pending)
 {
-    if (!is_concurrent(run, token) || !may_recur(run, pending) ||
-        !wf_visit_is_current(run, pending))
+    if (!is_partial(run, token) || !may_recur(run, pending) || !wf_visit_is_current(run, pending))
         return PAWL_OK;
     return wf_visit_renew(decide, run, pending->task, pending->item);
 }
@@ -328,7 +350,7 @@ enum pawl_error wf_undo_keys_renew(struct decide *decide, struct run *run,
 {
     const struct undoing *undoing = &token->row.undoing;
     struct item_buffer buffer;
-    if (undoing->count > 0 || is_concurrent(run, token))
+    if (undoing->count > 0 || is_partial(run, token))
         return PAWL_OK;
     if (undoing->has_scope && undoing->scope != 0 && decide->context->level >= LEVEL_FORK)
         return wf_visit_renew(decide, run, undoing->scope,

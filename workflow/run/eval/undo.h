@@ -50,6 +50,12 @@ MUST_USE enum pawl_error wf_undo_get(struct decide *decide, const struct run *ru
 MUST_USE enum pawl_error wf_undo_put(struct decide *decide, const struct run *run, uint32_t number,
                                      const struct undo_row *undo);
 MUST_USE enum pawl_error wf_undo_delete(struct decide *decide, struct run *run, uint32_t number);
+/* Whether a pending compensation belongs to `undoing`, which the token runs. */
+bool wf_undo_is_inside(const struct run *run, const struct token *token,
+                       const struct undoing *undoing, const struct pending_undo *pending);
+/* Marks the rest of the token's interrupted compensation as overdue, if it is in an item of a
+ * batch. Repeating the item gives that work new keys, so the old work must be compensated first. */
+void wf_undos_mark_overdue(struct run *run, const struct token *token);
 /* Gives the tasks in the scope of a compensation new idempotency keys, unless it has completed a
  * step and so did that before: work that is redone after a compensation is new work. It
  * does nothing if the scope includes concurrent branches, whose attempts must keep their keys. */

@@ -23,19 +23,6 @@
 #define UNDO_DELAY_US     ((uint64_t)500000)
 #define UNDO_DELAY_US_MAX ((uint64_t)60000000)
 
-static bool is_inside(const struct run *run, const struct token *token,
-                      const struct undoing *undoing, const struct pending_undo *pending)
-{
-    struct item_buffer buffer;
-    if (pending->number <= undoing->mark)
-        return false;
-    if (!undoing->has_scope)
-        return true;
-    const struct task *scope = run->definition->tasks[undoing->scope];
-    return pending->task >= scope->index && pending->task <= scope->last &&
-           bytes_have_prefix(pending->item, wf_item_of_scope(run, token, undoing, &buffer));
-}
-
 /* A replay learns only afterwards that a resumed step got a new child. Returns whether the record
  * shows that, and also the compensation of the child that the step still names. */
 static bool was_replaced(const struct run *run, const struct token *token)
@@ -88,7 +75,7 @@ static const struct pending_undo *undo_choose(const struct run *run, const struc
     const struct undoing *undoing = &token->row.undoing;
     for (size_t i = 0; i < run->undo_count; i++) {
         size_t place = WF_MUTANT(UNDO_FORWARD) ? i : run->undo_count - 1 - i;
-        if (is_inside(run, token, undoing, &run->undos[place]) &&
+        if (wf_undo_is_inside(run, token, undoing, &run->undos[place]) &&
             !is_begun(run, &run->undos[place]))
             return &run->undos[place];
     }
@@ -143,7 +130,7 @@ static enum pawl_error compensate_end(struct decide *decide, struct run *run, st
         return wf_run_close(decide, run, RUN_FAULTED, run->row.result);
     if (undoing.is_for_cancel)
         return wf_run_close(decide, run, RUN_CANCELLED, 0);
-    if (frame->phase == PHASE_TOLERATED)
+    if (frame->phase == PHASE_TOLERATED || undoing.is_overdue)
         wf_token_resume(token, 0);
     else
         wf_token_leave(token, frame->input, task->flow);
@@ -175,7 +162,8 @@ static bool is_in_use(const struct run *run, const struct pending_undo *pending)
 {
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         if (token->row.undoing.undo == pending->number || awaits_arguments(run, token, pending) ||
-            (token->row.undoing.is_on && is_inside(run, token, &token->row.undoing, pending)))
+            (token->row.undoing.is_on &&
+             wf_undo_is_inside(run, token, &token->row.undoing, pending)))
             return true;
     return false;
 }
@@ -187,7 +175,8 @@ enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *
         .has_scope = task->has_scope, .scope = task->scope, .mark = mark_of(token, task)};
     const size_t count_before = run->undo_count;
     for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > scope.mark;)
-        if (is_inside(run, token, &scope, &run->undos[i]) && !is_in_use(run, &run->undos[i]))
+        if (wf_undo_is_inside(run, token, &scope, &run->undos[i]) &&
+            !is_in_use(run, &run->undos[i]))
             TRY(wf_undo_delete(decide, run, run->undos[i].number));
     wf_token_leave(token, wf_token_top(token)->input, task->flow);
     return wf_journal_task(decide, run, EV_TASK_COMPLETED, task,
@@ -218,18 +207,38 @@ static uint32_t item_mark(const struct token *token)
     return wf_token_top(token)->undo_mark;
 }
 
-enum pawl_error wf_compensate_item(struct decide *decide, struct run *run, struct token *token)
+/* Starts a compensation for the innermost task, unless it would have nothing to do. */
+static enum pawl_error scope_compensate(struct decide *decide, struct run *run, struct token *token,
+                                        struct undoing scope, bool *has_started_out)
 {
-    const struct task *loop = wf_run_task(run, wf_token_top(token));
-    token->row.undoing = (struct undoing){
-        .is_on = true, .has_scope = true, .scope = loop->index, .mark = item_mark(token)};
-    if (undo_choose(run, token) == NULL) {
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    scope.is_on = scope.has_scope = true;
+    scope.scope = task->index;
+    token->row.undoing = scope;
+    *has_started_out = undo_choose(run, token) != NULL;
+    if (!*has_started_out) {
         token->row.undoing = (struct undoing){.is_on = false};
-        wf_token_resume(token, 0);
         return PAWL_OK;
     }
-    TRY(wf_journal_task(decide, run, EV_COMPENSATION_STARTED, loop, bytes_of(NULL, 0)));
+    TRY(wf_journal_task(decide, run, EV_COMPENSATION_STARTED, task, bytes_of(NULL, 0)));
     return undo_next(decide, run, token);
+}
+
+enum pawl_error wf_compensate_item(struct decide *decide, struct run *run, struct token *token)
+{
+    bool has_started;
+    TRY(scope_compensate(decide, run, token, (struct undoing){.mark = item_mark(token)},
+                         &has_started));
+    if (!has_started)
+        wf_token_resume(token, 0);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_compensate_overdue(struct decide *decide, struct run *run, struct token *token,
+                                      bool *has_started_out)
+{
+    const struct undoing scope = {.is_overdue = true, .mark = wf_token_top(token)->undo_mark};
+    return scope_compensate(decide, run, token, scope, has_started_out);
 }
 
 enum pawl_error wf_undo_completed(struct decide *decide, struct run *run, struct token *token)

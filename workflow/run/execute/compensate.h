@@ -13,6 +13,10 @@ MUST_USE enum pawl_error wf_compensate_begin(struct decide *decide, struct run *
 /* Compensates the failed item of the innermost task, a batch in PHASE_TOLERATED, and resumes it. */
 MUST_USE enum pawl_error wf_compensate_item(struct decide *decide, struct run *run,
                                             struct token *token);
+/* Runs the overdue compensations (undo.h) inside the innermost task, a `try` in PHASE_RETRY, and
+ * then resumes it. Does nothing if there are none. */
+MUST_USE enum pawl_error wf_compensate_overdue(struct decide *decide, struct run *run,
+                                               struct token *token, bool *has_started_out);
 /* Runs `pawl.commit`. It spares the compensations that another branch has started to run. */
 MUST_USE enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *token,
                                    const struct task *task);

@@ -61,8 +61,10 @@ enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run, struc
     enum pawl_error error = is_step ? step_abandon(decide, run, token) : PAWL_OK;
     /* The interrupted compensation may have taken effect. A terminated run needs no keys, and in
      * quarantine it has no definition. */
-    if (token->row.undoing.is_on && !run->is_terminated)
+    if (token->row.undoing.is_on && !run->is_terminated) {
         TRY(wf_undo_keys_renew(decide, run, token));
+        wf_undos_mark_overdue(run, token);
+    }
     token->row.undoing = (struct undoing){.is_on = false};
     return error;
 }

@@ -42,8 +42,8 @@ static enum pawl_error uncaught(struct decide *decide, struct run *run, struct t
     return wf_compensate_begin(decide, run, token, run->definition->tasks[0], RUN_FAULTED);
 }
 
-/* Whether the failure of the frame at `depth` ends a whole item while it compensates. No policy may
- * retry that: the item would repeat its work under new keys, and the old work would remain. */
+/* Whether the failure of the frame at `depth` ends a whole item while it compensates. No policy
+ * retries that, so a `catch` or an operator sees the partly compensated item. */
 static bool ends_item_compensation(const struct run *run, const struct token *token, uint32_t depth)
 {
     const uint32_t loop = token->row.undoing.is_on ? wf_item_depth(run, token) : 0;
