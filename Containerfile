@@ -12,6 +12,7 @@ WORKDIR /src/console
 COPY console/package.json console/package-lock.json ./
 RUN npm ci --no-audit --no-fund --loglevel=error
 COPY console ./
+COPY examples/patterns ../examples/patterns
 RUN npm run build
 
 FROM ${BASE} AS programs

@@ -303,3 +303,15 @@ test('a draft keeps its bytes through edits, two tabs, a reload and a failed dep
   const { source } = await cluster.api<Schemas['Definition']>('GET', `${definitions}/order`);
   expect(source?.replace('\ufeff', '')).toBe(final.slice(1));
 });
+
+test('a template of the cookbook is previewed and opened in the namespace', async ({ page }) => {
+  const file = readFileSync(join(ROOT, 'examples/patterns/fan-out.yaml'), 'utf8');
+  await page.goto('/n/shop/designer');
+  await menu(page, 'From a template');
+  await field(page, 'Template').selectOption('fan-out');
+  await expect(page.getByRole('group', { name: 'Preview' })).toContainText('name: fan-out,');
+  await expectAccessible(page);
+  await button(page, 'Use this template').click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('fan-out');
+  expect(await downloaded(page)).toBe(file.replace('namespace: patterns', "namespace: 'shop'"));
+});

@@ -5,6 +5,7 @@ import { stringAt } from '../diagram/graph';
 import { download } from '../lib/files';
 import { useDenial } from '../shell/session';
 import { Badge, Button, Menu, toast, useTitle, type MenuItem } from '../ui';
+import { CookbookDialog } from './CookbookDialog';
 import { DeployDialog } from './DeployDialog';
 import { draftOf, emptyDefinition, isStored, type Draft } from './drafts';
 import { DraftsDialog } from './DraftsDialog';
@@ -37,7 +38,7 @@ export function Toolbar({
   const { source, good } = snapshot;
   const name = stringAt(good.value, ['document', 'name']) || 'untitled';
   const version = stringAt(good.value, ['document', 'version']);
-  const [dialog, setDialog] = useState<'drafts' | 'deploy'>();
+  const [dialog, setDialog] = useState<'cookbook' | 'drafts' | 'deploy'>();
   const navigate = useNavigate();
   const denial = useDenial('deploy', namespace);
   const hasErrors =
@@ -63,6 +64,7 @@ export function Toolbar({
       icon: 'plus',
       onSelect: () => open(draftOf(draft.namespace, emptyDefinition(draft.namespace))),
     },
+    { label: 'From a template', icon: 'plus', onSelect: () => setDialog('cookbook') },
     { label: 'Open a draft', icon: 'file', onSelect: () => setDialog('drafts') },
     { label: 'Import', icon: 'upload', onSelect: () => pickFile(importFile) },
     {
@@ -109,6 +111,13 @@ export function Toolbar({
       >
         Deploy
       </Button>
+      {dialog === 'cookbook' && (
+        <CookbookDialog
+          namespace={draft.namespace}
+          onChoose={(text) => open(draftOf(draft.namespace, text))}
+          onClose={() => setDialog(undefined)}
+        />
+      )}
       {dialog === 'drafts' && (
         <DraftsDialog current={draft} onOpen={open} onClose={() => setDialog(undefined)} />
       )}
