@@ -106,7 +106,7 @@ static const struct field token_fields[] = {
     FIELD(struct token_row, request, 24, FIELD_BINARY),
 };
 SCHEMA_LOOPS(token)
-static const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);
+const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);
 
 static const struct field live_value_fields[] = {
     FIELD(struct live_value, number, 1, FIELD_U32),
@@ -240,18 +240,6 @@ const struct step_row *awaited_step(const struct run_row *row, uint32_t number)
         if (tokens[i].step == number && tokens[i].awaited.state != 0)
             return &tokens[i].awaited;
     return NULL;
-}
-
-enum pawl_error run_row_lanes_pack(struct run_row *row, struct arena *arena, struct buffer *scratch)
-{
-    const size_t begin = scratch->size;
-    codec_deltas_encode(&schema_token, row->tokens, scratch);
-    if (scratch->is_failed)
-        return PAWL_E_NO_MEMORY;
-    row->lanes = arena_copy(arena, bytes_of(scratch->data + begin, scratch->size - begin));
-    row->tokens = (struct list){NULL, 0};
-    scratch->size = begin;
-    return row->lanes.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
 enum pawl_error run_row_read(struct bytes value, struct arena *arena, struct run_row *row_out)

@@ -289,8 +289,7 @@ struct undo_row {
     struct bytes arguments;
     uint64_t captured_us;
     struct task_name name;
-    struct id128 child; /* workflow id of the run that is to undo what it has done; none: a worker
-                           undoes it */
+    struct id128 child; /* workflow ID of the run that compensates itself; none: a worker does */
     struct bytes error; /* why `arguments` could not be computed; empty: they are valid */
 };
 
@@ -393,10 +392,9 @@ struct schedule_row {
     bool is_paused;
     struct id128 last_run;
     uint64_t started_count, missed_count; /* missed: paused, too late, or the one before was open */
-    uint64_t filled_us,
-        fill_until_us;      /* a backfill has come to the first, and goes to the second */
-    struct bytes topics;    /* where it is told of events */
-    uint64_t since_index;   /* of the log: those published before begin nothing */
+    uint64_t filled_us, fill_until_us;    /* a backfill is at the first, and goes to the second */
+    struct bytes topics;                  /* where it is told of events */
+    uint64_t since_index;                 /* of the log: those published before begin nothing */
     struct bytes zone;      /* the rule of its time zone, as a leader has known it last */
     struct list overlapped; /* struct id128: runs that were open when last_run started */
     bool is_fill_blocked;   /* the backfill has no timer; it resumes when no run is open */
@@ -493,9 +491,6 @@ const struct step_row *awaited_step(const struct run_row *row, uint32_t number);
 /* A row of TABLE_INSTANCE, what it leaves out filled in. PAWL_E_CORRUPT, PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error run_row_read(struct bytes value, struct arena *arena,
                                       struct run_row *row_out);
-/* Moves the tokens of a concurrent loop to `lanes`, before the row is encoded. */
-MUST_USE enum pawl_error run_row_lanes_pack(struct run_row *row, struct arena *arena,
-                                            struct buffer *scratch);
 /* A value that is in the header, of the values there; no bytes: it is not. */
 struct bytes inlined_value(const struct list *values, uint32_t number);
 /* A row of TABLE_JOURNAL, every event as it was noted. PAWL_E_CORRUPT, PAWL_E_NO_MEMORY. */
@@ -505,7 +500,7 @@ MUST_USE enum pawl_error journal_record_read(struct bytes value, struct arena *a
 extern const struct schema schema_run_row, schema_ending, schema_step_row, schema_undo_row,
     schema_timer_row, schema_workflow_row, schema_definition_row, schema_handout_row,
     schema_request_row, schema_incident_row, schema_journal_record, schema_journal_link,
-    schema_retention_row, schema_audit_row, schema_schedule_row, schema_run_use;
+    schema_retention_row, schema_audit_row, schema_schedule_row, schema_token, schema_run_use;
 
 /* Keys, in the arena; no data: no memory. */
 struct bytes key_definition(struct arena *arena, struct bytes namespace_name, struct bytes name,

@@ -1,5 +1,6 @@
 #include "workflow/run/eval/run.h"
 
+#include "proto/codec/codec_delta.h"
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
@@ -192,8 +193,12 @@ enum pawl_error wf_header_put(struct decide *decide, struct id128 id, const stru
     struct run_row stored = *row;
     if (row->is_unnamed)
         stored.workflow_id = bytes_of(NULL, 0);
-    if (row->has_lanes && row->tokens.count > 1)
-        TRY(run_row_lanes_pack(&stored, decide->arena, decide->scratch));
+    if (row->has_lanes && row->tokens.count > 1) {
+        const size_t begin = decide->scratch->size;
+        codec_deltas_encode(&schema_token, row->tokens, decide->scratch);
+        TRY(wf_scratch_take(decide, begin, &stored.lanes));
+        stored.tokens = (struct list){NULL, 0};
+    }
     const struct bytes header = codec_encode_in(decide->arena, &schema_run_row, &stored);
     if (header.data == NULL)
         return PAWL_E_NO_MEMORY;
