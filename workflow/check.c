@@ -86,6 +86,7 @@ static void check_values(struct check *check)
     assert(has_value(check, check->row.context));
     assert(has_value(check, check->row.result));
     assert(has_value(check, check->row.names));
+    assert(has_value(check, check->row.archive));
 }
 
 /* What is done again under the same idempotency key is undone once. */

@@ -28,6 +28,8 @@ pawl_test(workflow_compensation_limit_test SOURCES run/compensation_limit_test.c
   LIBRARIES support_workflow TIMEOUT 300)
 pawl_test(workflow_batch_loop_test SOURCES run/batch_loop_test.c support/inspect.c ROOMS workflow
   LIBRARIES support_workflow TIMEOUT 300)
+pawl_test(workflow_batch_renewal_test SOURCES run/batch_renewal_test.c support/inspect.c
+  ROOMS workflow LIBRARIES support_workflow TIMEOUT 300)
 pawl_test(workflow_batch_deploy_test SOURCES run/batch_deploy_test.c ROOMS workflow
   LIBRARIES support_workflow)
 pawl_test(workflow_listen_test SOURCES run/listen_test.c ROOMS workflow LIBRARIES support_workflow)

@@ -151,8 +151,8 @@ static const struct field undo_scope_fields[] = {
     FIELD(struct undo_scope, rounds, 2, FIELD_U32),
     FIELD(struct undo_scope, item, 3, FIELD_BINARY),
 };
-static const struct schema schema_undo_scope =
-    SCHEMA("undo-scope", struct undo_scope, undo_scope_fields);
+SCHEMA_LOOPS(undo_scope)
+const struct schema schema_undo_scope = SCHEMA_LOOPED("undo-scope", struct undo_scope, undo_scope);
 
 static const struct field run_row_fields[] = {
     FIELD(struct run_row, status, 1, FIELD_U8),
@@ -193,6 +193,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, is_scheduled, 32, FIELD_BOOL),
     FIELD(struct run_row, priority, 33, FIELD_U8),
     FIELD(struct run_row, stored_bytes, 34, FIELD_U64),
+    FIELD(struct run_row, archive, 38, FIELD_U32),
     FIELD(struct run_row, lanes, 39, FIELD_BINARY),
     FIELD(struct run_row, is_quarantined, 40, FIELD_BOOL),
     FIELD(struct run_row, ahead, 43, FIELD_ID),

@@ -245,6 +245,7 @@ struct run_row {
     uint32_t value_last, step_last, timer_last, undo_last, incident_last; /* numbers given so far */
     uint32_t undo_rounds;            /* compensations that undid something of all */
     struct list undo_scopes;         /* struct undo_scope: of a task only */
+    uint32_t archive;                /* value: more of them (run/state/renewals.h) */
     uint32_t input, context, result; /* values; result: output or fault */
     struct list values;              /* struct live_value */
     struct list undos;               /* struct pending_undo, ascending */
@@ -500,7 +501,8 @@ MUST_USE enum pawl_error journal_record_read(struct bytes value, struct arena *a
 extern const struct schema schema_run_row, schema_ending, schema_step_row, schema_undo_row,
     schema_timer_row, schema_workflow_row, schema_definition_row, schema_handout_row,
     schema_request_row, schema_incident_row, schema_journal_record, schema_journal_link,
-    schema_retention_row, schema_audit_row, schema_schedule_row, schema_token, schema_run_use;
+    schema_retention_row, schema_audit_row, schema_schedule_row, schema_token, schema_undo_scope,
+    schema_run_use;
 
 /* Keys, in the arena; no data: no memory. */
 struct bytes key_definition(struct arena *arena, struct bytes namespace_name, struct bytes name,

@@ -19,6 +19,7 @@
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/state/collected.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/state/renewals.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/tasks/for_items.h"
 #include "workflow/tasks/kinds.h"
@@ -134,7 +135,7 @@ static enum pawl_error sequence_continue(struct decide *decide, struct run *run,
         return batch_leave(decide, run, token, frame->round);
     frame->context = spec->tolerated_max > 0 ? input : 0;
     wf_token_enter(token, task->first, input);
-    return PAWL_OK;
+    return wf_renewals_restore(decide, run, token);
 }
 
 /* Sets `next_out` to the token's frame as it would be for the item after that of `last`. */
@@ -150,11 +151,12 @@ static enum pawl_error item_find(struct decide *decide, struct run *run, const s
     return PAWL_OK;
 }
 
-static void lane_enter(struct run *run, struct token *token)
+static enum pawl_error lane_enter(struct decide *decide, struct run *run, struct token *token)
 {
     struct task_frame *frame = wf_token_top(token);
     frame->context = *wf_token_context(run, token, frame);
     wf_token_enter(token, wf_run_task(run, frame)->first, frame->input);
+    return wf_renewals_restore(decide, run, token);
 }
 
 static enum pawl_error batch_run(struct decide *decide, struct run *run, struct token *token,
@@ -167,7 +169,7 @@ static enum pawl_error batch_run(struct decide *decide, struct run *run, struct 
     TRY(for_continues(decide, run, token, 0, &exists));
     if (!exists)
         return batch_leave(decide, run, token, 0);
-    lane_enter(run, token);
+    TRY(lane_enter(decide, run, token));
     for (uint32_t lane = 1; lane < task->concurrency; lane++) {
         struct task_frame next;
         TRY(item_find(decide, run, token, wf_token_top(token), &next, &exists));
@@ -175,7 +177,7 @@ static enum pawl_error batch_run(struct decide *decide, struct run *run, struct 
             break;
         TRY(wf_token_split(decide, token, &token));
         *wf_token_top(token) = next;
-        lane_enter(run, token);
+        TRY(lane_enter(decide, run, token));
         run->has_opened_lanes = run->row.has_lanes = true;
     }
     return PAWL_OK;
@@ -215,7 +217,7 @@ static enum pawl_error lane_continue(struct decide *decide, struct run *run, str
     frame->context = 0;
     if (exists) {
         *frame = next;
-        lane_enter(run, token);
+        TRY(lane_enter(decide, run, token));
     } else if (is_alone) {
         return batch_leave(decide, run, token, next.round);
     } else {
@@ -270,11 +272,18 @@ static enum pawl_error batch_resume(struct decide *decide, struct run *run, stru
     struct item_buffer buffer;
     const struct bytes item = wf_item_path(token, token->frame_count - 1, &buffer);
     const enum pawl_error error = item_finish(decide, run, token, value);
-    if (error != PAWL_OK) /* a retry of the run collects the item again */
+    if (error != PAWL_OK) { /* a retry of the run collects the item again */
         *frame = before;
-    else if (!may_repeat(run, token))
+        return error;
+    }
+    if (!may_repeat(run, token)) {
         wf_visit_discard(run, wf_run_task(run, frame), item);
-    return error;
+        return PAWL_OK;
+    }
+    const struct token around = {.frames = token->frames, .frame_count = token->frame_count - 1};
+    struct item_buffer outer;
+    const struct bytes parent = wf_item_path(token, wf_item_depth(run, &around), &outer);
+    return wf_renewals_archive(decide, run, wf_run_task(run, frame), parent, item);
 }
 
 static enum pawl_error batch_catch(struct decide *decide, struct run *run, struct token *token,

@@ -19,6 +19,7 @@
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/name.h"
+#include "workflow/run/state/renewals.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
 
@@ -565,6 +566,7 @@ static enum pawl_error carry(struct migration *migration)
     for (size_t i = 0; i < run->undo_count; i++)
         run->undos[i].task = migration->tasks.there[run->undos[i].task];
     wf_visits_carry(run, migration->tasks.there);
+    TRY(wf_renewals_carry(migration->decide, run, migration->tasks.there));
     return wf_names_carry(migration->decide, run, &migration->tasks);
 }
 

@@ -27,6 +27,29 @@ struct bytes wf_item_path(const struct token *token, uint32_t depth, struct item
     return bytes_of(buffer->data, (size_t)(end - buffer->data));
 }
 
+static uint32_t number_take(struct bytes path, size_t *at)
+{
+    uint32_t number = 0;
+    for (unsigned shift = 0; *at < path.size && shift < 32; shift += 7) {
+        const uint8_t byte = path.data[(*at)++];
+        number |= (uint32_t)(byte & 0x7f) << shift;
+        if (byte < 0x80)
+            break;
+    }
+    return number;
+}
+
+bool wf_item_precedes(struct bytes a, struct bytes b)
+{
+    size_t in_a = 0, in_b = 0;
+    while (in_a < a.size && in_b < b.size) {
+        const uint32_t left = number_take(a, &in_a), right = number_take(b, &in_b);
+        if (left != right)
+            return left < right;
+    }
+    return in_b < b.size;
+}
+
 struct bytes wf_item_of_scope(const struct run *run, const struct token *token,
                               const struct undoing *scope, struct item_buffer *buffer)
 {

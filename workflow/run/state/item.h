@@ -16,6 +16,8 @@ struct item_buffer {
 uint32_t wf_item_depth(const struct run *run, const struct token *token);
 /* Returns the path of the iteration that the frame at `depth` runs. It points into `buffer`. */
 struct bytes wf_item_path(const struct token *token, uint32_t depth, struct item_buffer *buffer);
+/* Orders paths as their items start; a path precedes those that it is a prefix of. */
+bool wf_item_precedes(struct bytes a, struct bytes b);
 /* Returns the path of the innermost item that contains the whole scope of a compensation. */
 struct bytes wf_item_of_scope(const struct run *run, const struct token *token,
                               const struct undoing *scope, struct item_buffer *buffer);

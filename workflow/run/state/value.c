@@ -186,6 +186,7 @@ static void values_mark(const struct run *run)
         run->slots[i].is_named = number == row->input || number == row->context ||
                                  number == row->result || number == row->names;
     }
+    value_mark(run, row->archive, 0);
     const struct pending_event *arrivals = row->arrivals.elements;
     for (size_t i = 0; i < row->arrivals.count; i++)
         value_mark(run, arrivals[i].value, 0);
