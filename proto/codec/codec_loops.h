@@ -58,10 +58,11 @@ struct schema_loops {
         return fields_decode(name##_fields, sizeof name##_fields / sizeof name##_fields[0],        \
                              decoder, message);                                                    \
     }                                                                                              \
-    static uint64_t name##_compare(const uint8_t *base, const uint8_t *message) \
-    { \
-        return fields_compare(name##_fields, sizeof name##_fields / sizeof name##_fields[0], base, message); \
-    } \
+    static uint64_t name##_compare(const uint8_t *base, const uint8_t *message)                    \
+    {                                                                                              \
+        return fields_compare(name##_fields, sizeof name##_fields / sizeof name##_fields[0], base, \
+                              message);                                                            \
+    }                                                                                              \
     static const struct schema_loops name##_loops = {name##_encode, name##_decode, name##_compare};
 
 #ifdef __clang__
