@@ -243,14 +243,13 @@ struct run_row {
     uint64_t last_index; /* its newest journal record */
     uint32_t last_ordinal;
     uint32_t value_last, step_last, timer_last, undo_last, incident_last; /* numbers given so far */
-    uint32_t undo_rounds;            /* compensations that undid something of all */
-    struct list undo_scopes;         /* struct undo_scope: of a task only */
-    uint32_t archive;                /* value: more of them (run/state/renewals.h) */
-    uint32_t input, context, result; /* values; result: output or fault */
-    struct list values;              /* struct live_value */
-    struct list undos;               /* struct pending_undo, ascending */
-    struct list tokens;              /* struct token_row; of a run that has failed: where it did */
-    bool has_lanes;                  /* not stored: the tokens include those of a concurrent loop */
+    uint32_t undo_rounds;                     /* compensations that undid something of all */
+    struct list undo_scopes;                  /* struct undo_scope: of a task only */
+    uint32_t input, context, result, archive; /* values; output or fault; see renewals.h */
+    struct list values;                       /* struct live_value */
+    struct list undos;                        /* struct pending_undo, ascending */
+    struct list tokens;        /* struct token_row; of a run that has failed: where it did */
+    bool has_lanes;            /* not stored: the tokens include those of a concurrent loop */
     struct bytes lanes;        /* only in the stored row: replaces such `tokens` (codec_delta.h) */
     struct list past_versions; /* struct past_version, the first one first */
     uint32_t names;    /* value: those of tasks that are not called by their place (state/name.c) */
