@@ -551,8 +551,9 @@ enum pawl_error pawl_quota(struct pawl *pawl, const struct pawl_quota *quota,
  * with namespace; open and storedBytes, what is used (isCounted false: at least); openMax,
  * storedBytesMax, payloadBytesMax, startsMax in startsMs and burst (null: any); missed, children
  * and workflows of schedules that it did not let begin; eventBytes of eventBytesMax, the event
- * budget; dedupMs. events: the usage of that namespace, even without a quota, or of all that keep
- * events, each with namespace, count, usedBytes and budgetBytes. areMore: there are more. */
+ * budget; dedupMs, and isDedupSet if the quota sets it to the default explicitly. events: the usage
+ * of that namespace, even without a quota, or of all that keep events, each with namespace, count,
+ * usedBytes and budgetBytes. areMore: there are more. */
 enum pawl_error pawl_quotas(struct pawl *pawl, const char *namespace_name,
                             struct pawl_answer **answer_out, struct pawl_diag *diag);
 
