@@ -189,6 +189,17 @@ groups:
         annotations:
           summary: Gateway {{ $labels.instance }} rejects more than one token a second
           runbook: docs/operating/alerts.md#pawlgatewayauthenticationfailures
+      - alert: PawlShareExceeded
+        expr: |
+          increase(pawl_share_rejections_total[5m]) > 0
+          or increase(pawl_gateway_share_rejections_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A credential keeps exceeding its share of {{ $labels.resource }} on
+            {{ $labels.instance }}
+          runbook: docs/operating/alerts.md#pawlshareexceeded
       - alert: PawlFeedReaderBehind
         expr: pawl_feed_lag_seconds > 300
         for: 5m

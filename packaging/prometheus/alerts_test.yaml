@@ -297,3 +297,19 @@ tests:
           - {labels: '{alertname="PawlFeedGap"}', value: 1}
           - {labels: '{alertname="PawlKafkaDeadLetters"}', value: 1}
       - {expr: *firing, eval_time: 75m}
+
+  - name: shares are exceeded on a node and on a gateway, and once elsewhere
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1x30}
+      - {series: 'pawl_raft_has_leader{instance="a"}', values: 1x30}
+      - {series: 'pawl_share_rejections_total{resource="reads"}', values: 0+1x30}
+      - {series: 'pawl_share_rejections_total{resource="sessions"}', values: 0x17 9x13}
+      - {series: 'pawl_gateway_share_rejections_total{resource="body_bytes"}', values: 0+1x30}
+      - {series: 'pawl_gateway_share_rejections_total{resource="connections"}', values: 5x30}
+    promql_expr_test:
+      - expr: count by (alertname, resource) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="PawlShareExceeded", resource="reads"}', value: 1}
+          - {labels: '{alertname="PawlShareExceeded", resource="body_bytes"}', value: 1}
