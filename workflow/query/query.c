@@ -6,6 +6,7 @@
 #include "workflow/query/scan/descendants.h"
 #include "workflow/query/scan/version_uses.h"
 #include "workflow/rows/find.h"
+#include "workflow/rows/mutant.h"
 #include "workflow/rows/planted.h"
 #include "workflow/run/eval/cache.h"
 
@@ -213,7 +214,9 @@ static enum pawl_error control_query(struct query *query, struct bytes body,
         return run_missed(query, &target);
     TRY(error);
     if (control_needs_descendants(&control))
-        return descendants_find(&query->rows, run.id, control.act == CONTROL_DELETE_WITH_CHILDREN,
+        return descendants_find(&query->rows, run.id,
+                                control.act == CONTROL_DELETE_WITH_CHILDREN &&
+                                    !WF_MUTANT(ERASE_CHILD_LEFT),
                                 &work, answer_out);
     if (control.task.size == 0)
         return diag_fail(query->diag, PAWL_E_INVALID, "missing the step to fork from");

@@ -15,7 +15,7 @@ static bool note(struct partition *partition, struct origin origin, struct comma
     command->kind = CMD_ACT;
     command->act.by = caller_credential(partition, connection)->name;
     command->act.key = caller_key(connection);
-    if (!commands_take_now(partition, command))
+    if (!commands_take_now(partition, command, origin.connection))
         return NODE_MUTANT(ACT_UNRECORDED);
     /* A read round can be confirmed before this entry is committed. */
     reads_await_audit(partition);

@@ -37,7 +37,7 @@ bool first_credentials_install(struct partition *partition)
                     .detail = credentials[i].name}};
         struct command command = {.kind = CMD_CREDENTIAL, .credential = credentials[i]};
         options->entropy.fill(options->entropy.self, &command.request, sizeof command.request);
-        if (!commands_take_now(partition, &audit) || !commands_take_now(partition, &command))
+        if (!commands_take_now(partition, &audit, 0) || !commands_take_now(partition, &command, 0))
             return false;
     }
     return true;

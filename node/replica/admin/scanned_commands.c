@@ -4,13 +4,19 @@
 #include "node/replica/requests/commands.h"
 #include "node/replica/requests/reads.h"
 #include "node/replica/requests/undeploys.h"
+#include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/sessions.h"
 
 static const struct bytes none = {NULL, 0};
 
-static void watch(struct partition *partition, const struct undeploy *target)
+static void watch(struct partition *partition, const struct undeploy *target, struct origin origin)
 {
-    undeploys_watch(partition, target,
+    struct client_connection *connection = connection_find(partition->replica, origin.connection);
+    struct pawl_diag ignored; /* the scan reports a missing permission */
+    if (connection == NULL || caller_permit(caller_credential(partition, connection), VERB_DEPLOY,
+                                            target->namespace_name, none, &ignored) != PAWL_OK)
+        return;
+    undeploys_watch(partition, target, caller_key(connection),
                     raft_last_index(partition->raft) + partition->commands.batch_count);
 }
 
@@ -27,7 +33,7 @@ void scanned_commands_take(struct partition *partition, const struct msg_request
         }
         commands_propose(partition);
         reads_await_audit(partition); /* the scan must see the entries before its watch */
-        watch(partition, &command->undeploy);
+        watch(partition, &command->undeploy, origin);
     }
     reads_take(partition, &query, origin);
 }
@@ -49,7 +55,7 @@ static enum pawl_error command_of(struct partition *partition, const struct read
     command->kind = CMD_UNDEPLOY;
     TRY(codec_decode(&schema_undeploy, found->query.answer, arena, &command->undeploy, NULL));
     command->undeploy.index = reading->index;
-    watch(partition, &command->undeploy);
+    watch(partition, &command->undeploy, reading->origin);
     return PAWL_OK;
 }
 

@@ -381,6 +381,28 @@ void commands_propose(struct partition *partition)
         consensus_propose(partition, commands->batch, count);
 }
 
+/* Returns whether an overloaded leader still decides the command. */
+static bool is_exempt(struct partition *partition, const struct command *command,
+                      uint64_t connection)
+{
+    struct client_connection *asker = connection_find(partition->replica, connection);
+    const struct bytes none = {NULL, 0};
+    return (command->kind == CMD_RECEIPT || command->kind == CMD_ACT) && asker != NULL &&
+           !pressure_holds_administration(partition) &&
+           rights_allow(&caller_credential(partition, asker)->rights, VERB_ADMIN, none, none);
+}
+
+/* Decides without waiting. Returns false if rows are missing; they are loaded for a retry. */
+static bool decide_now(struct partition *partition, const struct command *command,
+                       struct origin origin)
+{
+    struct attempt attempt = {.computed = NULL};
+    if (decide(partition, command, origin, &attempt) == DECIDED)
+        return true;
+    (void)loads_submit(partition, &attempt.reader);
+    return false;
+}
+
 void commands_take(struct partition *partition, const struct command *command, struct origin origin)
 {
     const struct waiting *ahead =
@@ -388,7 +410,9 @@ void commands_take(struct partition *partition, const struct command *command, s
     if (pressure_is_overloaded(partition) ||
         (ahead != NULL && ahead->is_aside && origin.connection != 0 &&
          pressure_is_crowded(partition))) {
-        respond(partition, origin, PAWL_E_BUSY, NULL);
+        if (!is_exempt(partition, command, origin.connection) || !role_decides(partition) ||
+            !decide_now(partition, command, origin))
+            respond(partition, origin, PAWL_E_BUSY, NULL);
         return;
     }
     if (ahead != NULL) {
@@ -411,13 +435,13 @@ void commands_take(struct partition *partition, const struct command *command, s
         commands_propose(partition);
 }
 
-bool commands_take_now(struct partition *partition, const struct command *command)
+bool commands_take_now(struct partition *partition, const struct command *command,
+                       uint64_t connection)
 {
     const uint64_t decision_count = partition->commands.decision_count;
-    struct attempt attempt = {.computed = NULL};
-    if (!pressure_is_overloaded(partition) && role_decides(partition) &&
-        decide(partition, command, (struct origin){0}, &attempt) == NEEDS_MORE)
-        (void)loads_submit(partition, &attempt.reader);
+    if ((!pressure_is_overloaded(partition) || is_exempt(partition, command, connection)) &&
+        role_decides(partition))
+        (void)decide_now(partition, command, (struct origin){0});
     commands_propose(partition);
     return partition->commands.decision_count > decision_count;
 }

@@ -23,7 +23,8 @@ void commands_take(struct partition *partition, const struct command *command,
                    struct origin origin);
 /* Of nobody, and at once or not at all: true when it is an entry. Else rows that it needs are on
  * their way, or there is too much to do, and it may be tried again soon. */
-bool commands_take_now(struct partition *partition, const struct command *command);
+bool commands_take_now(struct partition *partition, const struct command *command,
+                       uint64_t connection);
 /* Responds like a command that changed nothing: once everything decided so far is committed and a
  * read round is confirmed. */
 void commands_answer(struct partition *partition, struct origin origin, enum pawl_error error,

@@ -24,6 +24,11 @@ bool pressure_is_overloaded(const struct partition *partition)
            waiting->bytes > COMMANDS_WAITING_BYTES_MAX;
 }
 
+bool pressure_holds_administration(const struct partition *partition)
+{
+    return partition->window.head_bytes > (size_t)2 * UNCOMMITTED_BYTES_MAX;
+}
+
 bool pressure_is_crowded(const struct partition *partition)
 {
     const struct waiting_list *waiting = &partition->commands.waiting;

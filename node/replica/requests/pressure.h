@@ -14,6 +14,8 @@ struct timer_line;
 bool pressure_holds_decisions(const struct partition *partition);
 /* More waits than this node takes on: a command is refused before it is looked at. */
 bool pressure_is_overloaded(const struct partition *partition);
+/* Administrators' audit records and receipts may exceed the overload, up to this bound. */
+bool pressure_holds_administration(const struct partition *partition);
 /* Long before that, what would wait aside (waiting.h) is refused: the rest is for the others. */
 bool pressure_is_crowded(const struct partition *partition);
 /* From here on nothing is handed out and due timers wait. */

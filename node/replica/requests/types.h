@@ -48,6 +48,7 @@ struct undeploys {
     struct version_watch {
         char namespace_name[NAME_BYTES_MAX + 1], name[NAME_BYTES_MAX + 1];
         char version[NAME_BYTES_MAX + 1];
+        uint64_t owner; /* the start of the key of the credential that asked first */
         uint64_t term;
         uint64_t quiet_after; /* no later entry of that term concerns the version */
         uint64_t until_us;

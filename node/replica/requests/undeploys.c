@@ -33,29 +33,46 @@ static void name_copy(char copy_out[NAME_BYTES_MAX + 1], struct bytes name)
     snprintf(copy_out, NAME_BYTES_MAX + 1, "%.*s", (int)name.size, (const char *)name.data);
 }
 
-/* Returns a free place, or else that of the watch that expires first. */
-static struct version_watch *place_take(struct undeploys *undeploys)
+static size_t owned_count(const struct undeploys *undeploys, uint64_t owner)
 {
-    struct version_watch *first = &undeploys->watches[0];
-    if (undeploys->count < VERSION_WATCHES_MAX)
-        return &undeploys->watches[undeploys->count++];
-    for (size_t i = 1; i < undeploys->count; i++)
-        if (undeploys->watches[i].until_us < first->until_us)
-            first = &undeploys->watches[i];
-    return first;
+    size_t count = 0;
+    for (size_t i = 0; i < undeploys->count; i++)
+        count += undeploys->watches[i].owner == owner;
+    return count;
 }
 
-void undeploys_watch(struct partition *partition, const struct undeploy *target,
+/* Returns a free place. Otherwise the credential with the most watches, counting the new one, loses
+ * the one that expires first. */
+static struct version_watch *place_take(struct undeploys *undeploys, uint64_t owner)
+{
+    struct version_watch *taken = &undeploys->watches[0];
+    size_t most = 0;
+    if (undeploys->count < VERSION_WATCHES_MAX)
+        return &undeploys->watches[undeploys->count++];
+    for (size_t i = 0; i < undeploys->count; i++) {
+        struct version_watch *watch = &undeploys->watches[i];
+        const size_t count = owned_count(undeploys, watch->owner) + (watch->owner == owner);
+        if (count > most || (count == most && watch->until_us < taken->until_us)) {
+            taken = watch;
+            most = count;
+        }
+    }
+    return taken;
+}
+
+void undeploys_watch(struct partition *partition, const struct undeploy *target, struct bytes key,
                      uint64_t last_index)
 {
+    const uint64_t owner = key.size > 0 ? be64_get(key.data) : 0;
     struct undeploys *undeploys = &partition->undeploys;
     const size_t at = watch_find(partition, target);
     const bool is_new = at == undeploys->count;
-    struct version_watch *watch = is_new ? place_take(undeploys) : &undeploys->watches[at];
+    struct version_watch *watch = is_new ? place_take(undeploys, owner) : &undeploys->watches[at];
     if (is_new) {
         name_copy(watch->namespace_name, target->namespace_name);
         name_copy(watch->name, target->name);
         name_copy(watch->version, target->version);
+        watch->owner = owner;
         watch->term = partition->role.term;
         watch->quiet_after = last_index;
     }

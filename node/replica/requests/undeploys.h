@@ -13,8 +13,8 @@
 struct partition;
 
 /* Starts or extends the watch of a version. The scan must see all entries up to `last_index`, the
- * newest that this leader has decided. */
-void undeploys_watch(struct partition *partition, const struct undeploy *target,
+ * newest that this leader has decided. `key` is the caller's, and empty for a local client. */
+void undeploys_watch(struct partition *partition, const struct undeploy *target, struct bytes key,
                      uint64_t last_index);
 /* Checks a decision against the watches, and ends those that have expired. */
 void undeploys_decided(struct partition *partition, const struct decision *decision,

@@ -43,15 +43,16 @@ static enum pawl_error ask(struct single *single, uint8_t who, enum request_kind
     return answer->is_here ? answer->error : PAWL_E_TIMEOUT;
 }
 
-static void credential_create(struct single *single, uint8_t who)
+static void credential_create(struct single *single, uint8_t who, enum verb verb)
 {
-    static struct right admin = {.verb = VERB_ADMIN};
+    struct right right = {.verb = (uint8_t)verb,
+                          .namespace_name = bytes_string(verb == VERB_ADMIN ? "" : "default")};
     const uint8_t key[KEY_BYTES] = {who, 7};
     const char name[] = {'c', (char)('0' + who), '\0'};
     const struct msg_credential credential = {.name = bytes_string(name),
                                               .key = bytes_of(key, sizeof key),
                                               .kind = CREDENTIAL_SERVICE,
-                                              .rights = {.elements = &admin, .count = 1}};
+                                              .rights = {.elements = &right, .count = 1}};
     assert_int_equal(ask(single, LOCAL, REQUEST_CREDENTIAL, &credential), PAWL_OK);
 }
 
@@ -65,7 +66,7 @@ static int begin_as(void **state, void (*cluster_begin)(struct single *single))
     single_deploy(single, 1, definition);
     single_attach(single, LOCAL, LOCAL, 1);
     for (unsigned who = GREEDY; who <= OTHER; who++) {
-        credential_create(single, (uint8_t)who);
+        credential_create(single, (uint8_t)who, VERB_ADMIN);
         meet(single, who, (uint8_t)who);
         single_attach(single, who, (uint8_t)who, 1);
     }
@@ -159,7 +160,7 @@ static void test_unknown_keys_have_one_share_until_they_are_known(void **state)
     assert_true(hello_send(single, UNKNOWN, 1));
     assert_true(hello_send(single, UNKNOWN + 1, 2));
     assert_false(hello_send(single, UNKNOWN + 2, 3));
-    credential_create(single, UNKNOWN);
+    credential_create(single, UNKNOWN, VERB_ADMIN);
     assert_true(hello_send(single, UNKNOWN + 2, 4));
 }
 
@@ -419,6 +420,89 @@ static void test_buffers(void **state)
     assert_int_equal(start_repeat(single, OTHER), PAWL_OK);
 }
 
+static void tenant_attach(struct single *single, enum verb verb)
+{
+    credential_create(single, UNKNOWN, verb);
+    meet(single, UNKNOWN, UNKNOWN);
+    single_attach(single, UNKNOWN, UNKNOWN, 1);
+}
+
+/* Repeats the request as libpawl does, while the leader loads its rows. */
+static enum pawl_error ask_patiently(struct single *single, uint8_t who, enum request_kind kind,
+                                     const void *body)
+{
+    enum pawl_error error = PAWL_E_BUSY;
+    for (int i = 0; i < 8 && error == PAWL_E_BUSY; i++) {
+        error = ask(single, who, kind, body);
+        single_settle(single);
+    }
+    return error;
+}
+
+static void test_an_overloaded_leader_serves_administrators(void **state)
+{
+    struct single *single = *state;
+    const struct msg_receipt receipt = {.answer = value_empty_map};
+    const struct msg_start start = {.definition = BYTES_LITERAL("one")};
+    struct partition *partition = &single->replica->partition;
+    tenant_attach(single, VERB_CONTROL);
+    partition->window.head_bytes += 17 << 20;
+    assert_int_equal(ask_patiently(single, OTHER, REQUEST_START, &start), PAWL_E_BUSY);
+    assert_int_equal(ask_patiently(single, UNKNOWN, REQUEST_RECEIPT, &receipt), PAWL_E_BUSY);
+    assert_int_equal(ask_patiently(single, OTHER, REQUEST_RECEIPT, &receipt), PAWL_OK);
+    assert_int_equal(ask_patiently(single, OTHER, REQUEST_UNBLOCK, NULL), PAWL_OK);
+    partition->window.head_bytes += 16 << 20;
+    assert_int_equal(ask_patiently(single, OTHER, REQUEST_RECEIPT, &receipt), PAWL_E_BUSY);
+    partition->window.head_bytes -= 33 << 20;
+}
+
+static void test_a_full_disk_still_stores_receipts(void **state)
+{
+    struct single *single = *state;
+    const struct msg_start start = {.definition = BYTES_LITERAL("one")};
+    single->free_bytes = 1;
+    (void)ask(single, OTHER, REQUEST_START, &start);
+    single_sleep(single, 2000000);
+    assert_int_equal(ask(single, OTHER, REQUEST_START, &start), PAWL_E_DISK_FULL);
+    assert_int_equal(
+        ask(single, OTHER, REQUEST_RECEIPT, &(struct msg_receipt){.answer = value_empty_map}),
+        PAWL_OK);
+}
+
+static enum pawl_error undeploy(struct single *single, uint8_t who, const char *version)
+{
+    const struct msg_definition target = {.name = BYTES_LITERAL("one"),
+                                          .version = bytes_string(version)};
+    return ask(single, who, REQUEST_UNDEPLOY, &target);
+}
+
+static void test_deletions_of_one_credential_do_not_displace_another(void **state)
+{
+    struct single *single = *state;
+    const struct msg_definition target = {.name = BYTES_LITERAL("one"),
+                                          .version = BYTES_LITERAL("1.0.0")};
+    struct single_answer *answer = &single->answers[SINGLE_ANSWERS_MAX - 1];
+    char version[16];
+    tenant_attach(single, VERB_READ);
+    assert_int_equal(undeploy(single, UNKNOWN, "1.0.0"), PAWL_E_FORBIDDEN);
+    assert_int_equal(single->replica->partition.undeploys.count, 0);
+
+    single->holds_queries = true;
+    single_request(single, OTHER, 1, SINGLE_ANSWERS_MAX - 1, ++request_count, REQUEST_UNDEPLOY,
+                   &schema_definition, &target);
+    single_sleep(single, 1000);
+    struct job *scan = single_read_held(single);
+    single->holds_queries = false;
+    for (int i = 0; i < 2 * VERSION_WATCHES_MAX; i++) {
+        (void)snprintf(version, sizeof version, "2.0.%d", i);
+        assert_int_equal(undeploy(single, GREEDY, version), PAWL_E_NOT_FOUND);
+    }
+    single_deliver(single, scan);
+    single_sleep(single, 1000);
+    assert_true(answer->is_here);
+    assert_int_equal(answer->error, PAWL_OK);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -426,6 +510,9 @@ int main(void)
         TEST(test_connections),
         TEST(test_unknown_keys_have_one_share_until_they_are_known),
         TEST(test_sessions),
+        TEST(test_an_overloaded_leader_serves_administrators),
+        TEST(test_a_full_disk_still_stores_receipts),
+        TEST(test_deletions_of_one_credential_do_not_displace_another),
         TEST(test_http_workers),
         TEST(test_step_types),
         TEST(test_reads),

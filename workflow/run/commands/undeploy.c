@@ -40,7 +40,7 @@ static enum pawl_error unused_check(struct decide *decide, struct bytes key)
     if (use.size > 0)
         return diag_fail(diag, PAWL_E_CONFLICT, "version %.*s of '%.*s' was not deleted: %.*s",
                          TEXT_OF(target->version), TEXT_OF(target->name), TEXT_OF(use));
-    if (!decide->context->is_scan_current)
+    if (!decide->context->is_scan_current && !WF_MUTANT(ERASE_STALE_SCAN))
         return diag_fail(diag, PAWL_E_BUSY,
                          "the definition was used or changed during the check; nothing was "
                          "deleted; try again");
