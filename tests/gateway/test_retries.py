@@ -214,7 +214,8 @@ def test_retries_of_cluster_operations_on_another_gateway(test):
         node.kill()
     wait_until('the loss of the leader', lambda: api.request('getCluster').json.get('leader', 1)
                is None)
-    assert api.drainNode(node=follower.name, **keyed('without a leader'))['drained']
+    unstored = api.request('drainNode', node=follower.name, **keyed('without a leader'))
+    assert unstored.json['drained'] and unstored.headers['Pawl-Replayable'] == 'false'
     for node in (leader, third):
         node.start()
     wait_until('a healthy cluster', lambda: api.getCluster()['failureTolerance'] == 1)
@@ -228,6 +229,33 @@ def test_retries_of_cluster_operations_on_another_gateway(test):
     api.changeMembers({'voters': 1})
     assert other.changeMembers(removal, **keyed('c')) == members
     api.changeMembers(removal, **keyed('d'), status=404)
+
+
+def test_a_response_that_is_not_stored_says_so(test):
+    test.cluster(1, worker_lease='10m').form()
+    api = Api(Gateway(test).start())
+    types = [f'a.{i:060}' for i in range(60)]
+
+    def add_workers(count):
+        for _ in range(count):
+            api.pollSteps({'sequence': 1, 'types': types, 'slots': 1, 'waitMs': 0,
+                           'host': 'h'}, workerId=str(uuid.uuid4()))
+
+    def is_stored(key, **options):
+        response = api.request('drainWorker', worker='h', headers={'Idempotency-Key': key},
+                               **options)
+        assert response.status == 200, response
+        assert 'serving' not in {each['state'] for each in response.json['workers']}
+        return response.headers.get('Pawl-Replayable') != 'false'
+
+    add_workers(60)  # their description is just under 256 KiB
+    tenant = token_of(test, 'tenant', 'control', 'shop')
+    stored_count = next(i for i in range(50) if not is_stored(f'k{i}', token=tenant))
+    assert 32 <= stored_count <= 38
+    assert is_stored('k0', token=tenant) and is_stored('reserve')
+    assert api.request('drainWorker', worker='h').headers.get('Pawl-Replayable') is None
+    add_workers(15)
+    assert not is_stored('large')
 
 
 def test_other_content_under_a_known_key(test):

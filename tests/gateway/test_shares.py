@@ -217,15 +217,39 @@ def test_responses(test):
 
 
 @pytest.mark.unsanitized
-def test_300_slow_readers_take_less_than_200_mib(test):
+@pytest.mark.parametrize('credential_count', [1, 100])
+def test_300_slow_readers_take_less_than_200_mib(test, credential_count):
     gateway = open_with_a_large_history(test)
-    readers = [send(gateway, HISTORY) for _ in range(300)]
+    tokens = [token_of(test, f'c{i}', 'read', 'shop') for i in range(credential_count)]
+    for token in tokens:
+        assert gateway.get('/v1/whoami', token=token).status == 200
+    readers = [send(gateway, HISTORY, token=tokens[i % credential_count]) for i in range(300)]
     statuses = [status_of(reader) for reader in readers]
     assert set(statuses) == {200, 429}
     status = pathlib.Path(f'/proc/{gateway.pid}/status').read_text()
     peak_kib = int(status.partition('VmHWM:')[2].split()[0])
     test.note(f'{statuses.count(200)} responses, {peak_kib // KIB} MiB')
     assert peak_kib < 200 * KIB
+
+
+def test_waiting_and_stalled_reads_do_not_block_other_credentials(test):
+    reader = socket.create_server(('127.0.0.1', 0))  # never answers
+    test.defer(reader.close)
+    open_shop(test).stop()
+    gateway = Gateway(test, '--stats', f'127.0.0.1:{reader.getsockname()[1]}', '--stats-key',
+                      test.write('key', 'k' * 43), '--timeout', '5m').start()
+    assert start(gateway, 'await', 'open').response().status == 201
+    tokens = [token_of(test, f'c{i}', 'read', 'shop') for i in range(10)]
+    held = [send(gateway, f'GET {SHOP}/statistics', token=token) for token in tokens]
+    held += [send(gateway, f'GET {SHOP}/workflows/open/result', 'Prefer: wait=300', token=token)
+             for token in tokens]
+    for token in tokens:
+        send(gateway, f'GET {SHOP}/workflows/open', token=token).close()
+    wait_until('the queries', lambda: used(gateway, 'statistics_queries') == 10)
+    assert gateway.get(f'{SHOP}/workflows/open').status == 200
+    reader.close()
+    release(gateway, 'statistics_queries', held)
+    assert gateway.stop() == 0
 
 
 def answered(connections):

@@ -29,7 +29,7 @@ void cors_headers_add(struct exchange *exchange)
         return;
     request_add_header(request, "Access-Control-Allow-Origin", origin);
     request_add_header(request, "Access-Control-Expose-Headers",
-                       "Location, Pawl-Api, Preference-Applied, Retry-After");
+                       "Location, Pawl-Api, Pawl-Replayable, Preference-Applied, Retry-After");
 }
 
 bool cors_preflight_answer(struct exchange *exchange)

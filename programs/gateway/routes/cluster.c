@@ -54,6 +54,10 @@ static void on_successor_chosen(struct request *request, struct pawl_answer *ans
 
 static void on_successor_receipt(struct request *request, struct pawl_answer *answer)
 {
+    if (pawl_answer_error(answer) == PAWL_E_QUOTA) {
+        REQUEST_CALL(request, once_relay, pawl_transfer, NULL);
+        return;
+    }
     if (request_relay_error(request, answer))
         return;
     const char *successor = request_member_text(request, answer_value(answer), "successor");

@@ -2,6 +2,7 @@
 
 #include "client/lib/receipts.h"
 #include "programs/gateway/http/request_id.h"
+#include "programs/gateway/http/state.h"
 #include "programs/gateway/routes/route.h"
 #include "proto/base/failpoint.h"
 #include "proto/messages/client_messages.h"
@@ -15,12 +16,14 @@ struct once {
     struct bytes answer; /* of this attempt */
 };
 
+static const struct call_options leader_wait = {.timeout_ms = LEADER_WAIT_MS};
+
 /* Older nodes do not know the request. A missing permission is for the operation to name. */
 static bool proceeds_without_receipt(const struct once *once, enum pawl_error error)
 {
     return error == PAWL_E_VERSION || error == PAWL_E_UNSUPPORTED || error == PAWL_E_INVALID ||
            error == PAWL_E_FORBIDDEN ||
-           (error == PAWL_E_NO_LEADER && once->mode == ONCE_LEADER_OPTIONAL);
+           (pawl_error_is_retryable(error) && once->mode == ONCE_LEADER_OPTIONAL);
 }
 
 static void on_looked_up(struct request *request, struct pawl_answer *answer)
@@ -45,7 +48,7 @@ void once_begin(struct request *request, enum once_mode mode, request_handler ap
         return;
     *once = (struct once){.apply = apply, .mode = mode};
     if (mode == ONCE_LEADER_OPTIONAL)
-        request_next_call(request, &(struct call_options){.timeout_ms = LEADER_WAIT_MS});
+        request_next_call(request, &leader_wait);
     REQUEST_CALL(request, on_looked_up, receipt_ask, bytes_of(NULL, 0));
 }
 
@@ -55,25 +58,42 @@ bool once_is_remembered(const struct request *request)
     return once != NULL && once->is_remembered;
 }
 
-/* Concurrent attempts all get the receipt of the first. The operation has succeeded even if no
- * receipt was stored. */
+/* An error would make clients repeat an operation that has succeeded. */
+static void reply_without_receipt(struct request *request, struct bytes answer, const char *cause)
+{
+    log_message(&request->gateway->log, "warn",
+                "%s succeeded, but a retry with its Idempotency-Key may apply it again: %s",
+                request->operation->id, cause);
+    request_add_header(request, "Pawl-Replayable", "false");
+    request_reply(request, operation_success(request->operation), answer);
+}
+
+/* Concurrent attempts all get the receipt of the first. */
 static void on_stored(struct request *request, struct pawl_answer *answer)
 {
     const struct once *once = request->state;
-    request_reply(request, operation_success(request->operation),
-                  pawl_answer_error(answer) == PAWL_OK ? answer_value(answer) : once->answer);
+    if (pawl_answer_error(answer) == PAWL_OK)
+        request_relay(request, answer);
+    else
+        reply_without_receipt(request, once->answer, pawl_answer_detail(answer));
 }
 
 void once_relay(struct request *request, struct pawl_answer *answer)
 {
     struct once *once = request->state;
-    if (!once_is_remembered(request) || pawl_answer_error(answer) != PAWL_OK ||
-        answer_value(answer).size > RECEIPT_BYTES_MAX) {
+    if (once == NULL || pawl_answer_error(answer) != PAWL_OK) {
         request_relay(request, answer);
         return;
     }
-    FAILPOINT("before-receipt");
     request->has_taken_effect = true;
+    if (!once->is_remembered || answer_value(answer).size > RECEIPT_BYTES_MAX) {
+        reply_without_receipt(request, answer_value(answer),
+                              once->is_remembered ? "the response is too large to store"
+                                                  : "the cluster could not look up the key");
+        return;
+    }
+    FAILPOINT("before-receipt");
     once->answer = request_keep(request, answer_value(answer));
+    request_next_call(request, &leader_wait);
     REQUEST_CALL(request, on_stored, receipt_ask, once->answer);
 }

@@ -3,7 +3,8 @@
  *
  * The gateway looks for a receipt under the key, applies the operation if there is none, and stores
  * the answer as the receipt before it responds. An attempt that ends between the last two steps is
- * applied again, so the operation must set a state. This module owns request->state.
+ * applied again, so the operation must set a state. A successful response whose receipt may be
+ * missing has the header `Pawl-Replayable: false`. This module owns request->state.
  */
 #ifndef PAWL_GATEWAY_ONCE_H
 #define PAWL_GATEWAY_ONCE_H
@@ -12,7 +13,7 @@
 
 enum once_mode {
     ONCE_NEEDS_LEADER,
-    ONCE_LEADER_OPTIONAL, /* without a leader, the operation is applied without a receipt */
+    ONCE_LEADER_OPTIONAL, /* if no leader answers, it is applied without a receipt */
 };
 
 /* Replays the receipt, or calls `apply`, whose last continuation is once_relay. */
