@@ -22,6 +22,8 @@ REMOTE_SEED_FIRST = 10**12
 BUDGET_SEED_FIRST = 5 * 10**11
 # Only these have failures after a step's effect, and retries that are spelled differently.
 CAPTURE_SEED_FIRST = 4 * 10**11
+# Only these delete versions and children, and store receipts.
+ERASER_SEED_FIRST = 21 * 10**10
 # Only these form clusters from empty disks; see tests/sim/formation/run.h.
 FORMATION_SEED_FIRST = 3 * 10**12
 
@@ -46,6 +48,8 @@ def kill(program, mutant, recorded, limit):
     first = BUDGET_SEED_FIRST if mutant.startswith("workflow.BUDGET_") else first
     if mutant.startswith(("workflow.CAPTURE_", "workflow.SPELLING_")):
         first = CAPTURE_SEED_FIRST
+    if mutant.startswith("workflow.ERASE_"):
+        first = ERASER_SEED_FIRST
     if mutant.startswith("node.FOUNDING_"):
         first = FORMATION_SEED_FIRST
     seed = failing_seed(program, recorded, 1, mutant) if recorded else None

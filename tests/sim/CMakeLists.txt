@@ -13,6 +13,7 @@ add_executable(sim
   actors/workload.c actors/handlers.c actors/repairs.c actors/gateway.c actors/remote_worker.c
   actors/batch_loops.c
   actors/signals.c check/engine/signals.c
+  actors/eraser.c check/engine/erasures.c
   actors/captures.c formation/check.c formation/growth.c formation/member.c formation/run.c
   ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client)
@@ -29,6 +30,9 @@ endforeach()
 # Seeds from QUEUE_SEED_FIRST (plan.h) on have queued starts.
 add_test(NAME sim_seeds_queued_starts COMMAND sim --seeds 20 --from 270000000000)
 set_tests_properties(sim_seeds_queued_starts PROPERTIES LABELS search TIMEOUT 3600 COST 100)
+# Seeds from ERASER_SEED_FIRST (plan.h) on delete versions and children, and store receipts.
+add_test(NAME sim_seeds_erasures COMMAND sim --seeds 20 --from 210000000000)
+set_tests_properties(sim_seeds_erasures PROPERTIES LABELS search TIMEOUT 3600 COST 100)
 # Seeds from BATCH_LOOP_SEED_FIRST (plan.h) on have concurrent loops.
 add_test(NAME sim_seeds_batch_loops COMMAND sim --seeds 20 --from 350000000000)
 set_tests_properties(sim_seeds_batch_loops PROPERTIES LABELS search TIMEOUT 3600 COST 100)

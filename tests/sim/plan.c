@@ -218,6 +218,8 @@ struct plan plan_draw(const struct random *root, uint64_t seed)
     plan.filter_chunk_rows = (size_t)random_between(&filtering, 1, 16);
     draw_members(root, &plan);
     draw_whole_logs(root, &plan);
+    plan.has_eraser = seed >= ERASER_SEED_FIRST && seed < ERASER_SEED_FIRST + ERASER_SEED_COUNT &&
+                      plan.change != CHANGE_RESTORE;
     if (plan.change != CHANGE_NONE)
         plan.has_walls = false; /* the only node that a client reaches may leave */
     return plan;

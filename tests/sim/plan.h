@@ -20,6 +20,9 @@ enum {
 #define QUEUE_SEED_END   280000000000u
 /* This seed and the 999,999,999 after it also have the workload of actors/signals.c. */
 #define SIGNAL_SEED_FIRST 314000000000u
+/* So many seeds from this one also have actors/eraser.c. */
+#define ERASER_SEED_FIRST 210000000000u
+#define ERASER_SEED_COUNT 10000000000u
 /* Seeds from this one up to CAPTURE_SEED_FIRST also have the workload of actors/batch_loops.c. */
 #define BATCH_LOOP_SEED_FIRST 350000000000u
 /* Seeds from this one up to BUDGET_SEED_FIRST also have the workload of actors/captures.c. */
@@ -115,6 +118,7 @@ struct plan {
     bool has_mover;    /* leadership moves on purpose */
     bool has_guest;    /* somebody has few rights, and asks for more */
     bool has_mender;   /* workflows wait for a person, and there is one */
+    bool has_eraser;   /* versions and families are deleted, and receipts are stored */
     bool has_walls;    /* between some clients and some nodes, for ever */
     uint32_t instance_count;
     uint64_t start_from_us, start_until_us; /* new instances are started between them */

@@ -81,6 +81,8 @@ static void begin_hosts(struct sim *sim)
         add_host(sim, index + 4, guest_new(&sim->hosts[index + 4]));
         add_host(sim, index + 5, warden_new(&sim->hosts[index + 5], &sim->hosts[index + 4]));
     }
+    if (plan->has_eraser) /* its seeds have no gateways */
+        add_host(sim, SIM_PROGRAMS_MAX, eraser_new(&sim->hosts[SIM_PROGRAMS_MAX]));
     if (plan->has_mender)
         add_host(sim, index + 7, mender_new(&sim->hosts[index + 7]));
 }
@@ -156,7 +158,7 @@ static void check_end(struct sim *sim)
         return;
     if (workload_is_done(&sim->workload) && ledger_all_ended(sim) && are_nodes_even(sim) &&
         membership_is_settled(sim) && batching_is_over(sim) && quotas_are_counted(sim) &&
-        signals_are_over(sim)) {
+        signals_are_over(sim) && erasures_are_complete(sim)) {
         ledger_check(sim);
         trail_check(sim);
         incidents_check(sim);
@@ -175,6 +177,8 @@ static void check_end(struct sim *sim)
         trace_nodes(sim);
     } else if (is_late && !quotas_are_counted(sim)) {
         sim_fail(sim, "liveness", "a quota still counts long after the healing");
+    } else if (is_late && !erasures_are_complete(sim)) {
+        sim_fail(sim, "P12", "a child of a run that was deleted with its children is still stored");
     } else if (is_late && !membership_is_settled(sim)) {
         sim_fail(sim, "liveness", "members still change long after the healing");
         trace_nodes(sim);

@@ -49,6 +49,9 @@
     X(RUNS_MENDED, "workflows that had failed and went on")                                        \
     X(INCIDENTS_RESOLVED, "incidents resolved by a person")                                        \
     X(RUNS_MIGRATED, "times that one came to another version")                                     \
+    X(VERSIONS_DELETED, "versions deleted")                                                        \
+    X(FAMILIES_DELETED, "runs deleted with children")                                              \
+    X(RECEIPTS, "receipts returned")                                                               \
     X(QUOTA_STARTS, "workflows begun under a quota")                                               \
     X(BUDGET_EVENTS, "events published under a small budget")                                      \
     X(BUDGET_RESERVE, "events emitted into its reserve")                                           \

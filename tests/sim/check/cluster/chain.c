@@ -300,6 +300,8 @@ static void entry_committed(struct chain *chain, struct sim *sim, const struct s
         promises_entry(&sim->promises, sim, index, &entry);
     if (!sim_has_failed(sim))
         versions_entry(sim, index, &entry);
+    if (!sim_has_failed(sim) && sim->plan.has_eraser)
+        erasures_entry(sim, index, &entry);
     if (!sim_has_failed(sim))
         hearing_entry(sim, index, &entry);
     if (!sim_has_failed(sim))

@@ -34,7 +34,8 @@ struct operation {
     struct id128 run; /* of a start that succeeded; of the report's step */
     bool is_existing; /* the start was answered with a run that was there already */
     char workflow_id[40];
-    uint64_t detail; /* the actor's */
+    uint64_t detail;     /* the actor's */
+    struct id128 erased; /* the run that was deleted with all its children */
 };
 
 struct receipt { /* a worker was handed a step */

@@ -17,6 +17,7 @@ static const struct rule { /* what an act does, in the entry that tells of it */
     {BYTES_INITIAL("credential-created"), TABLE_CREDENTIAL, false, true},
     {BYTES_INITIAL("credential-deleted"), TABLE_CREDENTIAL, true, true},
     {BYTES_INITIAL("definition-deployed"), TABLE_DEFINITION, false, true},
+    {BYTES_INITIAL("definition-deleted"), TABLE_DEFINITION, true, true},
     {BYTES_INITIAL("retention-changed"), TABLE_RETENTION, false, false},
     {BYTES_INITIAL("schedule-paused"), TABLE_SCHEDULE, false, false},
     {BYTES_INITIAL("schedule-triggered"), TABLE_SCHEDULE, false, false},
@@ -46,19 +47,24 @@ static struct bytes act_of(struct sim *sim, uint64_t index, const struct entry *
                            struct arena *arena)
 {
     struct audit_row row = {.act = {NULL, 0}};
+    struct bytes act = {NULL, 0};
     size_t count = 0;
     for (size_t i = 0; i < entry->write_count; i++) {
         const struct row_write *write = &entry->writes[i];
         if (write->table != TABLE_AUDIT || write->is_deleted || !write->is_new)
             continue;
-        count += be64_get(write->key.data) != 0;
-        if (be64_get(write->key.data) != 0 &&
-            codec_decode(&schema_audit_row, write->value, arena, &row, NULL) != PAWL_OK)
+        if (be64_get(write->key.data) == 0)
+            continue;
+        if (codec_decode(&schema_audit_row, write->value, arena, &row, NULL) != PAWL_OK)
             sim_fail(sim, "audit", "entry %llu has an act that cannot be read", (ull)index);
+        if (bytes_equal(row.act, BYTES_LITERAL("children-deleted")))
+            continue; /* it accompanies workflow-deleted */
+        act = row.act;
+        count++;
     }
     if (count > 1)
         sim_fail(sim, "audit", "entry %llu tells of %zu acts", (ull)index, count);
-    return row.act;
+    return act;
 }
 
 void trail_entry(struct sim *sim, uint64_t index, const struct entry *entry)
