@@ -38,7 +38,7 @@ static enum pawl_error flush_enter_table(struct flush *flush, uint8_t table, str
     code = mdb_cursor_get(flush->cursor, &key, &value, MDB_LAST);
     flush->is_empty = code == MDB_NOTFOUND;
     if (flush->is_empty)
-        return PAWL_OK;
+        return flush->state.sums[table].count == 0 ? PAWL_OK : lmdb_damaged("a table", diag);
     if (code != 0)
         return lmdb_fail(flush->store, code, "reading a table", diag);
     if (key.mv_size > sizeof flush->last_key)

@@ -8,6 +8,7 @@ struct rows_snapshot {
     uint32_t partition;
     struct rows_mark mark;
     struct lmdb_ahead ahead;
+    bool has_rows[TABLE_COUNT]; /* according to the checkpoint */
 };
 
 static enum pawl_error snapshot_begin(struct rows_lmdb *store, struct rows_snapshot *snapshot)
@@ -18,10 +19,14 @@ static enum pawl_error snapshot_begin(struct rows_lmdb *store, struct rows_snaps
     struct lmdb_state state;
     enum pawl_error error =
         lmdb_state_read(store, snapshot->txn, snapshot->partition, &state, NULL);
-    if (error != PAWL_OK)
+    if (error != PAWL_OK) {
         mdb_txn_abort(snapshot->txn);
+        return error;
+    }
     snapshot->mark = state.mark;
-    return error;
+    for (unsigned table = 0; table < TABLE_COUNT; table++)
+        snapshot->has_rows[table] = state.sums[table].count > 0;
+    return PAWL_OK;
 }
 
 enum pawl_error lmdb_snapshot_open(void *self, uint32_t partition,
@@ -69,7 +74,7 @@ struct scan {
     struct row_place place; /* of the row where the cursor stands */
     MDB_cursor *cursor;
     struct bytes begin, end;
-    bool is_backward;
+    bool is_backward, has_rows;
     MDB_val key, value; /* where the cursor stands */
 };
 
@@ -77,7 +82,9 @@ static int scan_move(struct scan *scan, MDB_cursor_op how)
 {
     const int code = mdb_cursor_get(scan->cursor, &scan->key, &scan->value, how);
     scan->place.key = lmdb_bytes(scan->key);
-    return code;
+    /* LMDB reports a table as empty when its entry in the list of tables is corrupt. */
+    const bool seems_empty = code == MDB_NOTFOUND && (how == MDB_FIRST || how == MDB_LAST);
+    return seems_empty && scan->has_rows ? MDB_CORRUPTED : code;
 }
 
 static bool scan_value(const struct scan *scan, struct bytes *value_out)
@@ -132,7 +139,7 @@ static int scan_first(struct scan *scan)
         return scan_move(scan, code == 0 ? MDB_PREV : MDB_LAST);
     }
     const int before = scan_move(scan, code == 0 ? MDB_PREV : MDB_LAST);
-    if (before == 0 && !is_end(scan, from, -1))
+    if (before != MDB_NOTFOUND && (before != 0 || !is_end(scan, from, -1)))
         return MDB_CORRUPTED;
     return code == 0 ? scan_seek(scan, from) : code;
 }
@@ -179,6 +186,7 @@ static enum pawl_error scan_open(const struct rows_lmdb *store,
     const MDB_dbi dbi = store->tables[snapshot->partition][table];
     const int code = mdb_cursor_open(snapshot->txn, dbi, &scan->cursor);
     scan->store = store;
+    scan->has_rows = snapshot->has_rows[table];
     scan->place = (struct row_place){.partition = snapshot->partition, .table = (uint8_t)table};
     return code == 0 ? PAWL_OK : lmdb_fail(store, code, "opening a table", NULL);
 }

@@ -114,6 +114,27 @@ static bool state_decode(struct bytes bytes, struct lmdb_state *state_out)
     return true;
 }
 
+/* A partition has no checkpoint before its first flush. That is believed only if the table of
+ * checkpoints can be read and all of its rows are intact. It always contains the format. */
+static bool states_are_intact(const struct rows_lmdb *store, MDB_txn *txn)
+{
+    MDB_cursor *cursor;
+    MDB_val key, stored;
+    if (mdb_cursor_open(txn, store->states, &cursor) != 0)
+        return false;
+    int code = mdb_cursor_get(cursor, &key, &stored, MDB_FIRST);
+    bool is_intact = code == 0;
+    while (is_intact && code == 0) {
+        const uint32_t partition = key.mv_size == 4 ? be32_get(key.mv_data) : UINT32_MAX;
+        const struct row_place place = {partition, LMDB_STATE_TABLE, lmdb_bytes(key)};
+        struct bytes value;
+        is_intact = lmdb_value_open(&lmdb_state_key, &place, stored, &value);
+        code = mdb_cursor_get(cursor, &key, &stored, MDB_NEXT);
+    }
+    mdb_cursor_close(cursor);
+    return is_intact && code == MDB_NOTFOUND;
+}
+
 enum pawl_error lmdb_state_read(const struct rows_lmdb *store, MDB_txn *txn, uint32_t partition,
                                 struct lmdb_state *state_out, struct pawl_diag *diag)
 {
@@ -124,7 +145,7 @@ enum pawl_error lmdb_state_read(const struct rows_lmdb *store, MDB_txn *txn, uin
     int code = mdb_get(txn, store->states, &key, &stored);
     if (code == MDB_NOTFOUND) {
         *state_out = (struct lmdb_state){0};
-        return PAWL_OK;
+        return states_are_intact(store, txn) ? PAWL_OK : lmdb_damaged("a checkpoint", diag);
     }
     if (code != 0)
         return lmdb_fail(store, code, "reading a checkpoint", diag);
