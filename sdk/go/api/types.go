@@ -475,6 +475,16 @@ type SetRequest struct {
 	Visit string `json:"visit,omitempty"`
 }
 
+// SignalWithStartRequest is a schema of the HTTP API.
+type SignalWithStartRequest struct {
+	Definition string      `json:"definition"`
+	Event      *CloudEvent `json:"event"`
+	// The input of a new run.
+	Input any `json:"input,omitempty"`
+	// The version of a new run (default: the latest release).
+	Version string `json:"version,omitempty"`
+}
+
 // SkipRequest is a schema of the HTTP API.
 type SkipRequest struct {
 	// The user on whose behalf you act, recorded after your credential's name.

@@ -18,7 +18,7 @@ import (
 var roots = strings.Fields(`Problem Deployment StartRequest StartedWorkflow WorkflowResult
 	WorkflowList Workflow Explanation History FeedPage CloudEvent EventReceipt ControlRequest
 	RetryRequest SkipRequest GiveUpRequest SetRequest MoveRequest MigrateRequest ForkRequest
-	ControlResult ForkResult`)
+	SignalWithStartRequest ControlResult ForkResult`)
 
 type schema struct {
 	Ref                  string `json:"$ref"`

@@ -86,7 +86,7 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 	case "signal":
 		return workflow.Signal(ctx, event)
 	case "signal-with-start":
-		request := api.SignalWithStartRequest{Definition: c.Definition, Event: event}
+		request := api.SignalWithStartRequest{Definition: c.Definition, Event: &event}
 		return workflow.SignalWithStart(ctx, request)
 	case "signal-and-wait":
 		reply, err := pawl.SignalAndWait[any](ctx, workflow, event)
