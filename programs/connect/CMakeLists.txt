@@ -1,8 +1,8 @@
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 
 pawl_room(connect
-  FOLDERS call http openapi .
-  ROOMS exec shell client expression proto
+  FOLDERS call http openapi mail .
+  ROOMS resources exec shell client definition expression proto
   LIBRARIES Threads::Threads PkgConfig::CURL PkgConfig::SODIUM)
 
 pawl_program(pawl_connector NAME pawl-connect ROOM connect COMPONENT node)

@@ -6,6 +6,7 @@
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/http/http.h"
 #include "programs/connect/http/kept.h"
+#include "programs/connect/mail/mail.h"
 #include "programs/connect/openapi/openapi.h"
 #include "programs/connect/process.h"
 #include "proto/messages/remote_messages.h"
@@ -28,13 +29,36 @@ static const struct connection *connection_find(const char *type)
     return NULL;
 }
 
+/* What this process serves. */
+struct service {
+    struct connector connector;
+    struct arena arena; /* of the resources */
+    struct resources resources;
+    struct mail_account accounts[RESOURCES_MAX]; /* in the order of the resources */
+    const char *types[CONNECTIONS + RESOURCES_MAX + 1];
+};
+
+static const struct mail_account *account_find(const struct service *service, const char *type)
+{
+    for (size_t i = 0; i < service->resources.count; i++)
+        if (strcmp(service->resources.at[i].type, type) == 0)
+            return &service->accounts[i];
+    return NULL;
+}
+
 /* ---- a step ---- */
 
-static enum pawl_error call_run(struct call *call, struct buffer *output)
+static enum pawl_error call_run(const struct service *service, struct call *call,
+                                struct buffer *output)
 {
     struct pawl_diag diag = {.line = 0};
     size_t size;
     const void *input = pawl_task_input_msgpack(call->task, &size);
+    const struct mail_account *account = account_find(service, pawl_task_type(call->task));
+    if (account != NULL) { /* its arguments are workflow data, which must not name secrets */
+        call->arguments = bytes_of(input, size);
+        return mail_run(call, account, output);
+    }
     const enum pawl_error error = secrets_fill(call->connector->secrets, bytes_of(input, size),
                                                &call->arena, &call->arguments, &call->masks, &diag);
     if (error == PAWL_E_FORBIDDEN)
@@ -74,14 +98,15 @@ static void outcome_tell(struct call *call, enum pawl_error error, const struct 
 
 static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
 {
-    struct connector *connector = user;
+    struct service *service = user;
+    struct connector *connector = &service->connector;
     struct call call = {.connector = connector, .task = task, .arena = {.limit = 64 << 20}};
     struct buffer output = {.limit = 0};
     if (!running_begin(&connector->running, &call.running, task)) {
         (void)pawl_task_fail(task, NULL, 0, "no file descriptor is left", false);
         return PAWL_TASK_DONE;
     }
-    const enum pawl_error error = call_run(&call, &output);
+    const enum pawl_error error = call_run(service, &call, &output);
     running_end(&connector->running, &call.running);
     outcome_tell(&call, error, &output);
     buffer_done(&output);
@@ -91,7 +116,7 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
 
 /* ---- the command ---- */
 
-static enum exit_code types_check(const struct arguments *arguments)
+static enum exit_code types_check(const struct service *service, const struct arguments *arguments)
 {
     char known[200] = "";
     for (size_t i = 0; i < CONNECTIONS; i++) {
@@ -100,41 +125,91 @@ static enum exit_code types_check(const struct arguments *arguments)
     }
     for (size_t i = 0; i < arguments->word_count; i++) {
         char text[sizeof known + 200];
-        if (connection_find(arguments->words[i]) != NULL)
+        if (connection_find(arguments->words[i]) != NULL ||
+            account_find(service, arguments->words[i]) != NULL)
             continue;
-        snprintf(text, sizeof text, "there is no connector for '%.100s'; there are %s",
-                 arguments->words[i], known);
+        snprintf(text, sizeof text, "there is no connector for '%.100s'; there are %s%s",
+                 arguments->words[i], known,
+                 strncmp(arguments->words[i], "mail", 4) == 0
+                     ? ", and each mail.NAME in the file of --resources"
+                     : "");
         (void)error_print(arguments, PAWL_E_INVALID, text, NULL);
         return EXIT_USAGE;
     }
     return EXIT_OK;
 }
 
-enum exit_code connect_run(const struct arguments *arguments)
+static bool is_listed(const struct arguments *arguments, const char *type)
 {
-    struct connector connector = CONNECTOR_EMPTY;
-    connector.secrets = arguments->values[OPTION_SECRETS];
+    for (size_t i = 0; i < arguments->word_count; i++)
+        if (strcmp(arguments->words[i], type) == 0)
+            return true;
+    return false;
+}
+
+/* Selects the listed types, and every resource unless some are listed. */
+static enum pawl_error types_select(struct service *service, const struct arguments *arguments,
+                                    struct pawl_diag *diag)
+{
+    const struct resources *resources = &service->resources;
+    const char **next = service->types;
+    bool has_selection = false;
+    for (size_t i = 0; i < arguments->word_count; i++)
+        if (connection_find(arguments->words[i]) == NULL)
+            has_selection = true;
+        else if (next < service->types + CONNECTIONS)
+            *next++ = arguments->words[i];
+    for (size_t i = 0; i < resources->count; i++) {
+        if (has_selection && !is_listed(arguments, resources->at[i].type))
+            continue;
+        TRY(mail_account_read(&resources->document, &resources->at[i], &service->accounts[i]));
+        *next++ = resources->at[i].type;
+    }
+    if (next > service->types)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID, "nothing to serve: %s has no resource",
+                     arguments->values[OPTION_RESOURCES]);
+}
+
+static enum exit_code service_run(struct service *service, const struct arguments *arguments)
+{
+    struct connector *connector = &service->connector;
+    const char *path = arguments->values[OPTION_RESOURCES];
     const uint32_t concurrency = option_number(arguments, OPTION_CONCURRENCY);
-    const char *types[CONNECTIONS + 1] = {NULL};
-    const struct serving serving = {.types = types,
+    const struct serving serving = {.types = service->types,
                                     .handler = task_execute,
-                                    .user = &connector,
-                                    .running = &connector.running,
+                                    .user = service,
+                                    .running = &connector->running,
                                     .concurrency = concurrency > 0 ? concurrency : CONCURRENCY};
     struct pawl_diag diag = {.line = 0};
-    enum exit_code code = types_check(arguments);
-    if (code != EXIT_OK)
-        return code;
-    for (size_t i = 0; i < arguments->word_count && i < CONNECTIONS; i++)
-        types[i] = arguments->words[i];
-    enum pawl_error error = reach_read(arguments->values[OPTION_ALLOW], &connector.reach, &diag);
+    enum pawl_error error =
+        path != NULL ? resources_read(path, "mail", &service->arena, &service->resources, &diag)
+                     : PAWL_OK;
+    if (error == PAWL_OK && types_check(service, arguments) != EXIT_OK)
+        return EXIT_USAGE;
+    if (error == PAWL_OK)
+        error = types_select(service, arguments, &diag);
+    if (error != PAWL_OK) {
+        (void)error_print(arguments, error, diag.text, NULL);
+        return EXIT_USAGE;
+    }
+    error = reach_read(arguments->values[OPTION_ALLOW], &connector->reach, &diag);
     if (error == PAWL_OK && !exchange_begin())
         error = PAWL_E_NO_MEMORY;
     if (error != PAWL_OK)
         return error_print(arguments, error, diag.text, NULL);
-    code = serving_run(arguments, &serving);
-    exchange_end(&connector);
-    kept_free(&connector);
-    reach_done(&connector.reach);
+    const enum exit_code code = serving_run(arguments, &serving);
+    exchange_end(connector);
+    kept_free(connector);
+    reach_done(&connector->reach);
+    return code;
+}
+
+enum exit_code connect_run(const struct arguments *arguments)
+{
+    struct service service = {.connector = CONNECTOR_EMPTY};
+    service.connector.secrets = arguments->values[OPTION_SECRETS];
+    const enum exit_code code = service_run(&service, arguments);
+    arena_done(&service.arena);
     return code;
 }

@@ -25,7 +25,7 @@ static enum pawl_error types_take(struct arguments *arguments, struct pawl_diag 
     for (char *type; (type = strsep(&rest, ", ")) != NULL;)
         if (type[0] != '\0')
             types[arguments->word_count++] = type;
-    if (arguments->word_count > 0)
+    if (arguments->word_count > 0 || arguments->values[OPTION_RESOURCES] != NULL)
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_INVALID,
                      "missing argument; usage: pawl connect TYPE..., or set %s", name);

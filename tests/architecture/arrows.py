@@ -17,9 +17,10 @@ import subprocess
 import sys
 import tempfile
 
-SHELL, EXEC, ADMIN, AUTHORING, EXPORT, MONITOR, VOCABULARY = (
+SHELL, EXEC, ADMIN, AUTHORING, EXPORT, MONITOR, VOCABULARY, RESOURCES = (
     f"programs/common/{name}"
-    for name in ("shell", "exec", "admin", "authoring", "export", "monitor", "vocabulary"))
+    for name in ("shell", "exec", "admin", "authoring", "export", "monitor", "vocabulary",
+                 "resources"))
 
 # room: (rooms it may use, libraries it may use), each below what it uses
 ARROWS = {
@@ -71,11 +72,12 @@ ARROWS = {
     AUTHORING: (["proto", "workflow/time", "workflow/definition", "workflow/expression",
                  "workflow/tasks", "workflow/trial", "runtime"], []),
     EXPORT: (["proto", "client", SHELL, "workflow/time"], []),
+    RESOURCES: (["proto", SHELL, "workflow/definition"], []),
     MONITOR: (["proto", "runtime"], ["microhttpd"]),
     "programs/cli": (["proto", "wire", "client", SHELL, EXEC, "workflow/time",
                       "workflow/definition", "workflow/expression", "workflow/tasks",
                       "workflow/trial", ADMIN, AUTHORING], ["sodium", "zstd"]),
-    "programs/connect": (["proto", "client", SHELL, EXEC, "workflow/expression"],
+    "programs/connect": (["proto", "client", SHELL, EXEC, "workflow/expression", RESOURCES],
                          ["curl", "sodium"]),
     "programs/gateway": (["proto", "client", SHELL, EXEC, "workflow/regex", "workflow/definition",
                           ADMIN, AUTHORING, "workflow/time", "workflow/tasks",
@@ -85,7 +87,7 @@ ARROWS = {
                          MONITOR],
                         ["curl", "zlib"]),
     "programs/kafka": (["proto", "runtime", "client", SHELL, EXEC, EXPORT, "workflow/definition",
-                        "workflow/expression", "workflow/rows", MONITOR, VOCABULARY],
+                        "workflow/expression", "workflow/rows", MONITOR, VOCABULARY, RESOURCES],
                        ["rdkafka", "sodium"]),
     "programs/stats": (["proto", "client", SHELL, ADMIN, "workflow/time", EXPORT, MONITOR],
                        ["lmdb", "sodium"]),

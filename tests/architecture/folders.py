@@ -22,7 +22,7 @@ ORDER = {
     "node": "storage daemon offline .",
     "client": "core lib worker .",
     "programs/cli": "workflow definition admin .",
-    "programs/connect": "call http openapi .",
+    "programs/connect": "call http openapi mail .",
     "programs/kafka": "config records .",
     "programs/gateway": "base openapi http routes workers authoring service .",
 }

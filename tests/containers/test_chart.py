@@ -61,6 +61,25 @@ def test_awkward_names_stay_valid_and_distinct():
     assert sum('-connect-' in name for _, name in objects) == len(connectors)
 
 
+def test_a_connector_gets_its_resource_file():
+    def rendered(url):
+        connector = {'namespace': 'shop', 'credential': {'key': 'k'}, 'resourceSecrets': 'smtp',
+                     'resourceFile': {'mail': {'office': {'url': url}}}}
+        objects = render('--set-json', f'connectors={[connector]}'.replace("'", '"'))
+        return {kind: found for (kind, name), found in objects.items() if '-connect-' in name}
+    objects = rendered('smtps://a.example')
+    pod = objects['Deployment']['spec']['template']
+    container, = pod['spec']['containers']
+    volumes = {volume['name']: volume for volume in pod['spec']['volumes']}
+    mounts = {mount['mountPath']: volumes[mount['name']] for mount in container['volumeMounts']}
+    path, = (one['value'] for one in container['env'] if one['name'] == 'PAWL_CONNECT_RESOURCES')
+    directory, _, name = path.rpartition('/')
+    assert mounts[directory]['configMap']['name'] == objects['ConfigMap']['metadata']['name']
+    assert 'url: smtps://a.example' in objects['ConfigMap']['data'][name]
+    assert mounts['/etc/pawl/resource-secrets']['secret']['secretName'] == 'smtp'
+    assert pod != rendered('smtps://b.example')['Deployment']['spec']['template']
+
+
 def test_optional_values_reach_the_pods():
     objects = render(
         '--set=stats.enabled=false,networkPolicy.enabled=false,node.antiAffinity=preferred',

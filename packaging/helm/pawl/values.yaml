@@ -56,6 +56,8 @@ connectors: []
 #   types: [http, openapi]
 #   allow: [10.1.0.0/16]                    # default: only the public internet
 #   secrets: shop-secrets                   # a Secret whose keys are the definitions' secrets
+#   resourceFile: { mail: { office: ... } } # the file of --resources; needs serve:mail.*
+#   resourceSecrets: shop-mail              # a Secret, mounted at /etc/pawl/resource-secrets
 
 traces:
   enabled: false

@@ -12,13 +12,15 @@
     {"connect", NULL, "TYPE...", "Run connectors: http, openapi, shell, script, container",        \
      "pawl connect http -n shop --secrets /etc/pawl/secrets", WORDS(0, 9), .run = (function),      \
      OPTIONS(OPT(SECRETS, "Read secrets from the files in DIR (or set PAWL_SECRET_NAME)"),         \
+             OPT(RESOURCES, "Also serve the resources in FILE, such as mail.NAME"),                \
              OPT(ALLOW, "Also allow calls to these: private (loopback and private networks), "     \
                         "a host, an address or a network"),                                        \
              OPT(CONCURRENCY, "Maximum number of concurrent steps (default: 64)"),                 \
              GRACE_OPTION, LOG_FORMAT_OPTION),                                                     \
      .words_setting = "types",                                                                     \
      .details = "Each option can also be set in the environment: PAWL_CONNECT_ALLOW for --allow,\n"\
-                "and so on. PAWL_CONNECT_TYPES=http,openapi replaces the arguments.\n"}
+                "and so on. PAWL_CONNECT_TYPES=http,openapi replaces the arguments.\n"        \
+                "With --resources, TYPE is optional, and can select resources by name.\n"}
 /* clang-format on */
 
 #endif

@@ -70,6 +70,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_PEDANTIC] = {"pedantic", 0, KIND_FLAG, 0, NULL},
     [OPTION_JUNIT] = {"junit", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_SECRETS] = {"secrets", 0, KIND_TEXT, 0, "DIR"},
+    [OPTION_RESOURCES] = {"resources", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_ALLOW] = {"allow", 0, KIND_TEXT, 0, "DESTINATION,..."},
     [OPTION_SOURCE] = {"source", 0, KIND_TEXT, 0, "URI"},
     [OPTION_SOURCE_TEXT] = {"source", 0, KIND_FLAG, 0, NULL},

@@ -171,3 +171,12 @@ enum pawl_error asyncapi_topic(const struct asyncapi *asyncapi, struct bytes arg
     return diag_fail(diag, PAWL_E_NOT_FOUND, "the document %.*s has no %s '%.*s'%s",
                      TEXT_OF(endpoint), kind, TEXT_OF(name), suggestion.text);
 }
+
+bool topic_is_valid(const char *name)
+{
+    enum { TOPIC_BYTES_MAX = 249 };
+    const size_t size =
+        strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
+    return name[size] == '\0' && size > 0 && size <= TOPIC_BYTES_MAX && strcmp(name, ".") != 0 &&
+           strcmp(name, "..") != 0;
+}

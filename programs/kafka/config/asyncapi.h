@@ -2,7 +2,7 @@
 #ifndef PAWL_KAFKA_ASYNCAPI_H
 #define PAWL_KAFKA_ASYNCAPI_H
 
-#include "programs/kafka/config/document.h"
+#include "programs/common/resources/document.h"
 
 /* An operation or a channel of a document. */
 struct asyncapi_target {
@@ -23,5 +23,8 @@ MUST_USE enum pawl_error asyncapi_read(const struct document *mapping, struct by
 /* Finds the topic for the arguments of a `call: asyncapi`. Returns PAWL_E_NOT_FOUND. */
 MUST_USE enum pawl_error asyncapi_topic(const struct asyncapi *asyncapi, struct bytes arguments,
                                         const char **topic_out, struct pawl_diag *diag);
+
+/* Returns true if Kafka accepts the name for a topic. */
+bool topic_is_valid(const char *name);
 
 #endif

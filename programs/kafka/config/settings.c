@@ -4,10 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "programs/common/shell/text_file.h"
-#include "proto/base/text_place.h"
-
-enum { SECRET_BYTES_MAX = 1 << 20 };
+#include "programs/common/resources/secret_source.h"
 
 /* The delivery guarantees depend on these. */
 static const char *const reserved[] = {"group.id",
@@ -30,55 +27,15 @@ static bool is_secret(const char *name)
     return false;
 }
 
-static enum pawl_error file_read(const struct document *document, struct bytes node,
-                                 const char *name, const char **value_out)
-{
-    struct buffer text = {0};
-    struct pawl_diag diag = {0};
-    const char *path = document_path(document, name);
-    if (path == NULL)
-        return PAWL_E_NO_MEMORY;
-    const enum pawl_error error = text_read(path, SECRET_BYTES_MAX, &text, &diag);
-    size_t size = error == PAWL_OK ? text.size - 1 : 0;
-    while (size > 0 && (text.data[size - 1] == '\n' || text.data[size - 1] == '\r'))
-        size--;
-    *value_out = arena_string(document->arena, bytes_of(text.data, size));
-    buffer_done(&text);
-    if (error != PAWL_OK)
-        return document_fail(document, node, "%s", diag.text);
-    if (size == 0)
-        return document_fail(document, node, "the file %s is empty", path);
-    return *value_out != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
-}
-
-static enum pawl_error reference_read(const struct document *document, struct bytes node,
-                                      struct setting *setting)
-{
-    const char *file = NULL, *variable = NULL;
-    TRY(document_keys(document, node, setting->name, NAMES("file", "env")));
-    TRY(document_member(document, node, "file", &file));
-    TRY(document_member(document, node, "env", &variable));
-    if ((file == NULL) == (variable == NULL))
-        return document_fail(document, node, "%s needs either 'file' or 'env'", setting->name);
-    if (file != NULL)
-        return file_read(document, node, file, &setting->value);
-    const char *value = getenv(variable);
-    if (value == NULL)
-        return document_fail(document, node, "the environment variable %s is not set", variable);
-    setting->value = (const char *)text_unmarked(bytes_string(value)).data;
-    if (setting->value[strspn(setting->value, " \t\r\n")] == '\0')
-        return document_fail(document, node, "the environment variable %s is empty", variable);
-    return PAWL_OK;
-}
-
 static enum pawl_error value_read(const struct document *document, struct bytes node,
                                   struct setting *setting)
 {
+    struct secret_source source;
     struct bytes text;
     bool truth;
     if (value_kind_of(node) == VALUE_MAP &&
         (!setting->is_secret || member_of(node, "file").size + member_of(node, "env").size > 0))
-        return reference_read(document, node, setting);
+        return secret_source_parse(document, node, setting->name, &source, &setting->value);
     if (value_string(node, &text)) {
         if (bytes_have_prefix(text, BYTES_LITERAL("${")))
             return document_fail(document, node, "to read %s from a variable, write { env: NAME }",

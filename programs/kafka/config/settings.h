@@ -2,7 +2,7 @@
 #ifndef PAWL_KAFKA_SETTINGS_H
 #define PAWL_KAFKA_SETTINGS_H
 
-#include "programs/kafka/config/document.h"
+#include "programs/common/resources/document.h"
 
 struct setting {
     const char *name, *value;

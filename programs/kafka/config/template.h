@@ -2,7 +2,7 @@
 #ifndef PAWL_KAFKA_TEMPLATE_H
 #define PAWL_KAFKA_TEMPLATE_H
 
-#include "programs/kafka/config/document.h"
+#include "programs/common/resources/document.h"
 #include "workflow/expression/expression.h"
 
 /* The slots of $record and $event. */

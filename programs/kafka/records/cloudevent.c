@@ -2,8 +2,8 @@
 
 #include <sodium.h>
 
+#include "programs/common/resources/document.h"
 #include "programs/common/shell/print.h"
-#include "programs/kafka/config/document.h"
 #include "proto/text/json.h"
 
 #define HEADER_PREFIX "ce_"

@@ -9,13 +9,28 @@
 {{- fail (print "connectors lists the namespace " .namespace " twice; set replicas instead") }}
 {{- end }}
 {{- $seen = append $seen .namespace }}
-{{- $this := list $ (print "connect-" $name) . }}
+{{- $values := . }}
+{{- with .resourceFile }}
+{{- /* The annotation restarts the pods when the file changes. */}}
+{{- $checksum := dict "checksum/resources" (toYaml . | sha256sum) }}
+{{- $values = merge (dict "podAnnotations" $checksum) $values }}
+{{- end }}
+{{- $this := list $ (print "connect-" $name) $values }}
 {{- $env := dict
   "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl"
   "PAWL_CONNECT_NAMESPACE" .namespace
   "PAWL_CONNECT_TYPES" (.types | default (list "http" "openapi") | join ",") }}
 {{- with .allow }}{{ $_ := set $env "PAWL_CONNECT_ALLOW" (join "," .) }}{{ end }}
 {{- if .secrets }}{{ $_ := set $env "PAWL_CONNECT_SECRETS" "/etc/pawl/files" }}{{ end }}
+{{- with .resourceFile }}
+{{- $_ := set $env "PAWL_CONNECT_RESOURCES" "/etc/pawl/connect/resources.yaml" }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "pawl.metadata" $this | nindent 2 }}
+data:
+  resources.yaml: {{ toYaml . | quote }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -35,8 +50,22 @@ spec:
             {{- if .secrets }}
             - { name: files, mountPath: /etc/pawl/files, readOnly: true }
             {{- end }}
+            {{- if .resourceFile }}
+            - { name: resources, mountPath: /etc/pawl/connect, readOnly: true }
+            {{- end }}
+            {{- if .resourceSecrets }}
+            - { name: resource-secrets, mountPath: /etc/pawl/resource-secrets, readOnly: true }
+            {{- end }}
       volumes:
         - {{ include "pawl.secrets" (append $this list) | indent 10 | trim }}
+        {{- if .resourceFile }}
+        - name: resources
+          configMap: { name: {{ include "pawl.name" $ }}-connect-{{ $name }} }
+        {{- end }}
+        {{- with .resourceSecrets }}
+        - name: resource-secrets
+          secret: { secretName: {{ quote . }}, defaultMode: 288 }
+        {{- end }}
         {{- with .secrets }}
         - name: files
           secret: { secretName: {{ quote . }}, defaultMode: 288 }

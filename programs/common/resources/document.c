@@ -1,4 +1,4 @@
-#include "programs/kafka/config/document.h"
+#include "programs/common/resources/document.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -129,13 +129,4 @@ enum pawl_error document_choice(const struct document *document, struct bytes ma
     TRY(document_member(document, map, key, &text));
     return name_find(document, member_of(map, key), bytes_string(text), "value", key, choices,
                      index_out);
-}
-
-bool topic_is_valid(const char *name)
-{
-    enum { TOPIC_BYTES_MAX = 249 };
-    const size_t size =
-        strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
-    return name[size] == '\0' && size > 0 && size <= TOPIC_BYTES_MAX && strcmp(name, ".") != 0 &&
-           strcmp(name, "..") != 0;
 }

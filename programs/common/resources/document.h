@@ -1,6 +1,6 @@
 /* A YAML file whose errors are reported as FILE:LINE:COLUMN. */
-#ifndef PAWL_KAFKA_DOCUMENT_H
-#define PAWL_KAFKA_DOCUMENT_H
+#ifndef PAWL_RESOURCES_DOCUMENT_H
+#define PAWL_RESOURCES_DOCUMENT_H
 
 #include "proto/text/yaml.h"
 #include "workflow/definition/read/node.h"
@@ -45,8 +45,5 @@ MUST_USE enum pawl_error document_member(const struct document *document, struct
 MUST_USE enum pawl_error document_choice(const struct document *document, struct bytes map,
                                          const char *key, const char *const *choices,
                                          unsigned *index_out);
-
-/* Returns true if Kafka accepts the name for a topic. */
-bool topic_is_valid(const char *name);
 
 #endif

@@ -1,0 +1,45 @@
+# Adds a connector for the namespace shop, which serves the resources in ./resources.yaml.
+#
+#   docker compose -f compose.yaml -f packaging/compose/connector.yaml up --wait
+#
+# docs/guides/mail.md describes the resource file.
+x-pawl: &pawl
+  image: localhost/pawl
+  pull_policy: never
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: ['no-new-privileges:true']
+
+services:
+  # Creates the connector's credential at the first start.
+  connector-setup:
+    <<: *pawl
+    command:
+      - sh
+      - -ec
+      - |
+        test -e /var/lib/pawl/connector.pawl || pawl auth create connector --kind worker -n shop \
+            --can 'serve:mail.*' --out /var/lib/pawl/connector.pawl
+    environment: { PAWL_CONNECTION: /etc/pawl/secrets/admin.pawl }
+    volumes: ['secrets:/etc/pawl/secrets:ro', 'connector-secrets:/var/lib/pawl']
+    depends_on:
+      gateway: { condition: service_healthy }
+
+  connector:
+    <<: *pawl
+    restart: unless-stopped
+    stop_grace_period: 40s
+    command: [pawl, connect]
+    environment:
+      PAWL_CONNECTION: /etc/pawl/secrets/connector.pawl
+      PAWL_CONNECT_NAMESPACE: shop
+      PAWL_CONNECT_RESOURCES: /etc/pawl/resources.yaml
+      SMTP_PASSWORD: ${SMTP_PASSWORD:-}
+    volumes:
+      - ./resources.yaml:/etc/pawl/resources.yaml:ro,z
+      - connector-secrets:/etc/pawl/secrets:ro
+    depends_on:
+      connector-setup: { condition: service_completed_successfully }
+
+volumes:
+  connector-secrets:

@@ -1,0 +1,2 @@
+pawl_room(resources
+  ROOMS shell definition proto)

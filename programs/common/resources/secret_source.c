@@ -1,0 +1,59 @@
+#include "programs/common/resources/secret_source.h"
+
+#include <stdlib.h>
+
+#include "programs/common/shell/text_file.h"
+#include "proto/base/text_place.h"
+
+enum { SECRET_BYTES_MAX = 1 << 20 };
+
+static enum pawl_error file_read(const char *path, struct arena *arena, const char **value_out,
+                                 struct pawl_diag *diag)
+{
+    struct buffer text = {0};
+    const enum pawl_error error = text_read(path, SECRET_BYTES_MAX, &text, diag);
+    size_t size = error == PAWL_OK ? text.size - 1 : 0;
+    while (size > 0 && (text.data[size - 1] == '\n' || text.data[size - 1] == '\r'))
+        size--;
+    *value_out = arena_string(arena, bytes_of(text.data, size));
+    buffer_done(&text);
+    if (error != PAWL_OK)
+        return PAWL_E_INVALID;
+    if (size == 0)
+        return diag_fail(diag, PAWL_E_INVALID, "the file %s is empty", path);
+    return *value_out != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error secret_source_read(const struct secret_source *source, struct arena *arena,
+                                   const char **value_out, struct pawl_diag *diag)
+{
+    if (source->path != NULL)
+        return file_read(source->path, arena, value_out, diag);
+    const char *value = getenv(source->variable);
+    if (value == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "the environment variable %s is not set",
+                         source->variable);
+    *value_out = (const char *)text_unmarked(bytes_string(value)).data;
+    if ((*value_out)[strspn(*value_out, " \t\r\n")] == '\0')
+        return diag_fail(diag, PAWL_E_INVALID, "the environment variable %s is empty",
+                         source->variable);
+    return PAWL_OK;
+}
+
+enum pawl_error secret_source_parse(const struct document *document, struct bytes node,
+                                    const char *what, struct secret_source *source_out,
+                                    const char **value_out)
+{
+    struct secret_source source = {0};
+    struct pawl_diag diag = {0};
+    TRY(document_keys(document, node, what, NAMES("file", "env")));
+    TRY(document_member(document, node, "file", &source.path));
+    TRY(document_member(document, node, "env", &source.variable));
+    if ((source.path == NULL) == (source.variable == NULL))
+        return document_fail(document, node, "%s needs either 'file' or 'env'", what);
+    if (source.path != NULL && (source.path = document_path(document, source.path)) == NULL)
+        return PAWL_E_NO_MEMORY;
+    *source_out = source;
+    const enum pawl_error error = secret_source_read(&source, document->arena, value_out, &diag);
+    return error == PAWL_E_INVALID ? document_fail(document, node, "%s", diag.text) : error;
+}

@@ -1,0 +1,21 @@
+/* A value that a document keeps outside itself: { file: PATH } or { env: NAME }. */
+#ifndef PAWL_RESOURCES_SECRET_SOURCE_H
+#define PAWL_RESOURCES_SECRET_SOURCE_H
+
+#include "programs/common/resources/document.h"
+
+struct secret_source {
+    const char *path, *variable; /* one of them is NULL */
+};
+
+/* Reads the source that `node` names, and its current value. `what` names the node in errors, which
+ * never show a value. */
+MUST_USE enum pawl_error secret_source_parse(const struct document *document, struct bytes node,
+                                             const char *what, struct secret_source *source_out,
+                                             const char **value_out);
+/* Reads the current value, without a byte order mark or a file's final line breaks. Returns
+ * PAWL_E_INVALID if it is missing or empty. */
+MUST_USE enum pawl_error secret_source_read(const struct secret_source *source, struct arena *arena,
+                                            const char **value_out, struct pawl_diag *diag);
+
+#endif

@@ -1,0 +1,24 @@
+/* A mail message and its text (RFC 5322, 2045 and 2047). No I/O. */
+#ifndef PAWL_CONNECT_MESSAGE_H
+#define PAWL_CONNECT_MESSAGE_H
+
+#include <time.h>
+
+#include "programs/connect/mail/mailbox.h"
+
+enum { RECIPIENTS_MAX = 100 }; /* what every server must accept */
+
+struct message {
+    const char *id; /* with its angle brackets */
+    time_t date;
+    struct mailbox from;
+    struct mailbox recipients[RECIPIENTS_MAX]; /* those of To, then those of Cc */
+    size_t to_count, recipient_count;
+    struct bytes subject;
+    struct bytes text, html; /* `data` is NULL for one that is absent */
+};
+
+/* Appends the message as short lines of ASCII, none of which starts with a dot. */
+void message_write(const struct message *message, struct buffer *out);
+
+#endif

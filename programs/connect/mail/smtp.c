@@ -1,0 +1,230 @@
+#include "programs/connect/mail/smtp.h"
+
+#include <ctype.h>
+#include <curl/curl.h>
+#include <stdlib.h>
+
+#include "client/worker/assignment.h"
+#include "proto/base/utf8.h"
+
+enum {
+    CONNECT_MS = 30 * 1000,       /* includes the greeting and the login */
+    UNLIMITED_MS = 5 * 60 * 1000, /* for a task without a timeout */
+    REPLY_BYTES_MAX = 4096,
+};
+
+/* What the next reply refers to. */
+enum stage { STAGE_SESSION, STAGE_LOGIN, STAGE_SENDER, STAGE_RECIPIENT, STAGE_MESSAGE, STAGE_OVER };
+
+struct session {
+    struct call *call;
+    struct submission *submission;
+    enum stage stage;
+    size_t answered_count;     /* of the addresses */
+    size_t sent_bytes;         /* of the content */
+    struct buffer lines;       /* of the reply that is being received */
+    struct smtp_reply refusal; /* the last reply, if it was negative */
+    const char *refused;       /* what that reply refers to */
+    bool is_accepted;
+    char trouble[CURL_ERROR_SIZE];
+};
+
+static bool is_sent(const struct session *session)
+{
+    return session->sent_bytes == session->submission->content.size;
+}
+
+/* ---- libcurl's callbacks ---- */
+
+/* libcurl reports only the last reply's code, so the session follows the commands itself. */
+static int command_note(CURL *curl, curl_infotype type, char *data, size_t size, void *user)
+{
+    static const char *const verbs[] = {[STAGE_LOGIN] = "AUTH ",
+                                        [STAGE_SENDER] = "MAIL ",
+                                        [STAGE_RECIPIENT] = "RCPT ",
+                                        [STAGE_MESSAGE] = "DATA\r",
+                                        [STAGE_OVER] = "QUIT\r"};
+    struct session *session = user;
+    (void)curl;
+    for (enum stage stage = STAGE_LOGIN; stage <= STAGE_OVER && type == CURLINFO_HEADER_OUT;
+         stage++)
+        if (bytes_have_prefix(bytes_of(data, size), bytes_string(verbs[stage])))
+            session->stage = stage;
+    return 0;
+}
+
+/* Returns false to abandon the session. */
+static bool reply_note(struct session *session, struct smtp_reply reply)
+{
+    static const char *const subjects[] = {[STAGE_SESSION] = "the connection",
+                                           [STAGE_LOGIN] = "the login",
+                                           [STAGE_SENDER] = "the sender",
+                                           [STAGE_RECIPIENT] = "every recipient",
+                                           [STAGE_MESSAGE] = "the message"};
+    struct submission *submission = session->submission;
+    session->refusal = reply.code >= 400 && reply.code < 600 ? reply : (struct smtp_reply){0};
+    session->refused = subjects[session->stage];
+    session->is_accepted |= is_sent(session) && reply.code / 100 == 2;
+    if (session->stage != STAGE_RECIPIENT || session->answered_count == submission->address_count)
+        return true;
+    const size_t index = session->answered_count++;
+    submission->replies[index] = reply;
+    if (reply.code / 100 == 4 || submission->address_count == 1)
+        session->refused = submission->addresses[index];
+    if (reply.code / 100 == 5 && session->answered_count < submission->address_count)
+        session->refusal.code = 0; /* the other addresses decide */
+    return reply.code / 100 != 4;
+}
+
+static size_t line_take(char *data, size_t size, size_t count, void *user)
+{
+    struct session *session = user;
+    char start[5] = ""; /* the code, and '-' if the reply continues */
+    size_t length = count;
+    (void)size; /* 1 */
+    while (length > 0 && isspace((uint8_t)data[length - 1]))
+        length--;
+    memcpy(start, data, length < sizeof start - 1 ? length : sizeof start - 1);
+    if (session->stage == STAGE_OVER || strspn(start, "0123456789") != 3)
+        return count;
+    if (session->lines.size < REPLY_BYTES_MAX) {
+        buffer_append(&session->lines, " ", session->lines.size > 0);
+        utf8_repair(bytes_of(data, length), &session->lines);
+    }
+    if (start[3] == '-')
+        return count;
+    const struct smtp_reply reply = {(unsigned)strtoul(start, NULL, 10),
+                                     call_quote(session->call, buffer_bytes(&session->lines))};
+    session->lines.size = 0;
+    if (reply_note(session, reply))
+        return count;
+    session->stage = STAGE_OVER;
+    return 0;
+}
+
+static size_t content_give(char *data, size_t size, size_t count, void *user)
+{
+    struct session *session = user;
+    const struct bytes content = session->submission->content;
+    const size_t left = content.size - session->sent_bytes;
+    const size_t given = left < size * count ? left : size * count;
+    if (call_is_cancelled(session->call))
+        return CURL_READFUNC_ABORT;
+    memcpy(data, content.data + session->sent_bytes, given);
+    session->sent_bytes += given;
+    return given;
+}
+
+/* libcurl blocks while it waits for the final reply, even with its multi interface, but it calls
+ * this function every second. */
+static int progress_check(void *user, curl_off_t to_receive, curl_off_t received,
+                          curl_off_t to_send, curl_off_t sent)
+{
+    struct session *session = user;
+    (void)to_receive, (void)received, (void)to_send, (void)sent;
+    return session->stage == STAGE_OVER || call_is_cancelled(session->call);
+}
+
+/* ---- a session ---- */
+
+static void options_set(CURL *curl, struct session *session, struct curl_slist *recipients)
+{
+    const struct submission *submission = session->submission;
+    const char *authorities = getenv("SSL_CERT_FILE");
+    curl_easy_setopt(curl, CURLOPT_URL, submission->account->url);
+    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "smtp,smtps");
+    curl_easy_setopt(curl, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
+    curl_easy_setopt(curl, CURLOPT_PROXY, "");
+    curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
+    if (pawl_task_deadline_ms(session->call->task) == 0)
+        curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNLIMITED_MS);
+    if (authorities != NULL)
+        curl_easy_setopt(curl, CURLOPT_CAINFO, authorities);
+    curl_easy_setopt(curl, CURLOPT_USERNAME, submission->account->user);
+    curl_easy_setopt(curl, CURLOPT_PASSWORD, submission->password);
+    curl_easy_setopt(curl, CURLOPT_MAIL_FROM, submission->account->from.address);
+    curl_easy_setopt(curl, CURLOPT_MAIL_RCPT, recipients);
+#if CURL_AT_LEAST_VERSION(8, 2, 0)
+    curl_easy_setopt(curl, CURLOPT_MAIL_RCPT_ALLOWFAILS, 1L);
+#else
+    curl_easy_setopt(curl, CURLOPT_MAIL_RCPT_ALLLOWFAILS, 1L);
+#endif
+    curl_easy_setopt(curl, CURLOPT_UPLOAD, 1L);
+    curl_easy_setopt(curl, CURLOPT_INFILESIZE_LARGE, (curl_off_t)submission->content.size);
+    curl_easy_setopt(curl, CURLOPT_READFUNCTION, content_give);
+    curl_easy_setopt(curl, CURLOPT_READDATA, session);
+    curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, line_take);
+    curl_easy_setopt(curl, CURLOPT_HEADERDATA, session);
+    curl_easy_setopt(curl, CURLOPT_DEBUGFUNCTION, command_note);
+    curl_easy_setopt(curl, CURLOPT_DEBUGDATA, session);
+    curl_easy_setopt(curl, CURLOPT_VERBOSE, 1L);
+    curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, progress_check);
+    curl_easy_setopt(curl, CURLOPT_XFERINFODATA, session);
+    curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, session->trouble);
+}
+
+static CURLcode session_run(struct session *session, struct curl_slist *recipients)
+{
+    curl_socket_t connection = CURL_SOCKET_BAD;
+    CURL *curl = curl_easy_init();
+    if (curl == NULL)
+        return CURLE_OUT_OF_MEMORY;
+    options_set(curl, session, recipients);
+    const CURLcode code = curl_easy_perform(curl);
+    session->stage = STAGE_OVER;
+    /* The clean-up sends QUIT, and must not wait for the reply. */
+    if (curl_easy_getinfo(curl, CURLINFO_ACTIVESOCKET, &connection) == CURLE_OK &&
+        connection != CURL_SOCKET_BAD)
+        (void)shutdown(connection, SHUT_RD);
+    curl_easy_cleanup(curl);
+    return code;
+}
+
+static enum pawl_error failure_note(const struct session *session, CURLcode code)
+{
+    struct call *call = session->call;
+    const char *url = session->submission->account->url;
+    const char *why = session->trouble[0] != '\0' ? session->trouble : curl_easy_strerror(code);
+    const unsigned status = session->refusal.code;
+    if (status != 0) {
+        (void)call_fail(call, status >= 530 && status <= 535 ? "authentication" : "communication",
+                        "%s %s %s (%s); no mail was sent", url,
+                        status >= 500 ? "rejected" : "deferred", session->refused,
+                        session->refusal.text);
+        call->problem.status = status;
+        call->problem.is_final = status >= 500;
+        return PAWL_E_EXPRESSION;
+    }
+    if (call_is_cancelled(call))
+        return PAWL_E_CANCELLED;
+    if (!is_sent(session))
+        return call_fail(call, "communication", "%s: %s; no mail was sent", url, why);
+    call->has_effect = assignment_is_at_most_once(call->task);
+    return call_fail(call, call->has_effect ? "outcome-unknown" : "communication",
+                     "the message was sent to %s, but no reply arrived (%s); it may be delivered",
+                     url, why);
+}
+
+enum pawl_error smtp_submit(struct call *call, struct submission *submission)
+{
+    struct session session = {.call = call, .submission = submission};
+    struct curl_slist *recipients = NULL;
+    for (size_t i = 0; i < submission->address_count; i++) {
+        struct curl_slist *longer = curl_slist_append(recipients, submission->addresses[i]);
+        if (longer == NULL) {
+            curl_slist_free_all(recipients);
+            return PAWL_E_NO_MEMORY;
+        }
+        recipients = longer;
+    }
+    const CURLcode code = session_run(&session, recipients);
+    curl_slist_free_all(recipients);
+    buffer_done(&session.lines);
+    if (!session.is_accepted)
+        return failure_note(&session, code);
+    call->has_succeeded = true;
+    call->has_effect = assignment_is_at_most_once(call->task);
+    return PAWL_OK;
+}

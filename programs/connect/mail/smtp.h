@@ -1,0 +1,27 @@
+/* Submits one message to a mail server, over a connection of its own that always uses TLS. */
+#ifndef PAWL_CONNECT_SMTP_H
+#define PAWL_CONNECT_SMTP_H
+
+#include "programs/connect/call/call.h"
+#include "programs/connect/mail/account.h"
+#include "programs/connect/mail/message.h"
+
+struct smtp_reply {
+    unsigned code;
+    const char *text; /* starts with the code; masked */
+};
+
+struct submission {
+    const struct mail_account *account;
+    const char *password;
+    struct bytes content;
+    const char *addresses[RECIPIENTS_MAX];
+    struct smtp_reply replies[RECIPIENTS_MAX]; /* to each address; set by smtp_submit */
+    size_t address_count;
+};
+
+/* Returns PAWL_OK if the server accepted the message for at least one address, and rejected the
+ * others permanently. If it defers an address, nothing is sent, so a retry repeats no message. */
+MUST_USE enum pawl_error smtp_submit(struct call *call, struct submission *submission);
+
+#endif

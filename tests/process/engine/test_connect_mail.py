@@ -1,0 +1,172 @@
+"""`call: mail.NAME` against an SMTP server, and the resource file."""
+import json
+from pathlib import Path
+
+import pytest
+
+from cluster import wait_until
+from connector import Shop, only
+from mail_server import MailServer, make_certificate
+
+RETRY = {'retry': {'limit': {'attempt': {'count': 1}}}}
+ONCE = {'metadata': {'pawl': {'atMostOnce': True}}}
+
+
+def mail(to, name='office', **more):
+    return {'call': f'mail.{name}', 'with': {'to': to, 'subject': 'Hi', 'text': 'Hello', **more}}
+
+
+def retried(task):
+    return only({'try': [{'send': task}], 'catch': RETRY})
+
+
+def start(test):
+    server = MailServer()
+    test.defer(server.close)
+    server.password = 'first-password'
+    test.write('password', 'first-password\r\n')
+    trusted = make_certificate(Path(test.path('trusted.pem')))
+    office = {'url': server.listen('smtp', trusted), 'from': 'Café Shop <shop@example.com>',
+              'user': 'shop', 'password': {'file': 'password'}}
+    resources = {
+        'office': office,
+        'implicit': {**office, 'url': server.listen('smtps', trusted), 'user': {'env': 'LOGIN'},
+                     'password': {'env': 'PASSWORD'}},
+        'clear': {**office, 'url': server.listen('smtp', None)},
+        'untrusted': {**office, 'url': server.listen(
+            'smtp', make_certificate(Path(test.path('other.pem'))))},
+        'banned': {'url': office['url'], 'from': 'banned@example.com'}}
+    environment = {'SSL_CERT_FILE': test.path('trusted.pem'), 'LOGIN': 'shop',
+                   'PASSWORD': server.password,
+                   'PAWL_CONNECT_RESOURCES': test.write('r.yaml', json.dumps({'mail': resources}))}
+    return Shop(test, {}, '--concurrency', '2', environment=environment, types=()), server
+
+
+def stop(shop):
+    shop.connector.terminate()
+    assert shop.connector.wait() == 0
+    assert 'password' not in shop.connector.log()
+
+
+def kind(error):
+    return error['type'].rpartition('/')[2]
+
+
+def case_a_message_arrives_as_it_was_written(test):
+    shop, server = start(test)
+    text = f'.\n..dot \n--=_alternative\n{"ü" * 3000}\n{"x" * 3000}\n.\na=3D\0 end '
+    for name, subject in (('office', 'Grüße 🎉 ' * 30), ('implicit', '=?utf-8?q?a?='),
+                          ('office', 'y' * 2000), ('office', 'Plain: "text"')):
+        result = shop.result(only(mail(
+            ['Zoë <zoe@example.com>', r'"Doe, \"J\"" <j+x@example.com>'], name, subject=subject,
+            cc='zoe@example.com', text='${ .text }', html='<p>é</p>')), {'text': text})
+        (envelope, message), = server.take()
+        assert envelope.mail_from == 'shop@example.com'
+        assert envelope.rcpt_tos == ['zoe@example.com', 'j+x@example.com']
+        assert result == {'messageId': message['Message-ID'], 'accepted': envelope.rcpt_tos,
+                          'rejected': []}
+        assert envelope.content.isascii() and max(map(len, envelope.content.splitlines())) <= 78
+        assert message['Subject'] == subject and message['Date'].datetime.year >= 2025
+        assert [one.display_name for header in ('From', 'To', 'Cc')
+                for one in message[header].addresses] == ['Café Shop', 'Zoë', 'Doe, "J"', '']
+        assert [(part.get_content_type(), part.get_content().replace('\r\n', '\n'))
+                for part in message.iter_parts()] == [('text/plain', text),
+                                                      ('text/html', '<p>é</p>')]
+    for body in ('', 'Hello'):
+        shop.result(only(mail('a@example.com', text=body, cc=None)))
+        assert server.take()[0][1].get_content() == body
+
+    server.senders.clear()
+    for arguments, why in (
+            ({'subject': 'Hi\r\nBcc: b@example.com'}, 'line break'),
+            ({'to': 'a@example.com>\r\nRCPT TO:<b@example.com'}, 'line break'),
+            ({'cc': ['A\nBcc: b <a@example.com>']}, 'line break'),
+            ({'to': 'a@example.com, B <b@example.com>'}, 'not one address'),
+            ({'to': 'a@example.com> NOTIFY=NEVER'}, 'not one address'),
+            ({'to': 'a@bücher.example'}, 'not ASCII'), ({'to': []}, 'needs an address'),
+            ({'to': [None]}, 'must be an address'), ({'text': None}, "needs 'text'"),
+            ({'to': [f'a{i}@example.com' for i in range(101)]}, 'at most 100'),
+            ({'subject': 'y' * 2001}, 'at most 2000'), ({'subject': 7}, 'must be a string'),
+            ({'secrets': [['text']]}, "unknown argument 'secrets'")):
+        error = shop.error(only(mail(**{'to': 'a@example.com', **arguments})))
+        assert kind(error) == 'configuration' and why in error['detail'], error
+    assert not server.senders
+    stop(shop)
+
+
+def case_each_reply_has_its_result(test):
+    shop, server = start(test)
+    for name, why in (('clear', 'STARTTLS'), ('untrusted', 'certificate')):
+        error = shop.error(only(mail('a@example.com', name)))
+        assert kind(error) == 'communication' and why in error['detail'], error
+    assert not server.senders
+
+    for task, status, attempts in (
+            (mail(['gone@example.com', 'gone2@example.com']), 550, 1),
+            (mail('a@example.com', 'banned'), 553, 1), (mail('spam@example.com'), 554, 1),
+            ({**mail('full@example.com'), **ONCE}, 452, 2)):
+        server.senders.clear()
+        error = shop.error(retried(task))
+        assert (kind(error), error['status'], len(server.senders)) == (
+            'communication', status, attempts), error
+    assert not server.take()
+
+    result = shop.result(retried(mail(['a@example.com', 'gone@example.com', 'grey@example.com'])))
+    (envelope, _), = server.take()
+    assert envelope.rcpt_tos == result['accepted'] == ['a@example.com', 'grey@example.com']
+    assert result['rejected'] == [{'address': 'gone@example.com', 'status': 550,
+                                   'reply': '550-No such 550 user'}]
+
+    again = shop.result(retried(mail('lost@example.com')))['messageId']
+    assert [message['Message-ID'] for _, message in server.take()] == [again, again]
+    assert again != result['messageId']
+    assert kind(shop.error(retried({**mail('lost2@example.com'), **ONCE}))) == 'outcome-unknown'
+    assert len(server.take()) == 1
+
+    server.password = 'second-password'
+    error = shop.error(retried(mail('a@example.com')))
+    assert kind(error) == 'authentication' and '535 not *** or ***' in error['detail'], error
+    test.write('password', server.password)
+    shop.result(only(mail('a@example.com')))
+
+    for address, count in (('slow@example.com', 1), ('silent@example.com', 2)):
+        name = shop.deploy(only(mail(address)))
+        test.pawl_ok('wf', 'start', name, '--id', name)
+        wait_until('the server to stall', lambda: server.stalled)
+        test.pawl_ok('wf', 'cancel', name)
+        wait_until('the connection to close', lambda: not server.stalled)
+        assert len(server.envelopes) == count
+    stop(shop)
+
+
+def case_other_mail_types_belong_to_workers(test):
+    shop, server = start(test)
+    test.spawn('worker', test.words('run', '--type', 'mail.send', '--', 'cat'))
+    assert shop.result(only({'call': 'mail.send', 'with': {'any': 1}})) == {'any': 1}
+    assert not server.senders
+    selective = test.spawn('selective', test.words('connect', 'http', 'mail.clear'),
+                           shop.environment)
+    wait_until('its types', lambda: 'serving http, mail.clear in' in selective.log())
+
+
+VALID = 'url: "smtps://127.0.0.1", from: a@example.com'
+
+
+@pytest.mark.quick
+def case_an_invalid_resource_file_is_rejected_with_its_position(test):
+    for text, why in (
+            ('', 'must be a map'), ('{}', 'nothing to serve'), ('mail: []', 'r.yaml:1:7: '),
+            ('mial: {}', "did you mean 'mail'"), ('mail: { a.b: {} }', 'invalid resource name'),
+            ('mail: { a: { url: "smtp://127.0.0.1" } }', "mail.a needs 'from'"),
+            ('mail: { a: { url: "https://127.0.0.1", from: a@b } }', 'must be smtp://'),
+            ('mail: { a: { url: "smtp://u:hidden@127.0.0.1", from: a@b } }', 'cannot have a login'),
+            ('mail: { a: { url: "smtp://127.0.0.1", from: shop } }', 'not one address'),
+            (f'mail: {{ a: {{ {VALID}, user: u }} }}', "needs 'password'"),
+            (f'mail: {{ a: {{ {VALID}, user: u, password: hidden }} }}', '{ env: NAME }'),
+            (f'mail: {{ a: {{ {VALID}, user: u, password: {{ env: NONE }} }} }}', 'NONE is not set'),
+            (f'mail: {{ a: {{ {VALID}, user: u, password: {{ file: no }} }} }}', 'cannot read')):
+        outcome = test.pawl('connect', '--resources', test.write('r.yaml', text))
+        assert outcome.code == 2 and why in outcome.err and 'hidden' not in outcome.err, outcome
+    outcome = test.pawl('connect', 'mail.b', '--resources',
+                        test.write('r.yaml', f'mail: {{ a: {{ {VALID} }} }}'))
+    assert outcome.code == 2 and "no connector for 'mail.b'" in outcome.err, outcome
