@@ -35,7 +35,7 @@ scenarios:
       payment.charge: { error: communication }
     expect:
       # Nobody knows whether the bank has charged, so it is asked to give back what it may have.
-      undone: [payment.refund, inventory.release]
+      compensations: [payment.refund, inventory.release]
       output: { status: compensated, orderId: o-1, reason: Payment unreachable }
 
   undone when nobody ships:
@@ -43,7 +43,7 @@ scenarios:
     steps:
       ship: { after: never }
     expect:
-      undone: [payment.refund, inventory.release]
+      compensations: [payment.refund, inventory.release]
       output: { status: compensated, orderId: o-1, reason: "'ship' took too long" }
 
   paused when a refund fails for good:

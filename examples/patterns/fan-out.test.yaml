@@ -16,7 +16,7 @@ scenarios:
       bank.refund: [{ with: { order: b } }]
     expect:
       path: [charge, charge, charge, invoice, invoice, invoice, done, done, report]
-      undone: [bank.refund]
+      compensations: [bank.refund]
       output: { billed: [a, c], failed: [{ id: b, error: No address }] }
 
   the third failure fails the workflow:

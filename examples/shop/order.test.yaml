@@ -14,13 +14,13 @@ scenarios:
     input: { <<: *order, total: 4000 }
     events: [{ after: PT2H, with: { type: order.approval, data: { approved: false } } }]
     expect:
-      undone: [inventory.release]
+      compensations: [inventory.release]
       output: { status: cancelled, reason: Not approved }
 
   an order expires without an approval:
     input: { <<: *order, total: 4000 }
     expect:
-      undone: [inventory.release]
+      compensations: [inventory.release]
       took: P7D
 
   a failed shipment is refunded:
@@ -28,5 +28,5 @@ scenarios:
     steps:
       shipping.book: { error: { type: validation, title: Undeliverable address } }
     expect:
-      undone: [payment.refund, inventory.release]
+      compensations: [payment.refund, inventory.release]
       output: { status: cancelled, reason: Undeliverable address }

@@ -70,6 +70,7 @@ enum {
     LEVEL_GATHER = 10,
     LEVEL_CHANGED_ATTRIBUTES = 10,
     LEVEL_RELATION_SEARCH = 10, /* @task and @parent in batches; the index of reused IDs */
+    LEVEL_STANDARD_FIELDS = 10, /* @workflowId, @startedAt and @finishedAt in a query */
     RELEASE_LEVEL = 10,
 };
 

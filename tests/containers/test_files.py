@@ -36,3 +36,15 @@ def test_compose_mounts_existing_files_and_publishes_only_on_loopback():
         assert all(port.startswith('127.0.0.1:') for port in service.get('ports', []))
         for source in (mount.partition(':')[0] for mount in service['volumes']):
             assert not source.startswith('.') or pathlib.Path(ROOT, source).is_file()
+
+
+def test_the_connector_of_compose_gets_its_resource_file():
+    base, extra = (yaml.safe_load(read(path))
+                   for path in ('compose.yaml', 'packaging/compose/connector.yaml'))
+    connector = extra['services']['connector']
+    path = connector['environment']['PAWL_CONNECT_RESOURCES']
+    assert f'./resources.yaml:{path}:ro,z' in connector['volumes']
+    for service in extra['services'].values():
+        assert set(service['depends_on']) <= {*base['services'], *extra['services']}
+        assert {mount.partition(':')[0] for mount in service['volumes']} <= {
+            './resources.yaml', *base['volumes'], *extra['volumes']}

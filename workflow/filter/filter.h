@@ -3,7 +3,7 @@
  *     status = failed and started > 2h ago and (customer = "acme" or total >= 100)
  *     not definition = order and customer = "ac*"
  *
- * 1. A name is one of those that every run has (struct name of read.c), or an attribute.
+ * 1. A name is one of those that every run has (struct name of fields.h), or an attribute.
  * 2. A comparison with an attribute that a run does not have, or has with a value of another kind,
  *    is false; so `not` and `!=` find that run.
  * 3. Whatever is wrong in a text is told with its place and, where one is near, the word that was
@@ -44,7 +44,8 @@ enum filter_order { IS_EQUAL, IS_UNEQUAL, IS_BELOW, IS_AT_MOST, IS_ABOVE, IS_AT_
 struct filter {
     enum filter_kind kind;
     const struct filter *left, *right;
-    bool is_extended; /* of the root: nodes below LEVEL_WIDER_INPUT cannot read the text */
+    bool is_extended;        /* of the root: nodes below LEVEL_WIDER_INPUT cannot read the text */
+    bool has_standard_field; /* likewise, for LEVEL_STANDARD_FIELDS */
     /* of a comparison: */
     enum filter_subject subject;
     struct bytes name; /* of an attribute */

@@ -12,7 +12,7 @@
 #include "proto/base/typography.h"
 #include "proto/base/utf8.h"
 #include "workflow/definition/read/attribute.h"
-#include "workflow/filter/filter.h"
+#include "workflow/filter/fields.h"
 #include "workflow/filter/literal.h"
 #include "workflow/filter/status.h"
 #include "workflow/time/duration.h"
@@ -46,7 +46,7 @@ struct reader {
     struct arena *arena;
     struct pawl_diag *diag;
     uint32_t comparisons, depth;
-    bool is_extended;      /* see struct filter */
+    bool is_extended, has_standard_field; /* see struct filter */
     struct bytes spelling; /* of the last value, if that is a number and also a string */
 };
 
@@ -185,25 +185,13 @@ static enum pawl_error wrong_piece(struct reader *reader, const char *wanted)
 
 /* ---- comparisons ---- */
 
-/* What every run has. */
-static const struct name {
-    const char *text;
-    enum filter_subject subject;
-    enum type { TYPE_TEXT, TYPE_STATUS, TYPE_MOMENT, TYPE_TRUTH, TYPE_CURSOR, TYPE_ANY } type;
-} names[] = {
-    {"status", OF_STATUS, TYPE_STATUS},    {"definition", OF_DEFINITION, TYPE_TEXT},
-    {"version", OF_VERSION, TYPE_TEXT},    {"id", OF_ID, TYPE_TEXT},
-    {"started", OF_STARTED, TYPE_MOMENT},  {"ended", OF_ENDED, TYPE_MOMENT},
-    {"incident", OF_INCIDENT, TYPE_TRUTH}, {"@changed", OF_CHANGED, TYPE_CURSOR},
-    {"@task", OF_TASK, TYPE_TEXT},         {"@parent", OF_PARENT, TYPE_TEXT},
-};
-
-static struct name name_of(struct bytes text)
+static struct name name_of(struct reader *reader, struct bytes text)
 {
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
-        if (word_is(text, names[i].text))
-            return names[i];
-    return (struct name){NULL, OF_ATTRIBUTE, TYPE_ANY};
+    const bool is_marked = bytes_have_prefix(text, BYTES_LITERAL("@"));
+    const struct name *field =
+        is_marked ? filter_standard_field(bytes_of(text.data + 1, text.size - 1)) : NULL;
+    reader->has_standard_field |= field != NULL;
+    return field != NULL ? *field : filter_field_find(text);
 }
 
 static enum pawl_error any_read(struct reader *reader, struct filter *filter)
@@ -461,12 +449,14 @@ static bool order_take(struct reader *reader, enum filter_order *order_out)
 static enum pawl_error comparison_read(struct reader *reader, const struct filter **filter_out)
 {
     const struct bytes name = reader->piece.text;
-    const struct name known = name_of(name);
+    const struct name known = name_of(reader, name);
+    const struct piece first = reader->piece;
     struct filter like = {.kind = FILTER_COMPARE, .subject = known.subject, .name = name};
     if (reader->piece.kind != PIECE_WORD || reader->piece.is_beginning)
         return wrong_piece(reader, "a field such as status or an attribute");
     if (known.subject == OF_ATTRIBUTE && name.data[0] == '@')
-        return wrong_piece(reader, "@task, @parent or @changed");
+        return wrong_piece(reader,
+                           "@workflowId, @startedAt, @finishedAt, @task, @parent or @changed");
     if (known.subject == OF_ATTRIBUTE && !attribute_name_is_valid(name))
         return wrong_piece(reader, "a field such as status or an attribute");
     go_on(reader);
@@ -482,7 +472,18 @@ static enum pawl_error comparison_read(struct reader *reader, const struct filte
         return list_read(reader, known.type, &like, filter_out);
     if (!order_take(reader, &like.order))
         return wrong_piece(reader, "one of = != < <= > >= in");
-    return operand_read(reader, known.type, &like, filter_out);
+    const enum pawl_error error = operand_read(reader, known.type, &like, filter_out);
+    const struct name *field = filter_standard_field(name);
+    const bool has_more_words =
+        reader->piece.kind == PIECE_WORD && !is_word(reader, "and") && !is_word(reader, "or");
+    if (field == NULL || field->type != TYPE_MOMENT ||
+        (error == PAWL_OK ? !has_more_words : error != PAWL_E_INVALID))
+        return error;
+    char why[120]; /* an age or a time of day, which no attribute can be compared with */
+    snprintf(why, sizeof why,
+             "'%.*s' is the name of an attribute; write %s for the workflow's timestamp",
+             (int)name.size, (const char *)name.data, field->text);
+    return wrong(reader, &first, why);
 }
 
 /* ---- the tree ---- */
@@ -560,6 +561,7 @@ enum pawl_error filter_read(struct bytes text, uint64_t now_us, struct arena *ar
         return PAWL_E_NO_MEMORY;
     *root = *filter;
     root->is_extended = reader.is_extended;
+    root->has_standard_field = reader.has_standard_field;
     *filter_out = root;
     return PAWL_OK;
 }

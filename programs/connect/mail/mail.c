@@ -5,6 +5,7 @@
 
 #include "programs/connect/call/values.h"
 #include "programs/connect/mail/smtp.h"
+#include "runtime/clock.h"
 
 enum { HEADER_BYTES_MAX = 2000, ID_HASH_BYTES = 16, ID_BYTES = 300 };
 
@@ -174,7 +175,8 @@ enum pawl_error mail_run(struct call *call, const struct mail_account *account,
                          struct buffer *output)
 {
     char id[ID_BYTES];
-    struct message message = {.id = id, .date = time(NULL), .from = account->from};
+    struct message message = {
+        .id = id, .date = (time_t)(clock_wall_us() / 1000000), .from = account->from};
     struct submission submission = {.account = account};
     struct buffer content = {0};
     TRY(message_read(call, &message));

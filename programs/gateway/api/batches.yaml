@@ -85,7 +85,7 @@ components:
         children: {type: boolean, description: 'With `delete`, also delete finished children.'}
         reason: {type: string, maxLength: 1024, description: The reason to record in the histories.}
         actor: {type: string, maxLength: 128, description: The user on whose behalf you act.}
-      example: {operation: retry, query: status = failed and ended > 2h ago, rate: 10/s}
+      example: {operation: retry, query: status = faulted and @finishedAt > 2h ago, rate: 10/s}
     Batch:
       type: object
       required: [batchId, namespace, operation, query, version, rate, actor, reason, state,
@@ -140,7 +140,7 @@ components:
         batchId: 019b5a41-2f60-7a31-9d2b-5a0c6d1f7e42
         namespace: shop
         operation: retry
-        query: status = failed
+        query: status = faulted
         version: ''
         rate: 10/s
         actor: operator

@@ -55,7 +55,7 @@ paths:
           in: query
           description: A search query, with the syntax of `pawl wf ls`, such as `@task = charge`.
           schema: {type: string, maxLength: 4096}
-          example: status = failed and started > 2h ago
+          example: status = faulted and @startedAt > 2h ago
         - &definition
           name: definition
           in: query

@@ -75,7 +75,7 @@ scenarios:
     expect: { output: [0, 1], undone: [refund] }
   another item interrupts the refund:
     steps: { ship: *both, refund: { after: PT5S } }
-    expect: { output: { failed: true }, undone: [refund, refund] }
+    expect: { output: { failed: true }, compensations: [refund, refund] }
   a timeout interrupts the refund of the first item:
     steps:
       ship: [{ with: { item: 0 }, error: runtime }, { output: 1, times: 3 }]

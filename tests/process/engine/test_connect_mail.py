@@ -163,7 +163,7 @@ def case_an_invalid_resource_file_is_rejected_with_its_position(test):
             ('mail: { a: { url: "smtp://127.0.0.1", from: shop } }', 'not one address'),
             (f'mail: {{ a: {{ {VALID}, user: u }} }}', "needs 'password'"),
             (f'mail: {{ a: {{ {VALID}, user: u, password: hidden }} }}', '{ env: NAME }'),
-            (f'mail: {{ a: {{ {VALID}, user: u, password: {{ env: NONE }} }} }}', 'NONE is not set'),
+            (f'mail: {{ a: {{ {VALID}, user: u, password: {{ env: NONE }} }} }}', 'is not set'),
             (f'mail: {{ a: {{ {VALID}, user: u, password: {{ file: no }} }} }}', 'cannot read')):
         outcome = test.pawl('connect', '--resources', test.write('r.yaml', text))
         assert outcome.code == 2 and why in outcome.err and 'hidden' not in outcome.err, outcome

@@ -58,7 +58,8 @@ ASKING = {
     'batch delete': ('--query status=failed --yes', 'control'),
     'batch ls': ('', 'read'), 'batch show': (SOME_BATCH, 'read'),
     'top': ('', 'read'), 'worker ls': ('', 'read'), 'worker show': ('honest', 'read'),
-    'worker drain': ('honest', 'control'),
+    'worker drain': ('honest', 'control'), 'worker resume': ('honest', 'control'),
+    'node defragment': ('n1', 'admin'),
     'run': ('--type payment.charge -- cat', 'serve'), 'connect': ('http', 'serve')}
 # These ask no cluster, or a node that has none; and what a status shows says each node for itself.
 OTHERS = {'cluster prepare',

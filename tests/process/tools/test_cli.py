@@ -135,10 +135,12 @@ def _deploy_and_show(test):
 def _finding(test):
     """Workflows by a query, and what is said of one that finds nothing."""
     test.pawl_ok('wf', 'start', 'give', '--id', 'found', '--wait', '--attributes',
-                 '{"customer":"acme corp","total":120}')
+                 '{"customer":"acme corp","total":120,"finishedAt":"never"}')
     for query, count in (('customer = "acme corp" and total > 100', 1), ('customer = "ac*"', 1),
                          ('total > 120 or status = failed', 0), ('not customer = "acme corp"', 4),
-                         ('id = found and started > 1h ago', 1), ('', 5)):
+                         ('id = found and started > 1h ago', 1), ('', 5),
+                         ('@workflowId = found and @startedAt > 1h ago', 1),
+                         ('finishedAt = never and @finishedAt > 1h ago', 1)):
         words = [query] if query else []
         rows = test.pawl_ok('-o', 'json', 'wf', 'ls', *words).json
         test.check(f'wf ls {query}', len(rows['instances']) == count and rows['index'] > 0, rows)
@@ -148,6 +150,8 @@ def _finding(test):
             "at column 10: .* is not a workflow status; did you mean 'faulted'")
     _expect(test, 'a name that nobody has', 0, ['wf', 'ls', 'custmer = x'], 'WORKFLOW',
             "no workflow has an attribute 'custmer'; did you mean 'customer'")
+    _expect(test, 'a field without its @', 0, ['wf', 'ls', 'workflowId = found'], 'WORKFLOW',
+            "no workflow has an attribute 'workflowId'; did you mean '@workflowId'")
     _expect(test, 'an attribute that cannot be', 1,
             ['wf', 'start', 'give', '--attributes', '{"status":1}'], '^$', 'no attribute can be')
     test.pawl_ok('wf', 'delete', 'found')

@@ -67,6 +67,7 @@ def _nodes(story, cluster):
     story('node drain n1', 'drained: true')
     story('node resume n1', 'drained: false')
     story('node compact n3', 'storeBytes')
+    story('node defragment n3', 'storeBytes')
 
 
 def _newer(test, path):
@@ -138,6 +139,7 @@ def _workers_and_incidents(story):
     story('worker ls', 'bank.charge')
     story('worker show pawl', 'bank.charge')
     story('worker drain pawl', 'drained')
+    story('worker resume pawl', 'serving')
 
 
 def _limits(story):

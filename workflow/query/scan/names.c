@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/base/suggestion.h"
+#include "workflow/filter/fields.h"
 #include "workflow/rows/attribute.h"
 
 enum { NAMES_MAX = 256 }; /* looked at for one that is near */
@@ -82,6 +83,9 @@ enum pawl_error names_note(struct search *search, const struct filter *filter,
         suggestion_offer(&suggestion, name, bytes_string(common[i]));
     for (size_t i = 0; i < search->space_count; i++)
         TRY(names_offer(search, search->spaces[i], name, &suggestion));
+    if (filter_standard_field(name) != NULL)
+        snprintf(suggestion.text, sizeof suggestion.text, "; did you mean '%s'?",
+                 filter_standard_field(name)->text);
     snprintf(text, sizeof text, "no workflow has an attribute '%.*s'%s", (int)name.size,
              (const char *)name.data, suggestion.text);
     *note_out = arena_copy(search->arena, bytes_string(text));

@@ -146,11 +146,14 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
             diag, PAWL_E_INVALID,
             "the rate of a batch must be between one run per day and 10000 per second");
     TRY(filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag));
-    if (filter->is_extended && decide->context->level < LEVEL_WIDER_INPUT)
+    const int level = filter->has_standard_field ? LEVEL_STANDARD_FIELDS
+                      : filter->is_extended      ? LEVEL_WIDER_INPUT
+                                                 : 0;
+    if (decide->context->level < (uint32_t)level)
         return diag_fail(diag, PAWL_E_VERSION,
                          "the query uses syntax that needs cluster version %d; no batch was "
                          "started; upgrade all nodes first",
-                         LEVEL_WIDER_INPUT);
+                         level);
     if ((filter_has_subject(filter, OF_TASK) || filter_has_subject(filter, OF_PARENT)) &&
         decide->context->level < LEVEL_RELATION_SEARCH)
         return diag_fail(diag, PAWL_E_VERSION,

@@ -77,7 +77,8 @@ function MockForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
       result.status === 'completed'
         ? { output: result.output }
         : { error: stringAt(result.error, ['type']) };
-    const expect = { path: result.path.map(taskName), undone: result.compensations, ...end };
+    const { compensations } = result;
+    const expect = { path: result.path.map(taskName), compensations, ...end };
     const file = {
       definition: `${name}.yaml`,
       scenarios: { recorded: { ...scenarioOf(source.value, setup), expect } },
