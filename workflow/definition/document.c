@@ -273,19 +273,19 @@ static enum pawl_error use_read(struct compile *compile)
 static enum pawl_error evaluate_read(struct compile *compile)
 {
     static const struct key_rule rules[] = {{"language", NULL}, {"mode", NULL}, {NULL, NULL}};
-    struct bytes evaluate, part, text;
+    struct bytes evaluate, part, language = BYTES_LITERAL("jq"), mode = BYTES_LITERAL("strict");
     if (!node_get(compile->document, "evaluate", &evaluate))
         return PAWL_OK;
     CHECK(compile, node_want_keys(compile, evaluate, "'evaluate'", rules));
     if (node_get(evaluate, "language", &part)) {
-        CHECK(compile, node_want_string(compile, part, "evaluate.language", &text));
-        if (!bytes_equal(text, BYTES_LITERAL("jq")))
+        CHECK(compile, node_want_string(compile, part, "evaluate.language", &language));
+        if (!bytes_equal(language, BYTES_LITERAL("jq")))
             CHECK(compile,
                   compile_fail(compile, part, PAWL_E_UNSUPPORTED, "pawl evaluates only jq"));
     }
     if (node_get(evaluate, "mode", &part)) {
-        CHECK(compile, node_want_string(compile, part, "evaluate.mode", &text));
-        if (!bytes_equal(text, BYTES_LITERAL("strict")))
+        CHECK(compile, node_want_string(compile, part, "evaluate.mode", &mode));
+        if (!bytes_equal(mode, BYTES_LITERAL("strict")))
             return compile_fail(compile, part, PAWL_E_UNSUPPORTED,
                                 "pawl supports only strict mode: write expressions in ${ }");
     }

@@ -55,8 +55,9 @@ static enum pawl_error compensate_on_read(struct compile *compile, struct bytes 
     TRY(node_want_array(compile, node, "compensateOn"));
     spec->on_completed = false;
     struct node_elements elements = node_elements_of(node);
-    struct bytes element, text;
+    struct bytes element;
     while (node_element_next(&elements, &element)) {
+        struct bytes text = BYTES_LITERAL("completed"); /* lint continues after a wrong kind */
         CHECK(compile, node_want_string(compile, element, "an element of compensateOn", &text));
         if (bytes_equal(text, BYTES_LITERAL("completed")))
             spec->on_completed = true;

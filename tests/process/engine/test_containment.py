@@ -6,6 +6,7 @@ crashes, after which a supervisor restarts it.
 import contextlib
 import json
 import os
+import re
 import signal
 
 import pytest
@@ -170,7 +171,11 @@ def case_repeated_crashes_quarantine_a_version(test, count):
     nodes.wait_until('all runs to be quarantined',
                      lambda: nodes.pawl_ok('wf', 'count', 'status = paused').strip() == '20')
     deaths = len(nodes.deaths)
-    assert 3 <= deaths <= 4 * count  # the request that publishes also reaches the first run
+    # Different commands can reach the same run: the request that publishes, and background work.
+    crashed = {run for node in nodes.cluster.nodes
+               for run in re.findall(r'a node crashed in the engine.* run=(\S+)', node.log())}
+    assert 3 <= len(crashed) <= 3 * count
+    assert 3 <= deaths <= 3 * len(crashed) * count
     nodes.wait_until('all nodes to know',
                      lambda: nodes.metric('defects_quarantined_versions') == [1] * count)
     assert 'default/bad@1.0.0 is quarantined' in nodes.pawl('cluster', 'status')[1]

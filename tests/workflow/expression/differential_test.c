@@ -4,7 +4,7 @@
  * COUNT.
  * 2. Both commands run all programs in one process each; every program gives one line, its outputs
  * or that it failed. Messages are not compared, nor is the order of keys (gojq sorts them).
- * 3. Where the two agree, so must we; where they differ (jq here is 1.6, gojq knows integers), we
+ * 3. Where the two agree, so must we; where they differ (jq may be 1.6, gojq knows integers), we
  * must agree with one of them. What jq 1.7 changed against both is not in the grammar; cases.txt
  * has it.
  */
@@ -223,7 +223,7 @@ static const char *const templates[] = {
     "[path(.h // .a)]",
     "(E | [paths])",
     "(E | [paths(type == \"number\")])",
-    "(E | [leaf_paths])",
+    "(E | [paths(scalars)])",
     "(E | to_entries)",
     "(E | with_entries(.))",
     "(E | to_entries | from_entries)",
