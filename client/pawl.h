@@ -891,6 +891,24 @@ struct pawl_problem {
 enum pawl_error pawl_task_fail_as(struct pawl_task *task, const struct pawl_problem *problem,
                                   struct pawl_diag *diag);
 
+/* Ends the task without an outcome: the step holds no lease and no slot until pawl_step_finish
+ * completes or fails it, from any process, or its timeout expires. Copy the idempotency key first.
+ * The handler returns PAWL_TASK_DONE; PAWL_TASK_DETACHED is different, and keeps the lease. */
+enum pawl_error pawl_task_detach(struct pawl_task *task);
+
+struct pawl_step_finish {
+    size_t size;
+    const char *idempotency_key;
+    const char *output_json;            /* NULL: null */
+    const struct pawl_problem *problem; /* not NULL: the step fails, and has no output */
+    const char *request_id;             /* a UUID, to repeat an earlier call; NULL: generated */
+};
+/* Completes or fails a step that is detached, or that a worker still holds. Needs the permission to
+ * serve its type. Answer: run, workflowId, repeated (it was already completed with this output).
+ * PAWL_E_BETWEEN_ATTEMPTS: try again later. PAWL_E_STALE: the run does not await the step. */
+enum pawl_error pawl_step_finish(struct pawl *pawl, const struct pawl_step_finish *finish,
+                                 struct pawl_answer **answer_out, struct pawl_diag *diag);
+
 /* Remote workers. These calls relay the requests of a worker that has no connection of its own, as
  * pawl gateway does; docs/guides/http-workers.md states the rules that such a worker must follow.
  * The leader finds its session by the handle's credential and namespace and by the worker ID, a
@@ -919,6 +937,7 @@ enum pawl_step_outcome {
     PAWL_STEP_FAILED = 2,
     PAWL_STEP_RETURNED = 3,    /* it has not started, and will not */
     PAWL_STEP_HANDED_OVER = 4, /* as by pawl_task_hand_over */
+    PAWL_STEP_DETACHED = 5,    /* as by pawl_task_detach */
 };
 struct pawl_remote_report {
     size_t size; /* the same in all elements of an array */

@@ -145,6 +145,11 @@ static void check_awaited(struct check *check, uint32_t number, const struct ste
         assert(has_row(check, TABLE_FAIL_FAST, key) == step->fails_fast);
     }
     assert(step->queued.size == 0 || (queued.out_us != 0) == (step->state == STEP_OUT));
+    assert(!step->is_finished_by_key);
+    assert(
+        step->state != STEP_DETACHED ||
+        (step_was_out(step) && !step->is_child && !step->is_undo &&
+         !has_row(check, TABLE_HANDOUT, key_handout(&check->arena, step->session, &step->fence))));
     if (step->state != STEP_OUT || step->is_child)
         return;
     struct handout_row handout;

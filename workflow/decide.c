@@ -10,6 +10,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/heavy.h"
+#include "workflow/run/state/visit.h"
 #include "workflow/tasks/kinds.h"
 
 struct engine *engine_new(void)
@@ -26,6 +27,8 @@ struct id128 command_subject(const struct command *command)
     switch (command->kind) {
     case CMD_STEP_REPORT:
         return command->report.run;
+    case CMD_FINISH:
+        return wf_key_run(command->finish.key);
     case CMD_TIMER_FIRE:
         if (key_timer_parse(command->timer_key, &due_us, &run, &number))
             return run;
@@ -67,6 +70,8 @@ static enum pawl_error command_decide(struct decide *decide)
         return wf_start(decide);
     case CMD_STEP_REPORT:
         return wf_report(decide);
+    case CMD_FINISH:
+        return wf_finish(decide);
     case CMD_DEPLOY:
         return wf_deploy(decide);
     case CMD_UNDEPLOY:

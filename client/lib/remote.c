@@ -110,7 +110,7 @@ static enum pawl_error report_read(const struct pawl_remote_report *given, struc
     if (!id128_parse(bytes_string(report.run), &report_out->run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run ID \"%s\"; expected a UUID",
                          report.run != NULL ? report.run : "");
-    if (report.outcome < PAWL_STEP_COMPLETED || report.outcome > PAWL_STEP_HANDED_OVER)
+    if (report.outcome < PAWL_STEP_COMPLETED || report.outcome > PAWL_STEP_DETACHED)
         return diag_fail(diag, PAWL_E_INVALID, "a report has no valid outcome");
     if (report.outcome == PAWL_STEP_FAILED)
         return report_fault_read(report.problem, arena, &report_out->fault, diag);

@@ -223,6 +223,12 @@ enum pawl_error pawl_task_hand_over(struct pawl_task *task)
     return task_end(task, &report, NULL);
 }
 
+enum pawl_error pawl_task_detach(struct pawl_task *task)
+{
+    const struct msg_report report = report_of(task, REPORT_DETACHED);
+    return task_end(task, &report, NULL);
+}
+
 void task_return(struct pawl_task *task)
 {
     const struct msg_report report = report_of(task, REPORT_RETURNED);

@@ -30,6 +30,9 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
     case REQUEST_REPORT:
         out->kind = CMD_STEP_REPORT;
         return codec_decode(&schema_report, request->body, arena, &out->report, NULL);
+    case REQUEST_FINISH:
+        out->kind = CMD_FINISH;
+        return codec_decode(&schema_finish, request->body, arena, &out->finish, NULL);
     case REQUEST_DEPLOY:
         out->kind = CMD_DEPLOY;
         return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
@@ -104,6 +107,8 @@ uint32_t command_level(const struct command *command)
         return LEVEL_LIMITS;
     if (command->kind == CMD_BATCH)
         return LEVEL_BATCHES;
+    if (command->kind == CMD_FINISH)
+        return LEVEL_DETACHED_STEPS;
     if (command->kind == CMD_RECEIPT)
         return LEVEL_RECEIPTS;
     if (command->kind == CMD_QUOTA)

@@ -88,7 +88,7 @@ static void list_write(FILE *file, const char *noun)
 /* Two nouns per line, to fit a terminal of 80 by 24 characters. */
 static void overview_write(FILE *file)
 {
-    fputs("usage: pawl COMMAND [ARGUMENTS] [OPTIONS]\n\n", file);
+    fputs("usage: pawl COMMAND [ARGUMENTS] [OPTIONS]\n", file);
     for (const struct noun *at = nouns; at->name != NULL; at++) {
         if (at == nouns || strcmp(at[-1].group, at->group) != 0)
             fprintf(file, "%s\n", at->group);

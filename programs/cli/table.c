@@ -39,6 +39,7 @@ const struct noun nouns[] = {
     {"batch", "Change many workflows", "workflows"},
     {"incident", "List, resolve incidents", "workflows"},
     {"schedule", "Pause, trigger, backfill", "workflows"},
+    {"step", "Finish a detached step", "workflows"},
     {"event", "Publish an event", "workflows"},
     {"events", "Follow history events", "workflows"},
     {"retention", "Set retention periods", "workflows"},

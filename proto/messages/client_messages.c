@@ -206,7 +206,7 @@ static const struct field report_fields[] = {
     FIELD(struct msg_report, fence, 3, FIELD_MESSAGE, .is_required = true, .schema = &schema_fence,
           .meaning = "of the hand-out"),
     FIELD(struct msg_report, outcome, 4, FIELD_U8, .is_required = true,
-          .meaning = "1 completed, 2 failed, 3 never begun, 4 handed over"),
+          .meaning = "1 completed, 2 failed, 3 never begun, 4 handed over, 5 detached"),
     FIELD(struct msg_report, output, 5, FIELD_VALUE, .max = VALUE_BYTES_MAX,
           .meaning = "of a completed step"),
     FIELD(struct msg_report, fault, 6, FIELD_MESSAGE, .schema = &schema_fault,
@@ -490,22 +490,6 @@ static const struct field backup_fields[] = {
 };
 const struct schema schema_backup = SCHEMA("backup", struct msg_backup, backup_fields);
 
-static const struct field credential_fields[] = {
-    FIELD(struct msg_credential, name, 1, FIELD_STRING, .is_required = true, .max = NAME_BYTES_MAX,
-          .meaning = "for people; no other one has it"),
-    FIELD(struct msg_credential, key, 2, FIELD_BINARY, .is_required = true, .max = KEY_BYTES,
-          .meaning = "its open half"),
-    FIELD(struct msg_credential, kind, 3, FIELD_U8, .is_required = true,
-          .meaning = "1 person, 2 service, 3 worker, 4 join token"),
-    FIELD(struct msg_credential, rights, 4, FIELD_MESSAGE, .is_list = true, .max = RIGHTS_MAX,
-          .schema = &schema_right, .meaning = "what its holder may do"),
-    FIELD(struct msg_credential, life_ms, 5, FIELD_U64, .meaning = "0: until it is deleted"),
-    FIELD(struct msg_credential, nodes, 6, FIELD_STRING, .is_list = true, .max = MEMBERS_MAX,
-          .meaning = "join token: names of the nodes that it lets in, again and again"),
-};
-const struct schema schema_credential =
-    SCHEMA("credential", struct msg_credential, credential_fields);
-
 static const struct field revoke_fields[] = {
     FIELD(struct msg_revoke, name, 1, FIELD_STRING, .is_required = true, .max = NAME_BYTES_MAX,
           .meaning = "of the credential"),
@@ -588,13 +572,27 @@ static const struct field goodbye_fields[] = {
 const struct schema schema_goodbye = SCHEMA("goodbye", struct msg_goodbye, goodbye_fields);
 
 const struct schema *const client_schemas[] = {
-    &schema_fence,     &schema_hello,   &schema_workers,   &schema_incidents, &schema_events,
-    &schema_member,    &schema_welcome, &schema_leader,    &schema_attach,    &schema_attached,
-    &schema_request,   &schema_cancel,  &schema_response,  &schema_start,     &schema_fault,
-    &schema_report,    &schema_deploy,  &schema_target,    &schema_list,      &schema_definition,
-    &schema_init,      &schema_join_at, &schema_members,   &schema_transfer,  &schema_drain,
-    &schema_backup,    &schema_handout, &schema_handouts,  &schema_withdrawn, &schema_heartbeat,
-    &schema_goodbye,   &schema_control, &schema_retention, &schema_right,     &schema_credential,
-    &schema_revoke,    &schema_compact, &schema_status,    &schema_publish,   &schema_schedule,
-    &schema_limit_act, &schema_batch,   &schema_quota,     &schema_receipt,   NULL,
+    &schema_fence,      &schema_hello,
+    &schema_workers,    &schema_incidents,
+    &schema_events,     &schema_member,
+    &schema_welcome,    &schema_leader,
+    &schema_attach,     &schema_attached,
+    &schema_request,    &schema_cancel,
+    &schema_response,   &schema_start,
+    &schema_fault,      &schema_report,
+    &schema_deploy,     &schema_target,
+    &schema_list,       &schema_definition,
+    &schema_init,       &schema_join_at,
+    &schema_members,    &schema_transfer,
+    &schema_drain,      &schema_backup,
+    &schema_handout,    &schema_handouts,
+    &schema_withdrawn,  &schema_heartbeat,
+    &schema_goodbye,    &schema_control,
+    &schema_retention,  &schema_right,
+    &schema_credential, &schema_revoke,
+    &schema_compact,    &schema_status,
+    &schema_publish,    &schema_schedule,
+    &schema_limit_act,  &schema_batch,
+    &schema_quota,      &schema_receipt,
+    &schema_finish,     NULL,
 };

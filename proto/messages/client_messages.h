@@ -184,6 +184,7 @@ enum report_outcome {
     /* Given back, which spends no attempt: */
     REPORT_RETURNED = 3,    /* it has not begun, and never will under this fence */
     REPORT_HANDED_OVER = 4, /* it may have begun; its worker stops, and others are to go on */
+    REPORT_DETACHED = 5,    /* its outcome comes later, as a struct msg_finish */
 };
 
 struct msg_fault {
@@ -202,6 +203,16 @@ struct msg_report {
     struct bytes output; /* value */
     struct msg_fault fault;
 };
+
+/* The outcome of a step, from a client that does not hold its assignment. */
+struct msg_finish {
+    struct bytes namespace_name; /* empty: any */
+    struct bytes key;            /* the step's idempotency key */
+    uint8_t outcome;             /* REPORT_COMPLETED or REPORT_FAILED */
+    struct bytes output;         /* value; empty: null */
+    struct msg_fault fault;
+};
+extern const struct schema schema_finish;
 
 struct msg_deploy {
     struct bytes source; /* YAML or JSON text */

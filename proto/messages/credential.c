@@ -2,6 +2,8 @@
 
 #include <sodium.h>
 
+#include "proto/messages/client_messages.h"
+
 static const struct field credential_row_fields[] = {
     FIELD(struct credential_row, name, 1, FIELD_STRING),
     FIELD(struct credential_row, kind, 2, FIELD_U8),
@@ -15,6 +17,22 @@ static const struct field credential_row_fields[] = {
 };
 const struct schema schema_credential_row =
     SCHEMA("credential-row", struct credential_row, credential_row_fields);
+
+static const struct field credential_fields[] = {
+    FIELD(struct msg_credential, name, 1, FIELD_STRING, .is_required = true, .max = NAME_BYTES_MAX,
+          .meaning = "for people; no other one has it"),
+    FIELD(struct msg_credential, key, 2, FIELD_BINARY, .is_required = true, .max = KEY_BYTES,
+          .meaning = "its open half"),
+    FIELD(struct msg_credential, kind, 3, FIELD_U8, .is_required = true,
+          .meaning = "1 person, 2 service, 3 worker, 4 join token"),
+    FIELD(struct msg_credential, rights, 4, FIELD_MESSAGE, .is_list = true, .max = RIGHTS_MAX,
+          .schema = &schema_right, .meaning = "what its holder may do"),
+    FIELD(struct msg_credential, life_ms, 5, FIELD_U64, .meaning = "0: until it is deleted"),
+    FIELD(struct msg_credential, nodes, 6, FIELD_STRING, .is_list = true, .max = MEMBERS_MAX,
+          .meaning = "join token: names of the nodes that it lets in, again and again"),
+};
+const struct schema schema_credential =
+    SCHEMA("credential", struct msg_credential, credential_fields);
 
 struct id128 credential_session(const uint8_t key[KEY_BYTES], struct id128 drawn)
 {

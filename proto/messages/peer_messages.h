@@ -58,6 +58,7 @@ enum {
     LEVEL_VALUE_SUMS = 10, /* a request's row has the sum of its payload's meaning, not its bytes */
     LEVEL_COMPENSATION_INCIDENTS = 10,
     LEVEL_COMMIT = 10,
+    LEVEL_DETACHED_STEPS = 10,
     LEVEL_BATCH_LOOPS = 10, /* concurrency, tolerate and collect on a `for` */
     LEVEL_LISTEN_SINCE = 10,
     LEVEL_QUEUED_STARTS = 10,

@@ -30,6 +30,7 @@
     X(DECIDED, SCHEDULE, 60, &schema_schedule, TIMED, CONTROL) /* the schedule */                  \
     X(DECIDED, LIMIT, 62, &schema_limit_act, TIMED, CONTROL)   /* what limits the type */          \
     X(DECIDED, BATCH, 70, &schema_batch, TIMED, CONTROL)       /* the batch */                     \
+    X(DECIDED, FINISH, 160, &schema_finish, TIMED, SERVE)      /* {run, workflowId, ..} */         \
     X(DECIDED, QUOTA, 80, &schema_quota, TIMED, ADMIN)         /* the quota */                     \
     /* The same with a `visit`. An older node rejects these, but would skip the field. */          \
     X(DECIDED, CONTROL_AT, 100, &schema_control, TIMED, CONTROL)                                   \

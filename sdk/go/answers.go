@@ -23,6 +23,7 @@ var (
 	startMembers      = []string{"workflowId", "run", "status", "existing"}
 	workflowMembers   = []string{"workflowId", "run", "status"}
 	receiptMembers    = []string{"id", "source", "duplicate"}
+	finishedMembers   = []string{"run", "workflowId", "repeated"}
 	searchMembers     = []string{"workflows", "next"}
 	feedMembers       = []string{"events", "next"}
 	pollMembers       = []string{"steps", "revoked", "leaseMs"}

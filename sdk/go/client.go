@@ -118,6 +118,30 @@ func (c *Client) Publish(
 	return do[api.EventReceipt](ctx, c, request, opts...)
 }
 
+// CompleteStep completes the detached step whose [StepInfo.IdempotencyKey] is key.
+func (c *Client) CompleteStep(
+	ctx context.Context, key string, output any, opts ...CallOption,
+) (*api.FinishedStep, error) {
+	return do[api.FinishedStep](ctx, c, call{
+		operation: "completeStep", method: http.MethodPost, path: "steps/complete",
+		members: finishedMembers, body: map[string]any{"key": key, "output": output},
+	}, opts...)
+}
+
+// FailStep fails a detached step, as if its handler had returned cause.
+func (c *Client) FailStep(
+	ctx context.Context, key string, cause error, opts ...CallOption,
+) (*api.FinishedStep, error) {
+	if cause == nil {
+		cause = &StepError{}
+	}
+	problem := json.RawMessage(problemOf(AsStepError(cause)))
+	return do[api.FinishedStep](ctx, c, call{
+		operation: "failStep", method: http.MethodPost, path: "steps/fail",
+		members: finishedMembers, body: map[string]any{"key": key, "error": problem},
+	}, opts...)
+}
+
 // SearchOptions selects workflows.
 type SearchOptions struct {
 	// Query has the syntax of "pawl wf ls". An empty query matches all workflows.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"sync/atomic"
 	"time"
 )
 
@@ -25,6 +26,16 @@ type StepInfo struct {
 	Deadline time.Time `json:"deadline"`
 	// Traceparent is the W3C trace context of this attempt.
 	Traceparent string `json:"traceparent"`
+
+	detached *atomic.Bool
+}
+
+// Detach leaves the step open when the handler returns without an error, and ignores the handler's
+// result. Any process can then finish it with [Client.CompleteStep] or [Client.FailStep].
+func (s StepInfo) Detach() {
+	if s.detached != nil {
+		s.detached.Store(true)
+	}
 }
 
 // Step is what a handler receives. A test can construct one and call the handler.

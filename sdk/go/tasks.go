@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -15,6 +16,7 @@ const (
 	failed     = "failed"
 	returned   = "returned"
 	handedOver = "handed-over"
+	detached   = "detached"
 	revoked    = "revoked"
 )
 
@@ -32,6 +34,7 @@ type task struct {
 	value      []byte             // the output or the problem
 	isDelayed  bool               // a request with its report has failed
 	isReplaced bool               // the gateway has rejected its first report
+	isDetached atomic.Bool        // the handler has called Detach
 }
 
 // appendPlain appends a JSON string that needs no escapes.
@@ -205,6 +208,7 @@ func (ts *tasks) execute() {
 	var value []byte
 	err := errExited
 	defer func() { ts.conclude(t, value, err) }()
+	t.detached = &t.isDetached
 	value, err = ts.handlers[t.Type](ctx, Step[json.RawMessage]{t.Input, t.StepInfo})
 }
 
@@ -220,6 +224,8 @@ func (ts *tasks) conclude(t *task, value []byte, err error) {
 			sleep(t.ctx, timeoutGrace) // the definition must see a timeout, not the context's error
 		}
 		outcome, value = failed, problemOf(failure)
+	} else if t.isDetached.Load() {
+		outcome = detached
 	}
 	t.cancel()
 	ts.mu.Lock()

@@ -36,6 +36,7 @@ COMMANDS = {
        for verb in ('pause', 'resume', 'trigger', 'backfill')},
     'schedule stop-backfill': ['stopBackfill'],
     'event publish': ['publishEvent'], 'event usage': ['getEventUsage'], 'events': ['listEvents'],
+    'step complete': ['completeStep'], 'step fail': ['failStep'],
     'retention set': ['setRetention'], 'retention unset': ['deleteRetention'],
     'retention ls': ['getRetention'],
     'archive': ['listWorkflows', 'getRunHistory', 'getRun', 'deleteRun'],

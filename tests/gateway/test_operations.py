@@ -5,7 +5,7 @@ import re
 from cluster import SUPPORT, wait_until
 from contract import Api
 from gateway import Gateway
-from http_worker import Worker, serve
+from http_worker import Worker, detach_new, serve
 from stats import Stats
 
 TRIP = '''# Books a room, charges a card and waits for approval.
@@ -244,6 +244,10 @@ def search_and_batch(api):
     assert api.countWorkflows(definition='hear')['count'] == 5
     for search in (api.listWorkflows, api.countWorkflows):
         assert 'custmer' in search(q='custmer = acme')['warning']
+    assert api.completeStep({'key': detach_new(api, 'clean'), 'output': 1})['repeated'] is False
+    api.failStep({'key': detach_new(api, 'infected'), 'error': {'detail': 'a virus'}})
+    for name in ('clean', 'infected'):
+        api.deleteWorkflow(workflowId=name)
     api.publishEvent({'type': 'order.paid', 'data': {'order': 0}}, ttlMs=60000)
     wait_until('the event', lambda: 'approved' in api.getRun(run=runs[0])['position'])
 

@@ -9,6 +9,7 @@ import pytest
 from cluster import wait_until
 from contract import Api
 from gateway import Gateway, token_of
+from http_worker import detach_new
 from serving import SHOP, check_problem, open_shop, start
 
 HEAD = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '%s'}\n"
@@ -119,6 +120,8 @@ def test_every_change_is_applied_once(test):
         'try': [{'charge': {'call': 'bank.charge'}}], 'catch': retry,
         'metadata': {'pawl': {'onFault': 'pause'}}}}]})
     repeat('startWorkflow', {'definition': 'two', 'input': DATA})
+    repeat('completeStep', {'key': detach_new(api, 'clean'), 'output': DATA})
+    repeat('failStep', {'key': detach_new(api, 'infected'), 'error': {'detail': 'é'}})
     repeat('publishEvent', EVENT, observe=lambda: api.getEventUsage()['count'])
     for by in ('Workflow', 'Run'):
         repeat_on_workflows(repeat, api, by)

@@ -168,3 +168,23 @@ def test_handlers_get_the_trace_context_of_their_attempt(test, sdk):
     exported = [traceparent(span) for span in receiver.spans() if span['name'] == 'fail']
     assert [line['traceparent'] for line in sdk.begins('retried')] == exported
     assert len(exported) == 3
+
+
+def test_a_detached_step_frees_its_slot_and_is_finished_by_its_key(sdk):
+    client = sdk.client()
+    client.deploy_task('detach')
+    sdk.worker(concurrency=1)
+    keys = {}
+    for name in ('good', 'bad'):
+        client.start('detach', name)
+        wait_until('the step to detach', lambda name=name: client.call(
+            'why', workflowId=name)['waits'][0]['reason'] == 'detached')
+        keys[name] = sdk.begins(name)[0]['idempotencyKey']
+    for repeated in (False, True):
+        answer = client.call('completeStep', key=keys['good'], dataJson='{"n": 7}')
+        assert (answer['workflowId'], answer['repeated']) == ('good', repeated)
+    assert client.result('good') == {'n': 7}
+    assert client.error('completeStep', key=keys['good'], dataJson='8').code == 'STALE'
+    client.call('failStep', key=keys['bad'], type=DECLINED['type'], detail='no funds')
+    problem = client.problem('bad')
+    assert (problem['type'], problem['detail']) == (DECLINED['type'], 'no funds')

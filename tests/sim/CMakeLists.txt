@@ -33,6 +33,9 @@ set_tests_properties(sim_seeds_queued_starts PROPERTIES LABELS search TIMEOUT 36
 # Seeds from ERASER_SEED_FIRST (plan.h) on delete versions and children, and store receipts.
 add_test(NAME sim_seeds_erasures COMMAND sim --seeds 20 --from 210000000000)
 set_tests_properties(sim_seeds_erasures PROPERTIES LABELS search TIMEOUT 3600 COST 100)
+# Seeds from DETACHED_SEED_FIRST (plan.h) on have detached steps.
+add_test(NAME sim_seeds_detached COMMAND sim --seeds 20 --from 160000000000)
+set_tests_properties(sim_seeds_detached PROPERTIES LABELS search TIMEOUT 3600 COST 100)
 # Seeds from BATCH_LOOP_SEED_FIRST (plan.h) on have concurrent loops.
 add_test(NAME sim_seeds_batch_loops COMMAND sim --seeds 20 --from 350000000000)
 set_tests_properties(sim_seeds_batch_loops PROPERTIES LABELS search TIMEOUT 3600 COST 100)

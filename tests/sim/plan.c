@@ -220,6 +220,10 @@ struct plan plan_draw(const struct random *root, uint64_t seed)
     draw_whole_logs(root, &plan);
     plan.has_eraser = seed >= ERASER_SEED_FIRST && seed < ERASER_SEED_FIRST + ERASER_SEED_COUNT &&
                       plan.change != CHANGE_RESTORE;
+    /* A restored cluster would wait for outcomes that the lost one has acknowledged. */
+    plan.has_detached_steps = seed >= DETACHED_SEED_FIRST &&
+                              seed - DETACHED_SEED_FIRST < 1000000000 &&
+                              plan.change != CHANGE_RESTORE;
     if (plan.change != CHANGE_NONE)
         plan.has_walls = false; /* the only node that a client reaches may leave */
     return plan;

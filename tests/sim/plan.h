@@ -23,6 +23,8 @@ enum {
 /* So many seeds from this one also have actors/eraser.c. */
 #define ERASER_SEED_FIRST 210000000000u
 #define ERASER_SEED_COUNT 10000000000u
+/* In the billion seeds from this one on, workers detach steps and finish them by their keys. */
+#define DETACHED_SEED_FIRST 160000000000u
 /* Seeds from this one up to CAPTURE_SEED_FIRST also have the workload of actors/batch_loops.c. */
 #define BATCH_LOOP_SEED_FIRST 350000000000u
 /* Seeds from this one up to BUDGET_SEED_FIRST also have the workload of actors/captures.c. */
@@ -111,6 +113,7 @@ struct plan {
     uint32_t starter_count, reader_count, worker_count;
     bool has_keeper;
     bool has_queued_starts;
+    bool has_detached_steps;
     bool has_event_budgets, has_captures, has_batch_loops;
     bool has_signals;
     bool has_gateways; /* and most workers are remote */

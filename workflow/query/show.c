@@ -25,6 +25,8 @@ static const char *step_state_name(uint8_t state)
         return "failed";
     case STEP_ABANDONED:
         return "abandoned";
+    case STEP_DETACHED:
+        return "detached";
     case STEP_HELD:
         return "held";
     }

@@ -15,6 +15,7 @@
 #include "workflow/run/control/precondition.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/state/token.h"
+#include "workflow/run/state/visit.h"
 
 /* How far back the journal is asked for what rows do not keep: errors, reasons, hours. What has led
  * to a wait is near the end of it, for a run that waits writes little. */
@@ -156,6 +157,11 @@ static enum pawl_error step_tell(struct search *search, const struct token_row *
     wait->session = step->session;
     wait->since_us = step->ready_us;
     search->clues[search->count - 1].fence = step->fence;
+    if (step->state == STEP_DETACHED) {
+        wait->cause = WAIT_FOR_OUTCOME;
+        wait->due_us = step->deadline_us;
+        return wf_idempotency_key(search->query->arena, search->run->id, step, &wait->detail);
+    }
     return wait->cause == WAIT_FOR_CHILD ? child_tell(search, step->session, wait)
                                          : limit_tell(search, step, wait);
 }
@@ -391,7 +397,9 @@ static enum pawl_error clue_follow(struct search *search, struct clue *clue,
         wait->cause == WAIT_FOR_RESUME && wait->step == 0 && is_pause_at(record, at);
     const bool is_retry = wait->cause == WAIT_FOR_RETRY && event->kind == EV_RETRY_SCHEDULED &&
                           (wait->due_us == 0 || event->due_us == wait->due_us);
-    if (!is_handout && !is_pause && !is_retry)
+    const bool is_detach = wait->cause == WAIT_FOR_OUTCOME && event->kind == EV_STEP_DETACHED &&
+                           fence_equal(&event->fence, &clue->fence);
+    if (!is_handout && !is_pause && !is_retry && !is_detach)
         return PAWL_OK;
     clue->is_found = true;
     wait->since_us = record->time_us;

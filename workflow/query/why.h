@@ -21,6 +21,8 @@ enum wait_cause {
     WAIT_FOR_EVENT,
     WAIT_FOR_LIMIT, /* of its step's type; from due_us on as WAIT_FOR_WORKER */
     WAIT_FOR_QUEUE, /* another run has its workflow ID */
+    /* Its step is detached; `detail` is the idempotency key. */
+    WAIT_FOR_OUTCOME,
     WAIT_CAUSES,
 };
 

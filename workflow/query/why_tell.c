@@ -166,6 +166,17 @@ static void report_tell(struct teller *teller, const struct wait *wait)
             found != NULL ? ", which has lost its connection" : "a worker that is shutting down");
 }
 
+static void detached_tell(struct teller *teller, const struct wait *wait)
+{
+    teller->because = "detached";
+    say_type(teller, wait);
+    say(teller, " is detached, and waits to be completed or failed by its key ");
+    say_bytes(teller, wait->detail);
+    say(teller, wait->due_us == 0 ? "; it has no timeout" : "; it times out in ");
+    if (wait->due_us != 0)
+        say_time(teller, until(teller, wait->due_us));
+}
+
 static void child_tell(struct teller *teller, const struct wait *wait)
 {
     char id[37];
@@ -390,7 +401,7 @@ static void wait_tell(struct teller *teller, const struct wait *wait)
         [WAIT_FOR_RESUME] = pause_tell,  [WAIT_FOR_TURN] = turn_tell,
         [WAIT_FOR_UNDO] = undo_tell,     [WAIT_FOR_RESCUE] = failure_tell,
         [WAIT_FOR_EVENT] = event_tell,   [WAIT_FOR_LIMIT] = limit_tell,
-        [WAIT_FOR_QUEUE] = queue_tell,
+        [WAIT_FOR_QUEUE] = queue_tell,   [WAIT_FOR_OUTCOME] = detached_tell,
     };
     const uint32_t *items = wait->items.elements;
     buffer_reset(teller->says);

@@ -33,6 +33,7 @@ static const char *const event_names[EV_COUNT] = {
     [EV_CLOCK_JUMPED] = "clock-jumped",
     [EV_STEP_RETURNED] = "step-returned",
     [EV_STEP_HANDED_OVER] = "step-handed-over",
+    [EV_STEP_DETACHED] = "step-detached",
     [EV_CONTROLLED] = "asked-for",
     [EV_WORKFLOW_CANCELLED] = "workflow-cancelled",
     [EV_WORKFLOW_RESUMED] = "workflow-resumed",

@@ -50,6 +50,7 @@ enum event_kind {
     EV_WORKFLOW_DEQUEUED,
     EV_REPLY_SENT,
     EV_EVENT_FORWARDED, /* the run has finished first, and the next one has the signal */
+    EV_STEP_DETACHED,
     EV_COUNT,
 };
 /* "workflow-started" and so on. */

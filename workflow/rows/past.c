@@ -20,7 +20,8 @@ bool event_is_from_outside(const struct journal_event *event)
     return event->kind == EV_WORKFLOW_STARTED || event->kind == EV_STEP_HANDED_OUT ||
            event->kind == EV_WORKFLOW_DEQUEUED || event->kind == EV_STEP_COMPLETED ||
            event->kind == EV_STEP_FAILED || event->kind == EV_STEP_RETURNED ||
-           event->kind == EV_STEP_HANDED_OVER || event->kind == EV_LEASE_LOST ||
-           event->kind == EV_TIMER_FIRED || event->kind == EV_CONTROLLED ||
-           event->kind == EV_EVENT_RECEIVED || event->kind == EV_EVENT_TAKEN;
+           event->kind == EV_STEP_HANDED_OVER || event->kind == EV_STEP_DETACHED ||
+           event->kind == EV_LEASE_LOST || event->kind == EV_TIMER_FIRED ||
+           event->kind == EV_CONTROLLED || event->kind == EV_EVENT_RECEIVED ||
+           event->kind == EV_EVENT_TAKEN;
 }

@@ -84,6 +84,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, queued, 29, FIELD_BINARY),
     FIELD(struct step_row, priority, 30, FIELD_U8),
     FIELD(struct step_row, fails_fast, 31, FIELD_BOOL),
+    FIELD(struct step_row, is_finished_by_key, 39, FIELD_BOOL),
 };
 SCHEMA_LOOPS(step_row)
 const struct schema schema_step_row = SCHEMA_LOOPED("step-row", struct step_row, step_row);

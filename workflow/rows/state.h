@@ -107,6 +107,7 @@ enum step_state {
     STEP_FAILED = 4,
     STEP_ABANDONED = 5, /* without one: timed out, lost, or its run ended */
     STEP_HELD = 6,      /* awaited as well; it is offered when its run is resumed */
+    STEP_DETACHED = 7,  /* awaited, without a lease: run/commands/finish.c */
 };
 
 /* What idempotency keys call a task: in a run that has come to another version of its definition
@@ -139,6 +140,7 @@ struct step_row {
     bool is_child;            /* a run of its own does it, whose workflow id is `session` */
     uint8_t priority;         /* 0: that of its run */
     bool fails_fast;          /* it does not wait for a breaker */
+    bool is_finished_by_key;  /* its outcome did not come from the worker under `fence` */
     struct task_name name;    /* of its task */
     struct bytes queued; /* struct queued, encoded: of a type that has limits; empty: of none */
 };
@@ -146,7 +148,8 @@ struct step_row {
 /* Its run waits for it. */
 static inline bool step_is_awaited(const struct step_row *step)
 {
-    return step->state == STEP_READY || step->state == STEP_OUT || step->state == STEP_HELD;
+    return step->state == STEP_READY || step->state == STEP_OUT || step->state == STEP_HELD ||
+           step->state == STEP_DETACHED;
 }
 
 static inline bool step_was_out(const struct step_row *step)

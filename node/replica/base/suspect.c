@@ -88,6 +88,8 @@ static uint64_t command_fingerprint(const struct command *command)
         return hash_message(hash, &schema_limit_act, &command->limit);
     case CMD_BATCH:
         return hash_message(hash, &schema_batch, &command->batch);
+    case CMD_FINISH:
+        return hash_message(hash, &schema_finish, &command->finish);
     case CMD_RECEIPT:
         return hash_message(hash, &schema_receipt, &command->receipt);
     case CMD_QUOTA:

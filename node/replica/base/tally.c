@@ -157,7 +157,8 @@ static inline void count_step(struct partition *partition, const struct decision
         type->events[EV_STEP_HANDED_OUT] += is_out;
         type->times[TIME_QUEUED].counts[0] += is_out;
     } else if (event->kind == EV_STEP_COMPLETED || event->kind == EV_STEP_FAILED) {
-        count_work(partition, type, event->fence.index, record->time_us);
+        if (event->fence.index != 0) /* otherwise it was finished by its key */
+            count_work(partition, type, event->fence.index, record->time_us);
     } else if (event->kind == EV_STEP_HANDED_OUT) {
         duration_add(&type->times[TIME_QUEUED],
                      record->queued_us != 0 ? record->queued_us : record->time_us, record->time_us);

@@ -38,6 +38,8 @@ enum exit_code schedule_resume(const struct arguments *arguments);
 enum exit_code schedule_trigger(const struct arguments *arguments);
 enum exit_code schedule_backfill(const struct arguments *arguments);
 enum exit_code schedule_stop_backfill(const struct arguments *arguments);
+enum exit_code step_complete(const struct arguments *arguments);
+enum exit_code step_fail(const struct arguments *arguments);
 enum exit_code incident_ls(const struct arguments *arguments);
 enum exit_code incident_show(const struct arguments *arguments);
 enum exit_code incident_resolve(const struct arguments *arguments);

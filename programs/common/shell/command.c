@@ -80,6 +80,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_QUERY] = {"query", 0, KIND_TEXT, 0, "QUERY"},
     [OPTION_RATE] = {"rate", 0, KIND_TEXT, 0, "N/s|N/m|N/h"},
     [OPTION_DEMO] = {"demo", 0, KIND_FLAG, 0, NULL},
+    [OPTION_FINAL] = {"final", 0, KIND_FLAG, 0, NULL},
     [OPTION_RESPECT_OVERLAP] = {"respect-overlap", 0, KIND_FLAG, 0, NULL},
     [OPTION_YES] = {"yes", 0, KIND_FLAG, 0, NULL},
     [OPTION_LISTEN] = {"listen", 0, KIND_TEXT, 0, "HOST:PORT"},

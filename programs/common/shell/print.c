@@ -41,6 +41,7 @@ enum exit_code exit_code_of(enum pawl_error error)
     case PAWL_E_EXISTS:
     case PAWL_E_CONFLICT:
     case PAWL_E_STALE:
+    case PAWL_E_BETWEEN_ATTEMPTS:
     case PAWL_E_WRONG_CLUSTER:
     case PAWL_E_LOCKED:
     case PAWL_E_NOT_MEMBER:

@@ -61,8 +61,64 @@ paths:
       responses:
         '204': {description: The worker has left.}
         default: *problem
+  /v1/namespaces/{namespace}/steps/complete:
+    post:
+      operationId: completeStep
+      tags: [workers]
+      summary: Complete a detached step
+      description: >-
+        Needs the permission to serve the step's type. Fails with 503 `BETWEEN_ATTEMPTS` while the
+        step waits for its next attempt, and with 409 `STALE` if the run does not await the step.
+      x-permission: serve
+      parameters: &finishing
+        - $ref: '#/components/parameters/Namespace'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/CompleteStepRequest'}}}
+      responses: &finished
+        '200':
+          description: The outcome is recorded.
+          content: {application/json: {schema: {$ref: '#/components/schemas/FinishedStep'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/steps/fail:
+    post:
+      operationId: failStep
+      tags: [workers]
+      summary: Fail a detached step
+      description: The error is retried or caught like one that a worker reports.
+      x-permission: serve
+      parameters: *finishing
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/FailStepRequest'}}}
+      responses: *finished
 components:
   schemas:
+    CompleteStepRequest:
+      type: object
+      additionalProperties: false
+      required: [key]
+      properties:
+        key: &key {type: string, maxLength: 256, description: The idempotency key of the step.}
+        output: {description: 'The result of the step (default: null).'}
+      example: {key: &scan 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42/do/0/scan/0, output: {clean: true}}
+    FailStepRequest:
+      type: object
+      additionalProperties: false
+      required: [key, error]
+      properties:
+        key: *key
+        error: {$ref: '#/components/schemas/StepError'}
+      example: {key: *scan, error: {type: communication, detail: the scanner is down}}
+    FinishedStep:
+      type: object
+      required: [run, workflowId, repeated]
+      properties:
+        run: {type: string, description: The run ID.}
+        workflowId: {type: string}
+        repeated: {type: boolean, description: The step was already completed with this output.}
+      example: {run: 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42, workflowId: upload-17, repeated: false}
     PollRequest:
       type: object
       additionalProperties: false
@@ -169,10 +225,11 @@ components:
            description: As in the step.}
         outcome:
           type: string
-          enum: [completed, failed, returned, handed-over]
+          enum: [completed, failed, returned, handed-over, detached]
           description: >-
             `returned`: the step has not started. `handed-over`: it may have started, and the worker
-            is stopping. Neither spends an attempt.
+            is stopping. Neither spends an attempt. `detached`: the outcome follows later, by the
+            step's idempotency key.
         output: {description: 'The result of a completed step (default: null).'}
         error: {$ref: '#/components/schemas/StepError'}
     StepError:

@@ -402,7 +402,7 @@ components:
         state:
           type: string
           description: '`ready` waits for a worker. `paused` waits until the run is resumed.'
-          enum: [ready, running, paused, completed, failed, abandoned]
+          enum: [ready, running, paused, completed, failed, abandoned, detached]
           x-values: {out: running, held: paused}
         attempt: {type: integer}
         compensation: {type: boolean, description: It compensates an earlier step., x-from: undo}
@@ -469,7 +469,7 @@ components:
           type: string
           enum: [no-worker, workers-busy, workers-drained, workers-disconnected, dispatching,
                  step-running, limit, timer, event, retry, incident, paused, yielding,
-                 child-workflow, queued, compensation, failed]
+                 child-workflow, queued, compensation, failed, detached]
           x-from: because
           x-values:
             nobody-serves: no-worker

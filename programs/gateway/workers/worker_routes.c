@@ -136,6 +136,8 @@ static enum pawl_step_outcome outcome_of(struct bytes name)
         return PAWL_STEP_COMPLETED;
     if (bytes_equal(name, BYTES_LITERAL("failed")))
         return PAWL_STEP_FAILED;
+    if (bytes_equal(name, BYTES_LITERAL("detached")))
+        return PAWL_STEP_DETACHED;
     return bytes_equal(name, BYTES_LITERAL("returned")) ? PAWL_STEP_RETURNED
                                                         : PAWL_STEP_HANDED_OVER;
 }
@@ -260,4 +262,32 @@ void route_leave_worker(struct request *request)
     }
     REQUEST_CALL(request, relay_unchanged, pawl_remote_leave, request_text(request, "workerId"),
                  (uint64_t)request_member_integer(request->body, "sequence", 0), started, count);
+}
+
+/* ---- finishing a step by its key ---- */
+
+static void step_finish(struct request *request, const struct pawl_problem *problem)
+{
+    const struct pawl_step_finish finish = {
+        .size = sizeof finish,
+        .idempotency_key = request_member_text(request, request->body, "key"),
+        .output_json = request_member_json(request, request->body, "output"),
+        .problem = problem};
+    REQUEST_CALL(request, request_relay, pawl_step_finish, &finish);
+}
+
+void route_complete_step(struct request *request)
+{
+    step_finish(request, NULL);
+}
+
+void route_fail_step(struct request *request)
+{
+    struct pawl_remote_report report = {.size = sizeof report};
+    const enum pawl_error error =
+        error_read(request, value_map_part(request->body, BYTES_LITERAL("error")), &report);
+    if (error != PAWL_OK)
+        fail_as_diag(request, error);
+    else
+        step_finish(request, report.problem);
 }

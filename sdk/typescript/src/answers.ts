@@ -22,6 +22,7 @@ export const isDeployment = having('name', 'version', 'existing');
 export const isStart = having('workflowId', 'run', 'status', 'existing');
 export const isWorkflow = having('workflowId', 'run', 'status');
 export const isReceipt = having('id', 'source', 'duplicate');
+export const isFinishedStep = having('run', 'workflowId', 'repeated');
 export const isSearchPage = pageOf('workflows');
 export const isFeedPage = pageOf('events');
 const isStep = having('fence', 'run', 'step', 'type');

@@ -1,4 +1,4 @@
-import { isDeployment, isReceipt, isSearchPage, isStart } from './answers.js';
+import { isDeployment, isFinishedStep, isReceipt, isSearchPage, isStart } from './answers.js';
 import {
   Caller,
   type ClientMiddleware,
@@ -9,7 +9,7 @@ import {
   type WriteOptions,
 } from './caller.js';
 import { type BaseConnectionOptions, resolveConnection } from './connection.js';
-import { invalid, PawlError } from './errors.js';
+import { invalid, PawlError, type StepError } from './errors.js';
 import { Feed, type FeedOptions } from './feed.js';
 import type { Platform } from './platform.js';
 import type { Schemas } from './types.js';
@@ -19,6 +19,8 @@ const DEPLOY = { operation: 'deploy', method: 'POST', isAnswer: isDeployment };
 const START = { operation: 'start', method: 'POST', isAnswer: isStart };
 const EXECUTE = { operation: 'execute', method: 'POST', isAnswer: isStart };
 const PUBLISH = { operation: 'publish', method: 'POST', isAnswer: isReceipt };
+const COMPLETE_STEP = { operation: 'completeStep', method: 'POST', isAnswer: isFinishedStep };
+const FAIL_STEP = { operation: 'failStep', method: 'POST', isAnswer: isFinishedStep };
 const SEARCH = { operation: 'search', method: 'GET', isAnswer: isSearchPage };
 
 export interface BaseClientOptions extends BaseConnectionOptions {
@@ -96,6 +98,28 @@ export class BaseClient {
     const { signal, idempotencyKey, ttlMs, ...attributes } = options;
     const body = { ...attributes, type, data };
     return this.#caller.call(PUBLISH, 'events', { signal, idempotencyKey, query: { ttlMs }, body });
+  }
+
+  /** Completes the detached step whose `idempotencyKey` is `key`. */
+  completeStep(
+    key: string,
+    output?: unknown,
+    options: WriteOptions = {},
+  ): Promise<Schemas['FinishedStep']> {
+    const body = { key, output };
+    return this.#caller.call(COMPLETE_STEP, 'steps/complete', { ...options, body });
+  }
+
+  /** Fails a detached step, as if its handler had thrown `thrown`. */
+  failStep(
+    key: string,
+    thrown: StepError,
+    options: WriteOptions = {},
+  ): Promise<Schemas['FinishedStep']> {
+    const { type, status, title, message: detail, retryable } = thrown;
+    const retryAfterMs = thrown.retryAfterMs && Math.ceil(thrown.retryAfterMs);
+    const body = { key, error: { type, status, title, detail, retryable, retryAfterMs } };
+    return this.#caller.call(FAIL_STEP, 'steps/fail', { ...options, body });
   }
 
   /** Yields the runs that match a query, newest first. */

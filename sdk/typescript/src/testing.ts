@@ -27,6 +27,7 @@ export function makeStep<Input>(input: Input, members: Partial<Step<Input>> = {}
     deadline: undefined,
     traceparent: undefined,
     signal: new AbortController().signal,
+    detach: () => undefined,
     ...members,
   };
 }

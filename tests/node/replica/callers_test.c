@@ -119,6 +119,7 @@ static enum pawl_error attach_worker(struct single *single, uint8_t number, cons
 union body {
     struct msg_start start;
     struct msg_report report;
+    struct msg_finish finish;
     struct msg_deploy deploy;
     struct msg_control control;
     struct msg_retention retention;
@@ -191,6 +192,14 @@ static union body cluster_body_of(enum request_kind kind)
 
 static const struct bytes space = BYTES_INITIAL("default"), one = BYTES_INITIAL("one");
 
+static struct bytes step_key(struct id128 run)
+{
+    static char key[38];
+    id128_format(run, key);
+    key[36] = '/';
+    return bytes_string(key);
+}
+
 /* A request that is in order, so that only its caller can be what is wrong with it. */
 static union body body_of(enum request_kind kind, struct id128 run)
 {
@@ -199,6 +208,8 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.start = {.namespace_name = space, .definition = one}};
     case REQUEST_REPORT:
         return (union body){.report = {.run = run, .step = 1, .outcome = REPORT_COMPLETED}};
+    case REQUEST_FINISH:
+        return (union body){.finish = {.key = step_key(run), .outcome = REPORT_COMPLETED}};
     case REQUEST_DEPLOY:
         return (union body){.deploy = {.source = bytes_string(definition)}};
     case REQUEST_CONTROL:

@@ -32,6 +32,8 @@ ASKING = {
     'wf retry': ('kept --by id', 'control'), 'wf skip': ('kept --by id', 'control'),
     'wf set': ('kept --by id --variables {{"a":1}}', 'control'),
     'wf signal': ('kept approved --by id', 'signal'), 'event publish': ('order.paid', 'signal'),
+    'step complete': (f'{SOME_BATCH}/do/0/a/0', 'serve'),
+    'step fail': (f'{SOME_BATCH}/do/0/a/0', 'serve'),
     'wf move': ('kept --by id --to approve', 'control'), 'wf count': ('', 'read'),
     'wf migrate': ('kept --by id --to 2.0.0', 'control'),
     'wf fork': ('kept --by id --from charge', 'control'),

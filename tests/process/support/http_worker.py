@@ -20,7 +20,13 @@ class Worker:
     def report(self, step, **result):
         report = {'outcome': 'failed' if 'error' in result else 'completed', **result,
                   **{key: step[key] for key in ('fence', 'run', 'step')}}
-        self.api.reportSteps({'reports': [report]}, workerId=self.id)
+        return self.api.reportSteps({'reports': [report]}, workerId=self.id)['results'][0]['code']
+
+    def detach(self):
+        """Takes a step, detaches it, and returns its key."""
+        step = self.take()
+        self.report(step, outcome='detached')
+        return step['idempotencyKey']
 
     def leave(self):
         self.api.leaveWorker({'sequence': self.sequence + 1, 'started': []}, workerId=self.id)
@@ -33,3 +39,14 @@ def serve(api, step_type, **result):
     worker.report(step, **result)
     worker.leave()
     return step
+
+
+def detach_new(api, workflow):
+    """Starts a workflow of one step, detaches the step, and returns its key."""
+    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: scan, version: '1.0.0'}\n"
+               'do: [{scan: {call: file.scan}}]')
+    api.start('scan', workflow)
+    worker = Worker(api, 'file.scan')
+    key = worker.detach()
+    worker.leave()
+    return key

@@ -1,5 +1,6 @@
 """Every command of `pawl help` does its work with a real cluster. The other tests have what goes
 wrong; a command that is missing here fails this one."""
+import json
 import os
 import re
 import shlex
@@ -108,6 +109,23 @@ def _definitions_and_workflows(story):
     story('wf delete one')
     story('wf cancel two', 'cancelled')
     story('wf terminate three', 'terminated')
+
+
+def _steps(story):
+    """The outcomes arrive while a worker still holds the steps."""
+    keys, source = story.test.path('keys'), story.test.path('scan.yaml')
+    with open(source, 'w') as file:
+        file.write("document: {dsl: '1.0.3', namespace: shop, name: scan, version: '1.0.0'}\n"
+                   'do: [{scan: {call: file.scan}}]')
+    story(f'def deploy {source}')
+    story.begin('scanner', 'run --type file.scan --concurrency 2 --grace 1s -- sh -c '
+                f"'touch {keys}-$PAWL_WORKFLOW_ID; exec sleep 60'")
+    for name, words in (('clean', 'complete {} --result 7'), ('infected', 'fail {} --final')):
+        run = json.loads(story(f'wf start scan --id {name} -o json').out)['run']
+        wait_until('the step to start', lambda name=name: os.path.exists(f'{keys}-{name}'))
+        story('step ' + words.format(f'{run}/do/0/scan/0'), f'outcome of the step in {name}')
+    story('wf result clean', '7')
+    story('wf show infected', 'faulted')
 
 
 def _events(story):
@@ -274,6 +292,7 @@ def case_every_command_works(test):
     _nodes(story, cluster)
     _definitions_and_workflows(story)
     _events(story)
+    _steps(story)
     _workers_and_incidents(story)
     _limits(story)
     _connector(story, test)

@@ -22,6 +22,8 @@ enum {
 #define ATTACH_AGAIN UINT64_MAX
 #define BEGIN_AGAIN  (UINT64_MAX - 1)
 #define SAY_GOODBYE  (UINT64_MAX - 2)
+/* Marks the number of a task in the timer and the request that finish its step by the key. */
+#define BY_KEY ((uint64_t)1 << 40)
 
 enum task_state { TASK_WAITS, TASK_RUNS, TASK_OVER };
 
@@ -36,6 +38,8 @@ struct task_held {
     char effect[128]; /* the idempotency key, if the step returns it; else empty */
     uint8_t outcome;  /* that it reports */
     bool is_withdrawn, is_reported_twice;
+    char key[256];       /* of a step that it detaches; else empty */
+    struct id128 finish; /* the request that is to finish that step; none: there is none to send */
 };
 
 struct worker {
@@ -62,6 +66,9 @@ static void begin(void *self)
 {
     struct worker *worker = self;
     offer(worker, worker->credit);
+    for (size_t i = 0; i < worker->task_count; i++) /* outside work survives the worker */
+        if (!id128_is_none(worker->tasks[i].finish))
+            host_timer(worker->host, 0, BY_KEY | i);
 }
 
 static bool happens(struct host *host, enum fault_kind kind, uint32_t per_million)
@@ -86,7 +93,8 @@ static uint32_t count(const struct worker *worker, enum task_state state)
 
 static void report(struct worker *worker, uint64_t number)
 {
-    const struct task_held *task = &worker->tasks[number];
+    const struct task_held *task = &worker->tasks[number & ~BY_KEY];
+    const uint8_t outcome = number & BY_KEY ? (uint8_t)task->script.outcome : task->outcome;
     struct host *host = worker->host;
     struct buffer body = {0}, output = {0};
     if (task->effect[0] != '\0')
@@ -94,21 +102,27 @@ static void report(struct worker *worker, uint64_t number)
     else
         workload_value(&output, "step", task->step);
     struct msg_report message = {
-        .run = task->run, .step = task->step, .fence = task->fence, .outcome = task->outcome};
-    if (task->outcome == REPORT_COMPLETED)
+        .run = task->run, .step = task->step, .fence = task->fence, .outcome = outcome};
+    if (outcome == REPORT_COMPLETED)
         message.output = buffer_bytes(&output);
-    else if (task->outcome == REPORT_FAILED && task->script.is_undeliverable)
+    else if (outcome == REPORT_FAILED && task->script.is_undeliverable)
         message.fault =
             (struct msg_fault){.title = BYTES_LITERAL(REPORT_UNDELIVERABLE), .is_final = true};
-    else if (task->outcome == REPORT_FAILED)
+    else if (outcome == REPORT_FAILED)
         message.fault = (struct msg_fault){.type = BYTES_LITERAL("communication"),
                                            .title = BYTES_LITERAL("no luck"),
                                            .is_final = task->script.is_final};
-    codec_encode(&schema_report, &message, &body);
-    const struct client_request request = {.kind = REQUEST_REPORT,
-                                           .request = random_id(&host->random),
-                                           .body = buffer_bytes(&body),
-                                           .fence = task->fence};
+    struct client_request request = {.kind = REQUEST_FINISH, .request = task->finish};
+    if (number & BY_KEY) {
+        const struct msg_finish finish = {worker->namespace_name, bytes_string(task->key), outcome,
+                                          message.output, message.fault};
+        codec_encode(&schema_finish, &finish, &body);
+    } else {
+        codec_encode(&schema_report, &message, &body);
+        request = (struct client_request){
+            .kind = REQUEST_REPORT, .request = random_id(&host->random), .fence = task->fence};
+    }
+    request.body = buffer_bytes(&body);
     actor_ask(host, &request, "", number);
     buffer_done(&body);
     buffer_done(&output);
@@ -140,6 +154,12 @@ static void begin_task(struct worker *worker, size_t number)
         totals_fault(&host->sim->totals,
                      task->script.is_final ? FAULT_STEP_FAULT_FINAL : FAULT_STEP_FAULT);
     host_timer(host, task->script.duration_us, number);
+    if (task->key[0] == '\0')
+        return;
+    task->outcome = REPORT_DETACHED;
+    task->finish = random_id(&host->random);
+    host_timer(host, random_below(&host->random, 4 * (uint64_t)task->script.duration_us + 1),
+               BY_KEY | number);
 }
 
 /* As the threads of libpawl do: in order, under the lease, and nothing that is late. */
@@ -217,6 +237,11 @@ static void handout(void *self, const struct client_output *output)
     if (effect_is_applied_by(handout))
         snprintf(task->effect, sizeof task->effect, "%.*s", (int)handout->idempotency_key.size,
                  (const char *)handout->idempotency_key.data);
+    if (sim->plan.has_detached_steps && random_chance(&host->random, 400000) &&
+        !bytes_have_prefix(handout->type, BYTES_LITERAL("undo.")) &&
+        !bytes_equal(handout->type, BYTES_LITERAL("asyncapi")))
+        snprintf(task->key, sizeof task->key, "%.*s", (int)handout->idempotency_key.size,
+                 (const char *)handout->idempotency_key.data);
     if (host->is_leaving)
         give_back(worker, worker->task_count - 1, REPORT_RETURNED);
     else
@@ -262,6 +287,10 @@ static void timer(void *self, uint64_t number)
         begin_next(worker);
         return;
     }
+    if (number & BY_KEY) {
+        report(worker, number);
+        return;
+    }
     struct task_held *task = &worker->tasks[number];
     const bool has_ended = task->state == TASK_RUNS;
     task->state = TASK_OVER;
@@ -275,10 +304,28 @@ static void timer(void *self, uint64_t number)
     }
 }
 
+/* A later attempt sends an outcome of its own, so one that came between attempts is dropped. */
+static void finish_answered(struct worker *worker, uint64_t number, enum pawl_error error)
+{
+    struct host *host = worker->host;
+    struct task_held *task = &worker->tasks[number & ~BY_KEY];
+    sim_trace(host->sim, "host %u: finish %s: %s", (unsigned)host->index, task->key,
+              error == PAWL_OK ? "taken" : pawl_error_name(error));
+    if (error == PAWL_OK || error == PAWL_E_STALE || error == PAWL_E_NOT_FOUND ||
+        error == PAWL_E_BETWEEN_ATTEMPTS)
+        task->finish = (struct id128){{0}};
+    else
+        host_timer(host, random_between(&host->random, 10000, 300000), number);
+}
+
 static void answer(void *self, const struct client_output *answer)
 {
     struct worker *worker = self;
     const uint64_t number = actor_answered(worker->host, answer);
+    if (number & BY_KEY) {
+        finish_answered(worker, number, answer->error);
+        return;
+    }
     const struct msg_fence *fence = &worker->tasks[number].fence;
     const bool is_open = answer->error != PAWL_OK && pawl_error_is_retryable(answer->error);
     sim_trace(worker->host->sim, "host %u: report under (%llu, %llu, %u): %s",

@@ -120,7 +120,8 @@ static enum pawl_error token_renew(struct decide *decide, struct run *run, struc
         }
         wf_frame_adopt(run, &token->frames[i], shared);
     }
-    if (token->row.awaited.state == STEP_OUT) /* who had it works for the other run */
+    /* who had it works for the other run */
+    if (token->row.awaited.state == STEP_OUT || token->row.awaited.state == STEP_DETACHED)
         token->row.awaited.state = STEP_HELD;
     if (!token->row.awaited.is_child) /* no worker has had it under the key of this run */
         token->row.awaited.fence = (struct msg_fence){.index = 0};

@@ -146,7 +146,11 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
                                        .session = event->session,
                                        .leaves_undos = step->is_child && was_captured(lived),
                                        .report = report};
-    return wf_report_take(replay->decide, replay->run, token, step);
+    step->is_finished_by_key = event->fence.index == 0 && !step->is_child;
+    replay->decide->finished_by = event->by;
+    const enum pawl_error error = wf_report_take(replay->decide, replay->run, token, step);
+    replay->decide->finished_by = bytes_of(NULL, 0);
+    return error;
 }
 
 static enum pawl_error handout_again(struct replay *replay, const struct journal_event *event,
@@ -169,6 +173,8 @@ static enum pawl_error step_again(struct replay *replay, const struct lived *liv
     switch (event->kind) {
     case EV_STEP_HANDED_OUT:
         return handout_again(replay, event, token);
+    case EV_STEP_DETACHED:
+        return wf_step_detach(decide, replay->run, token, &step);
     case EV_LEASE_LOST:
         return wf_step_lost(decide, replay->run, token, &step);
     case EV_STEP_RETURNED:

@@ -51,6 +51,7 @@ enum command_kind {
     CMD_CENSUS,       /* internal: what some of its runs use that are older than that */
     CMD_UNDEPLOY,     /* deletes a definition version */
     CMD_RECEIPT,      /* stores or returns the answer to an operation that is no command */
+    CMD_FINISH,       /* completes or fails a step by its idempotency key */
 };
 
 struct command {
@@ -71,6 +72,7 @@ struct command {
     union {
         struct msg_start start;
         struct msg_report report;
+        struct msg_finish finish;
         struct msg_deploy deploy;
         struct msg_control control;
         struct msg_credential credential;

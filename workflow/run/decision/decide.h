@@ -62,6 +62,7 @@ struct decide {
     struct succession *successions;        /* runs to start after the command; NULL: none */
     struct fault fault;
     struct zone_uses zones; /* by the expressions of the decision */
+    struct bytes finished_by; /* the credential that finishes a step by its key */
 };
 
 /* Blames the run for a defect from here on. */

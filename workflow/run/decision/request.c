@@ -51,6 +51,14 @@ static struct bytes payload_of(struct bytes value, bool is_by_meaning, uint8_t r
     return bytes_of(room, 8);
 }
 
+static uint64_t finish_sum(uint64_t sum, const struct msg_finish *finish)
+{
+    uint8_t room[8];
+    const struct bytes parts[] = {finish->key, bytes_of(&finish->outcome, 1),
+                                  payload_of(or_else(finish->output, value_null), true, room)};
+    return sum_of(sum, parts, sizeof parts / sizeof parts[0]);
+}
+
 /* What is asked for, as a number: an id that is used for something else is a mistake, which would
  * be answered as if it had been done. 0: of other commands their kind is enough. */
 static uint32_t content_of(const struct command *command, bool is_by_meaning)
@@ -62,6 +70,8 @@ static uint32_t content_of(const struct command *command, bool is_by_meaning)
                         payload_of(or_else(command->start.input, value_null), is_by_meaning, room));
     else if (command->kind == CMD_CONTROL)
         sum = control_sum(sum, &command->control);
+    else if (command->kind == CMD_FINISH)
+        sum = finish_sum(sum, &command->finish);
     else if (command->kind == CMD_PUBLISH)
         sum = publish_sum(sum, &command->publish,
                           payload_of(command->publish.event, is_by_meaning, room));
@@ -128,8 +138,9 @@ static enum pawl_error conflict_fail(struct decide *decide, const struct request
     struct decision *decision = decide->decision;
     const size_t begin = decide->scratch->size;
     char request[37];
-    bool is_disclosed;
-    TRY(may_disclose(decide, row, &is_disclosed));
+    bool is_disclosed = false;
+    if (row->kind != CMD_FINISH)
+        TRY(may_disclose(decide, row, &is_disclosed));
     if (!is_disclosed)
         return diag_fail(&decision->diag, PAWL_E_CONFLICT, "%s; nothing was changed", used);
     id128_format(decide->command->request, request);

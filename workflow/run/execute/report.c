@@ -3,6 +3,7 @@
  * known by its fence and outcome: the last one by the step's row, the failures before it by rows of
  * their own. */
 #include "workflow/run/execute/report.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -33,7 +34,7 @@ static bool is_returned(const struct msg_report *report)
 static enum pawl_error report_stale(struct decide *decide, struct run *run)
 {
     const struct msg_report *report = report_of(decide);
-    if (is_returned(report))
+    if (report->outcome > REPORT_FAILED)
         return PAWL_E_STALE;
     struct journal_event event = {.kind = EV_REPORT_REJECTED,
                                   .step = report->step,
@@ -54,7 +55,11 @@ static enum pawl_error repeated_find(struct decide *decide, const struct run *ru
     const bool is_failure = report->outcome == REPORT_FAILED;
     const bool is_last = fence_equal(&step->fence, &report->fence);
     struct bytes nothing;
-    *is_repeated_out = is_last && !is_returned(report) &&
+    if (report->outcome == REPORT_DETACHED) { /* the outcome may have overtaken the report */
+        *is_repeated_out = is_last && (step->state == STEP_DETACHED || step->is_finished_by_key);
+        return PAWL_OK;
+    }
+    *is_repeated_out = is_last && !is_returned(report) && !step->is_finished_by_key &&
                        step->state == (is_failure ? STEP_FAILED : STEP_COMPLETED);
     if (*is_repeated_out || !is_failure || step->attempt == 1 ||
         (is_last && step->state == STEP_OUT))
@@ -127,7 +132,8 @@ static struct journal_event event_of(const struct decide *decide, const struct s
                                   .step = report_of(decide)->step,
                                   .attempt = step->attempt,
                                   .fence = report_of(decide)->fence,
-                                  .session = decide->command->session};
+                                  .session = decide->command->session,
+                                  .by = decide->finished_by};
 }
 
 /* What a child has done is undone with what the run itself has. */
@@ -251,6 +257,56 @@ static enum pawl_error report_too_large(struct decide *decide, struct run *run, 
     return error;
 }
 
+enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct token *token,
+                               struct step_row *step)
+{
+    const struct journal_event event = {.kind = EV_STEP_DETACHED,
+                                        .task = step->pointer,
+                                        .type = step->type,
+                                        .step = token->row.step,
+                                        .attempt = step->attempt,
+                                        .fence = step->fence,
+                                        .session = step->session};
+    TRY(wf_step_withdraw(decide, run, token, step));
+    step->state = STEP_DETACHED;
+    TRY(wf_journal(decide, run, &event));
+    return WF_MUTANT(DETACHED_OFFERED) ? wf_step_offer(decide, run, token, step)
+                                       : wf_step_put(decide, run, token, step);
+}
+
+const char *wf_detach_obstacle(const struct run *run, const struct step_row *step)
+{
+    if (step->is_child)
+        return "a child workflow cannot be detached or finished by its key";
+    if (step->is_undo)
+        return "a compensation cannot be detached or finished by its key";
+    if (run->definition->tasks[step->task]->is_part)
+        return "the step of a subscription cannot be detached or finished by its key";
+    return NULL;
+}
+
+/* A step that cannot be detached fails, because its worker will report nothing else. Its outcome
+ * is unknown: the worker has started the work. */
+static enum pawl_error report_detached(struct decide *decide, struct run *run, struct token *token,
+                                       struct step_row *step)
+{
+    const struct command *asked = decide->command;
+    const char *obstacle = decide->context->level < LEVEL_DETACHED_STEPS
+                               ? "detached steps need cluster version 10; upgrade all nodes"
+                               : wf_detach_obstacle(run, step);
+    if (obstacle == NULL)
+        return wf_step_detach(decide, run, token, step);
+    struct command instead = *asked;
+    instead.report.outcome = REPORT_FAILED;
+    instead.report.fault = (struct msg_fault){.type = problem_of(PROBLEM_OUTCOME_UNKNOWN).type,
+                                              .detail = bytes_string(obstacle),
+                                              .is_final = true};
+    decide->command = &instead;
+    const enum pawl_error error = wf_report_take(decide, run, token, step);
+    decide->command = asked;
+    return error;
+}
+
 static enum pawl_error report_admit(struct decide *decide, struct run *run, struct token *token,
                                     struct step_row *step)
 {
@@ -261,6 +317,8 @@ static enum pawl_error report_admit(struct decide *decide, struct run *run, stru
         if (error == PAWL_E_QUOTA_PAYLOAD || error == PAWL_E_VERSION)
             return report_too_large(decide, run, token, step);
         TRY(error);
+    } else if (report->outcome == REPORT_DETACHED) {
+        return report_detached(decide, run, token, step);
     }
     return wf_report_take(decide, run, token, step);
 }
@@ -269,7 +327,7 @@ static enum pawl_error report_check(struct decide *decide)
 {
     const struct msg_report *report = report_of(decide);
     struct pawl_diag *diag = &decide->decision->diag;
-    if (report->outcome < REPORT_COMPLETED || report->outcome > REPORT_HANDED_OVER)
+    if (report->outcome < REPORT_COMPLETED || report->outcome > REPORT_DETACHED)
         return diag_fail(diag, PAWL_E_INVALID, "a report must say what became of the step");
     if (report->output.size > VALUE_BYTES_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "an output can have at most %zu bytes",

@@ -7,5 +7,10 @@
 /* The token's step has completed or failed, as decide->command, a report, says. */
 MUST_USE enum pawl_error wf_report_take(struct decide *decide, struct run *run, struct token *token,
                                         struct step_row *step);
+/* Ends the assignment of the token's step, which stays awaited. */
+MUST_USE enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct token *token,
+                                        struct step_row *step);
+/* Returns why the step can be neither detached nor finished by its key, or NULL. */
+const char *wf_detach_obstacle(const struct run *run, const struct step_row *step);
 
 #endif

@@ -371,7 +371,7 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct 
 enum pawl_error wf_attempt_keep(struct decide *decide, const struct run *run, uint32_t number,
                                 const struct step_row *step)
 {
-    if (step->state != STEP_FAILED || WF_MUTANT(ATTEMPT_FORGOTTEN))
+    if (step->state != STEP_FAILED || step->is_finished_by_key || WF_MUTANT(ATTEMPT_FORGOTTEN))
         return PAWL_OK;
     return changes_put_new(&decide->changes, TABLE_ATTEMPT,
                            key_attempt(decide->arena, run->id, number, &step->fence),

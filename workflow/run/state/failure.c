@@ -27,6 +27,7 @@ static void step_keep(struct token_row *place, uint32_t number, const struct ste
     place->awaited.has_row = true;
     place->awaited.attempt += step_was_out(step);
     place->awaited.losses = 0;
+    place->awaited.is_finished_by_key = false;
     place->awaited.ready_us = 0;
     place->awaited.queued = bytes_of(NULL, 0);
 }

@@ -246,3 +246,11 @@ enum pawl_error wf_idempotency_key(struct arena *arena, struct id128 run,
     *key_out = text_take(&text, arena);
     return key_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
+
+struct id128 wf_key_run(struct bytes key)
+{
+    struct id128 run;
+    if (key.size > 36 && key.data[36] == '/' && id128_parse(bytes_of(key.data, 36), &run))
+        return run;
+    return (struct id128){{0}};
+}

@@ -34,6 +34,8 @@ static enum gate_verdict verdict_of(const struct decide *decide, const struct st
     if (command->kind == CMD_STEP_REPORT && fence_equal(&command->report.fence, &step->fence)) {
         if (command->report.outcome == REPORT_FAILED)
             *problem_out = decide->fault.problem;
+        if (command->report.outcome == REPORT_DETACHED)
+            return GATE_GOOD;
         return command->report.outcome == REPORT_COMPLETED ? GATE_GOOD
                : command->report.outcome == REPORT_FAILED  ? GATE_BAD
                                                            : GATE_UNKNOWN;

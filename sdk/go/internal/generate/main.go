@@ -15,7 +15,7 @@ import (
 )
 
 // The schemas that package pawl uses. The schemas to which they refer follow.
-var roots = strings.Fields(`Problem Deployment StartRequest StartedWorkflow WorkflowResult
+var roots = strings.Fields(`FinishedStep Problem Deployment StartRequest StartedWorkflow WorkflowResult
 	WorkflowList Workflow Explanation History FeedPage CloudEvent EventReceipt ControlRequest
 	RetryRequest SkipRequest GiveUpRequest SetRequest MoveRequest MigrateRequest ForkRequest
 	SignalWithStartRequest ControlResult ForkResult`)

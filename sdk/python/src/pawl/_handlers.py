@@ -69,6 +69,8 @@ def invalid_result(job: Job, reason: str) -> bytes:
 
 def _completed(job: Job, output: Any) -> bytes:
     job.has_succeeded = True
+    if job.step.detached:
+        return job.encode_report("detached")
     try:
         report = job.encode_report("completed", output=output)
     except ValueError as error:

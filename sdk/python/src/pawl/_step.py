@@ -35,6 +35,19 @@ class Step(Generic[Input]):
     traceparent: str | None
     """The W3C trace context of the step."""
     _cancellation: threading.Event = field(default_factory=threading.Event, init=False, repr=False)
+    _is_detached: bool = field(default=False, init=False, repr=False)
+
+    @property
+    def detached(self) -> bool:
+        """Whether the handler has called `detach`."""
+        return self._is_detached
+
+    def detach(self) -> None:
+        """Leave the step open when the handler returns, and ignore the handler's result.
+
+        Any process can then finish it with `Client.complete_step` or `Client.fail_step`.
+        """
+        self._is_detached = True
 
     @property
     def cancelled(self) -> bool:

@@ -30,6 +30,7 @@ type AssignedStep = Schemas['AssignedStep'];
 export type RunnerOptions = Omit<ServiceOptions, 'token' | 'canRotate'> & { token: Token };
 
 interface Running {
+  isDetached?: boolean;
   /** Created on demand: most handlers never read their signal, and a controller is expensive. */
   controller?: AbortController;
   cancelled?: 'revoked' | 'handed-over';
@@ -60,6 +61,9 @@ function stepOf(assigned: AssignedStep, running: Running): Step {
     fence,
     deadline: assigned.deadline ? new Date(assigned.deadline) : undefined,
     traceparent: assigned.traceparent,
+    detach: () => {
+      running.isDetached = true;
+    },
   };
   Object.defineProperty(step, RUNNING, { value: running });
   return Object.defineProperty(step, 'signal', SIGNAL) as Step;
@@ -278,7 +282,8 @@ export class Runner {
     let ending: Ending;
     this.#running.set(assigned.fence, running);
     try {
-      ending = completed(await this.#call(stepOf(assigned, running)));
+      const output = await this.#call(stepOf(assigned, running));
+      ending = running.isDetached ? { outcome: 'detached', members: '' } : completed(output);
     } catch (error) {
       ending = running.cancelled ? { outcome: running.cancelled, members: '' } : failed(error);
       if (!running.cancelled) this.#logFailure(assigned, error);

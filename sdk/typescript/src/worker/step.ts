@@ -29,6 +29,11 @@ export interface Step<Input = unknown> {
   readonly traceparent: string | undefined;
   /** Aborted when the step is revoked, or when the worker's drain times out. */
   readonly signal: AbortSignal;
+  /**
+   * Leaves the step open when the handler returns, and ignores the handler's result. Any process
+   * can then finish it with `client.completeStep` or `client.failStep`.
+   */
+  readonly detach: () => void;
 }
 
 export type Handler<Input = unknown, Output = unknown> = (
@@ -78,7 +83,7 @@ export async function validate<Value>(schema: Schema<Value>, input: unknown): Pr
 
 /** How a step ended. `members` is JSON text to append to its report. */
 export interface Ending {
-  outcome: 'completed' | 'failed' | 'returned' | 'handed-over' | 'revoked';
+  outcome: 'completed' | 'failed' | 'returned' | 'handed-over' | 'detached' | 'revoked';
   members: string;
 }
 

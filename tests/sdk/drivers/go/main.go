@@ -21,7 +21,7 @@ type command struct {
 	Op, Source, Definition, WorkflowID string
 	IdempotencyKey, Type, Query, After string
 	OnConflict, Method, Path           string
-	InputJSON, DataJSON                string
+	InputJSON, DataJSON, Key, Detail   string
 	Types                              []api.HistoryEventType
 }
 
@@ -93,6 +93,11 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 		return object{"reply": reply}, err
 	case "publish":
 		return client.Publish(ctx, event, 0)
+	case "completeStep":
+		return client.CompleteStep(ctx, c.Key, raw(c.DataJSON))
+	case "failStep":
+		failure := &pawl.StepError{Type: c.Type, Detail: c.Detail, NonRetryable: true}
+		return client.FailStep(ctx, c.Key, failure)
 	case "cancel":
 		return workflow.Cancel(ctx, api.ControlRequest{})
 	case "terminate":

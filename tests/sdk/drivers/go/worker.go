@@ -137,6 +137,8 @@ func handle(ctx context.Context, step pawl.Step[arguments]) (any, error) {
 			fields[pairs[i].(string)] = pairs[i+1]
 		}
 		return fields, nil
+	case "detach":
+		step.Detach()
 	case "large":
 		return strings.Repeat("x", in.Bytes), nil
 	}
@@ -151,7 +153,7 @@ func work(path string, concurrency int, drain time.Duration) (err error) {
 		Connection: connection(), Concurrency: concurrency, DrainTimeout: drain,
 	})
 	worker.Use(wrapOutput("outer"), wrapOutput("inner"))
-	const types = "record fail throw hold busy unserialisable large bytes context wrapped"
+	const types = "record fail throw hold busy unserialisable large bytes context wrapped detach"
 	for _, name := range strings.Fields(types) {
 		pawl.Handle(worker, name, handle)
 	}

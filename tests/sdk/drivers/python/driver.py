@@ -121,6 +121,7 @@ def make_worker(ledger, concurrency, drain_ms):
         return {'fence': step.fence}
 
     worker.step('echo')(begin)
+    worker.step('detach')(lambda step: (begin(step), step.detach(), 'ignored')[2])
     worker.step('unserialisable')(
         lambda step: {'value': UNSERIALISABLE[begin(step).get('kind', 'nan')]})
     worker.step('wrapped')(lambda step: (begin(step), pawl.log_fields())[1])
@@ -168,6 +169,11 @@ async def execute(client, command):
         return await call(client.request, command['method'], command['path'])
     if op == 'publish':
         return await call(client.publish, command['type'], value)
+    if op == 'completeStep':
+        return await call(client.complete_step, command['key'], value)
+    if op == 'failStep':
+        error = pawl.StepError(command['detail'], type=command['type'], retryable=False)
+        return await call(client.fail_step, command['key'], error)
     if op == 'search':
         found = await collect(client.search(command['query'], page_size=command['pageSize']))
         return [workflow['workflowId'] for workflow in found]

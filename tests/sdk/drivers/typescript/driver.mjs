@@ -41,6 +41,10 @@ async function work(ledger, concurrency, drainTimeoutMs) {
       return { fence };
     },
     echo: ({ input }) => input,
+    detach(step) {
+      step.detach();
+      return 'ignored';
+    },
     fail({ input: { detail, ...options } }) {
       throw new pawl.StepError(detail, options);
     },
@@ -113,6 +117,12 @@ async function execute(client, command) {
       return { reply: await client.workflow(id).signalAndWait(command.type, data) };
     case 'publish':
       return client.publish(command.type, data);
+    case 'completeStep':
+      return client.completeStep(command.key, data);
+    case 'failStep': {
+      const options = { type: command.type, retryable: false };
+      return client.failStep(command.key, new pawl.StepError(command.detail, options));
+    }
     case 'request':
       return client.request(command.method, command.path);
     case 'search': {

@@ -302,6 +302,9 @@ static void step_handed_out(const struct page *page, struct story *story,
     if (step->is_completed)
         sim_fail(page->sim, "P3", "entry %llu hands out step %u of %s, which is completed",
                  (ull)page->index, (unsigned)step->number, story->workflow_id);
+    if (step->is_detached)
+        sim_fail(page->sim, "P4", "entry %llu hands out step %u of %s, which is detached",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id);
     if (step->is_at_most_once && step->begin_count > 0)
         sim_fail(page->sim, "P5", "entry %llu hands out step %u of %s again", (ull)page->index,
                  (unsigned)step->number, story->workflow_id);
@@ -414,7 +417,18 @@ static void step_taken_back(const struct page *page, struct story *story,
                                .at_us = page->sim->events.now_us,
                                .is_lost = event->kind == EV_LEASE_LOST};
     }
-    step->is_out = false;
+    step->is_out = step->is_detached = false;
+}
+
+static void step_finished_by_key(const struct page *page, struct story *story,
+                                 const struct journal_event *event)
+{
+    struct story_step *step = step_find(story, event->step);
+    if (!step->is_out && !step->is_detached)
+        sim_fail(page->sim, "P3", "entry %llu finishes step %u of %s, which no worker has begun",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id);
+    step_taken_back(page, story, event);
+    step->is_completed = event->kind == EV_STEP_COMPLETED;
 }
 
 static void step_given_back(const struct page *page, struct story *story,
@@ -428,7 +442,8 @@ static void step_given_back(const struct page *page, struct story *story,
         sim_fail(page->sim, "P5", "entry %llu returns step %u of %s as not started, but it has",
                  (ull)page->index, (unsigned)step->number, story->workflow_id);
     step->is_out = false;
-    step->is_given_back = true;
+    step->is_detached = event->kind == EV_STEP_DETACHED;
+    step->is_given_back = !step->is_detached;
     step->begin_count -= event->kind == EV_STEP_RETURNED;
 }
 
@@ -593,10 +608,11 @@ static void story_goes_on(const struct page *page, struct story *story,
     else if (event->kind == EV_STEP_HANDED_OUT)
         step_handed_out(page, story, event);
     else if (event->kind == EV_STEP_COMPLETED || event->kind == EV_STEP_FAILED)
-        step_reported(page, story, event);
+        (event->fence.index != 0 ? step_reported : step_finished_by_key)(page, story, event);
     else if (event->kind == EV_LEASE_LOST || event->kind == EV_STEP_ABANDONED)
         step_taken_back(page, story, event);
-    else if (event->kind == EV_STEP_RETURNED || event->kind == EV_STEP_HANDED_OVER)
+    else if (event->kind == EV_STEP_RETURNED || event->kind == EV_STEP_HANDED_OVER ||
+             event->kind == EV_STEP_DETACHED)
         step_given_back(page, story, event);
     else if (event->kind == EV_WAIT_STARTED)
         wait_started(page, story, event);

@@ -29,11 +29,11 @@ struct sim;
 struct story_step {
     uint32_t number;
     bool is_out, is_completed, is_undo, is_at_most_once;
-    bool is_given_back;     /* since its last hand-out */
-    uint32_t begin_count;   /* hand-outs that were not given back before they began */
-    uint32_t attempt;       /* of its last hand-out */
-    struct msg_fence fence; /* the newest */
-    struct id128 child;     /* request that started who does it; none: a worker does */
+    bool is_detached, is_given_back; /* since its last hand-out */
+    uint32_t begin_count;            /* hand-outs that were not given back before they began */
+    uint32_t attempt;                /* of its last hand-out */
+    struct msg_fence fence;          /* the newest */
+    struct id128 child;              /* request that started who does it; none: a worker does */
 };
 
 struct story_report { /* an accepted one */
