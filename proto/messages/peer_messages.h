@@ -59,6 +59,7 @@ enum {
     LEVEL_COMPENSATION_INCIDENTS = 10,
     LEVEL_COMMIT = 10,
     LEVEL_DETACHED_STEPS = 10,
+    LEVEL_STARTERS = 10,
     LEVEL_BATCH_LOOPS = 10, /* concurrency, tolerate and collect on a `for` */
     LEVEL_LISTEN_SINCE = 10,
     LEVEL_QUEUED_STARTS = 10,

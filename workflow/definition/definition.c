@@ -26,6 +26,14 @@ struct reading {
     bool (*zone_exists)(struct bytes name);
 };
 
+static bool text_occurs(struct bytes value, struct bytes text)
+{
+    for (size_t at = 0; at + text.size <= value.size; at++)
+        if (value.data[at] == text.data[0] && memcmp(value.data + at, text.data, text.size) == 0)
+            return true;
+    return false;
+}
+
 static enum pawl_error definition_compile(struct bytes value, const struct reading *reading,
                                           struct definition *definition)
 {
@@ -33,6 +41,7 @@ static enum pawl_error definition_compile(struct bytes value, const struct readi
     definition->value = arena_copy(&definition->arena, value);
     if (compile == NULL || definition->value.data == NULL)
         return PAWL_E_NO_MEMORY;
+    definition->names_starter = text_occurs(value, BYTES_LITERAL("startedBy"));
     *compile = (struct compile){
         .definition = definition,
         .arena = &definition->arena,

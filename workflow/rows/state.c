@@ -200,6 +200,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, ahead, 43, FIELD_ID),
     FIELD(struct run_row, behind, 44, FIELD_ID),
     FIELD(struct run_row, since_index, 45, FIELD_U64),
+    FIELD(struct run_row, started_by, 46, FIELD_STRING),
     FIELD(struct run_row, changed_attributes, 52, FIELD_BINARY),
 };
 SCHEMA_LOOPS(run_row)
@@ -289,6 +290,7 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, value, 6, FIELD_BINARY),
     FIELD(struct errand, status, 7, FIELD_U8),
     FIELD(struct errand, leaves_undos, 8, FIELD_BOOL),
+    FIELD(struct errand, started_by, 16, FIELD_STRING),
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 

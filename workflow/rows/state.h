@@ -242,6 +242,7 @@ struct run_row {
     bool is_quarantined;      /* nothing of it is evaluated; its newest incident gives the cause */
     bool has_attributes;      /* in a row of their own */
     struct id128 request;     /* that started it */
+    struct bytes started_by;  /* name of a credential; empty: none, or the run cannot need it */
     uint64_t started_us, ended_us;
     uint64_t last_index; /* its newest journal record */
     uint32_t last_ordinal;
@@ -333,6 +334,7 @@ struct errand {
     struct id128 child;          /* its workflow id */
     struct bytes type;           /* START: its definition, as a step has it: "name:version" */
     struct bytes value;          /* START: the input; REPORT: the output, the error, or why */
+    struct bytes started_by;     /* START: as in the run that sends it */
     uint8_t status;              /* REPORT: enum run_status, how it has ended */
     bool leaves_undos;           /* REPORT: what it has done could be undone */
 };

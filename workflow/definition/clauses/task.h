@@ -118,6 +118,8 @@ struct definition {
     bool records_arguments; /* the default of its tasks */
     bool listens_since_run; /* its runs record where in the log they started */
     bool has_reply;         /* a task calls pawl.reply */
+    bool names_starter;     /* its text contains "startedBy" */
+    bool runs_workflows;
     /* Imported from store format 4. A catch without `do` continues when its retries run out, `.` in
      * the conditions of a catch and of its retry is the try's input, and the conditions of a
      * compensation's retry are ignored. */

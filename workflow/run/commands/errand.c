@@ -169,6 +169,7 @@ static enum pawl_error start_take(struct decide *decide, const struct errand *er
     const struct command start = {.kind = CMD_START,
                                   .request = errand->child,
                                   .parent = parent,
+                                  .started_by = &errand->started_by,
                                   .start = {.namespace_name = child.namespace_name,
                                             .definition = child.name,
                                             .version = child.version,

@@ -178,9 +178,12 @@ static enum pawl_error successor_start(struct decide *decide)
 
 enum pawl_error wf_successors_start(struct decide *decide)
 {
+    static const struct bytes no_starter; /* not the client whose request ended the last run */
     while (decide->successions != NULL) {
-        const struct command start = {
-            .kind = CMD_START, .request = wf_id_make(decide), .start = decide->successions->start};
+        const struct command start = {.kind = CMD_START,
+                                      .request = wf_id_make(decide),
+                                      .started_by = &no_starter,
+                                      .start = decide->successions->start};
         TRY(wf_decide_instead(decide, &start, successor_start));
     }
     return PAWL_OK;

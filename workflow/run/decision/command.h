@@ -69,6 +69,8 @@ struct command {
     bool is_scheduled;    /* CMD_START: nobody asks for it, it is time */
     bool leaves_undos;    /* CMD_STEP_REPORT, of a child: what it has done can be undone */
     bool is_for_one_run;  /* CMD_DISPATCH: it dispatches at most one step */
+    /* CMD_START: the starter, if it is not the client of this decision. */
+    const struct bytes *started_by;
     union {
         struct msg_start start;
         struct msg_report report;

@@ -61,7 +61,7 @@ struct decide {
     const struct descendants *descendants; /* of the run that it deletes; NULL: there are none */
     struct succession *successions;        /* runs to start after the command; NULL: none */
     struct fault fault;
-    struct zone_uses zones; /* by the expressions of the decision */
+    struct zone_uses zones;   /* by the expressions of the decision */
     struct bytes finished_by; /* the credential that finishes a step by its key */
 };
 

@@ -120,7 +120,9 @@ static enum pawl_error workflow_variable(struct decide *decide, struct run *run,
     TRY(wf_value_get(decide, run, run->row.input, &input));
     struct buffer *buffer = decide->scratch;
     size_t begin = buffer->size;
-    pack_map(buffer, 5);
+    pack_map(buffer, 5u + (run->row.started_by.size > 0));
+    if (run->row.started_by.size > 0)
+        pack_pair_string(buffer, "startedBy", run->row.started_by);
     pack_text(buffer, "id");
     pack_text(buffer, id);
     pack_pair_string(buffer, "workflowId", self->workflow_id);

@@ -49,8 +49,12 @@ static enum pawl_error errand_send(struct decide *decide, struct run *run, struc
 
 static struct errand errand_of(const struct run *run, enum errand_kind kind, struct id128 child)
 {
-    return (struct errand){
-        .kind = (uint8_t)kind, .namespace_name = run->row.namespace_name, .child = child};
+    return (struct errand){.kind = (uint8_t)kind,
+                           .namespace_name = run->row.namespace_name,
+                           .child = child,
+                           .started_by = kind == ERRAND_START || kind == ERRAND_RETRY
+                                             ? run->row.started_by
+                                             : bytes_of(NULL, 0)};
 }
 
 /* ---- what a parent does ---- */

@@ -289,6 +289,22 @@ static enum pawl_error before_find(struct decide *decide, struct target *target)
     return PAWL_OK;
 }
 
+/* Only a run that may need the name stores it, because every step rewrites the header. A client
+ * on a node's own socket has no credential, and counts only where the definition asks for it. */
+static struct bytes starter_of(const struct decide *decide, const struct definition *definition)
+{
+    const struct credential_row *by = decide->context->by;
+    if (decide->context->level < LEVEL_STARTERS ||
+        (!definition->names_starter && !definition->runs_workflows))
+        return bytes_of(NULL, 0);
+    if (decide->command->started_by != NULL)
+        return *decide->command->started_by;
+    if (by == NULL || decide->command->is_scheduled ||
+        (by->kind == 0 && !definition->names_starter))
+        return bytes_of(NULL, 0);
+    return arena_copy(decide->arena, by->name);
+}
+
 static enum pawl_error run_make(struct decide *decide, const struct target *target, struct run *run)
 {
     *run = (struct run){.id = wf_id_make(decide)};
@@ -306,6 +322,7 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
     };
     TRY(wf_run_begin(decide, run));
     TRY(wf_run_define(decide, run));
+    run->row.started_by = starter_of(decide, run->definition);
     if (run->definition->listens_since_run)
         run->row.since_index = decide->command->event_index != 0 ? decide->command->event_index
                                                                  : decide->context->index;
@@ -344,8 +361,10 @@ enum pawl_error wf_run_enter(struct decide *decide, struct run *run)
     TRY(wf_search_begin(decide));
     TRY(wf_attributes_give(decide, run, input, start_of(decide)->attributes));
     TRY(wf_priority_give(decide, run, input, start_of(decide)->priority));
-    struct journal_event event = {
-        .kind = EV_WORKFLOW_STARTED, .value_number = run->row.input, .value = input};
+    struct journal_event event = {.kind = EV_WORKFLOW_STARTED,
+                                  .by = run->row.started_by,
+                                  .value_number = run->row.input,
+                                  .value = input};
     if (start_of(decide)->traceparent.size > 0)
         event.detail = traceparent_valid(start_of(decide)->traceparent);
     TRY(wf_journal(decide, run, &event));
