@@ -56,7 +56,7 @@ def completing(test, api, worker):
         assert ('serve:file.scan' in done.err) == (name == 'other'), done
     assert output(api, 'first') == {'a': 1, 'b': 2}
     events = api.getWorkflowHistory(workflowId='first')['events']
-    assert [e['actor'] for e in events if e['type'] == 'step-completed'] == ['scanner']
+    assert [e['actor'] for e in events if e['event'] == 'step-completed'] == ['scanner']
     assert api.completeStep({'key': key, 'output': {'b': 2, 'a': 1}})['repeated']
     assert rejection(api, key, 409) == rejection(api, key + '1', 409) == 'STALE'
     assert api.failStep({'key': key, 'error': {}}, status=409)['code'] == 'STALE'
@@ -130,7 +130,6 @@ def repairing(api, worker):
     api.pauseWorkflow(workflowId='two')
     assert reason(api, 'two') == 'detached'
     api.completeStep({'key': key, 'output': 6})
-    api.resumeWorkflow(workflowId='two')
     assert (output(api, 'copy'), output(api, 'two')) == (5, 6)
 
 

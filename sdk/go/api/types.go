@@ -205,6 +205,15 @@ type FeedPage struct {
 	RestoredToIndex string `json:"restoredToIndex"`
 }
 
+// FinishedStep is a schema of the HTTP API.
+type FinishedStep struct {
+	// The step was already completed with this output.
+	Repeated bool `json:"repeated"`
+	// The run ID.
+	Run        string `json:"run"`
+	WorkflowID string `json:"workflowId"`
+}
+
 // ForkRequest is a schema of the HTTP API.
 type ForkRequest struct {
 	// The user on whose behalf you act, recorded after your credential's name.
@@ -316,6 +325,7 @@ const (
 	HistoryEventTypeStepReturned              HistoryEventType = "step-returned"
 	HistoryEventTypeStepHandedOver            HistoryEventType = "step-handed-over"
 	HistoryEventTypeStepSkipped               HistoryEventType = "step-skipped"
+	HistoryEventTypeStepDetached              HistoryEventType = "step-detached"
 	HistoryEventTypeLeaseLost                 HistoryEventType = "lease-lost"
 	HistoryEventTypeReportRejected            HistoryEventType = "report-rejected"
 	HistoryEventTypeWaitStarted               HistoryEventType = "wait-started"

@@ -15,9 +15,10 @@ from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack, overload
 import httpx
 
 from pawl import types as api
-from pawl._errors import FeedGap, PawlError
+from pawl._errors import FeedGap, PawlError, StepError
 from pawl._gateways import Gateways, Request, Settings, segment
 from pawl._middleware import Call, Middleware, around, check
+from pawl._problems import problem
 from pawl._responses import Form, having
 from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
 from pawl._transport import Transport
@@ -37,6 +38,8 @@ _FORMS: dict[str, Form | None] = {  # by operation; the answers of all others de
     "signal-with-start": _RECEIPT,
     "signal-and-wait": having("id", "source", "replied"),
     "publish": _RECEIPT,
+    "complete_step": having("run", "workflowId", "repeated"),
+    "fail_step": having("run", "workflowId", "repeated"),
     "search": having("workflows", "next"),
     "count": having("count", "next"),
     "incidents": having("causes", "next"),
@@ -215,6 +218,26 @@ class Client:
             "publish", "POST", "events",
             _given(type=type, data=data, id=id, source=source, subject=subject),
             query={"ttlMs": None if ttl is None else round(ttl * 1000)},
+            idempotency_key=idempotency_key,
+        )
+        return answer
+
+    def complete_step(
+        self, key: str, output: Any = None, *, idempotency_key: str | None = None
+    ) -> api.FinishedStep:
+        """Complete the detached step whose `Step.idempotency_key` is `key`."""
+        answer: api.FinishedStep = self._request(
+            "complete_step", "POST", "steps/complete", {"key": key, "output": output},
+            idempotency_key=idempotency_key,
+        )
+        return answer
+
+    def fail_step(
+        self, key: str, error: StepError, *, idempotency_key: str | None = None
+    ) -> api.FinishedStep:
+        """Fail a detached step, as if its handler had raised `error`."""
+        answer: api.FinishedStep = self._request(
+            "fail_step", "POST", "steps/fail", {"key": key, "error": problem(error)},
             idempotency_key=idempotency_key,
         )
         return answer

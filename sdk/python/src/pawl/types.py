@@ -94,7 +94,7 @@ class Wait(TypedDict):
     reason: Literal[
         "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "dispatching",
         "step-running", "limit", "timer", "event", "retry", "incident", "paused", "yielding",
-        "child-workflow", "queued", "compensation", "failed",
+        "child-workflow", "queued", "compensation", "failed", "detached",
     ]
     message: str
     visit: NotRequired[str]
@@ -129,8 +129,8 @@ HistoryEventType = Literal[
     "workflow-queued", "workflow-dequeued", "workflow-cancelled", "workflow-paused",
     "workflow-resumed", "task-completed", "task-skipped", "task-faulted", "fault-caught",
     "step-scheduled", "step-dispatched", "step-completed", "step-failed", "step-abandoned",
-    "step-returned", "step-handed-over", "step-skipped", "lease-lost", "report-rejected",
-    "wait-started", "timer-fired", "retry-scheduled", "decision-continued",
+    "step-returned", "step-handed-over", "step-skipped", "step-detached", "lease-lost",
+    "report-rejected", "wait-started", "timer-fired", "retry-scheduled", "decision-continued",
     "compensation-captured", "compensation-started", "compensation-completed",
     "compensation-step-completed", "compensation-step-failed", "incident-raised",
     "incident-resolved", "operator-request", "listen-started", "event-received",
@@ -162,6 +162,12 @@ class FeedEvent(TypedDict):
     traceparent: NotRequired[str]
     fence: NotRequired[str]
     valueOmitted: NotRequired[bool]
+
+
+class FinishedStep(TypedDict):
+    run: str
+    workflowId: str
+    repeated: bool
 
 
 class HistoryEvent(TypedDict):
@@ -221,7 +227,7 @@ class WorkflowStep(TypedDict):
     type: str
     task: str
     state: Literal[
-        "ready", "running", "paused", "completed", "failed", "abandoned",
+        "ready", "running", "paused", "completed", "failed", "abandoned", "detached",
     ]
     attempt: int
     compensation: bool
