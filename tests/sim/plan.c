@@ -153,6 +153,17 @@ static void draw_whole_logs(const struct random *root, struct plan *plan)
     plan->has_keeper = false;
 }
 
+/* Scenarios that a restore would break. */
+static void choose_unrestored(uint64_t seed, struct plan *plan)
+{
+    plan->has_eraser = seed >= ERASER_SEED_FIRST && seed < ERASER_SEED_FIRST + ERASER_SEED_COUNT &&
+                      plan->change != CHANGE_RESTORE;
+    /* A restored cluster would wait for outcomes that the lost one has acknowledged. */
+    plan->has_detached_steps = seed >= DETACHED_SEED_FIRST &&
+                              seed - DETACHED_SEED_FIRST < 1000000000 &&
+                              plan->change != CHANGE_RESTORE;
+}
+
 struct plan plan_draw(const struct random *root, uint64_t seed)
 {
     static const uint64_t segments[] = {64 << 10, 96 << 10, 256 << 10}; /* an entry fits */
@@ -218,12 +229,7 @@ struct plan plan_draw(const struct random *root, uint64_t seed)
     plan.filter_chunk_rows = (size_t)random_between(&filtering, 1, 16);
     draw_members(root, &plan);
     draw_whole_logs(root, &plan);
-    plan.has_eraser = seed >= ERASER_SEED_FIRST && seed < ERASER_SEED_FIRST + ERASER_SEED_COUNT &&
-                      plan.change != CHANGE_RESTORE;
-    /* A restored cluster would wait for outcomes that the lost one has acknowledged. */
-    plan.has_detached_steps = seed >= DETACHED_SEED_FIRST &&
-                              seed - DETACHED_SEED_FIRST < 1000000000 &&
-                              plan.change != CHANGE_RESTORE;
+    choose_unrestored(seed, &plan);
     if (plan.change != CHANGE_NONE)
         plan.has_walls = false; /* the only node that a client reaches may leave */
     return plan;

@@ -200,6 +200,15 @@ static struct bytes step_key(struct id128 run)
     return bytes_string(key);
 }
 
+static union body other_body_of(enum request_kind kind, struct id128 run)
+{
+    if (kind == REQUEST_FINISH)
+        return (union body){.finish = {.key = step_key(run), .outcome = REPORT_COMPLETED}};
+    if (kind == REQUEST_RECEIPT)
+        return (union body){.receipt = {.namespace_name = space, .answer = value_empty_map}};
+    return cluster_body_of(kind);
+}
+
 /* A request that is in order, so that only its caller can be what is wrong with it. */
 static union body body_of(enum request_kind kind, struct id128 run)
 {
@@ -208,8 +217,6 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.start = {.namespace_name = space, .definition = one}};
     case REQUEST_REPORT:
         return (union body){.report = {.run = run, .step = 1, .outcome = REPORT_COMPLETED}};
-    case REQUEST_FINISH:
-        return (union body){.finish = {.key = step_key(run), .outcome = REPORT_COMPLETED}};
     case REQUEST_DEPLOY:
         return (union body){.deploy = {.source = bytes_string(definition)}};
     case REQUEST_CONTROL:
@@ -221,8 +228,6 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.limit = {.namespace_name = space, .type = one, .act = LIMIT_PAUSE}};
     case REQUEST_QUOTA:
         return (union body){.quota = {.namespace_name = space, .document = value_empty_map}};
-    case REQUEST_RECEIPT:
-        return (union body){.receipt = {.namespace_name = space, .answer = value_empty_map}};
     case REQUEST_BATCH:
         return (union body){.batch = pausing};
     case REQUEST_BATCHES:
@@ -265,13 +270,15 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_CREDENTIAL_LIST:
     case REQUEST_AUDIT:
     case REQUEST_BACKUP:
+    case REQUEST_RECEIPT:
+    case REQUEST_FINISH:
     case REQUEST_WHOAMI:
         REQUESTS_OF_NODE(REQUEST_CASE)
         REQUESTS_OF_CLUSTER(REQUEST_CASE)
         REQUESTS_REMOTE(REQUEST_CASE)
         break;
     }
-    return cluster_body_of(kind);
+    return other_body_of(kind, run);
 }
 
 #define REQUEST_NUMBER(way, name, number, schema, id, verb) REQUEST_##name,
