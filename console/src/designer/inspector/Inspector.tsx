@@ -10,6 +10,18 @@ import { FlagField, FormContext, Section, TextField, ValueField } from './fields
 import { KIND_FORMS } from './kinds';
 import { CompensationSection, RetrySection, ThenField, TimeoutField } from './policies';
 
+function RecordField({ label, base }: { label: string; base: Task['path'] }) {
+  return (
+    <FlagField
+      label={label}
+      base={base}
+      path={['metadata', 'pawl', 'record']}
+      on={['arguments']}
+      isOn={(value) => Array.isArray(value) && value.includes('arguments')}
+    />
+  );
+}
+
 function WorkflowForm() {
   const { value } = useDesigner().source;
   const has = (key: string) => valueAt(value, [key]) !== undefined;
@@ -33,6 +45,7 @@ function WorkflowForm() {
         path={['metadata', 'pawl', 'onFault']}
         on="compensate"
       />
+      <RecordField label="Record what each step is called with" base={base} />
       <Section title="Input and output" isUsed={has('input') || has('output')}>
         <ValueField
           label="Input schema"
@@ -106,9 +119,9 @@ function TaskForm({ task }: { task: Task }) {
   const { attempt } = useDesigner();
   const { kind, list, index, path: base, body } = task;
   const KindForm = KIND_FORMS[kind];
-  const isStep = kind === 'call' || kind === 'run';
+  const isStep = (kind === 'call' && body.call !== 'pawl.attributes') || kind === 'run';
   const has = (...keys: string[]) => keys.some((key) => key in body);
-  const flags = ['atMostOnce', 'failFast'].map((flag) => ['metadata', 'pawl', flag]);
+  const flags = ['atMostOnce', 'failFast', 'record'].map((flag) => ['metadata', 'pawl', flag]);
   const moveTo = (to: number) => attempt(() => moveTask(task, { list, index: to }));
   return (
     <>
@@ -201,6 +214,7 @@ function TaskForm({ task }: { task: Task }) {
             base={base}
             path={['metadata', 'pawl', 'failFast']}
           />
+          {kind === 'call' && <RecordField label="Record what it is called with" base={base} />}
         </Section>
       )}
     </>

@@ -30,6 +30,7 @@ function CallForm({ task: { path: base, body } }: FormProps) {
   const functions = Object.keys(valueAt(source.value, ['use', 'functions']) ?? {});
   const known = [...new Set([...stepTypes, ...functions])];
   const type = stringAt(body, ['call']) ?? '';
+  const isAttributes = type === 'pawl.attributes';
   const endpoint = isObject(valueAt(body, ['with', 'endpoint']))
     ? ['with', 'endpoint', 'uri']
     : ['with', 'endpoint'];
@@ -81,12 +82,17 @@ function CallForm({ task: { path: base, body } }: FormProps) {
         </>
       ) : (
         <ValueField
-          label="Arguments"
+          label={isAttributes ? 'Attributes' : 'Arguments'}
           base={base}
           path={['with']}
           type="yaml"
           place="task"
-          placeholder={'# Default: the input\namount: ${ .total }'}
+          isRequired={isAttributes}
+          placeholder={
+            isAttributes
+              ? 'stage: paid\noverdue: null # removes it'
+              : '# Default: the input\namount: ${ .total }'
+          }
         />
       )}
     </>

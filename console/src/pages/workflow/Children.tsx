@@ -1,6 +1,7 @@
 import { Link } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
 import { capitalize, taskName } from '../../lib/format';
+import { searchLink } from '../../shell/links';
 import { Table } from '../../ui';
 import type { HistoryEvent } from './history';
 import { childLink } from './Why';
@@ -48,6 +49,11 @@ export function Children({ workflow, rows }: { workflow: Schemas['Workflow']; ro
           { header: 'Step', cell: (row) => capitalize(row.state) },
         ]}
       />
+      <p className="small">
+        <Link to={searchLink(workflow.namespace, `@parent = "${workflow.run}"`)}>
+          Open in the search
+        </Link>
+      </p>
     </div>
   );
 }
