@@ -24,6 +24,10 @@ BUDGET_SEED_FIRST = 5 * 10**11
 CAPTURE_SEED_FIRST = 4 * 10**11
 # Only these delete versions and children, and store receipts.
 ERASER_SEED_FIRST = 21 * 10**10
+# Only these gather events, change attributes, record arguments and wait for timestamps.
+GATHER_SEED_FIRST = 12 * 10**10
+GATHER_MUTANTS = ("workflow.GATHER_", "workflow.ATTRIBUTE_", "workflow.ARGUMENTS_",
+                  "workflow.TIMESTAMP_")
 # Only these form clusters from empty disks; see tests/sim/formation/run.h.
 FORMATION_SEED_FIRST = 3 * 10**12
 
@@ -50,6 +54,8 @@ def kill(program, mutant, recorded, limit):
         first = CAPTURE_SEED_FIRST
     if mutant.startswith("workflow.ERASE_"):
         first = ERASER_SEED_FIRST
+    if mutant.startswith(GATHER_MUTANTS):
+        first = GATHER_SEED_FIRST
     if mutant.startswith("node.FOUNDING_"):
         first = FORMATION_SEED_FIRST
     seed = failing_seed(program, recorded, 1, mutant) if recorded else None

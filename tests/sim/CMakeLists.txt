@@ -15,6 +15,7 @@ add_executable(sim
   actors/signals.c check/engine/signals.c
   actors/eraser.c check/engine/erasures.c
   actors/captures.c formation/check.c formation/growth.c formation/member.c formation/run.c
+  actors/gatherings.c check/engine/gathered.c
   ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client)
 
@@ -45,6 +46,9 @@ set_tests_properties(sim_seeds_signals PROPERTIES LABELS search TIMEOUT 3600 COS
 # Seeds from CAPTURE_SEED_FIRST (plan.h) on have late failures of steps, and respelled retries.
 add_test(NAME sim_seeds_captures COMMAND sim --seeds 20 --from 400000000000)
 set_tests_properties(sim_seeds_captures PROPERTIES LABELS search TIMEOUT 3600 COST 100)
+# Seeds from GATHER_SEED_FIRST (plan.h) on have runs that gather events.
+add_test(NAME sim_seeds_gatherings COMMAND sim --seeds 15 --from 120000000000)
+set_tests_properties(sim_seeds_gatherings PROPERTIES LABELS search TIMEOUT 3600 COST 100)
 # Seeds from BUDGET_SEED_FIRST (plan.h) on have small event budgets.
 add_test(NAME sim_seeds_event_budget COMMAND sim --seeds 20 --from 500000000000)
 set_tests_properties(sim_seeds_event_budget PROPERTIES LABELS search TIMEOUT 3600 COST 100)

@@ -86,6 +86,7 @@ static void draw_mender(const struct random *root, struct plan *plan)
     plan->has_mender = random_chance(&random, 400000) || plan->has_event_budgets ||
                        plan->has_captures || plan->has_batch_loops;
     plan->has_mender |= plan->has_queued_starts;
+    plan->has_mender |= plan->has_gatherings;
     plan->has_mender |= plan->has_signals;
 }
 
@@ -164,6 +165,17 @@ static void choose_unrestored(uint64_t seed, struct plan *plan)
                               plan->change != CHANGE_RESTORE;
 }
 
+/* Each range of seeds adds a workload. */
+static void scenario_choose(struct plan *plan, uint64_t seed)
+{
+    plan->has_queued_starts = seed >= QUEUE_SEED_FIRST && seed < QUEUE_SEED_END;
+    plan->has_signals = seed / 1000000000u == SIGNAL_SEED_FIRST / 1000000000u;
+    plan->has_event_budgets = seed >= BUDGET_SEED_FIRST && seed < REMOTE_SEED_FIRST;
+    plan->has_batch_loops = seed >= BATCH_LOOP_SEED_FIRST && seed < CAPTURE_SEED_FIRST;
+    plan->has_gatherings = seed >= GATHER_SEED_FIRST && seed < GATHER_SEED_END;
+    plan->has_captures = seed >= CAPTURE_SEED_FIRST && seed < BUDGET_SEED_FIRST;
+}
+
 struct plan plan_draw(const struct random *root, uint64_t seed)
 {
     static const uint64_t segments[] = {64 << 10, 96 << 10, 256 << 10}; /* an entry fits */
@@ -211,11 +223,7 @@ struct plan plan_draw(const struct random *root, uint64_t seed)
     plan.has_keeper = random_chance(&random, 500000);
     plan.backup_bytes = (size_t)pick(&random, backups, 3);
     plan.lag_bytes_max = pick(&random, lags, 3);
-    plan.has_queued_starts = seed >= QUEUE_SEED_FIRST && seed < QUEUE_SEED_END;
-    plan.has_signals = seed / 1000000000u == SIGNAL_SEED_FIRST / 1000000000u;
-    plan.has_event_budgets = seed >= BUDGET_SEED_FIRST && seed < REMOTE_SEED_FIRST;
-    plan.has_batch_loops = seed >= BATCH_LOOP_SEED_FIRST && seed < CAPTURE_SEED_FIRST;
-    plan.has_captures = seed >= CAPTURE_SEED_FIRST && seed < BUDGET_SEED_FIRST;
+    scenario_choose(&plan, seed);
     draw_mover(root, &plan);
     draw_guest(root, &plan);
     draw_mender(root, &plan);

@@ -27,6 +27,9 @@ enum {
 #define DETACHED_SEED_FIRST 160000000000u
 /* Seeds from this one up to CAPTURE_SEED_FIRST also have the workload of actors/batch_loops.c. */
 #define BATCH_LOOP_SEED_FIRST 350000000000u
+/* Seeds from this one up to GATHER_SEED_END also have the workload of actors/gatherings.c. */
+#define GATHER_SEED_FIRST 120000000000u
+#define GATHER_SEED_END   130000000000u
 /* Seeds from this one up to BUDGET_SEED_FIRST also have the workload of actors/captures.c. */
 #define CAPTURE_SEED_FIRST 400000000000u
 /* Seeds from this one up to REMOTE_SEED_FIRST have bursts of events and small event budgets. */
@@ -116,6 +119,7 @@ struct plan {
     bool has_detached_steps;
     bool has_event_budgets, has_captures, has_batch_loops;
     bool has_signals;
+    bool has_gatherings;
     bool has_gateways; /* and most workers are remote */
     bool recycles;     /* logs reuse segments without zeroing them */
     bool has_mover;    /* leadership moves on purpose */

@@ -46,6 +46,10 @@ enum wf_mutant {
     WF_MUTANT_INHERITED_UNDO_REPLACED, /* a fork's retry drops a compensation that it inherited */
     WF_MUTANT_MOVE_KEEPS_KEYS,         /* tasks that a move redoes keep their idempotency keys */
     WF_MUTANT_ORPHAN_RETRIED,          /* a child continues although its parent has given it up */
+    WF_MUTANT_GATHER_QUIET_UNRENEWED,  /* an event does not restart the quiet period */
+    WF_MUTANT_TIMESTAMP_ROUNDED,       /* a wait for a timestamp is cut to whole seconds */
+    WF_MUTANT_ATTRIBUTE_CHANGE_LOST,   /* the header does not keep a changed attribute */
+    WF_MUTANT_ARGUMENTS_UNRECORDED,    /* step-scheduled has no arguments despite `record` */
     WF_MUTANT_BUDGET_PASSED,           /* clients can use the reserve of the event budget */
     WF_MUTANT_BUDGET_LEAKED,           /* an expired event is still charged to the budget */
     WF_MUTANT_RANGE_LEFT_OPEN,         /* a range timer also deletes later events */

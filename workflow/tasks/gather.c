@@ -75,6 +75,8 @@ enum pawl_error gather_continue(struct decide *decide, struct run *run, struct t
     *is_complete_out = due_us <= decide->context->now_us;
     if (*is_complete_out)
         return PAWL_OK;
+    if (WF_MUTANT(GATHER_QUIET_UNRENEWED))
+        frame->gather_end_us = due_us;
     token->row.due_us = due_us;
     return wf_timer_set(decide, run, TIMER_WAIT, due_us, &token->row.timer);
 }

@@ -59,6 +59,8 @@ static enum pawl_error time_until(struct decide *decide, struct bytes text, uint
         return wf_fault(decide, PROBLEM_EXPRESSION,
                         "the timestamp '%.*s' is more than 100 years from now", TEXT_OF(text));
     *us_out = left_us > 0 ? (uint64_t)left_us : 0;
+    if (WF_MUTANT(TIMESTAMP_ROUNDED))
+        *us_out -= *us_out % 1000000;
     return PAWL_OK;
 }
 

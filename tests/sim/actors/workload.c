@@ -379,6 +379,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     add_bursts(workload, root, plan);
     workload_add_repairs(workload, root, plan);
     workload_add_queued_starts(workload, root, plan);
+    workload_add_gatherings(workload, root, plan);
     workload_add_captures(workload, root, plan);
     workload_add_batch_loops(workload, root, plan);
     workload_add_signals(workload, root, plan);
@@ -522,7 +523,8 @@ static void batch_encode(const struct intent *intent, struct buffer *out)
 
 void workload_encode(const struct intent *intent, struct buffer *out)
 {
-    const struct sim_definition *definition = &sim_definitions[intent->definition];
+    const struct sim_definition *definition =
+        intent->own != NULL ? intent->own : &sim_definitions[intent->definition];
     if (intent->kind == REQUEST_DEPLOY) {
         const struct msg_deploy deploy = {
             .source = bytes_string(intent->version == 0 ? definition->source : definition->later)};

@@ -13,6 +13,7 @@ struct intent {
                  _BATCH, _QUOTA */
     uint32_t starter; /* whose it is */
     uint32_t definition;
+    const struct sim_definition *own; /* used in place of `definition`, or NULL */
     uint32_t version; /* of it, from 0: to deploy, to start, or where a run comes to */
     struct id128 request;
     char workflow_id[40];
@@ -55,6 +56,9 @@ struct intent *intent_add(struct workload *workload);
 /* repairs.c */
 void workload_add_repairs(struct workload *workload, const struct random *root,
                           const struct plan *plan);
+/* gatherings.c */
+void workload_add_gatherings(struct workload *workload, const struct random *root,
+                             const struct plan *plan);
 /* batch_loops.c */
 void workload_add_batch_loops(struct workload *workload, const struct random *root,
                               const struct plan *plan);

@@ -224,7 +224,8 @@ enum pawl_error wf_attributes_change(struct decide *decide, struct run *run, str
                         "attribute was changed",
                         ATTRIBUTES_MAX, ATTRIBUTES_BYTES_MAX);
     TRY(rows_change(decide, run, changes));
-    run->row.changed_attributes = count > 0 ? merged : bytes_of(NULL, 0);
+    if (!WF_MUTANT(ATTRIBUTE_CHANGE_LOST))
+        run->row.changed_attributes = count > 0 ? merged : bytes_of(NULL, 0);
     return PAWL_OK;
 }
 

@@ -434,7 +434,7 @@ enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct 
                                   .type = step->type,
                                   .step = number,
                                   .attempt = step->attempt};
-    if (task->records_arguments)
+    if (task->records_arguments && !WF_MUTANT(ARGUMENTS_UNRECORDED))
         TRY(wf_step_record(decide, run, step, &event));
     TRY(wf_journal(decide, run, &event));
     return wf_step_offer(decide, run, token, step);
