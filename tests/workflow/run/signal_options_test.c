@@ -11,17 +11,20 @@
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/find.h"
 
-#define LISTEN "{listen: {to: {one: {with: {type: a}}}}}"
-#define PAUSE  "{wait: PT1M}"
-#define FAIL   "{raise: {error: {type: 'https://example.com/no', status: 500}}}"
-#define TARGET .namespace_name = BYTES_INITIAL("test"), .workflow_id = BYTES_INITIAL("w")
+#define LISTEN    "{listen: {to: {one: {with: {type: a}}}}}"
+#define PAUSE     "{wait: PT1M}"
+#define FAIL      "{raise: {error: {type: 'https://example.com/no', status: 500}}}"
+#define ANSWERING "l: " LISTEN ", r: {call: pawl.reply}"
+#define TARGET    .namespace_name = BYTES_INITIAL("test"), .workflow_id = BYTES_INITIAL("w")
 
 static struct world world;
+static struct bytes recipient; /* the workflow ID to which signals go */
 
 static int setup(void **state)
 {
     (void)state;
     world_init(&world);
+    recipient = BYTES_LITERAL("w");
     return 0;
 }
 
@@ -94,12 +97,16 @@ static enum pawl_error send_as(const char *definition, const char *type, const c
     pack_pair_string(&event, "id", bytes_string(id));
     pack_pair_string(&event, "data", bytes_string(id));
     pack_pair_string(&event, "padding", bytes_of(zeros, padding));
-    const struct msg_publish publish = {TARGET, .is_for_run = true, .event = buffer_bytes(&event),
+    const struct msg_publish publish = {.namespace_name = BYTES_INITIAL("test"),
+                                        .workflow_id = recipient,
+                                        .is_for_run = true,
+                                        .event = buffer_bytes(&event),
                                         .definition = bytes_string(definition),
                                         .wants_reply = definition == NULL};
     const enum pawl_error error = decide((struct command){.kind = CMD_PUBLISH, .publish = publish});
     buffer_done(&event);
-    pass(0);
+    if (error == PAWL_OK) /* otherwise the caller may read the rejection */
+        pass(0);
     return error;
 }
 
@@ -186,21 +193,22 @@ static void test_a_successor_waits_behind_queued_runs(void **state)
     assert_string_equal(query(REQUEST_RESULT, newest(), NULL), "[\"2\"]");
 }
 
-static void test_a_failed_run_passes_on_what_it_did_not_start_with(void **state)
+static void test_a_failed_run_passes_on_all_signals_or_keeps_them(void **state)
 {
     (void)state;
-    deploy("p: " PAUSE ", f: " FAIL ", l: " LISTEN);
+    deploy("p: " PAUSE ", f: " FAIL ", l: " LISTEN ", q: " PAUSE);
     give("a", "1");
     give("a", "2");
     const struct id128 first = newest();
     pass(60);
     const struct id128 second = newest();
-    assert_true(has_event(first, "event-forwarded") && has_event(first, "event-dropped"));
+    assert_true(has_event(first, "event-forwarded") && !has_event(first, "event-dropped"));
     pass(600);
     assert_true(id128_equal(second, newest()) && !id128_equal(first, second));
     assert_int_equal(control(CONTROL_MOVE, "l"), PAWL_OK);
-    pass(0);
-    assert_string_equal(query(REQUEST_RESULT, second, NULL), "[\"2\"]");
+    pass(60);
+    assert_string_equal(query(REQUEST_RESULT, second, NULL), "[\"1\"]");
+    assert_true(has_event(second, "event-forwarded"));
 }
 
 static void test_a_signal_that_nothing_consumes_ends_the_runs(void **state)
@@ -247,6 +255,82 @@ static void test_a_signal_with_start_is_rejected_where_it_could_be_lost(void **s
     assert_int_equal(send_as("d", "a", "5", 250000), PAWL_OK);
 }
 
+static void test_a_signal_with_start_is_busy_until_a_cancel_has_finished(void **state)
+{
+    (void)state;
+    assert_int_equal(deploy_as("child", "p: " PAUSE), PAWL_OK);
+    deploy("l: " LISTEN ", c: {run: {workflow: {namespace: test, name: child, version: '1.0.0'}}}");
+    give("a", "1");
+    const struct id128 first = newest();
+    assert_int_equal(control(CONTROL_CANCEL, NULL), PAWL_OK); /* waits for the child's cancel */
+    assert_int_equal(send_as("d", "a", "2", 0), PAWL_E_BUSY);
+    pass(0);
+    assert_true(has_event(first, "workflow-cancelled") && !has_event(first, "event-dropped"));
+    give("a", "2");
+    pass(60);
+    assert_false(id128_equal(first, newest()));
+    assert_true(has_event(newest(), "workflow-completed"));
+}
+
+/* Expects the open run of `d` to reject a signal with start, and to accept another signal. */
+static void only_run_rejects_start(void)
+{
+    const struct msg_list list = {.namespace_name = BYTES_INITIAL("test"),
+                                  .definition = BYTES_INITIAL("d")};
+    const struct view view = world_view(&world);
+    struct pawl_diag diag;
+    struct bytes answer;
+    assert_int_equal(wf_query(world.engine, &view, REQUEST_LIST,
+                              codec_encode_in(&world.lasting, &schema_list, &list), &world.lasting,
+                              &answer, NULL, &diag),
+                     PAWL_OK);
+    struct value_cursor runs = value_cursor_of(value_map_part(answer, BYTES_LITERAL("instances")));
+    struct value_head head;
+    assert_int_equal(value_next(&runs, &head), PAWL_OK);
+    assert_int_equal(head.count, 1);
+    recipient = value_map_string(bytes_of(runs.at, (size_t)(runs.end - runs.at)),
+                                 BYTES_LITERAL("workflowId"));
+    assert_int_equal(send_as("d", "a", "1", 0), PAWL_E_CONFLICT);
+    assert_non_null(strstr(world.decision.diag.text, "cannot go to a child"));
+    ask("1");
+}
+
+static void test_a_child_rejects_a_signal_with_start(void **state)
+{
+    const struct msg_start parent = {TARGET, .definition = BYTES_INITIAL("parent")};
+    (void)state;
+    deploy(ANSWERING);
+    assert_int_equal(
+        deploy_as("parent", "c: {run: {workflow: {namespace: test, name: d, version: '1.0.0'}}}"),
+        PAWL_OK);
+    assert_int_equal(decide((struct command){.kind = CMD_START, .start = parent}), PAWL_OK);
+    pass(0);
+    only_run_rejects_start();
+}
+
+static void test_a_scheduled_run_rejects_a_signal_with_start(void **state)
+{
+    static const char source[] =
+        "document: {dsl: '1.0.3', namespace: test, name: d, version: '1.0.0'}\n"
+        "schedule: {every: PT1M}\ndo: [" ANSWERING "]";
+    (void)state;
+    assert_int_equal(
+        decide((struct command){.kind = CMD_DEPLOY, .deploy.source = bytes_string(source)}),
+        PAWL_OK);
+    pass(60);
+    only_run_rejects_start();
+}
+
+static void test_a_run_with_a_generated_id_rejects_a_signal_with_start(void **state)
+{
+    const struct msg_start unnamed = {.namespace_name = BYTES_INITIAL("test"),
+                                      .definition = BYTES_INITIAL("d")};
+    (void)state;
+    deploy(ANSWERING);
+    assert_int_equal(decide((struct command){.kind = CMD_START, .start = unnamed}), PAWL_OK);
+    only_run_rejects_start();
+}
+
 static void test_a_fork_replays_the_first_signal_and_not_a_forwarded_one(void **state)
 {
     (void)state;
@@ -279,6 +363,19 @@ static void test_a_reply_is_sent_once_and_stays(void **state)
     assert_string_equal(reply("1"), "[\"1\"]");
     assert_string_equal(reply("2"), "CONFLICT");
     assert_string_equal(query(REQUEST_RESULT, newest(), NULL), "[\"1\"]");
+}
+
+static void test_a_reply_has_at_most_256_kib(void **state)
+{
+    enum { TEXT_BYTES = (256 << 10) - 5 }; /* a string of this size has a header of 5 bytes */
+    (void)state;
+    start("l: " LISTEN
+          ", s: {set: '${ \"x\" * (.[0] | tonumber) }'}, r: {call: pawl.reply, then: l}");
+    ask("262139");
+    assert_int_equal(strlen(reply("262139")), TEXT_BYTES + 2);
+    ask("262140");
+    assert_string_equal(reply("262140"), "CONFLICT");
+    assert_true(has_event(newest(), "the reply has 262145 bytes; the limit is 262144"));
 }
 
 static void test_a_reply_never_goes_to_an_earlier_signal(void **state)
@@ -319,12 +416,17 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(test_unconsumed_signals_pass_from_run_to_run_in_order),
         CASE(test_a_successor_waits_behind_queued_runs),
-        CASE(test_a_failed_run_passes_on_what_it_did_not_start_with),
+        CASE(test_a_failed_run_passes_on_all_signals_or_keeps_them),
         CASE(test_a_signal_that_nothing_consumes_ends_the_runs),
         CASE(test_a_stopped_run_records_its_signals_and_has_no_successor),
         CASE(test_a_signal_with_start_is_rejected_where_it_could_be_lost),
+        CASE(test_a_signal_with_start_is_busy_until_a_cancel_has_finished),
+        CASE(test_a_child_rejects_a_signal_with_start),
+        CASE(test_a_scheduled_run_rejects_a_signal_with_start),
+        CASE(test_a_run_with_a_generated_id_rejects_a_signal_with_start),
         CASE(test_a_fork_replays_the_first_signal_and_not_a_forwarded_one),
         CASE(test_a_reply_is_sent_once_and_stays),
+        CASE(test_a_reply_has_at_most_256_kib),
         CASE(test_a_reply_never_goes_to_an_earlier_signal),
         CASE(test_a_request_follows_the_branches_of_a_fork),
         CASE(test_a_reply_is_rejected_where_none_can_come),

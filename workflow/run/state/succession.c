@@ -21,15 +21,27 @@ static enum pawl_error succession_add(struct decide *decide, struct run *run, st
     return wf_value_get(decide, run, run->row.input, &succession->start.input);
 }
 
+/* Signals that the run started with are no reason for a successor, or the runs would never end. */
+static bool needs_successor(const struct run *run)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    for (size_t i = 0; i < run->row.arrivals.count; i++)
+        if (arrivals[i].mode == SIGNAL_STARTING)
+            return !WF_MUTANT(SIGNAL_NOT_FORWARDED);
+    return false;
+}
+
 enum pawl_error wf_successor_plan(struct decide *decide, struct run *run)
 {
+    if (!needs_successor(run))
+        return PAWL_OK;
     struct pending_event *arrivals = run->row.arrivals.elements;
     struct bytes *signals = arena_array(decide->arena, run->row.arrivals.count, sizeof *signals);
     size_t count = 0, kept = 0;
     if (signals == NULL)
         return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < run->row.arrivals.count; i++) {
-        if (arrivals[i].mode != SIGNAL_STARTING || WF_MUTANT(SIGNAL_NOT_FORWARDED)) {
+        if (arrivals[i].mode < SIGNAL_STARTING) {
             arrivals[kept++] = arrivals[i];
             continue;
         }
@@ -41,5 +53,5 @@ enum pawl_error wf_successor_plan(struct decide *decide, struct run *run)
         TRY(wf_journal(decide, run, &told));
     }
     run->row.arrivals.count = kept;
-    return count > 0 ? succession_add(decide, run, signals, count) : PAWL_OK;
+    return succession_add(decide, run, signals, count);
 }

@@ -1,8 +1,8 @@
 /* Successors: a run that completes or fails with unconsumed signals with start passes them to a new
  * run of its definition version and input, in the same decision.
  *
- * A run that has consumed none of the signals with start keeps those that it started with, or its
- * successors would never end.
+ * A run that has consumed none of the signals with start, and received none after its start, keeps
+ * them, or its successors would never end.
  */
 #ifndef PAWL_WORKFLOW_RUN_SUCCESSION_H
 #define PAWL_WORKFLOW_RUN_SUCCESSION_H
