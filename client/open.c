@@ -13,6 +13,7 @@
 #include "client/lib/options.h"
 #include "client/lib/scope.h"
 #include "client/worker/pool.h"
+#include "client/worker/progress.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 
@@ -24,6 +25,7 @@ static const struct worker_hooks worker_hooks = {
     .refused = worker_refused,
     .lease_renewed = pool_resume,
     .left = worker_left,
+    .due = progress_send,
 };
 
 static void handle_free(struct pawl *pawl)

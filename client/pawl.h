@@ -858,6 +858,22 @@ bool pawl_task_is_withdrawn(const struct pawl_task *task);
 const char *pawl_task_input_json(struct pawl_task *task);
 const void *pawl_task_input_msgpack(const struct pawl_task *task, size_t *size_out);
 
+/* Sets the progress value, or appends a line to the log, that pawl_why shows while the step runs.
+ * Neither blocks; any thread may call them until the task has ended. The last 8 KiB of the log are
+ * kept. PAWL_E_INVALID: the value is not JSON. PAWL_E_LIMIT: it exceeds 1 KiB. PAWL_E_QUOTA: the
+ * leader had no room for the worker's previous update; this one is sent all the same. */
+enum pawl_error pawl_task_progress_json(struct pawl_task *task, const char *value,
+                                        struct pawl_diag *diag);
+enum pawl_error pawl_task_log(struct pawl_task *task, const char *text, struct pawl_diag *diag);
+/* Saves a checkpoint for the step's next attempt. Blocks until it is committed, at most for the
+ * handle's timeout, so it is not allowed in a callback or an inline handler (PAWL_E_INVALID).
+ * PAWL_E_LIMIT: it exceeds 16 KiB. PAWL_E_STALE: the worker has lost the step. PAWL_E_VERSION: not
+ * all nodes run release 0.3.0 or later. */
+enum pawl_error pawl_task_save_json(struct pawl_task *task, const char *value,
+                                    struct pawl_diag *diag);
+/* Returns the checkpoint with which this attempt started, or NULL if there is none. */
+const char *pawl_task_checkpoint_json(const struct pawl_task *task);
+
 /* End a task, from any thread, once. After success the task must not be used any more, but by its
  * handler until that returns. PAWL_E_INVALID: the output is not JSON or msgpack; PAWL_E_LIMIT: it
  * is too large; the task is still open then, and fails for that reason when its handler returns
@@ -954,6 +970,32 @@ struct pawl_remote_report {
 enum pawl_error pawl_remote_report(struct pawl *pawl, const char *worker_id,
                                    const struct pawl_remote_report *reports, size_t count,
                                    struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+struct pawl_remote_checkpoint {
+    size_t size;
+    const char *worker_id;
+    const char *run;
+    uint32_t step;
+    struct pawl_fence fence;
+    uint64_t sequence; /* from 1, higher with each checkpoint of the assignment */
+    const void *value_msgpack;
+    size_t value_bytes;
+};
+/* Saves a checkpoint as pawl_task_save_json does, and is safe to repeat. */
+enum pawl_error pawl_remote_save(struct pawl *pawl, const struct pawl_remote_checkpoint *checkpoint,
+                                 struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+struct pawl_remote_progress {
+    size_t size; /* the same in all elements of an array */
+    struct pawl_fence fence;
+    const void *progress_msgpack;
+    size_t progress_bytes; /* 0: none */
+    const char *log;       /* UTF-8, of which the last 8 KiB are sent; NULL: none */
+};
+/* Replaces the progress values and logs of up to 64 steps. */
+enum pawl_error pawl_remote_progress(struct pawl *pawl, const char *worker_id,
+                                     const struct pawl_remote_progress *steps, size_t count,
+                                     struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 /* Ends the session without spending an attempt. `started` lists the steps that may have started and
  * whose reports are not acknowledged: they are handed over, and all others are returned. */

@@ -81,6 +81,9 @@ static void check_values(struct check *check)
         assert(error == PAWL_OK);
         assert(value.size == live[i].size);
     }
+    const struct checkpoint *checkpoints = check->row.checkpoints.elements;
+    for (size_t i = 0; i < check->row.checkpoints.count; i++, row_count++)
+        assert(has_row(check, TABLE_VALUE, numbered(check, checkpoints[i].number)));
     assert(count_rows(check, TABLE_VALUE) == row_count + lasting_count(check));
     assert(has_value(check, check->row.input));
     assert(has_value(check, check->row.context));

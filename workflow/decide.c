@@ -29,6 +29,8 @@ struct id128 command_subject(const struct command *command)
         return command->report.run;
     case CMD_FINISH:
         return wf_key_run(command->finish.key);
+    case CMD_STEP_SAVE:
+        return command->save.run;
     case CMD_TIMER_FIRE:
         if (key_timer_parse(command->timer_key, &due_us, &run, &number))
             return run;
@@ -72,6 +74,8 @@ static enum pawl_error command_decide(struct decide *decide)
         return wf_report(decide);
     case CMD_FINISH:
         return wf_finish(decide);
+    case CMD_STEP_SAVE:
+        return wf_save(decide);
     case CMD_DEPLOY:
         return wf_deploy(decide);
     case CMD_UNDEPLOY:

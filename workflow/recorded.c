@@ -1,6 +1,7 @@
 /* What rows tell the replica: keys of timers and of hand-outs, and a hand-out rebuilt. */
 #include "workflow/engine.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/execute/step.h"
 
 uint64_t timer_key_due_us(struct bytes key)
@@ -111,5 +112,10 @@ enum pawl_error wf_handout(const struct view *view, struct id128 session,
     if (step.arguments_value != 0)
         TRY(changes_get(&rows, TABLE_VALUE,
                         key_run_number(arena, handout.run, step.arguments_value), &step.arguments));
-    return wf_handout_fill(arena, &instance, handout.run, handout.step, &step, handout_out);
+    TRY(wf_handout_fill(arena, &instance, handout.run, handout.step, &step, handout_out));
+    const struct checkpoint *checkpoint = wf_checkpoint_of(&instance, handout.step);
+    if (checkpoint == NULL)
+        return PAWL_OK;
+    return changes_get(&rows, TABLE_VALUE, key_run_number(arena, handout.run, checkpoint->number),
+                       &handout_out->checkpoint);
 }

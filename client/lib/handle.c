@@ -318,6 +318,10 @@ bool handle_work(struct pawl *pawl)
                                                       .body = BYTES_LITERAL("out of memory")});
     }
     stalled_run(pawl);
+    if (pawl->worker_due_ms != 0 && pawl->worker_due_ms <= handle_now_ms()) {
+        pawl->worker_due_ms = 0;
+        pawl->hooks->due(pawl);
+    }
     if (client_deadline(pawl->core) <= handle_now_ms())
         (void)handle_step(pawl, (struct client_input){.kind = CLIENT_IN_TICK});
     return !is_closing;
@@ -325,7 +329,8 @@ bool handle_work(struct pawl *pawl)
 
 uint64_t handle_deadline_ms(const struct pawl *pawl)
 {
-    return pawl->failed_slot_count > 0 ? 0 : client_deadline(pawl->core);
+    const uint64_t due_ms = pawl->failed_slot_count > 0 ? 0 : client_deadline(pawl->core);
+    return pawl->worker_due_ms != 0 && pawl->worker_due_ms < due_ms ? pawl->worker_due_ms : due_ms;
 }
 
 /* False: the handle is closing. */

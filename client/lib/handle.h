@@ -40,6 +40,7 @@ struct worker_hooks {
     void (*handed_out)(struct pawl *pawl, const struct client_output *output);
     void (*withdrawn)(struct pawl *pawl, const struct msg_fence *fence);
     void (*refused)(struct pawl *pawl, enum pawl_error error, struct bytes detail);
+    void (*due)(struct pawl *pawl);           /* worker_due_ms has come */
     void (*lease_renewed)(struct pawl *pawl); /* while steps waited for it */
     void (*left)(struct pawl *pawl); /* the goodbye of `leaving` is said, or never will be */
 };
@@ -101,7 +102,8 @@ struct pawl {
     struct wire_keys *keys;   /* of links to ports; NULL: it came by a socket */
     struct noise_key cluster; /* whom those must lead to */
     struct client_core *core;
-    uint64_t now_ms; /* of the last step */
+    uint64_t now_ms;        /* of the last step */
+    uint64_t worker_due_ms; /* 0: the worker has no timer */
     struct ids *ids;
     struct pawl_answer answer;          /* the one that is being given */
     struct pawl_worker *leaving;        /* its goodbye is not said yet; holds a reference */

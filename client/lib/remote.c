@@ -171,3 +171,52 @@ enum pawl_error pawl_remote_leave(struct pawl *pawl, const char *worker_id, uint
     arena_done(&arena);
     return error;
 }
+
+enum pawl_error pawl_remote_save(struct pawl *pawl, const struct pawl_remote_checkpoint *checkpoint,
+                                 struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct pawl_remote_checkpoint given = {.size = sizeof given};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(options_take(&given, sizeof given, checkpoint, diag));
+    struct msg_save message = {.step = given.step,
+                               .fence = fence_of(&given.fence),
+                               .sequence = given.sequence,
+                               .value = bytes_of(given.value_msgpack, given.value_bytes)};
+    TRY(worker_read(pawl, given.worker_id, &message.worker, diag));
+    if (!id128_parse(bytes_string(given.run), &message.run))
+        return diag_fail(diag, PAWL_E_INVALID, "invalid run ID \"%s\"; expected a UUID",
+                         given.run != NULL ? given.run : "");
+    TRY(value_check(message.value, NULL, diag));
+    const struct question question = {
+        .kind = REQUEST_SAVE, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
+enum pawl_error pawl_remote_progress(struct pawl *pawl, const char *worker_id,
+                                     const struct pawl_remote_progress *steps, size_t count,
+                                     struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct msg_step_progress sent[PROGRESS_STEPS_MAX];
+    struct msg_progress message = {.steps = {sent, count}};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    if (count > PROGRESS_STEPS_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "one call takes the progress of at most %d steps",
+                         PROGRESS_STEPS_MAX);
+    TRY(worker_read(pawl, worker_id, &message.worker, diag));
+    for (size_t i = 0; i < count; i++) {
+        struct pawl_remote_progress step = {.size = sizeof step};
+        TRY(options_take(&step, sizeof step, (const void *)((const char *)steps + i * steps->size),
+                         diag));
+        sent[i] = (struct msg_step_progress){
+            .fence = fence_of(&step.fence),
+            .progress = bytes_of(step.progress_msgpack, step.progress_bytes),
+            .log = step_log_tail(bytes_string(step.log), STEP_LOG_BYTES_MAX)};
+        if (step.progress_bytes > 0)
+            TRY(value_check(sent[i].progress, NULL, diag));
+    }
+    const struct question question = {
+        .kind = REQUEST_PROGRESS, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}

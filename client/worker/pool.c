@@ -93,16 +93,6 @@ static void task_enter(struct pawl *pawl, struct pawl_worker *worker, struct paw
         pthread_cond_signal(&worker->work);
 }
 
-static struct pawl_worker *worker_of(struct pawl *pawl)
-{
-    pthread_mutex_lock(&pawl->mutex);
-    struct pawl_worker *worker = pawl->worker;
-    if (worker != NULL)
-        worker_hold(worker);
-    pthread_mutex_unlock(&pawl->mutex);
-    return worker;
-}
-
 void pool_take(struct pawl *pawl, const struct client_output *output)
 {
     const struct msg_handout *handout = &output->handout;

@@ -30,6 +30,7 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
     if (handout->input.size > 0)
         memcpy(at, handout->input.data, handout->input.size);
     task->handout = *handout;
+    task->handout.checkpoint = bytes_of(NULL, 0);
     task->handout.input = bytes_of(at, handout->input.size);
     task->handout.type = bytes_string(task->type);
     task->handout.namespace_name = bytes_string(task->namespace_name);
@@ -47,6 +48,15 @@ struct pawl_task *task_new(struct pawl_worker *worker, const struct handler *han
     struct pawl_task *task = calloc(1, sizeof *task + bytes);
     if (task == NULL)
         return NULL;
+    if (handout->checkpoint.size > 0) {
+        json_write(handout->checkpoint, JSON_COMPACT, &task->checkpoint_json);
+        buffer_append(&task->checkpoint_json, "", 1);
+    }
+    if (task->checkpoint_json.is_failed) {
+        buffer_done(&task->checkpoint_json);
+        free(task);
+        return NULL;
+    }
     task->worker = worker;
     task->handler = handler;
     atomic_init(&task->reference_count, 2);
@@ -71,6 +81,10 @@ void task_release(struct pawl_task *task)
     if (atomic_fetch_sub(&task->reference_count, 1) != 1)
         return;
     buffer_done(&task->input_json);
+    if (task->checkpoint_json.size > 0)
+        buffer_done(&task->checkpoint_json);
+    if (task->progress != NULL)
+        free(task->progress);
     buffer_done(&task->report.body);
     free(atomic_load(&task->refusal));
     worker_release(task->worker);

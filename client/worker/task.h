@@ -24,7 +24,10 @@ struct pawl_task {
     char traceparent[TRACEPARENT_BYTES];
     const char *type, *namespace_name, *workflow_id, *idempotency_key;
     struct buffer input_json;
-    char texts[]; /* the strings, each with its NUL, then the input */
+    struct buffer checkpoint_json;
+    _Atomic uint64_t save_count;
+    struct task_progress *progress; /* one allocation, under the worker's mutex; NULL: none */
+    char texts[];                   /* the strings, each with its NUL, then the input */
 };
 
 /* A copy of a hand-out, with two references; NULL: no memory. */

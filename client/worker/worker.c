@@ -22,6 +22,7 @@ static void worker_destroy(struct pawl_worker *worker)
         free(worker->handlers[i].type);
     free(worker->handlers);
     free(worker->threads);
+    free(worker->progress.denial);
     pthread_cond_destroy(&worker->work);
     pthread_cond_destroy(&worker->idle);
     pthread_mutex_destroy(&worker->mutex);
@@ -39,6 +40,16 @@ void worker_release(struct pawl_worker *worker)
     assert(before > 0);
     if (before == 1)
         worker_destroy(worker);
+}
+
+struct pawl_worker *worker_of(struct pawl *pawl)
+{
+    pthread_mutex_lock(&pawl->mutex);
+    struct pawl_worker *worker = pawl->worker;
+    if (worker != NULL)
+        worker_hold(worker);
+    pthread_mutex_unlock(&pawl->mutex);
+    return worker;
 }
 
 void worker_orphan(struct pawl_worker *worker)

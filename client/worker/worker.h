@@ -33,6 +33,11 @@ struct pawl_worker {
     bool is_stopping;                  /* nothing begins any more */
     bool is_ending;                    /* the threads */
     bool is_leave_taken;
+    struct {
+        bool is_scheduled;        /* the handle's timer is set, or about to be */
+        uint32_t sending_count;   /* unanswered requests */
+        struct pawl_diag *denial; /* of the latest update, for lack of room; NULL: none */
+    } progress;
 
     /* Unchanged once started. */
     struct handler *handlers;
@@ -50,6 +55,8 @@ struct pawl_worker {
 };
 
 const struct handler *handler_find(const struct pawl_worker *worker, struct bytes type);
+/* Returns a reference to the handle's worker, or NULL. */
+struct pawl_worker *worker_of(struct pawl *pawl);
 void worker_hold(struct pawl_worker *worker);
 void worker_release(struct pawl_worker *worker);
 /* On the library's thread: the cluster gives it nothing any more. */

@@ -1,6 +1,7 @@
 #include "node/replica/command_decode.h"
 
 #include "node/replica/base/partition.h"
+#include "node/replica/sessions/remote.h"
 
 /* Takes only the names, so that a client cannot supply the result of the scan. */
 static enum pawl_error undeploy_decode(struct bytes body, struct arena *arena, struct undeploy *out)
@@ -33,6 +34,11 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
     case REQUEST_FINISH:
         out->kind = CMD_FINISH;
         return codec_decode(&schema_finish, request->body, arena, &out->finish, NULL);
+    case REQUEST_SAVE:
+        out->kind = CMD_STEP_SAVE;
+        TRY(codec_decode(&schema_save, request->body, arena, &out->save, NULL));
+        out->session = remote_sender_id(replica, connection, out->save.worker);
+        return PAWL_OK;
     case REQUEST_DEPLOY:
         out->kind = CMD_DEPLOY;
         return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
@@ -109,6 +115,8 @@ uint32_t command_level(const struct command *command)
         return LEVEL_BATCHES;
     if (command->kind == CMD_FINISH)
         return LEVEL_DETACHED_STEPS;
+    if (command->kind == CMD_STEP_SAVE)
+        return LEVEL_CHECKPOINTS;
     if (command->kind == CMD_RECEIPT)
         return LEVEL_RECEIPTS;
     if (command->kind == CMD_QUOTA)

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "programs/cli/commands.h"
+#include "programs/common/exec/directives.h"
 #include "programs/common/exec/outcome.h"
 #include "programs/common/exec/program.h"
 #include "programs/common/exec/serving.h"
@@ -24,9 +25,12 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
     struct arena arena = {0};
     struct pawl_diag diag = {0};
     const char *input = pawl_task_input_json(task);
+    struct directives directives = {.task = task};
     struct program program = {.words = runner->words,
                               .environment = step_environment(task, environ, &arena),
                               .input = bytes_string(input),
+                              .written = directives_take,
+                              .user = &directives,
                               .output_bytes_max = VALUE_BYTES_MAX};
     enum pawl_error error = PAWL_E_NO_MEMORY;
     if (input != NULL && program.environment != NULL)
@@ -40,6 +44,7 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
     else
         (void)pawl_task_fail(task, NULL, 0,
                              diag.text[0] != '\0' ? diag.text : pawl_error_text(error), false);
+    directives_done(&directives);
     buffer_done(&program.output);
     buffer_done(&program.errors);
     arena_done(&arena);

@@ -74,6 +74,14 @@
 #define COMPENSATION_ATTEMPTS 10           /* of one undo, when its definition names no retry */
 #define REQUEST_HORIZON_MS    ((uint64_t)24 * 3600 * 1000)
 
+/* What a handler reports while it runs; values count as compact JSON */
+#define CHECKPOINT_BYTES_MAX 16384
+#define CHECKPOINTS_MAX      BRANCHES_MAX /* of one run */
+#define PROGRESS_BYTES_MAX   1024
+#define PROGRESS_DEPTH_MAX   32
+#define PROGRESS_STEPS_MAX   64   /* in one request */
+#define STEP_LOG_BYTES_MAX   8192 /* the end of the log that is kept */
+
 /* Events */
 #define PUBLISH_BYTES_MAX     ((size_t)256 << 10) /* one event, with its attributes */
 #define EVENT_TYPE_BYTES_MAX  256

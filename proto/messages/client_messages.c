@@ -515,6 +515,7 @@ static const struct field handout_fields[] = {
           .meaning = "arguments"),
     FIELD(struct msg_handout, deadline_ms, 10, FIELD_U64, .meaning = "cluster clock; 0: none"),
     FIELD(struct msg_handout, is_at_most_once, 11, FIELD_BOOL, .meaning = "never handed out again"),
+    FIELD(struct msg_handout, checkpoint, 15, FIELD_VALUE, .meaning = "of an earlier attempt"),
 };
 SCHEMA_LOOPS(handout)
 const struct schema schema_handout = SCHEMA_LOOPED("handout", struct msg_handout, handout);

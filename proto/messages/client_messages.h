@@ -459,6 +459,7 @@ struct msg_handout {
     struct bytes input;           /* value */
     uint64_t deadline_ms;         /* since 1970 UTC, cluster clock; 0: none */
     bool is_at_most_once;
+    struct bytes checkpoint; /* value that an earlier attempt saved; empty: none */
 };
 
 struct msg_handouts {

@@ -57,6 +57,7 @@ enum {
     LEVEL_COMPUTED_BASE_URI = 10,
     LEVEL_VALUE_SUMS = 10, /* a request's row has the sum of its payload's meaning, not its bytes */
     LEVEL_COMPENSATION_INCIDENTS = 10,
+    LEVEL_CHECKPOINTS = 10,
     LEVEL_COMMIT = 10,
     LEVEL_DETACHED_STEPS = 10,
     LEVEL_STARTERS = 10,

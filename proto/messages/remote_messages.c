@@ -1,6 +1,7 @@
 #include "proto/messages/remote_messages.h"
 
 #include "proto/base/limits.h"
+#include "proto/text/json.h"
 
 static const struct field worker_fields[] = {
     FIELD(struct msg_remote_worker, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
@@ -49,5 +50,86 @@ static const struct field leave_fields[] = {
 };
 const struct schema schema_leave = SCHEMA("leave", struct msg_leave, leave_fields);
 
-const struct schema *const remote_schemas[] = {&schema_worker, &schema_poll, &schema_reports,
-                                               &schema_leave, NULL};
+static const struct field sender_fields[] = {
+    FIELD(struct msg_remote_worker, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_remote_worker, id, 2, FIELD_ID, .meaning = "none: the connection's session"),
+};
+static const struct schema schema_sender =
+    SCHEMA("sender", struct msg_remote_worker, sender_fields);
+
+static const struct field save_fields[] = {
+    FIELD(struct msg_save, worker, 1, FIELD_MESSAGE, .schema = &schema_sender,
+          .meaning = "that holds the step"),
+    FIELD(struct msg_save, run, 2, FIELD_ID, .is_required = true, .meaning = "the run"),
+    FIELD(struct msg_save, step, 3, FIELD_U32, .meaning = "step number in the run"),
+    FIELD(struct msg_save, fence, 4, FIELD_MESSAGE, .is_required = true, .schema = &schema_fence,
+          .meaning = "of the assignment"),
+    FIELD(struct msg_save, sequence, 5, FIELD_U64, .meaning = "increases with every save, from 1"),
+    FIELD(struct msg_save, value, 6, FIELD_VALUE, .is_required = true, .max = VALUE_BYTES_MAX,
+          .meaning = "the checkpoint"),
+};
+const struct schema schema_save = SCHEMA("save", struct msg_save, save_fields);
+
+static const struct field step_progress_fields[] = {
+    FIELD(struct msg_step_progress, fence, 1, FIELD_MESSAGE, .is_required = true,
+          .schema = &schema_fence, .meaning = "of the assignment"),
+    FIELD(struct msg_step_progress, progress, 2, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "the latest value"),
+    FIELD(struct msg_step_progress, log, 3, FIELD_STRING, .max = STEP_LOG_BYTES_MAX,
+          .meaning = "the end of the log"),
+};
+static const struct schema schema_step_progress =
+    SCHEMA("step-progress", struct msg_step_progress, step_progress_fields);
+
+static const struct field progress_fields[] = {
+    FIELD(struct msg_progress, worker, 1, FIELD_MESSAGE, .schema = &schema_sender,
+          .meaning = "that holds the steps"),
+    FIELD(struct msg_progress, steps, 2, FIELD_MESSAGE, .is_list = true, .max = PROGRESS_STEPS_MAX,
+          .schema = &schema_step_progress, .meaning = "each replaces what was sent before"),
+};
+const struct schema schema_progress = SCHEMA("progress", struct msg_progress, progress_fields);
+
+static enum pawl_error size_check(const char *what, struct bytes value, size_t bytes_max,
+                                  struct pawl_diag *diag)
+{
+    struct buffer text = {0};
+    json_write(value, JSON_COMPACT, &text);
+    const size_t bytes = text.size;
+    const bool is_failed = text.is_failed;
+    buffer_done(&text);
+    if (is_failed)
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the %s", what);
+    if (bytes <= bytes_max)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_LIMIT,
+                     "the %s has %zu bytes as JSON; the limit is %zu; the previous one remains",
+                     what, bytes, bytes_max);
+}
+
+enum pawl_error checkpoint_value_check(struct bytes value, struct pawl_diag *diag)
+{
+    return size_check("checkpoint", value, CHECKPOINT_BYTES_MAX, diag);
+}
+
+enum pawl_error progress_value_check(struct bytes value, struct pawl_diag *diag)
+{
+    struct value_limits limits = value_limits_default;
+    limits.depth_max = PROGRESS_DEPTH_MAX;
+    TRY(value_check(value, &limits, diag));
+    return size_check("progress value", value, PROGRESS_BYTES_MAX, diag);
+}
+
+struct bytes step_log_tail(struct bytes log, size_t bytes_max)
+{
+    if (log.size <= bytes_max)
+        return log;
+    size_t begin = log.size - bytes_max;
+    while (begin < log.size && (log.data[begin] & 0xc0) == 0x80)
+        begin++;
+    return bytes_of(log.data + begin, log.size - begin);
+}
+
+const struct schema *const remote_schemas[] = {
+    &schema_worker, &schema_poll,          &schema_reports,  &schema_leave, &schema_sender,
+    &schema_save,   &schema_step_progress, &schema_progress, NULL};

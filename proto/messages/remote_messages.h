@@ -39,7 +39,34 @@ struct msg_leave {
     struct list started; /* struct msg_fence */
 };
 
-extern const struct schema schema_poll, schema_reports, schema_leave;
+/* A worker with a session of its own sends the next two requests without a worker ID. */
+struct msg_save {
+    struct msg_remote_worker worker;
+    struct id128 run;
+    uint32_t step;
+    struct msg_fence fence;
+    uint64_t sequence;
+    struct bytes value;
+};
+
+struct msg_step_progress {
+    struct msg_fence fence;
+    struct bytes progress; /* value; empty: none */
+    struct bytes log;
+};
+
+struct msg_progress {
+    struct msg_remote_worker worker;
+    struct list steps; /* struct msg_step_progress */
+};
+
+/* Each returns PAWL_E_LIMIT, with a text that names the limit, if the value exceeds one. */
+MUST_USE enum pawl_error checkpoint_value_check(struct bytes value, struct pawl_diag *diag);
+MUST_USE enum pawl_error progress_value_check(struct bytes value, struct pawl_diag *diag);
+/* Returns the last characters of UTF-8 text that fit into bytes_max. */
+struct bytes step_log_tail(struct bytes log, size_t bytes_max);
+
+extern const struct schema schema_poll, schema_reports, schema_leave, schema_save, schema_progress;
 
 /* Every schema of this file, ending with NULL; for tests. */
 extern const struct schema *const remote_schemas[];

@@ -17,6 +17,7 @@
 #define REQUESTS_DECIDED(X)                                                                        \
     X(DECIDED, START, 1, &schema_start, TIMED, START)        /* {run, workflowId, existing} */     \
     X(DECIDED, REPORT, 2, &schema_report, RANDOM, SERVE)     /* {} */                              \
+    X(DECIDED, SAVE, 120, &schema_save, RANDOM, SERVE)       /* {} */                              \
     X(DECIDED, DEPLOY, 3, &schema_deploy, TIMED, DEPLOY)     /* {namespace, name, version, ..} */  \
     X(DECIDED, CONTROL, 20, &schema_control, TIMED, CONTROL) /* {run, workflowId, status, ..} */   \
     X(DECIDED, UNDEPLOY, 34, &schema_definition, TIMED, DEPLOY)  /* {name, version, latest, ..} */ \
@@ -82,9 +83,10 @@
 
 /* The leader handles them for a remote worker's session, whichever connection carries them. */
 #define REQUESTS_REMOTE(X)                                                                         \
-    X(REMOTE, POLL, 90, &schema_poll, NONE, SERVE)       /* {steps[], revoked[], leaseMs} */       \
-    X(REMOTE, REPORTS, 91, &schema_reports, NONE, SERVE) /* {results[]} */                         \
-    X(REMOTE, LEAVE, 92, &schema_leave, NONE, SERVE)     /* {} */
+    X(REMOTE, POLL, 90, &schema_poll, NONE, SERVE)          /* {steps[], revoked[], leaseMs} */    \
+    X(REMOTE, REPORTS, 91, &schema_reports, NONE, SERVE)    /* {results[]} */                      \
+    X(REMOTE, PROGRESS, 121, &schema_progress, NONE, SERVE) /* {}; also of other workers */        \
+    X(REMOTE, LEAVE, 92, &schema_leave, NONE, SERVE)        /* {} */
 
 #define REQUESTS(X)                                                                                \
     REQUESTS_DECIDED(X)                                                                            \

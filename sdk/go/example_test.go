@@ -113,3 +113,16 @@ func ExampleAsStepError() {
 	// cannot charge: no route
 	// Caused by: error: no route
 }
+
+func ExampleStepInfo_Record() {
+	var step pawl.Step[string]
+	reported := step.Record([]byte("3"))
+	row := 0
+	_, _ = step.Checkpoint(&row)
+	step.Log("resuming")
+	_ = step.Progress(row)
+	_ = step.Save(context.Background(), row+1)
+	fmt.Printf("%s", reported())
+	// Output: {3 resuming
+	//  4}
+}

@@ -48,6 +48,10 @@ func (a *assignment) scanMember(s *scanner, name []byte) {
 		a.Input = append(json.RawMessage(nil), s.raw()...)
 		return
 	}
+	if string(name) == "checkpoint" {
+		a.Saved = append(json.RawMessage(nil), s.raw()...)
+		return
+	}
 	if s.null() {
 		return
 	}

@@ -72,6 +72,7 @@ func newSession(owner *service, token string, values context.Context) *session {
 		token: token, headers: requestHeaders(owner.gateways.headers, token, "application/json"),
 		path: "workers/" + newUUID(), request: request, lease: defaultLease,
 	}
+	s.session = s
 	s.open, s.close = context.WithCancel(values)
 	return s
 }
@@ -88,6 +89,7 @@ func (s *session) serve(ctx context.Context) (next string, rejection *Error) {
 		s.start(s.report)
 	}
 	s.start(s.reportSingly)
+	s.start(s.sendProgress)
 	for hasToken := true; ; {
 		state, _ := s.health()
 		failure := s.poll(ctx, state == WorkerServing)

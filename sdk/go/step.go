@@ -28,6 +28,7 @@ type StepInfo struct {
 	Traceparent string `json:"traceparent"`
 
 	detached *atomic.Bool
+	reporter *reporter
 }
 
 // Detach leaves the step open when the handler returns without an error, and ignores the handler's
@@ -51,6 +52,7 @@ type assignment struct {
 	Number    int             `json:"step"`
 	Input     json.RawMessage `json:"input"`
 	TimeoutMs *int64          `json:"timeoutMs"`
+	Saved     json.RawMessage `json:"checkpoint"`
 }
 
 func typed[Input, Output any](f func(context.Context, Step[Input]) (Output, error)) Handler {

@@ -35,6 +35,7 @@ type task struct {
 	isDelayed  bool               // a request with its report has failed
 	isReplaced bool               // the gateway has rejected its first report
 	isDetached atomic.Bool        // the handler has called Detach
+	reports    reporter
 }
 
 // appendPlain appends a JSON string that needs no escapes.
@@ -59,7 +60,8 @@ func (t *task) appendReport(text []byte) []byte {
 // tasks holds the steps of one session and runs their handlers.
 type tasks struct {
 	*service
-	values context.Context // the parent of the handlers' contexts; it is never done
+	session *session
+	values  context.Context // the parent of the handlers' contexts; it is never done
 	// changed receives a value when a handler returns or a fence is released.
 	changed chan struct{}
 	// reportable receives a value when unsent is not empty.
@@ -136,6 +138,8 @@ func (ts *tasks) endPoll(steps []*assignment, revokedFences []string, leaseUntil
 			continue
 		}
 		t := &task{assignment: step}
+		t.reports.session, t.reports.number, t.reports.received = ts.session, step.Number, step.Saved
+		step.reporter = &t.reports
 		if step.TimeoutMs != nil && *step.TimeoutMs < 1<<40 {
 			t.expires = time.Now().Add(time.Duration(*step.TimeoutMs) * time.Millisecond)
 		}

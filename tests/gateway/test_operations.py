@@ -328,7 +328,12 @@ def limit_and_drain(api):
     assert api.pauseLimit(type='unlimited')['paused'] is True
 
     worker = Worker(api, 'payment.charge')
-    worker.take()
+    taken = worker.take()
+    step = {key: taken[key] for key in ('fence', 'run', 'step')}
+    api.reportProgress({'steps': [{'fence': step['fence'], 'progress': 1, 'log': 'a'}]},
+                       workerId=worker.id)
+    api.explainWorkflow(workflowId=taken['workflowId'])
+    api.saveCheckpoint({**step, 'sequence': 1, 'value': 1}, workerId=worker.id)
     assert api.listWorkers(worker=worker.id)['workers'][0]['workerId'] == worker.id
     assert held.get_()['steps'][0]['state'] in ('running', 'ready')  # ready if the lease expired
     assert api.drainWorker(worker=worker.id)['workers'][0]['freeSlots'] == 0

@@ -18,6 +18,8 @@ import sys
 SEARCH_LIMITS = {"sim": 6000, "raft": 20000, "workflow": 12000, "repair": 12000}
 # Only these simulator seeds have remote workers; see tests/sim/plan.h.
 REMOTE_SEED_FIRST = 10**12
+# Only these have checkpoints.
+CHECKPOINT_SEED_FIRST = 23 * 10**10
 # Only these have small event budgets.
 BUDGET_SEED_FIRST = 5 * 10**11
 # Only these have failures after a step's effect, and retries that are spelled differently.
@@ -49,6 +51,7 @@ def failing_seed(program, first, count, mutant=None):
 def kill(program, mutant, recorded, limit):
     """Return the seed that kills the mutant (None if there is none) and a line for the report."""
     first = REMOTE_SEED_FIRST if mutant.startswith("node.REMOTE_") else 1
+    first = CHECKPOINT_SEED_FIRST if mutant.startswith("workflow.CHECKPOINT_") else first
     first = BUDGET_SEED_FIRST if mutant.startswith("workflow.BUDGET_") else first
     if mutant.startswith(("workflow.CAPTURE_", "workflow.SPELLING_")):
         first = CAPTURE_SEED_FIRST

@@ -99,7 +99,7 @@ static void other_metadata_has_none(void **state)
         checkpoints_parse(bytes_string(texts[i]), &list);
         assert_null(checkpoints_newest(&list));
     }
-    for (size_t i = 0; i < CHECKPOINTS_MAX; i++)
+    for (size_t i = 0; i < CHECKPOINTS_KEPT; i++)
         memcpy(text + strlen(text), " 1,1,1", sizeof " 1,1,1");
     checkpoints_parse(bytes_string(text), &list);
     assert_null(checkpoints_newest(&list));

@@ -10,6 +10,7 @@ add_executable(sim
   check/cluster/reads.c world/restoration.c world/rot.c sim.c world/staging.c
   actors/starter.c totals.c check/cluster/trail.c check/engine/versions.c actors/worker.c
   actors/queued_starts.c check/engine/id_queues.c
+  check/engine/checkpoints.c
   actors/workload.c actors/handlers.c actors/repairs.c actors/gateway.c actors/remote_worker.c
   actors/batch_loops.c
   actors/signals.c check/engine/signals.c
@@ -43,6 +44,9 @@ set_tests_properties(sim_seeds_batch_loops PROPERTIES LABELS search TIMEOUT 3600
 # Seeds from SIGNAL_SEED_FIRST (plan.h) on have signals with start and with replies.
 add_test(NAME sim_seeds_signals COMMAND sim --seeds 20 --from 314000000000)
 set_tests_properties(sim_seeds_signals PROPERTIES LABELS search TIMEOUT 3600 COST 100)
+# Seeds from CHECKPOINT_SEED_FIRST (plan.h) on have workers that save checkpoints.
+add_test(NAME sim_seeds_checkpoints COMMAND sim --seeds 10 --from 230000000000)
+set_tests_properties(sim_seeds_checkpoints PROPERTIES LABELS search TIMEOUT 3600 COST 100)
 # Seeds from CAPTURE_SEED_FIRST (plan.h) on have late failures of steps, and respelled retries.
 add_test(NAME sim_seeds_captures COMMAND sim --seeds 20 --from 400000000000)
 set_tests_properties(sim_seeds_captures PROPERTIES LABELS search TIMEOUT 3600 COST 100)

@@ -170,6 +170,7 @@ static void scenario_choose(struct plan *plan, uint64_t seed)
 {
     plan->has_queued_starts = seed >= QUEUE_SEED_FIRST && seed < QUEUE_SEED_END;
     plan->has_signals = seed / 1000000000u == SIGNAL_SEED_FIRST / 1000000000u;
+    plan->has_checkpoints = seed >= CHECKPOINT_SEED_FIRST && seed < CHECKPOINT_SEED_END;
     plan->has_event_budgets = seed >= BUDGET_SEED_FIRST && seed < REMOTE_SEED_FIRST;
     plan->has_batch_loops = seed >= BATCH_LOOP_SEED_FIRST && seed < CAPTURE_SEED_FIRST;
     plan->has_gatherings = seed >= GATHER_SEED_FIRST && seed < GATHER_SEED_END;

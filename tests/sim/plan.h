@@ -25,6 +25,9 @@ enum {
 #define ERASER_SEED_COUNT 10000000000u
 /* In the billion seeds from this one on, workers detach steps and finish them by their keys. */
 #define DETACHED_SEED_FIRST 160000000000u
+/* In this range of seeds, workers save checkpoints. */
+#define CHECKPOINT_SEED_FIRST 230000000000u
+#define CHECKPOINT_SEED_END   240000000000u
 /* Seeds from this one up to CAPTURE_SEED_FIRST also have the workload of actors/batch_loops.c. */
 #define BATCH_LOOP_SEED_FIRST 350000000000u
 /* Seeds from this one up to GATHER_SEED_END also have the workload of actors/gatherings.c. */
@@ -117,6 +120,7 @@ struct plan {
     bool has_keeper;
     bool has_queued_starts;
     bool has_detached_steps;
+    bool has_checkpoints;
     bool has_event_budgets, has_captures, has_batch_loops;
     bool has_signals;
     bool has_gatherings;

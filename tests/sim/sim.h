@@ -18,6 +18,7 @@
 #include "tests/sim/check/cluster/trail.h"
 #include "tests/sim/check/engine/batching.h"
 #include "tests/sim/check/engine/beginnings.h"
+#include "tests/sim/check/engine/checkpoints.h"
 #include "tests/sim/check/engine/erasures.h"
 #include "tests/sim/check/engine/gating.h"
 #include "tests/sim/check/engine/hearing.h"

@@ -44,6 +44,8 @@ LONG_FILES = {
     "tests/node/store/rows_lmdb_test.c": SUITE,
     "tests/node/log/suites.c": "every power cut and damage that the log is tried with",
     "tests/node/log/wal_test.c": SUITE,
+    "tests/node/replica/callers_test.c": SUITE,
+    "workflow/rows/state.h": "every row of a run, with its keys",
     "tests/node/replica/replica_test.c": SUITE,
     "tests/node/replica/callers_test.c": SUITE,
     "tests/proto/value_test.c": SUITE,

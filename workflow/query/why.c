@@ -43,6 +43,8 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, gather_due_us, 25, FIELD_U64),
     FIELD(struct wait, signals, 28, FIELD_STRING),
     FIELD(struct wait, items, 30, FIELD_U32, .is_list = true),
+    FIELD(struct wait, fence_index, 50, FIELD_U64),
+    FIELD(struct wait, fence_ordinal, 51, FIELD_U32),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -155,6 +157,8 @@ static enum pawl_error step_tell(struct search *search, const struct token_row *
     wait->step = token->step;
     wait->attempt = step->attempt;
     wait->session = step->session;
+    wait->fence_index = step->fence.index;
+    wait->fence_ordinal = step->fence.ordinal;
     wait->since_us = step->ready_us;
     search->clues[search->count - 1].fence = step->fence;
     if (step->state == STEP_DETACHED) {

@@ -53,8 +53,10 @@ struct wait {
     uint32_t incident;      /* its number */
     struct list items;    /* uint32_t: the indices in the batch loops around it, outermost first */
     struct id128 session; /* that has the step; CHILD: the workflow id of who does it */
-    uint64_t since_us;    /* 0: not known */
-    uint64_t due_us;      /* 0: no time moves it on */
+    uint64_t fence_index; /* with the next, identifies the assignment of a running step */
+    uint32_t fence_ordinal;
+    uint64_t since_us;       /* 0: not known */
+    uint64_t due_us;         /* 0: no time moves it on */
     struct bytes by, detail; /* who has paused it; his reason, the error, which events or limit */
     uint32_t count;          /* WAIT_FOR_UNDO: steps to go */
     uint8_t help;            /* enum wait_help; of WAIT_FOR_RESCUE */

@@ -492,6 +492,7 @@ static void wait_pack(struct teller *teller, struct buffer *out, struct buffer *
     uint32_t count = texts_pack(pairs, wait);
     count += numbers_pack(pairs, wait);
     count += crew_pack(teller, pairs, wait);
+    count += progress_pack(teller->workers, wait, teller->why->waits.count, pairs);
     pack_map(out, 2 + count);
     pack_text(out, "because");
     pack_text(out, teller->because);

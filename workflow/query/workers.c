@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "proto/messages/remote_messages.h"
+#include "workflow/query/why.h"
 #include "workflow/time/time.h"
 
 bool worker_serves(const struct worker_seen *worker, struct bytes namespace_name, struct bytes type)
@@ -86,4 +88,23 @@ const char *worker_name(const struct worker_seen *worker, struct arena *arena)
                  (int)worker->host.size,
                  worker->host.size > 0 ? (const char *)worker->host.data : "", worker->pid);
     return name;
+}
+
+uint32_t progress_pack(const struct workers_seen *workers, const struct wait *wait,
+                       size_t wait_count, struct buffer *out)
+{
+    enum { LOGS_BYTES_MAX = 256 << 10 };
+    if (wait->cause != WAIT_FOR_REPORT || workers->progress_find == NULL)
+        return 0;
+    const struct step_progress *found =
+        workers->progress_find(workers->user, wait->fence_index, wait->fence_ordinal);
+    if (found == NULL)
+        return 0;
+    if (found->progress.size > 0) {
+        pack_text(out, "progress");
+        pack_value(out, found->progress);
+    }
+    if (found->log.size > 0)
+        pack_pair_string(out, "log", step_log_tail(found->log, LOGS_BYTES_MAX / wait_count));
+    return (found->progress.size > 0 ? 1 : 0) + (found->log.size > 0 ? 1 : 0);
 }

@@ -26,15 +26,30 @@ struct past_worker {
     uint64_t at_us;
 };
 
+/* What the handler of a running step has reported. */
+struct step_progress {
+    struct bytes progress; /* value; empty: none */
+    struct bytes log;
+};
+
 /* All of them. */
 struct workers_seen {
     struct list now;   /* struct worker_seen */
     struct list past;  /* struct past_worker */
     uint64_t since_us; /* nothing is known of before: another node led */
+    /* Returns NULL if the assignment has reported nothing. May be NULL itself. */
+    const struct step_progress *(*progress_find)(const void *user, uint64_t index,
+                                                 uint32_t ordinal);
+    const void *user;
 };
 
 bool worker_serves(const struct worker_seen *worker, struct bytes namespace_name,
                    struct bytes type);
+struct wait;
+/* Appends the pairs `progress` and `log` of a running step, where it has them, and returns their
+ * number. The logs of wait_count waits share the space in one answer. */
+uint32_t progress_pack(const struct workers_seen *workers, const struct wait *wait,
+                       size_t wait_count, struct buffer *out);
 /* A worker as a value. */
 void worker_pack(const struct worker_seen *worker, struct buffer *out);
 /* {workers[]}, as a value in the arena. PAWL_E_NO_MEMORY. */

@@ -53,6 +53,8 @@ enum wf_mutant {
     WF_MUTANT_BUDGET_PASSED,           /* clients can use the reserve of the event budget */
     WF_MUTANT_BUDGET_LEAKED,           /* an expired event is still charged to the budget */
     WF_MUTANT_RANGE_LEFT_OPEN,         /* a range timer also deletes later events */
+    WF_MUTANT_CHECKPOINT_UNFENCED,     /* a worker that lost its step can still save */
+    WF_MUTANT_CHECKPOINT_LEFT,         /* a finished run keeps its checkpoints */
     WF_MUTANT_CAPTURE_DROPPED,         /* a compensation whose arguments fail is not stored */
     WF_MUTANT_CAPTURE_NEEDS_RESULT,    /* nor is that of a step with an undeliverable result */
     WF_MUTANT_DETACHED_OFFERED,        /* a detached step is dispatched again */

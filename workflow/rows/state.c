@@ -130,6 +130,18 @@ static const struct field pending_undo_fields[] = {
 static const struct schema schema_pending_undo =
     SCHEMA("pending-undo", struct pending_undo, pending_undo_fields);
 
+static const struct field checkpoint_fields[] = {
+    FIELD(struct checkpoint, number, 1, FIELD_U32),
+    FIELD(struct checkpoint, size, 2, FIELD_U32),
+    FIELD(struct checkpoint, step, 3, FIELD_U32),
+    FIELD(struct checkpoint, try_task, 4, FIELD_U32),
+    FIELD(struct checkpoint, try_sum, 5, FIELD_U64),
+    FIELD(struct checkpoint, work_sum, 6, FIELD_U64),
+    FIELD(struct checkpoint, sequence, 7, FIELD_U64),
+};
+static const struct schema schema_checkpoint =
+    SCHEMA("checkpoint", struct checkpoint, checkpoint_fields);
+
 static const struct field past_version_fields[] = {
     FIELD(struct past_version, version, 1, FIELD_STRING),
     FIELD(struct past_version, step_last, 2, FIELD_U32),
@@ -202,6 +214,8 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, since_index, 45, FIELD_U64),
     FIELD(struct run_row, started_by, 46, FIELD_STRING),
     FIELD(struct run_row, changed_attributes, 52, FIELD_BINARY),
+    FIELD(struct run_row, checkpoints, 60, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_checkpoint),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);

@@ -233,6 +233,17 @@ struct past_version {
     uint32_t step_last; /* steps up to here that have no names in their rows are of it */
 };
 
+/* A handler's checkpoint (run/eval/checkpoint.h). Its value is a row of TABLE_VALUE. */
+struct checkpoint {
+    uint32_t number; /* of that row */
+    uint32_t size;
+    uint32_t step;     /* that was assigned with it last */
+    uint32_t try_task; /* the outermost `try` that can retry the step; 0: none */
+    uint64_t try_sum;  /* of the loop counters around that `try` */
+    uint64_t work_sum; /* of the step's idempotency key and arguments */
+    uint64_t sequence; /* of the current attempt's latest save; 0: none */
+};
+
 struct run_row {
     uint8_t status;
     struct bytes namespace_name, definition, version;
@@ -264,6 +275,7 @@ struct run_row {
     bool has_taken;             /* events: which, TABLE_TAKEN says */
     bool is_scheduled;          /* it has begun by itself */
     uint8_t priority;           /* 0: the usual one */
+    struct list checkpoints;    /* struct checkpoint, oldest first */
     uint64_t stored_bytes; /* of its rows in TABLE_JOURNAL and TABLE_VALUE, without their keys */
     uint64_t since_index;  /* the first log entry whose events `since: run` considers; 0: all */
     struct bytes changed_attributes; /* a map, see attribute.h; empty: none were changed */

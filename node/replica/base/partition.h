@@ -61,6 +61,7 @@ struct partition {
     struct attaching attaching;
     struct handouts handouts;
     struct withdrawn withdrawn;
+    struct progress progress;
     struct leases leases;
     struct remote remote;
 

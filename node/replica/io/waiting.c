@@ -51,6 +51,8 @@ static bool copy_command(struct arena *arena, struct command *command)
         return codec_own(&schema_report, arena, &command->report);
     case CMD_FINISH:
         return codec_own(&schema_finish, arena, &command->finish);
+    case CMD_STEP_SAVE:
+        return codec_own(&schema_save, arena, &command->save);
     case CMD_DEPLOY:
         return codec_own(&schema_deploy, arena, &command->deploy);
     case CMD_UNDEPLOY:

@@ -28,7 +28,11 @@ static void step_pack(const struct msg_handout *step, uint64_t clock_ms, struct 
 {
     char traceparent[TRACEPARENT_BYTES];
     traceparent_of_step(step->run, step->step, step->attempt, traceparent);
-    pack_map(out, 13);
+    pack_map(out, step->checkpoint.size > 0 ? 14 : 13);
+    if (step->checkpoint.size > 0) {
+        pack_text(out, "checkpoint");
+        pack_value(out, step->checkpoint);
+    }
     pack_text(out, "fence");
     fence_pack(&step->fence, out);
     pack_pair_id(out, "run", step->run);

@@ -224,7 +224,7 @@ static bool steps_find(struct partition *partition, const struct remote_worker *
         if ((fences_have(worker->held, &recorded->at[i]) && !NODE_MUTANT(REMOTE_HELD_IGNORED)) ||
             wf_handout(&view, worker->session->id, &recorded->at[i], arena, step) != PAWL_OK)
             continue;
-        input_bytes += step->input.size;
+        input_bytes += step->input.size + step->checkpoint.size;
         answer->step_count++;
     }
     if (reader.missing_count > 0)

@@ -7,6 +7,7 @@
 #include "node/replica/remote/reports.h"
 #include "node/replica/requests/commands.h"
 #include "node/replica/sessions/callers.h"
+#include "node/replica/sessions/progress.h"
 #include "proto/base/utf8.h"
 
 union remote_request {
@@ -14,6 +15,7 @@ union remote_request {
     struct msg_poll poll;
     struct msg_reports reports;
     struct msg_leave leave;
+    struct msg_progress progress;
 };
 
 static enum pawl_error permit(const struct credential_row *by, struct bytes namespace_name,
@@ -55,6 +57,12 @@ static enum pawl_error take(struct partition *partition, struct client_connectio
         return polls_take(partition, connection, &body.poll, origin, diag);
     if (request->kind == REQUEST_REPORTS)
         return reports_take(partition, connection, &body.reports, origin);
+    if (request->kind == REQUEST_PROGRESS) {
+        TRY(progress_take(partition, connection, &body.progress, diag));
+        connection_respond(partition->replica, origin, PAWL_OK, bytes_of(NULL, 0), value_empty_map,
+                           0);
+        return PAWL_OK;
+    }
     return leaves_take(partition, connection, &body.leave, origin, diag);
 }
 

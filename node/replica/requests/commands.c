@@ -25,6 +25,7 @@
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/credentials.h"
+#include "node/replica/sessions/progress.h"
 #include "node/replica/sessions/sessions.h"
 #include "node/replica/sessions/withdrawn.h"
 #include "proto/base/array.h"
@@ -108,6 +109,8 @@ static void adopt(struct partition *partition, const struct decision *decision,
     const uint64_t index = outcome->index;
     tally_decided(partition, decision);
     feeds_decided(partition, decision, index);
+    if (partition->progress.map.count > 0)
+        progress_decided(partition, decision);
     if (partition->undeploys.count > 0)
         undeploys_decided(partition, decision, index);
     enum pawl_error error =
@@ -579,23 +582,4 @@ void commands_due(struct partition *partition)
     fire_timers(partition);
     dispatch_ready(partition);
     end_minute(partition);
-}
-
-/* Of what waits for rows, and of timers. */
-static uint64_t work_deadline_us(const struct partition *partition)
-{
-    if (partition->commands.waiting.awake.first != NULL && !pressure_holds_decisions(partition))
-        return partition->replica->now_us;
-    return timers_deadline_us(partition);
-}
-
-uint64_t commands_deadline_us(const struct partition *partition)
-{
-    if (!role_decides(partition))
-        return UINT64_MAX;
-    const uint64_t minute_us = window_minute_ends_us(partition);
-    const uint64_t wake_us = dispatch_wake_us(partition->dispatch);
-    const uint64_t own_us = timekeeper_own_us(partition, minute_us < wake_us ? minute_us : wake_us);
-    const uint64_t work_us = work_deadline_us(partition);
-    return own_us < work_us ? own_us : work_us;
 }

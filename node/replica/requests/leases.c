@@ -11,6 +11,7 @@
 #include "node/replica/sessions/attaching.h"
 #include "node/replica/sessions/handouts.h"
 #include "node/replica/sessions/heartbeats.h"
+#include "node/replica/sessions/progress.h"
 #include "node/replica/sessions/registry.h"
 #include "node/replica/sessions/remote.h"
 #include "node/replica/sessions/sessions.h"
@@ -41,6 +42,7 @@ void leases_end(struct partition *partition)
     while (partition->sessions.all.first != NULL)
         end_session(partition, partition->sessions.all.first);
     registry_end(partition);
+    progress_end(partition);
     heartbeats_end(partition);
     handouts_end(partition);
     dispatch_clear(partition->dispatch);

@@ -4,6 +4,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/defects.h"
+#include "node/replica/sessions/progress.h"
 #include "node/replica/sessions/registry.h"
 
 static enum pawl_error call_guarded(struct loop_query *query, void (*call)(void *user), void *user)
@@ -53,7 +54,9 @@ static void why_call(void *user)
 enum pawl_error loop_query_why(struct loop_query *query, struct bytes found)
 {
     struct arena *scratch = &query->partition->replica->scratch;
-    struct why_call call = {.query = query, .found = found};
+    struct why_call call = {.query = query,
+                            .found = found,
+                            .workers = {.progress_find = progress_find, .user = query->partition}};
     arena_reset(scratch);
     TRY(registry_list(query->partition, scratch, &call.workers));
     return call_guarded(query, why_call, &call);

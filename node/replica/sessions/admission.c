@@ -11,6 +11,7 @@ enum {
     HEARTBEATS_MAX = 16384,
     BUFFERS_BYTES_MAX = 512 << 20,
     RESPONSES_BYTES_MAX = 128 << 20,
+    PROGRESS_POOL_BYTES = 32 << 20,
     SMALL_BUFFERS_BYTES = 16 << 10,
     CONGESTED_BYTES = 2 << 20,
     READS_FEW = 16,
@@ -32,6 +33,7 @@ void admission_init(struct replica *replica)
         [POOL_COMMANDS] = {.name = "commands", .limit = COMMANDS_WAITING_MAX},
         [POOL_COMMAND_BYTES] = {.name = "command_bytes", .limit = COMMANDS_WAITING_BYTES_MAX},
         [POOL_RESPONSES] = {.name = "response_bytes", .limit = RESPONSES_BYTES_MAX},
+        [POOL_PROGRESS] = {.name = "progress_bytes", .limit = SHARE_LIMIT_FOR(PROGRESS_POOL_BYTES)},
         [POOL_READS] = {.name = "reads", .limit = SHARE_LIMIT_FOR(READS_WAITING_MAX)},
         [POOL_FEEDS] = {.name = "event_reads", .limit = SHARE_LIMIT_FOR(FEEDS_MAX)},
         [POOL_RESULTS] = {.name = "result_waits", .limit = SHARE_LIMIT_FOR(RESULTS_WAITING_MAX)}};

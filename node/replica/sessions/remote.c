@@ -28,6 +28,17 @@ struct id128 remote_session_id(const struct replica *replica,
     return id;
 }
 
+struct id128 remote_sender_id(const struct replica *replica,
+                              const struct client_connection *connection,
+                              struct msg_remote_worker sender)
+{
+    if (id128_is_none(sender.id))
+        return connection->session;
+    if (sender.namespace_name.size == 0)
+        sender.namespace_name = BYTES_LITERAL("default");
+    return remote_session_id(replica, connection, &sender);
+}
+
 bool remote_is_session_id(struct id128 id)
 {
     return memcmp(id.byte + sizeof id.byte - sizeof id_mark, id_mark, sizeof id_mark) == 0;

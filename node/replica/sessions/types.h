@@ -30,6 +30,7 @@ enum pool {
     POOL_READS,
     POOL_FEEDS,
     POOL_RESULTS,
+    POOL_PROGRESS,
     POOL_COUNT,
 };
 
@@ -85,6 +86,11 @@ struct registry {
 
 struct heartbeats {
     LIST_OF(struct heartbeat) waiting; /* oldest first */
+};
+
+struct progress {
+    LIST_OF(struct progress_entry) all;
+    struct id_map map; /* by fence */
 };
 
 struct attaching {

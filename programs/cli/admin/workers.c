@@ -4,6 +4,7 @@
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/workflow/wait.h"
 #include "programs/common/shell/target.h"
+#include "proto/text/json.h"
 #include "proto/value/value.h"
 #include "workflow/definition/read/node.h"
 
@@ -175,6 +176,29 @@ static uint32_t alike_count(struct bytes waits, struct bytes wait, uint32_t *ear
     return count;
 }
 
+/* The indentation keeps a handler's text apart from the lines of this command. */
+static void progress_print(struct bytes wait)
+{
+    struct bytes progress, log = value_map_string(wait, BYTES_LITERAL("log"));
+    if (value_map_get(wait, BYTES_LITERAL("progress"), &progress)) {
+        struct buffer json = {0};
+        json_write(progress, JSON_COMPACT, &json);
+        fputs("  progress: ", stdout);
+        text_print(stdout, buffer_bytes(&json));
+        putchar('\n');
+        buffer_done(&json);
+    }
+    while (log.size > 0) {
+        const uint8_t *end = memchr(log.data, '\n', log.size);
+        const size_t size = end != NULL ? (size_t)(end - log.data) : log.size;
+        const size_t taken = end != NULL ? size + 1 : size;
+        fputs("  | ", stdout);
+        text_print(stdout, bytes_of(log.data, size));
+        putchar('\n');
+        log = bytes_of(log.data + taken, log.size - taken);
+    }
+}
+
 static void why_print(struct bytes answer)
 {
     const struct bytes status = value_map_string(answer, BYTES_LITERAL("status"));
@@ -206,6 +230,7 @@ static void why_print(struct bytes answer)
         }
         text_print(stdout, value_map_string(wait, BYTES_LITERAL("says")));
         putchar('\n');
+        progress_print(wait);
         hint_print(value_map_string(wait, BYTES_LITERAL("says")));
     }
 }

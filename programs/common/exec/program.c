@@ -16,9 +16,9 @@
 
 #include "runtime/log.h"
 
-/* Our ends of the two pipes; -1: closed. */
+/* Our ends of the pipes; -1: closed. */
 struct pipes {
-    int output, errors;
+    int output, errors, extra;
 };
 
 struct pipe_pair {
@@ -28,7 +28,7 @@ struct pipe_pair {
 /* What a program is started with; -1: closed. */
 struct streams {
     int input, file;
-    struct pipe_pair output, errors;
+    struct pipe_pair output, errors, extra;
 };
 
 static bool pipe_open(struct pipe_pair *pair)
@@ -55,6 +55,8 @@ static void streams_close(struct streams *streams)
     close_end(&streams->output.write_end);
     close_end(&streams->errors.read_end);
     close_end(&streams->errors.write_end);
+    close_end(&streams->extra.read_end);
+    close_end(&streams->extra.write_end);
 }
 
 static bool write_all(int fd, struct bytes bytes)
@@ -94,6 +96,8 @@ static int spawn(const struct program *program, const struct streams *streams, p
     posix_spawn_file_actions_adddup2(&actions, streams->errors.write_end, STDERR_FILENO);
     if (streams->file >= 0)
         posix_spawn_file_actions_adddup2(&actions, streams->file, STDERR_FILENO + 1);
+    if (streams->extra.write_end >= 0)
+        posix_spawn_file_actions_adddup2(&actions, streams->extra.write_end, STDERR_FILENO + 1);
     posix_spawnattr_init(&attributes);
     posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF |
                                               POSIX_SPAWN_SETPGROUP);
@@ -162,6 +166,15 @@ static void errors_read(int *fd, struct program *program)
     into->size = kept;
 }
 
+/* One read takes all that the pipe holds, so nothing is left when the command has exited. */
+static void extra_read(int *fd, const struct program *program)
+{
+    struct buffer chunk = {0};
+    output_read(fd, &chunk);
+    program->written(program->user, buffer_bytes(&chunk));
+    buffer_done(&chunk);
+}
+
 static bool is_any_open(const struct pipes *pipes)
 {
     return pipes->output >= 0 || pipes->errors >= 0;
@@ -174,20 +187,23 @@ static enum pawl_error talk(struct program *program, pid_t pid, struct pipes *pi
     struct ending *ending = program->ending;
     uint64_t late_ms = UINT64_MAX; /* when output is no longer waited for */
     while (late_ms == UINT64_MAX || (is_any_open(pipes) && ending_now_ms() < late_ms)) {
-        struct pollfd pollers[4] = {{.fd = pipes->output, .events = POLLIN},
+        struct pollfd pollers[5] = {{.fd = pipes->output, .events = POLLIN},
                                     {.fd = pipes->errors, .events = POLLIN},
                                     {.fd = ended_fd, .events = POLLIN},
-                                    {.fd = ending != NULL ? ending->fd : -1, .events = POLLIN}};
+                                    {.fd = ending != NULL ? ending->fd : -1, .events = POLLIN},
+                                    {.fd = pipes->extra, .events = POLLIN}};
         const bool has_ended = late_ms != UINT64_MAX;
         const int pause_ms = has_ended        ? LATE_OUTPUT_MS
                              : ending != NULL ? ending_look(ending, pid)
                                               : -1;
-        if (poll(pollers, has_ended ? 2 : 4, pause_ms) < 0 && errno != EINTR)
+        if (poll(pollers, has_ended ? 2 : 5, pause_ms) < 0 && errno != EINTR)
             return PAWL_E_IO;
         if (pollers[0].revents != 0)
             output_read(&pipes->output, &program->output);
         if (pollers[1].revents != 0)
             errors_read(&pipes->errors, program);
+        if (pollers[4].revents != 0)
+            extra_read(&pipes->extra, program);
         if (program->output.is_failed || program->output.size > program->output_bytes_max)
             return PAWL_E_LIMIT;
         if (!has_ended && pollers[2].revents != 0)
@@ -233,12 +249,14 @@ static enum pawl_error run_to_end(struct program *program, struct streams *strea
     if (failed != 0)
         return diag_fail(diag, PAWL_E_IO, "cannot start %s: %s", program->words[0],
                          strerror(failed));
-    struct pipes pipes = {streams->output.read_end, streams->errors.read_end};
-    streams->output.read_end = streams->errors.read_end = -1;
+    struct pipes pipes = {streams->output.read_end, streams->errors.read_end,
+                          streams->extra.read_end};
+    streams->extra.read_end = streams->output.read_end = streams->errors.read_end = -1;
     streams_close(streams);
     enum pawl_error error = attend(program, pid, &pipes, diag);
     close_end(&pipes.output);
     close_end(&pipes.errors);
+    close_end(&pipes.extra);
     line_log(&program->line);
     buffer_done(&program->line);
     return error;
@@ -275,9 +293,11 @@ enum pawl_error program_execute(struct program *program, struct pawl_diag *diag)
     struct streams streams = {.input = input_open(program->input),
                               .file = program->file.data != NULL ? input_open(program->file) : -1,
                               .output = {-1, -1},
-                              .errors = {-1, -1}};
+                              .errors = {-1, -1},
+                              .extra = {-1, -1}};
     bool is_open = streams.input >= 0 && (streams.file >= 0 || program->file.data == NULL) &&
-                   pipe_open(&streams.output) && pipe_open(&streams.errors);
+                   pipe_open(&streams.output) && pipe_open(&streams.errors) &&
+                   (program->written == NULL || pipe_open(&streams.extra));
     enum pawl_error error = is_open ? run_to_end(program, &streams, diag)
                                     : diag_fail(diag, PAWL_E_IO, "no file or pipe for %s: %s",
                                                 program->words[0], strerror(errno));

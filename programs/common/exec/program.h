@@ -19,6 +19,9 @@ struct program {
     char *const *environment; /* NULL-terminated */
     struct bytes input;
     struct bytes file; /* readable at descriptor 3; data NULL: there is none */
+    /* Instead of `file`: receives what the program writes to descriptor 3. NULL: it has none. */
+    void (*written)(void *user, struct bytes chunk);
+    void *user;
     size_t output_bytes_max;
     size_t errors_bytes_kept; /* 0: ERRORS_BYTES_KEPT */
     bool keeps_errors;        /* to itself; else our own standard error has them, too */

@@ -44,6 +44,39 @@ paths:
           description: One result for each report, in the same order.
           content: {application/json: {schema: {$ref: '#/components/schemas/ReportsResponse'}}}
         default: *problem
+  /v1/namespaces/{namespace}/workers/{workerId}/checkpoint:
+    post:
+      operationId: saveCheckpoint
+      tags: [workers]
+      summary: Save a checkpoint for the next attempt of a step
+      description: >-
+        The request is safe to repeat. It fails with 409 `STALE` if the worker no longer holds the
+        step.
+      x-permission: serve
+      parameters: *parameters
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/CheckpointRequest'}}}
+      responses:
+        '204': {description: The checkpoint is committed.}
+        default: *problem
+  /v1/namespaces/{namespace}/workers/{workerId}/progress:
+    post:
+      operationId: reportProgress
+      tags: [workers]
+      summary: Replace the progress values and logs of running steps
+      description: >-
+        Only the leader's memory holds them, so repeat them every five seconds. A step that the
+        worker does not hold is ignored. If one step exceeds a limit, the request fails, but the
+        other steps are updated.
+      x-permission: serve
+      parameters: *parameters
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/ProgressRequest'}}}
+      responses:
+        '204': {description: The leader has the updates.}
+        default: *problem
   /v1/namespaces/{namespace}/workers/{workerId}/leave:
     post:
       operationId: leaveWorker
@@ -192,6 +225,7 @@ components:
         workflowId: {type: string}
         idempotencyKey: {type: string, description: The same in all attempts of the step.}
         input: {description: The arguments of the step.}
+        checkpoint: {description: The value that an earlier attempt saved last. Absent if none.}
         deadline:
           type: string
           format: date-time
@@ -273,6 +307,38 @@ components:
         retryable:
           type: boolean
           description: If true, send the report again. If false, remove the fence from `held`.
+    CheckpointRequest:
+      type: object
+      additionalProperties: false
+      required: [fence, run, step, sequence, value]
+      properties:
+        fence: {type: string, description: As in the step.}
+        run: {type: string, description: As in the step.}
+        step:
+          {type: integer, format: int64, minimum: 0, maximum: 4294967295,
+           description: As in the step.}
+        sequence:
+          <<: *sequence
+          minimum: 1
+          description: Increases with each checkpoint of the assignment. A retry keeps it.
+        value: {description: At most 16 KiB as compact JSON.}
+      example: {fence: 0-2-21-0, run: *run, step: 1, sequence: 1, value: {row: 4000}}
+    ProgressRequest:
+      type: object
+      additionalProperties: false
+      required: [steps]
+      properties:
+        steps: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/StepProgress'}}
+      example:
+        steps: [{fence: 0-2-21-0, progress: {row: 4000}, log: "opened the file\n"}]
+    StepProgress:
+      type: object
+      additionalProperties: false
+      required: [fence]
+      properties:
+        fence: {type: string, description: As in the step.}
+        progress: {description: At most 1 KiB as compact JSON.}
+        log: {type: string, description: 'The log so far, of which the last 8 KiB are kept.'}
     LeaveRequest:
       type: object
       additionalProperties: false

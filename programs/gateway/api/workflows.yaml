@@ -499,6 +499,8 @@ components:
         detail:
           type: string
           description: The last error, the reason for a pause, or the expected event types.
+        progress: {description: The latest progress value of a running step's handler.}
+        log: {type: string, description: The end of the log of a running step's handler.}
         pendingCompensations: {type: integer, x-from: toUndo}
         workers:
           type: array

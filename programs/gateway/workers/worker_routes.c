@@ -249,6 +249,62 @@ void route_report_steps(struct request *request)
     buffer_done(&value);
 }
 
+/* ---- checkpoints and progress ---- */
+
+static void relay_newer(struct request *request, struct pawl_answer *answer)
+{
+    if (pawl_answer_error(answer) == PAWL_E_UNSUPPORTED) /* an older leader */
+        request_fail(request, PAWL_E_VERSION,
+                     "checkpoints and progress need cluster version %d; upgrade pawld on all nodes",
+                     LEVEL_CHECKPOINTS);
+    else
+        relay_unchanged(request, answer);
+}
+
+void route_save_checkpoint(struct request *request)
+{
+    const struct bytes body = request->body, value = value_map_part(body, BYTES_LITERAL("value"));
+    struct pawl_remote_checkpoint checkpoint = {
+        .size = sizeof checkpoint,
+        .worker_id = request_text(request, "workerId"),
+        .run = request_member_text(request, body, "run"),
+        .step = (uint32_t)request_member_integer(body, "step", 0),
+        .sequence = (uint64_t)request_member_integer(body, "sequence", 0),
+        .value_msgpack = value.data,
+        .value_bytes = value.size};
+    const enum pawl_error error =
+        fence_read(request, value_map_part(body, BYTES_LITERAL("fence")), &checkpoint.fence);
+    if (error != PAWL_OK) {
+        fail_as_diag(request, error);
+        return;
+    }
+    REQUEST_CALL(request, relay_newer, pawl_remote_save, &checkpoint);
+}
+
+void route_report_progress(struct request *request)
+{
+    struct pawl_remote_progress steps[PROGRESS_STEPS_MAX];
+    struct members at = members_of(value_map_part(request->body, BYTES_LITERAL("steps")));
+    size_t count = 0;
+    for (; count < PROGRESS_STEPS_MAX && members_next(&at); count++) {
+        struct bytes value = {NULL, 0};
+        (void)value_map_get(at.value, BYTES_LITERAL("progress"), &value);
+        steps[count] =
+            (struct pawl_remote_progress){.size = sizeof *steps,
+                                          .progress_msgpack = value.data,
+                                          .progress_bytes = value.size,
+                                          .log = request_member_text(request, at.value, "log")};
+        const enum pawl_error error = fence_read(
+            request, value_map_part(at.value, BYTES_LITERAL("fence")), &steps[count].fence);
+        if (error != PAWL_OK) {
+            fail_as_diag(request, error);
+            return;
+        }
+    }
+    REQUEST_CALL(request, relay_newer, pawl_remote_progress, request_text(request, "workerId"),
+                 steps, count);
+}
+
 /* ---- leave ---- */
 
 void route_leave_worker(struct request *request)

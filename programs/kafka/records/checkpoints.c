@@ -63,7 +63,7 @@ bool checkpoints_note(struct checkpoints *checkpoints, struct checkpoint checkpo
         if (checkpoint.time_s - newest->time_s < INTERVAL_S)
             return false;
     }
-    if (checkpoints->count == CHECKPOINTS_MAX) {
+    if (checkpoints->count == CHECKPOINTS_KEPT) {
         /* Without its last checkpoint, a restore of the former cluster would seem unrelated. */
         const size_t kept = !id128_equal(at[0].position.cluster, at[1].position.cluster) &&
                             id128_equal(at[1].position.cluster, at[2].position.cluster);
@@ -112,7 +112,7 @@ void checkpoints_parse(struct bytes text, struct checkpoints *checkpoints_out)
     bool is_valid = prefix_take(&text, FORMAT);
     checkpoints_out->count = 0;
     while (is_valid && text.size > 0) {
-        is_valid = checkpoints_out->count < CHECKPOINTS_MAX && prefix_take(&text, " ") &&
+        is_valid = checkpoints_out->count < CHECKPOINTS_KEPT && prefix_take(&text, " ") &&
                    position_take(&text, &next.position) && prefix_take(&text, ",") &&
                    number_take(&text, &next.offset) && prefix_take(&text, ",") &&
                    number_take(&text, &next.time_s);

@@ -11,7 +11,7 @@
 #include "proto/base/bytes.h"
 
 /* Brokers accept 4,096 bytes of metadata by default. */
-enum { CHECKPOINTS_MAX = 25, CHECKPOINTS_TEXT_BYTES = 2560 };
+enum { CHECKPOINTS_KEPT = 25, CHECKPOINTS_TEXT_BYTES = 2560 };
 
 /* A position in the log of a cluster. */
 struct log_position {
@@ -27,7 +27,7 @@ struct checkpoint {
 };
 
 struct checkpoints {
-    struct checkpoint at[CHECKPOINTS_MAX];
+    struct checkpoint at[CHECKPOINTS_KEPT];
     size_t count;
 };
 

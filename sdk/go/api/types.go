@@ -582,13 +582,17 @@ type Wait struct {
 	Incident int64 `json:"incident,omitempty"`
 	// The index of the item in each batch loop around the task, outermost first.
 	Items []int64 `json:"items,omitempty"`
+	// The end of the log of a running step's handler.
+	Log string `json:"log,omitempty"`
 	// The reason as a sentence.
-	Message              string     `json:"message"`
-	PendingCompensations int64      `json:"pendingCompensations,omitempty"`
-	Reason               string     `json:"reason"`
-	Since                *time.Time `json:"since,omitempty"`
-	Step                 int64      `json:"step,omitempty"`
-	Task                 string     `json:"task,omitempty"`
+	Message              string `json:"message"`
+	PendingCompensations int64  `json:"pendingCompensations,omitempty"`
+	// The latest progress value of a running step's handler.
+	Progress json.RawMessage `json:"progress,omitempty"`
+	Reason   string          `json:"reason"`
+	Since    *time.Time      `json:"since,omitempty"`
+	Step     int64           `json:"step,omitempty"`
+	Task     string          `json:"task,omitempty"`
 	// The step type.
 	Type string `json:"type,omitempty"`
 	// This visit of the task, as a precondition of a change or a signal.

@@ -8,14 +8,40 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 
+import { parse } from './json.js';
 import { Client } from './node/client.js';
 import { moveDefinition } from './node/move.js';
 import type { Schemas } from './types.js';
+import { appendLine, checkpointText, progressText } from './worker/progress.js';
 import type { Step } from './worker/step.js';
 
-/** Returns a step with which a test can call a handler. */
-export function makeStep<Input>(input: Input, members: Partial<Step<Input>> = {}): Step<Input> {
+/** The last progress value, the log and the last checkpoint of a handler. */
+export interface Reported {
+  progress?: unknown;
+  log: string;
+  checkpoint?: unknown;
+}
+
+/** Returns a step with which a test can call a handler. `reported` has what the handler reports. */
+export function makeStep<Input>(
+  input: Input,
+  members: Partial<Step<Input>> = {},
+): Step<Input> & { reported: Reported } {
+  const reported: Reported = { log: '' };
   return {
+    reported,
+    checkpoint: undefined,
+    progress(value) {
+      reported.progress = parse(progressText(value));
+    },
+    log(text) {
+      reported.log = appendLine(reported.log, text);
+    },
+    save: (value) =>
+      new Promise((resolve) => {
+        reported.checkpoint = parse(checkpointText(value));
+        resolve();
+      }),
     input,
     type: 'test',
     namespace: 'default',

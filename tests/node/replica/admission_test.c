@@ -365,6 +365,43 @@ static void test_a_rejected_leave_has_no_effect(void **state)
     assert_int_equal(pool->used, 0);
 }
 
+/* Gives the client a step, and returns its fence. */
+static struct msg_fence step_assign(struct single *single, uint8_t who)
+{
+    struct bytes type = BYTES_LITERAL("a.work");
+    struct msg_poll poll = {
+        .worker.id = id_of_number(who), .sequence = 1, .types = {&type, 1}, .slots = 1};
+    const struct msg_start start = {.definition = BYTES_LITERAL("one")};
+    assert_int_equal(ask(single, who, REQUEST_POLL, &poll), PAWL_OK);
+    assert_int_equal(ask(single, who, REQUEST_START, &start), PAWL_OK);
+    return (struct msg_fence){.term = single->replica->partition.role.term,
+                              .index = single->replica->partition.window.applied_index};
+}
+
+static enum pawl_error log_send(struct single *single, uint8_t who, struct msg_fence fence,
+                                size_t bytes)
+{
+    static uint8_t text[STEP_LOG_BYTES_MAX];
+    memset(text, 'x', sizeof text);
+    struct msg_step_progress step = {.fence = fence, .log = {text, bytes}};
+    const struct msg_progress message = {.worker.id = id_of_number(who), .steps = {&step, 1}};
+    return ask(single, who, REQUEST_PROGRESS, &message);
+}
+
+static void test_progress(void **state)
+{
+    struct single *single = *state;
+    struct share_pool *pool = &single->replica->shares.pools[POOL_PROGRESS];
+    const struct msg_fence greedy = step_assign(single, GREEDY), other = step_assign(single, OTHER);
+    pool->limit = 9000;
+    assert_int_equal(log_send(single, GREEDY, greedy, 7500), PAWL_OK);
+    assert_int_equal(log_send(single, GREEDY, greedy, 8100), PAWL_E_QUOTA);
+    assert_non_null(strstr(single->detail, "progress_bytes"));
+    assert_int_equal(log_send(single, OTHER, other, 2000), PAWL_E_QUOTA);
+    assert_int_equal(log_send(single, OTHER, other, 300), PAWL_OK);
+    assert_in_range(pool->used, 7800, 8200);
+}
+
 static size_t greedy_buffered(void *self, uint64_t connection)
 {
     (void)self;
@@ -521,6 +558,7 @@ int main(void)
         TEST(test_commands),
         TEST(test_command_bytes),
         TEST(test_buffers),
+        TEST(test_progress),
         TEST(test_a_rejected_leave_has_no_effect),
         TEST(test_reads_wait_for_their_congested_connection),
         TEST(test_a_read_overtakes_a_long_queue),

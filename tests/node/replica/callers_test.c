@@ -147,6 +147,7 @@ union body {
     struct msg_poll poll;
     struct msg_reports reports;
     struct msg_leave leave;
+    struct msg_save save;
 };
 
 /* {"type": "a"} */
@@ -165,7 +166,7 @@ static const struct msg_batch pausing = {.namespace_name = BYTES_INITIAL("defaul
                                          .control = {.act = CONTROL_PAUSE}};
 
 /* Most that are of no namespace say nothing, or next to nothing. */
-static union body cluster_body_of(enum request_kind kind)
+static union body cluster_body_of(enum request_kind kind, struct id128 run)
 {
     if (kind == REQUEST_REPLY)
         return (union body){.target = {.namespace_name = BYTES_INITIAL("default"), .run = {{1}}}};
@@ -183,8 +184,10 @@ static union body cluster_body_of(enum request_kind kind)
         return (union body){.members = {.voters = 1}};
     if (kind == REQUEST_POLL)
         return (union body){.poll = {.worker.id = {{1}}}};
-    if (kind == REQUEST_REPORTS)
+    if (kind == REQUEST_REPORTS || kind == REQUEST_PROGRESS) /* a worker and an empty list */
         return (union body){.reports = {.worker.id = {{2}}}};
+    if (kind == REQUEST_SAVE)
+        return (union body){.save = {.run = run, .step = 1, .sequence = 1, .value = value_null}};
     if (kind == REQUEST_LEAVE)
         return (union body){.leave = {.worker.id = {{3}}}};
     return (union body){.backup = {.place = {NULL, 0}}};
@@ -204,9 +207,11 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
 {
     if (kind == REQUEST_FINISH)
         return (union body){.finish = {.key = step_key(run), .outcome = REPORT_COMPLETED}};
+    if (kind == REQUEST_UNDEPLOY)
+        return (union body){.definition = {space, one, BYTES_LITERAL("9.0.0")}};
     if (kind == REQUEST_RECEIPT)
         return (union body){.receipt = {.namespace_name = space, .answer = value_empty_map}};
-    return cluster_body_of(kind);
+    return cluster_body_of(kind, run);
 }
 
 /* A request that is in order, so that only its caller can be what is wrong with it. */
@@ -263,7 +268,6 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_DEFINITION_SHOW:
         return (union body){.definition = {.namespace_name = space, .name = one}};
     case REQUEST_UNDEPLOY:
-        return (union body){.definition = {space, one, BYTES_LITERAL("9.0.0")}};
     case REQUEST_REPLY:
     case REQUEST_CREDENTIAL:
     case REQUEST_REVOKE:
@@ -272,6 +276,7 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_BACKUP:
     case REQUEST_RECEIPT:
     case REQUEST_FINISH:
+    case REQUEST_SAVE:
     case REQUEST_WHOAMI:
         REQUESTS_OF_NODE(REQUEST_CASE)
         REQUESTS_OF_CLUSTER(REQUEST_CASE)

@@ -24,6 +24,8 @@ enum {
 #define SAY_GOODBYE  (UINT64_MAX - 2)
 /* Marks the number of a task in the timer and the request that finish its step by the key. */
 #define BY_KEY ((uint64_t)1 << 40)
+/* The detail of a request that saves a checkpoint. */
+#define SAVING UINT64_MAX
 
 enum task_state { TASK_WAITS, TASK_RUNS, TASK_OVER };
 
@@ -128,6 +130,33 @@ static void report(struct worker *worker, uint64_t number)
     buffer_done(&output);
 }
 
+static void save(struct host *host, const struct task_held *task, uint64_t sequence)
+{
+    struct buffer body = {0}, value = {0};
+    if (!host->sim->plan.has_checkpoints)
+        return;
+    checkpoints_value_pack(&task->fence, sequence, &value);
+    const struct msg_save message = {.run = task->run,
+                                     .step = task->step,
+                                     .fence = task->fence,
+                                     .sequence = sequence,
+                                     .value = buffer_bytes(&value)};
+    codec_encode(&schema_save, &message, &body);
+    const struct client_request request = {
+        .kind = REQUEST_SAVE, .request = random_id(&host->random), .body = buffer_bytes(&body)};
+    actor_ask(host, &request, "", SAVING);
+    buffer_done(&body);
+    buffer_done(&value);
+}
+
+/* A late request of an earlier assignment, which the leader must reject. */
+static void save_as_earlier_holder(struct host *host, const struct task_held *task)
+{
+    struct task_held earlier = *task;
+    earlier.fence.index--;
+    save(host, &earlier, 3);
+}
+
 static void give_back(struct worker *worker, size_t number, enum report_outcome outcome)
 {
     struct task_held *task = &worker->tasks[number];
@@ -154,6 +183,8 @@ static void begin_task(struct worker *worker, size_t number)
         totals_fault(&host->sim->totals,
                      task->script.is_final ? FAULT_STEP_FAULT_FINAL : FAULT_STEP_FAULT);
     host_timer(host, task->script.duration_us, number);
+    save(host, task, 1);
+    save_as_earlier_holder(host, task);
     if (task->key[0] == '\0')
         return;
     task->outcome = REPORT_DETACHED;
@@ -226,6 +257,8 @@ static void handout(void *self, const struct client_output *output)
         return;
     }
     ledger_handout(sim, host->index, host->session, handout);
+    if (sim->plan.has_checkpoints)
+        checkpoints_received(sim, handout);
     struct task_held *task = task_add(worker);
     *task = (struct task_held){.life = host->life,
                                .fence = handout->fence,
@@ -295,6 +328,8 @@ static void timer(void *self, uint64_t number)
     const bool has_ended = task->state == TASK_RUNS;
     task->state = TASK_OVER;
     if (has_ended)
+        save(worker->host, task, 2);
+    if (has_ended)
         begin_next(worker); /* a thread is free before anybody is told */
     report(worker, number);
     task = &worker->tasks[number]; /* they may have moved */
@@ -322,6 +357,8 @@ static void answer(void *self, const struct client_output *answer)
 {
     struct worker *worker = self;
     const uint64_t number = actor_answered(worker->host, answer);
+    if (number == SAVING)
+        return;
     if (number & BY_KEY) {
         finish_answered(worker, number, answer->error);
         return;

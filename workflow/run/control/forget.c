@@ -59,7 +59,7 @@ enum pawl_error wf_run_forget(struct decide *decide, struct id128 run, struct ru
     TRY(wf_retention_forgot(decide, row->namespace_name, row->last_index));
     row->status = RUN_FORGOTTEN;
     row->input = row->result = row->context = 0;
-    row->values = row->tokens = row->undos = (struct list){NULL, 0};
+    row->values = row->tokens = row->undos = row->checkpoints = (struct list){NULL, 0};
     return PAWL_OK;
 }
 

@@ -14,6 +14,7 @@
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/items.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/state/correction.h"
@@ -568,6 +569,7 @@ static enum pawl_error carry(struct migration *migration)
         run->undos[i].task = migration->tasks.there[run->undos[i].task];
     wf_visits_carry(run, migration->tasks.there);
     TRY(wf_renewals_carry(migration->decide, run, migration->tasks.there));
+    wf_checkpoints_carry(run, migration->tasks.there);
     return wf_names_carry(migration->decide, run, &migration->tasks);
 }
 

@@ -2,6 +2,7 @@
 #ifndef PAWL_WORKFLOW_RUN_COMMAND_H
 #define PAWL_WORKFLOW_RUN_COMMAND_H
 
+#include "proto/messages/remote_messages.h"
 #include "proto/messages/client_messages.h"
 #include "proto/messages/credential.h"
 #include "proto/messages/rows.h"
@@ -49,6 +50,7 @@ enum command_kind {
     CMD_BATCH_STEP,   /* internal: it comes to the next of them */
     CMD_QUOTA,        /* what a namespace may use */
     CMD_CENSUS,       /* internal: what some of its runs use that are older than that */
+    CMD_STEP_SAVE, /* stores a checkpoint, for the worker that holds the step */
     CMD_UNDEPLOY,     /* deletes a definition version */
     CMD_RECEIPT,      /* stores or returns the answer to an operation that is no command */
     CMD_FINISH,       /* completes or fails a step by its idempotency key */
@@ -75,6 +77,7 @@ struct command {
         struct msg_start start;
         struct msg_report report;
         struct msg_finish finish;
+        struct msg_save save;
         struct msg_deploy deploy;
         struct msg_control control;
         struct msg_credential credential;

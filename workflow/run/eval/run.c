@@ -10,6 +10,7 @@
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/eval/attributes.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/state/value.h"
 
@@ -221,6 +222,8 @@ enum pawl_error wf_run_finish(struct decide *decide, struct run *run)
                        run->row.status));
     TRY(wf_journal_write(decide, run));
     TRY(tokens_finish(decide, run));
+    if (run->row.checkpoints.count > 0)
+        TRY(wf_checkpoints_sweep(decide, run));
     run->row.undos = (struct list){run->undos, run->undo_count};
     return wf_header_put(decide, run->id, &run->row, run->is_new);
 }

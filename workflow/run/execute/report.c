@@ -10,6 +10,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
+#include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/compensate.h"
@@ -154,6 +155,8 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
     struct journal_event event = event_of(decide, step, EV_STEP_COMPLETED);
     event.value = output;
     TRY(step_end(decide, run, token, step, STEP_COMPLETED));
+    if (run->row.checkpoints.count > 0)
+        TRY(wf_checkpoint_delete(decide, run, event.step));
     if (step->is_undo) {
         TRY(wf_journal(decide, run, &event));
         return wf_undo_completed(decide, run, token);

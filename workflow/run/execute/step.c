@@ -12,6 +12,7 @@
 #include "proto/base/array.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/eval/priority.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/limit.h"
@@ -151,6 +152,8 @@ static enum pawl_error handout_add(struct decide *decide, struct run *run, uint3
     if (step->arguments_value != 0)
         TRY(wf_value_get(decide, run, step->arguments_value, &filled.arguments));
     TRY(wf_handout_fill(decide->arena, &run->row, run->id, number, &filled, &handout->handout));
+    if (run->row.checkpoints.count > 0)
+        TRY(wf_checkpoint_assign(decide, run, &handout->handout));
     decision->handout_count++;
     return PAWL_OK;
 }

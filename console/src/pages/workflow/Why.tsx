@@ -5,6 +5,7 @@ import { pageLink, workflowLink } from '../../shell/links';
 import { useDenial } from '../../shell/session';
 import { Button, Notice, type Tone } from '../../ui';
 import { OPERATIONS, type Operation } from './operations';
+import { StepProgress } from './StepProgress';
 
 type Wait = Schemas['Wait'];
 
@@ -101,6 +102,7 @@ export function Why({ workflow, waits, onOperation, onSignal }: WhyProps) {
         actions={actions}
       >
         {capitalize(wait.message)}
+        <StepProgress progress={wait.progress} log={wait.log} />
       </Notice>
     );
   });

@@ -39,9 +39,10 @@ class Job:
             step.get("input"), step["type"], step["attempt"], step["idempotencyKey"],
             step["fence"], step["namespace"], step["workflowId"], step["run"],
             datetime.datetime.fromisoformat(deadline) if deadline else None,
-            step.get("traceparent"),
+            step.get("traceparent"), step.get("checkpoint"),
         )
-        self.number = step["step"]
+        self.number = self.step._number = step["step"]
+        self.step._save = held.save
         self.state = State.QUEUED
         self.report = b""
         self.batch_max = REPORTS_MAX  # the most reports in a request that has this one
@@ -67,6 +68,7 @@ class HeldSteps:
     def __init__(self, on_idle: Callable[[], object]) -> None:
         """`on_idle` is called when a draining worker may have nothing left to wait for."""
         self._on_idle = on_idle
+        self.save: Callable[[Step[Any], int, Any], None] | None = None  # set by the session
         self._lock = threading.Lock()
         self._has_reports = threading.Condition(self._lock)
         self._jobs: dict[str, Job] = {}
@@ -84,6 +86,11 @@ class HeldSteps:
     def pause(self, seconds: float) -> None:
         """Sleep, but not beyond `close`."""
         self._closing.wait(seconds)
+
+    def with_progress(self) -> list[Step[Any]]:
+        with self._lock:
+            return [job.step for job in self._jobs.values()
+                    if job.step._progress and job.state is State.RUNNING]
 
     def next_poll(self) -> tuple[int, list[str]] | None:
         """Return the sequence number and the fences for a poll, or None after `close`."""

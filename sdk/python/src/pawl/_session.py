@@ -17,12 +17,15 @@ from pawl._gateways import Attempt, Gateways, Request, segment
 from pawl._handlers import Executor, invalid_result
 from pawl._held import HeldSteps, Job
 from pawl._logs import log
+from pawl._progress import SEND_INTERVAL, STEPS_MAX
 from pawl._responses import Form
 from pawl._retries import Backoff, Retries
+from pawl._step import Step
 from pawl._transport import Transport
 from pawl._values import encode
 
 _DEFAULT_LEASE = 10.0
+_SAVE_TIMEOUT = 30.0
 _STEP_MEMBERS = frozenset(
     ("fence", "run", "step", "type", "attempt", "idempotencyKey", "namespace", "workflowId")
 )
@@ -80,9 +83,11 @@ class Session:
         self._on_failure = on_failure
         self._path = f"/v1/namespaces/{segment(gateways.namespace)}/workers/{uuid.uuid4()}"
         self._lease = _DEFAULT_LEASE
+        held.save = self._save
 
     def start(self) -> None:
-        for name, loop in (("pawl-poll", self._poll), ("pawl-report", self._report)):
+        for name, loop in (("pawl-poll", self._poll), ("pawl-report", self._report),
+                           ("pawl-progress", self._send_progress)):
             threading.Thread(target=self._guard, args=(loop,), name=name, daemon=True).start()
 
     def leave(self, timeout: float) -> None:
@@ -106,6 +111,39 @@ class Session:
                 log.warning("cannot hand over %d steps: %s", len(started), error)
         finally:
             self._transport.close()
+
+    def _save(self, step: Step[Any], sequence: int, value: Any) -> None:
+        body = encode({"fence": step.fence, "run": step.run, "step": step._number,
+                       "sequence": sequence, "value": value})
+        request = Request("POST", f"{self._path}/checkpoint", body)
+        retries = Retries(self._gateways, request, self.token, _SAVE_TIMEOUT)
+        while True:
+            attempt = retries.attempt()
+            try:
+                self._transport.send(request, attempt)
+                return
+            except PawlError as error:
+                if _is_rejection(error) or self.held.is_closed:
+                    raise
+                time.sleep(retries.failed(attempt, error))
+
+    def _send_progress(self) -> None:
+        """An update that fails is repeated with the others. It does not change the gateway."""
+        warned = None
+        while not self.held.is_closed:
+            due = [{"fence": step.fence, **members} for step in self.held.with_progress()
+                   if (members := step._reports().take_due())]
+            for first in range(0, len(due), STEPS_MAX):
+                body = encode({"steps": due[first:first + STEPS_MAX]})
+                attempt = Attempt(self._gateways.current, self.token, 0.45 * self._lease, 0,
+                                  time.monotonic())
+                try:
+                    self._transport.send(Request("POST", f"{self._path}/progress", body), attempt)
+                except PawlError as error:
+                    if error.response and error.code != warned:
+                        log.warning("cannot report progress: %s", error)
+                        warned = error.code
+            self.held.pause(SEND_INTERVAL)
 
     def _guard(self, loop: Callable[[], None]) -> None:
         try:

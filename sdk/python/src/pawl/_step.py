@@ -1,11 +1,15 @@
 """What a handler receives."""
 
+import asyncio
 import datetime
+import functools
 import threading
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from pawl._errors import StepCancelled
+from pawl._progress import Progress
 
 if TYPE_CHECKING:
     import typing_extensions
@@ -13,6 +17,8 @@ if TYPE_CHECKING:
     Input = typing_extensions.TypeVar("Input", default=Any)
 else:
     Input = TypeVar("Input")
+
+_creating = threading.Lock()
 
 
 @dataclass(eq=False, slots=True)
@@ -34,6 +40,13 @@ class Step(Generic[Input]):
     """When the enclosing timeouts expire, by the cluster clock."""
     traceparent: str | None
     """The W3C trace context of the step."""
+    checkpoint: Any = None
+    """The value that an earlier attempt saved last, or None."""
+    _progress: Progress | None = field(default=None, init=False, repr=False)
+    _save: Callable[["Step[Any]", int, Any], None] | None = field(
+        default=None, init=False, repr=False
+    )
+    _number: int = field(default=0, init=False, repr=False)
     _cancellation: threading.Event = field(default_factory=threading.Event, init=False, repr=False)
     _is_detached: bool = field(default=False, init=False, repr=False)
 
@@ -58,3 +71,27 @@ class Step(Generic[Input]):
         """Block like `time.sleep`, but raise StepCancelled as soon as the step is cancelled."""
         if self._cancellation.wait(seconds):
             raise StepCancelled
+
+    def progress(self, value: Any) -> None:
+        """Set the value that `why` shows. Does not block. Raises PawlError beyond 1 KiB of JSON."""
+        self._reports().set(value)
+
+    def log(self, text: str) -> None:
+        """Append a line to the log, of which `why` shows the last 8 KiB. Does not block."""
+        self._reports().log(str(text))
+
+    def save(self, value: Any) -> None:
+        """Save a checkpoint for the next attempt, and block until it is committed.
+
+        Raises PawlError: `LIMIT` beyond 16 KiB of JSON, `STALE` if the worker has lost the step.
+        """
+        self._reports().save(value, functools.partial(self._save, self) if self._save else None)
+
+    async def save_async(self, value: Any) -> None:
+        """Like `save`, for `async def` handlers."""
+        await asyncio.to_thread(self.save, value)
+
+    def _reports(self) -> Progress:
+        with _creating:
+            self._progress = self._progress or Progress()
+            return self._progress

@@ -14,13 +14,13 @@ import threading
 import uuid
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from pawl import types as api
 from pawl._client import Client
 from pawl._step import Step
 
-__all__ = ["DevCluster", "Namespace", "dev_cluster", "make_step"]
+__all__ = ["DevCluster", "Namespace", "Reported", "dev_cluster", "make_step", "reported"]
 
 _Input = TypeVar("_Input")
 # Enough of YAML, and thus of JSON, to find `namespace` in the mapping that is the value of a key.
@@ -73,15 +73,32 @@ def make_step(
     deadline: datetime.datetime | None = None,
     traceparent: str | None = None,
     cancelled: bool = False,
+    checkpoint: Any = None,
 ) -> Step[_Input]:
     """Return a step with which a test can call a handler. `input` is not converted."""
     step = Step(
         input, type, attempt, idempotency_key or str(uuid.uuid4()), fence, namespace, workflow_id,
-        str(uuid.uuid4()), deadline, traceparent,
+        str(uuid.uuid4()), deadline, traceparent, checkpoint,
     )
     if cancelled:
         step._cancellation.set()
     return step
+
+
+@dataclass(frozen=True)
+class Reported:
+    """The last progress value, the log and the last checkpoint of a handler."""
+
+    progress: Any
+    log: str
+    checkpoint: Any
+
+
+def reported(step: Step[Any]) -> Reported:
+    """Return what a handler has reported through a step from `make_step`."""
+    reports = step._reports()
+    members = reports.members
+    return Reported(members.get("progress"), members.get("log", ""), reports.checkpoint)
 
 
 @dataclass(frozen=True)

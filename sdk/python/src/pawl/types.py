@@ -108,6 +108,8 @@ class Wait(TypedDict):
     dueAt: NotRequired[str]
     actor: NotRequired[str]
     detail: NotRequired[str]
+    progress: NotRequired[Any]
+    log: NotRequired[str]
     pendingCompensations: NotRequired[int]
     workers: NotRequired[list[Worker]]
 

@@ -12,6 +12,7 @@ import { messageOf, PawlError, StepError } from '../errors.js';
 import type { Token } from '../token.js';
 import type { Schemas } from '../types.js';
 import { withLogFields } from './context.js';
+import { appendLine, checkpointText, type Progress, progressText } from './progress.js';
 import {
   type FromService,
   type SentError,
@@ -25,6 +26,8 @@ import { completed, type Ending, failed, type Handler, type Step } from './step.
 
 /** How long cancelled handlers have to return before the worker leaves without them. */
 const CANCEL_GRACE_MS = 1000;
+/** The shortest time between two updates of one step that pass to the session thread. */
+const PROGRESS_MS = 250;
 
 type AssignedStep = Schemas['AssignedStep'];
 export type RunnerOptions = Omit<ServiceOptions, 'token' | 'canRotate'> & { token: Token };
@@ -34,6 +37,9 @@ interface Running {
   /** Created on demand: most handlers never read their signal, and a controller is expensive. */
   controller?: AbortController;
   cancelled?: 'revoked' | 'handed-over';
+  progress?: Progress;
+  progressSentAt?: number;
+  progressTimer?: NodeJS.Timeout | undefined;
 }
 
 const RUNNING = Symbol('running');
@@ -48,7 +54,9 @@ const SIGNAL = {
   },
 };
 
-function stepOf(assigned: AssignedStep, running: Running): Step {
+type Reporting = Pick<Step, 'progress' | 'log' | 'save'>;
+
+function stepOf(assigned: AssignedStep, running: Running, reporting: Reporting): Step {
   const { input, type, namespace, workflowId, run, attempt, idempotencyKey, fence } = assigned;
   const step: Omit<Step, 'signal'> = {
     input,
@@ -64,6 +72,10 @@ function stepOf(assigned: AssignedStep, running: Running): Step {
     detach: () => {
       running.isDetached = true;
     },
+    checkpoint: assigned.checkpoint,
+    progress: reporting.progress,
+    log: reporting.log,
+    save: reporting.save,
   };
   Object.defineProperty(step, RUNNING, { value: running });
   return Object.defineProperty(step, 'signal', SIGNAL) as Step;
@@ -80,6 +92,10 @@ function received({ message, cause, ...details }: SentError): PawlError {
   return new PawlError(message, { ...details, cause: inner });
 }
 
+function stopped(): PawlError {
+  return new PawlError('the worker has stopped', { code: 'CANCELLED', outcome: 'unknown' });
+}
+
 export class Runner {
   /** Settles when the worker has left, or was rejected. */
   readonly done: Promise<void>;
@@ -92,6 +108,8 @@ export class Runner {
   readonly #context = new AsyncResource('pawl.worker');
   readonly #waiting = new Map<string, { assigned: AssignedStep; expiresAt: number }>();
   readonly #running = new Map<string, Running>();
+  readonly #saves = new Map<number, (error?: PawlError) => void>();
+  #saveCount = 0;
   #endings: [string, Ending][] = [];
   #leaseUntil = 0;
   #state: 'serving' | 'draining' | 'cancelling' | 'leaving' = 'serving';
@@ -103,6 +121,7 @@ export class Runner {
   #isReadingToken = false;
   #isSourceFailing = false;
   #hasServed = false;
+  #hasStopped = false;
   #isDelivering = false;
   #pollError: PawlError | undefined;
 
@@ -122,6 +141,8 @@ export class Runner {
     }).finally(async () => {
       clearTimeout(this.#timer);
       for (const running of this.#running.values()) cancel(running, 'revoked');
+      this.#hasStopped = true;
+      for (const settle of this.#saves.values()) settle(stopped());
       port1.close();
       await this.#thread?.terminate();
     });
@@ -218,6 +239,8 @@ export class Runner {
         for (const fence of this.#waiting.keys())
           this.#end(fence, { outcome: 'returned', members: '' });
         return this.#waiting.clear();
+      case 'saved':
+        return this.#saves.get(message.sequence)?.(message.error && received(message.error));
       case 'warning':
         return this.#warn(message.message);
       case 'rejected':
@@ -282,7 +305,8 @@ export class Runner {
     let ending: Ending;
     this.#running.set(assigned.fence, running);
     try {
-      const output = await this.#call(stepOf(assigned, running));
+      const step = stepOf(assigned, running, this.#reporting(assigned.fence, running));
+      const output = await this.#call(step);
       ending = running.isDetached ? { outcome: 'detached', members: '' } : completed(output);
     } catch (error) {
       ending = running.cancelled ? { outcome: running.cancelled, members: '' } : failed(error);
@@ -292,6 +316,39 @@ export class Runner {
     this.#running.delete(assigned.fence);
     this.#end(assigned.fence, ending);
     this.#advance();
+  }
+
+  #reporting(fence: string, running: Running): Reporting {
+    return {
+      progress: (value) => this.#update(fence, running, { value: progressText(value) }),
+      log: (text) => this.#update(fence, running, { log: appendLine(running.progress?.log, text) }),
+      save: (value) => this.#save(fence, value),
+    };
+  }
+
+  /** Sends without the timer if it can, because a handler that computes lets no timer run. */
+  #update(fence: string, running: Running, change: Progress): void {
+    const progress = Object.assign((running.progress ??= {}), change);
+    const send = (): void => {
+      clearTimeout(running.progressTimer);
+      [running.progressTimer, running.progressSentAt] = [undefined, now()];
+      this.#send({ kind: 'progress', fence, progress });
+    };
+    if (now() - (running.progressSentAt ?? -Infinity) >= PROGRESS_MS) send();
+    else running.progressTimer ??= setTimeout(send, PROGRESS_MS).unref();
+  }
+
+  #save(fence: string, value: unknown): Promise<void> {
+    const sequence = ++this.#saveCount;
+    return new Promise<void>((resolve, reject) => {
+      if (this.#hasStopped) throw stopped();
+      this.#send({ kind: 'save', fence, sequence, value: checkpointText(value) });
+      this.#saves.set(sequence, (error) => {
+        this.#saves.delete(sequence);
+        if (error) reject(error);
+        else resolve();
+      });
+    });
   }
 
   /** Calls a handler in a context of its own. It never throws, so #advance is not re-entered. */

@@ -12,6 +12,7 @@ import { Gateways, Retries } from '../gateways.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
 import { codesOf, sleep } from '../platform.js';
+import type { Progress } from './progress.js';
 import { type Polled, Session, type SessionOptions } from './session.js';
 import type { Ending } from './step.js';
 
@@ -26,6 +27,8 @@ export interface ServiceOptions extends SessionOptions, Pick<ConnectionOptions, 
 
 export type ToService =
   | { kind: 'ended'; endings: [fence: string, ending: Ending][] }
+  | { kind: 'progress'; fence: string; progress: Progress }
+  | { kind: 'save'; fence: string; sequence: number; value: string }
   | { kind: 'token'; token: string }
   | { kind: 'drain' }
   | { kind: 'deliver' }
@@ -41,6 +44,7 @@ export type FromService =
   | ({ kind: 'polled' } & Polled)
   | { kind: 'revoked'; revoked: string[] }
   | { kind: 'rotated' | 'delivered' | 'left' }
+  | { kind: 'saved'; sequence: number; error?: SentError }
   | { kind: 'warning'; message: string }
   | { kind: 'unanswered' | 'rejected'; error: SentError };
 
@@ -79,6 +83,10 @@ class Service {
       for (const session of [this.#current, ...this.#retired]) {
         for (const [fence, ending] of message.endings) session.end(fence, ending);
       }
+    } else if (message.kind === 'progress') {
+      this.#holder(message.fence).progress(message.fence, message.progress);
+    } else if (message.kind === 'save') {
+      void this.#save(message.fence, message.sequence, message.value);
     } else if (message.kind === 'token') {
       this.#token = message.token;
     } else if (message.kind === 'drain') {
@@ -90,6 +98,16 @@ class Service {
       const leaves = [this.#current, ...this.#retired].map((each) => each.leave(message.running));
       void Promise.all(leaves).then(() => this.#post({ kind: 'left' }));
     }
+  }
+
+  #holder(fence: string): Session {
+    return [...this.#retired].find((session) => session.holds(fence)) ?? this.#current;
+  }
+
+  async #save(fence: string, sequence: number, value: string): Promise<void> {
+    const error = await this.#holder(fence).save(fence, sequence, value);
+    const details = error && { error: { ...sent(error), outcome: error.outcome } };
+    this.#post({ kind: 'saved', sequence, ...details });
   }
 
   close(): void {

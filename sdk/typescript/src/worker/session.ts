@@ -8,6 +8,7 @@ import { PawlError } from '../errors.js';
 import { type Attempt, type Gateways, Retries } from '../gateways.js';
 import { type HeaderMap, sleep } from '../platform.js';
 import type { Schemas } from '../types.js';
+import type { Progress } from './progress.js';
 import { type Ending, failed, finalError, REPORT_BYTES_MAX, undeliverable } from './step.js';
 
 const LEASE_MS_DEFAULT = 10_000;
@@ -16,6 +17,11 @@ const REPORT_REQUESTS_MAX = 2;
 const REPORT_TIMEOUT_MS = 10_000;
 const FLUSH_MS = 3000;
 const LEAVE_MS = 2000;
+const SAVE_MS = 30_000;
+const PROGRESS_STEPS_MAX = 64;
+const PROGRESS_SEND_MS = 1000;
+/** A new leader knows no progress until it is repeated. */
+const PROGRESS_REPEAT_MS = 5000;
 
 export interface SessionOptions {
   namespace: string;
@@ -45,11 +51,18 @@ interface Held {
   ending?: Ending;
   replaced?: boolean;
   revoked?: boolean;
+  progress?: Progress;
+  progressDueAt?: number;
 }
 
 function reportText({ fence, run, step, ending }: Held): string {
   const head = JSON.stringify({ fence, run, step, outcome: ending?.outcome });
   return `${head.slice(0, -1)}${ending?.members ?? ''}}`;
+}
+
+function progressEntry({ fence, progress: { value, log } = {} }: Held): string {
+  const head = JSON.stringify({ fence, log });
+  return value === undefined ? head : `${head.slice(0, -1)},"progress":${value}}`;
 }
 
 function isRejection(error: PawlError | undefined): boolean {
@@ -74,6 +87,8 @@ export class Session {
   readonly #senders = new Set<Promise<void>>();
   readonly #closing = new AbortController();
   #singleSender: Promise<void> | undefined;
+  #progressSender: Promise<void> | undefined;
+  #progressWarning: string | undefined;
   #leaving: Promise<void> | undefined;
   #leaseMs = LEASE_MS_DEFAULT;
   #sequence = 0;
@@ -157,6 +172,59 @@ export class Session {
     if (this.#unsent.push(held) > 1 || this.#senders.size >= REPORT_REQUESTS_MAX) return;
     const sender: Promise<void> = this.#sendUnsent(() => this.#senders.delete(sender));
     this.#senders.add(sender);
+  }
+
+  holds(fence: string): boolean {
+    return this.#held.has(fence);
+  }
+
+  progress(fence: string, progress: Progress): void {
+    Object.assign(this.#held.get(fence) ?? {}, { progress, progressDueAt: 0 });
+    this.#progressSender ??= this.#sendProgress();
+  }
+
+  /** Returns the error, unless the checkpoint is committed. `value` is JSON text. */
+  async save(fence: string, sequence: number, value: string): Promise<PawlError | undefined> {
+    const held = this.#held.get(fence);
+    if (!held) return new PawlError('this worker no longer holds the step', { code: 'STALE' });
+    const head = JSON.stringify({ fence, run: held.run, step: held.step, sequence });
+    const body = `${head.slice(0, -1)},"value":${value}}`;
+    const end = now() + SAVE_MS;
+    for (const retries = new Retries(this.#gateways); ;) {
+      const error = await this.#try('checkpoint', body);
+      if (!error?.retryable || !this.isOpen || now() >= end) return error;
+      await sleep(retries.pauseAfter(error), this.closed);
+    }
+  }
+
+  async #try(route: string, body: string): Promise<PawlError | undefined> {
+    try {
+      await this.#gateways.send(this.#post(route, body, this.#leaseMs * 0.45));
+      return undefined;
+    } catch (error) {
+      if (error instanceof PawlError) return error;
+      throw error;
+    }
+  }
+
+  /** An update that fails is repeated with the others. */
+  async #sendProgress(): Promise<void> {
+    await setImmediate();
+    while (this.isOpen) {
+      const all = [...this.#held.values()].filter(({ progress, ending }) => progress && !ending);
+      if (all.length === 0) break;
+      const due = all.filter(({ progressDueAt = 0 }) => progressDueAt <= now());
+      while (due.length > 0) {
+        const batch = due.splice(0, PROGRESS_STEPS_MAX);
+        for (const held of batch) held.progressDueAt = now() + PROGRESS_REPEAT_MS;
+        const error = await this.#try('progress', `{"steps":[${batch.map(progressEntry).join()}]}`);
+        if (!error?.response || error.code === this.#progressWarning) continue;
+        this.#progressWarning = error.code;
+        this.#warn(`cannot report progress: ${error.message}`);
+      }
+      await sleep(PROGRESS_SEND_MS, this.closed);
+    }
+    this.#progressSender = undefined;
   }
 
   /** Ends the session, so that its remaining steps go to other workers and cost no attempt. */

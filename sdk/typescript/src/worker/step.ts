@@ -34,6 +34,17 @@ export interface Step<Input = unknown> {
    * can then finish it with `client.completeStep` or `client.failStep`.
    */
   readonly detach: () => void;
+  /** The value that an earlier attempt saved last. */
+  readonly checkpoint: unknown;
+  /** Sets the value that `why` shows. Throws a `PawlError` beyond 1 KiB of JSON. */
+  readonly progress: (value: unknown) => void;
+  /** Appends a line to the log, of which `why` shows the last 8 KiB. */
+  readonly log: (text: string) => void;
+  /**
+   * Saves a checkpoint for the next attempt, and resolves when it is committed. Rejects with the
+   * code `LIMIT` beyond 16 KiB of JSON, and with `STALE` if the worker has lost the step.
+   */
+  readonly save: (value: unknown) => Promise<void>;
 }
 
 export type Handler<Input = unknown, Output = unknown> = (

@@ -21,6 +21,8 @@ type arguments struct {
 	Cause, Kind                         string
 	Data                                []byte
 	Retryable, Panic                    bool
+	Text                                string
+	Value                               json.RawMessage
 }
 
 type object = map[string]any
@@ -95,6 +97,28 @@ func recordStates(worker *pawl.Worker, path string) (stop func()) {
 	return func() { <-done; record() }
 }
 
+func resume(step pawl.Step[arguments]) error {
+	ctx, large := context.Background(), strings.Repeat("x", 20000)
+	if step.Attempt == 1 {
+		return fmt.Errorf("again: %v", step.Save(ctx, step.Input.Value))
+	}
+	step.Log(step.Input.Text)
+	step.Log(step.Progress(large).Error())
+	step.Log(step.Save(ctx, large).Error())
+	var checkpoint json.RawMessage
+	if _, err := step.Checkpoint(&checkpoint); err != nil {
+		return err
+	}
+	_ = step.Progress(checkpoint)
+	for _, err := os.Stat(step.Input.Until); err != nil; _, err = os.Stat(step.Input.Until) {
+		time.Sleep(10 * time.Millisecond)
+	}
+	failure := &pawl.Error{Code: "OK"}
+	errors.As(step.Save(ctx, 2), &failure)
+	write(object{"event": "saved", "code": failure.Code})
+	return nil
+}
+
 func handle(ctx context.Context, step pawl.Step[arguments]) (any, error) {
 	begin(step.StepInfo)
 	switch in := step.Input; step.Type {
@@ -139,6 +163,8 @@ func handle(ctx context.Context, step pawl.Step[arguments]) (any, error) {
 		return fields, nil
 	case "detach":
 		step.Detach()
+	case "resume":
+		return nil, resume(step)
 	case "large":
 		return strings.Repeat("x", in.Bytes), nil
 	}
@@ -153,7 +179,8 @@ func work(path string, concurrency int, drain time.Duration) (err error) {
 		Connection: connection(), Concurrency: concurrency, DrainTimeout: drain,
 	})
 	worker.Use(wrapOutput("outer"), wrapOutput("inner"))
-	const types = "record fail throw hold busy unserialisable large bytes context wrapped detach"
+	const types = "record fail throw hold busy unserialisable large bytes context wrapped " +
+		"detach resume"
 	for _, name := range strings.Fields(types) {
 		pawl.Handle(worker, name, handle)
 	}

@@ -59,6 +59,26 @@ def watch_states(worker, path):
     atexit.register(look)
 
 
+def resume(step, write):
+    if step.attempt == 1:
+        asyncio.run(step.save_async(step.input['value']))
+        raise pawl.StepError('again')
+    step.log(step.input['text'])
+    for report in (step.progress, step.save):
+        try:
+            report('x' * 20_000)
+        except pawl.PawlError as error:
+            step.log(str(error))
+    step.progress(step.checkpoint)
+    while not os.path.exists(step.input['until']):
+        time.sleep(0.01)
+    try:
+        step.save(2)
+        write(event='saved', code='OK')
+    except pawl.PawlError as error:
+        write(event='saved', code=error.code)
+
+
 def make_worker(ledger, concurrency, drain_ms):
     worker = pawl.Worker(concurrency=concurrency, drain_timeout=drain_ms / 1000, **OPTIONS)
     worker.use(wrapping('outer'))
@@ -122,6 +142,7 @@ def make_worker(ledger, concurrency, drain_ms):
 
     worker.step('echo')(begin)
     worker.step('detach')(lambda step: (begin(step), step.detach(), 'ignored')[2])
+    worker.step('resume')(lambda step: (begin(step), resume(step, write))[1])
     worker.step('unserialisable')(
         lambda step: {'value': UNSERIALISABLE[begin(step).get('kind', 'nan')]})
     worker.step('wrapped')(lambda step: (begin(step), pawl.log_fields())[1])

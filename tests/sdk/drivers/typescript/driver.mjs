@@ -40,6 +40,24 @@ async function work(ledger, concurrency, drainTimeoutMs) {
       if (input.sleepMs) await sleep(input.sleepMs);
       return { fence };
     },
+    async resume({ input, attempt, checkpoint, progress, log, save }) {
+      if (attempt === 1) {
+        await save(input.value);
+        throw new pawl.StepError('again');
+      }
+      log(input.text);
+      for (const report of [progress, save]) {
+        try {
+          await report('x'.repeat(20_000));
+        } catch (error) {
+          log(error.message);
+        }
+      }
+      progress(checkpoint);
+      while (!existsSync(input.until)) await sleep(10);
+      const error = await save(2).catch((thrown) => thrown);
+      write({ event: 'saved', code: error?.code ?? 'OK' });
+    },
     echo: ({ input }) => input,
     detach(step) {
       step.detach();

@@ -247,6 +247,8 @@ static void verdict(struct sim *sim, struct operation *operation,
         start_rejected(sim, operation, answer);
     else if (operation->kind == REQUEST_CONTROL && answer->error == PAWL_OK)
         control_accepted(sim, operation, answer);
+    else if (operation->kind == REQUEST_SAVE && answer->error == PAWL_OK)
+        checkpoints_acknowledged(sim, answer->index, buffer_bytes(&operation->body));
     else if (operation->kind == REQUEST_REPORT && answer->error == PAWL_OK)
         report_accepted(sim, operation, answer);
     else if (operation->kind == REQUEST_REPORT && !pawl_error_is_retryable(answer->error))

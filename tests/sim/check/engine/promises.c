@@ -771,6 +771,8 @@ static void run_checked(const struct page *page, const struct row_write *write)
         run_forgotten(page, run);
     if (!write->is_deleted)
         wf_check(page->promises->engine, &view, run);
+    if (page->sim->plan.has_checkpoints)
+        checkpoints_written(page->sim, page->index, run);
     if (!write->is_deleted && !run_status_is_open(row.status))
         history_checked(page, &view, run);
 }
