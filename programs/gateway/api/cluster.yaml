@@ -25,6 +25,8 @@ paths:
       responses:
         '200':
           description: The new membership.
+          headers: &replayable
+            Pawl-Replayable: {$ref: '#/components/headers/Replayable'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Membership'}}}
         default: *problem
   /v1/cluster/transfer:
@@ -39,6 +41,7 @@ paths:
       responses:
         '200':
           description: The new leader.
+          headers: *replayable
           content: {application/json: {schema: {$ref: '#/components/schemas/Leadership'}}}
         default: *problem
   /v1/cluster/unblock:
@@ -52,6 +55,7 @@ paths:
       responses:
         '200':
           description: The work is unblocked on all nodes.
+          headers: *replayable
           content: {application/json: {schema: {$ref: '#/components/schemas/UnblockResult'}}}
         default: *problem
   /v1/nodes/{node}:
@@ -82,6 +86,7 @@ paths:
       responses:
         '200':
           description: The drain state, which lasts until the node restarts.
+          headers: *replayable
           content: {application/json: {schema: {$ref: '#/components/schemas/NodeDrain'}}}
         default: *problem
   /v1/nodes/{node}/resume:
@@ -98,6 +103,7 @@ paths:
       responses:
         '202':
           description: The work has started. The node's status shows when it is finished.
+          headers: *replayable
           content: {application/json: {schema: {$ref: '#/components/schemas/NodeStore'}}}
         default: *problem
   /v1/backup:

@@ -95,6 +95,12 @@ components:
       in: query
       description: The `next` cursor of the previous page.
       schema: {type: string, maxLength: 1024}
+  headers:
+    Replayable:
+      description: >-
+        Sent as `false` if the request had an `Idempotency-Key` and succeeded, but its response may
+        not have been stored. A retry can then apply the operation again.
+      schema: {type: boolean}
   responses:
     Problem:
       description: The request failed.

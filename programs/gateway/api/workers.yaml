@@ -12,8 +12,8 @@ paths:
           in: query
           description: A session or worker ID, a program, a host or `host:pid`. No match is a 404.
           schema: {type: string, minLength: 1, maxLength: 256}
-      responses: &workers
-        '200':
+      responses:
+        '200': &workers
           description: The selected workers.
           content: {application/json: {schema: {$ref: '#/components/schemas/WorkerList'}}}
         default: &problem {$ref: '#/components/responses/Problem'}
@@ -28,7 +28,12 @@ paths:
         - $ref: '#/components/parameters/Namespace'
         - {<<: *worker, in: path, required: true}
         - $ref: '#/components/parameters/AnyIdempotencyKey'
-      responses: *workers
+      responses:
+        '200':
+          <<: *workers
+          headers:
+            Pawl-Replayable: {$ref: '#/components/headers/Replayable'}
+        default: *problem
   /v1/namespaces/{namespace}/workers/{worker}/resume:
     post:
       <<: *drain

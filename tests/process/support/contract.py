@@ -109,6 +109,8 @@ class Api:
             self.succeeded.add(operation.id)
         declared = self.document.resolve(responses.get(str(response.status)) or
                                          responses['default'])
+        if 'Pawl-Replayable' in response.headers:
+            assert 'Pawl-Replayable' in declared.get('headers', {}), operation.id
         if 'content' not in declared:
             assert not response.body, operation.id
             return
