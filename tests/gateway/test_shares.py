@@ -156,7 +156,7 @@ def test_bodies(test):
 
 
 def open_with_a_large_history(test):
-    gateway = open_shop(test)
+    gateway = open_shop(test, '--timeout', '5m')
     assert start(gateway, 'echo', 'large', input='x' * 1_000_000).response().status == 201
     return gateway
 
@@ -232,12 +232,17 @@ def test_300_slow_readers_take_less_than_200_mib(test, credential_count):
     assert peak_kib < 200 * KIB
 
 
-def test_waiting_and_stalled_reads_do_not_block_other_credentials(test):
+def open_with_stalled_statistics(test, timeout):
     reader = socket.create_server(('127.0.0.1', 0))  # never answers
     test.defer(reader.close)
     open_shop(test).stop()
     gateway = Gateway(test, '--stats', f'127.0.0.1:{reader.getsockname()[1]}', '--stats-key',
-                      test.write('key', 'k' * 43), '--timeout', '5m').start()
+                      test.write('key', 'k' * 43), '--timeout', timeout).start()
+    return gateway, reader
+
+
+def test_waiting_and_stalled_reads_do_not_block_other_credentials(test):
+    gateway, reader = open_with_stalled_statistics(test, '5m')
     assert start(gateway, 'await', 'open').response().status == 201
     tokens = [token_of(test, f'c{i}', 'read', 'shop') for i in range(10)]
     held = [send(gateway, f'GET {SHOP}/statistics', token=token) for token in tokens]
@@ -252,16 +257,35 @@ def test_waiting_and_stalled_reads_do_not_block_other_credentials(test):
     assert gateway.stop() == 0
 
 
+def test_a_read_that_waits_too_long_is_rejected_and_a_stream_is_not(test):
+    gateway, _ = open_with_stalled_statistics(test, '1s')
+    tokens = [token_of(test, f'c{i}', 'read', 'shop') for i in range(24)]
+    for token in (gateway.token, *tokens):
+        wait_until('the token', lambda t=token: gateway.get('/v1/whoami', token=t).status == 200)
+    detail = 'reads of other credentials'
+
+    def rejected_reads():
+        reads = [send(gateway, f'GET {SHOP}/statistics', token=token) for token in tokens]
+        stream = send(gateway, f'GET {SHOP}/events', STREAM)
+        long_poll = send(gateway, f'GET {SHOP}/workflows/absent/result', 'Prefer: wait=1')
+        assert status_of(stream) == 200
+        assert detail not in read_response(long_poll).text
+        assert gateway.get('/livez', token=None).status == 200
+        return [response for response in map(read_response, reads) if detail in response.text]
+
+    for response in wait_until('a rejection', rejected_reads):
+        check_rejected(response, detail, 503)
+    wait_until('a free slot', lambda: gateway.get(f'{SHOP}/workflows').status == 200)
+    release(gateway, 'statistics_queries', [])
+    assert gateway.stop() == 0
+
+
 def answered(connections):
     return select.select(connections, [], [], 0)[0]
 
 
 def test_authoring_requests_and_statistics_queries(test):
-    reader = socket.create_server(('127.0.0.1', 0))  # never answers
-    test.defer(reader.close)
-    open_shop(test).stop()
-    gateway = Gateway(test, '--stats', f'127.0.0.1:{reader.getsockname()[1]}', '--stats-key',
-                      test.write('key', 'k' * 43), '--timeout', '5m').start()
+    gateway, reader = open_with_stalled_statistics(test, '5m')
     other = token_of(test, 'other', 'read', 'shop')
 
     query = f'GET {SHOP}/statistics'

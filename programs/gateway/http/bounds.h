@@ -54,7 +54,7 @@ void bounds_response_force(struct exchange *exchange);
  *
  * 1. A slot belongs to one credential, and serves any number of its reads.
  * 2. While a read waits for a slot, new reads wait too, so that every slot becomes free.
- * 3. A long poll holds no slot, and a slow read gives its slot up after a while.
+ * 3. A slow read gives its slot up after a while. Streams and long polls need none.
  */
 
 /* Calls `run` once the credential has a slot, or `on_timeout`, which must reply. */

@@ -1,6 +1,5 @@
 #include "programs/gateway/http/call.h"
 
-#include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/request_id.h"
 
 void request_next_call(struct request *request, const struct call_options *options)
@@ -66,8 +65,6 @@ struct pawl *request_call_begin(struct request *request, request_continuation co
         call.on_drain(request);
         return NULL;
     }
-    if (call.on_drain != NULL)
-        read_slot_release(exchange);
     const enum pawl_error error = scope_open(exchange, &call, &scope);
     if (error != PAWL_OK) {
         request_fail(request, error, "%s", request->diag.text);

@@ -288,12 +288,23 @@ static void slot_missed(struct request *request)
                  "the read waited too long for the reads of other credentials; retry later");
 }
 
+/* These would hold a slot while nothing arrives, and an EventSource does not survive a 503. */
+static bool is_stream_or_long_poll(struct request *request)
+{
+    const char *accept = request_header(request, "Accept");
+    return operation_has_parameter(request->operation, "Prefer") &&
+           (request_wait_ms(request) > 0 ||
+            (accept != NULL && strcasestr(accept, "text/event-stream") != NULL));
+}
+
 /* Reads of the cluster's own state never wait, so that an outage can be examined. */
 static void handler_admit(struct request *request)
 {
     struct exchange *exchange = exchange_of(request);
     if (list_has("GET,HEAD", bytes_string(exchange->method)) &&
-        bytes_have_prefix(bytes_string(request->operation->path), BYTES_LITERAL("/v1/namespaces/")))
+        bytes_have_prefix(bytes_string(request->operation->path),
+                          BYTES_LITERAL("/v1/namespaces/")) &&
+        !is_stream_or_long_poll(request))
         read_slot_acquire(exchange, handler_run, slot_missed);
     else
         handler_run(request);

@@ -123,13 +123,11 @@ void request_fail(struct request *request, enum pawl_error error, const char *fo
 
 static const char *repeat_advice(struct request *request)
 {
-    const struct operation *operation = request->operation;
-    for (uint32_t i = 0; i < operation->parameter_count; i++)
-        if (strcmp(operation->parameters[i].name, "Idempotency-Key") == 0)
-            return request_text(request, "Idempotency-Key") != NULL
-                       ? "repeat the request with the same Idempotency-Key"
-                       : "the request had no Idempotency-Key, so a retry can apply it twice";
-    return "repeat the request";
+    if (!operation_has_parameter(request->operation, "Idempotency-Key"))
+        return "repeat the request";
+    return request_text(request, "Idempotency-Key") != NULL
+               ? "repeat the request with the same Idempotency-Key"
+               : "the request had no Idempotency-Key, so a retry can apply it twice";
 }
 
 /* Clients that leave public documents unread must not keep the metrics from being scraped. */

@@ -231,6 +231,14 @@ void api_done(struct api *api)
     arena_done(&api->arena);
 }
 
+bool operation_has_parameter(const struct operation *operation, const char *name)
+{
+    for (uint32_t i = 0; i < operation->parameter_count; i++)
+        if (strcmp(operation->parameters[i].name, name) == 0)
+            return true;
+    return false;
+}
+
 const struct response *operation_response(const struct operation *operation, unsigned status)
 {
     for (uint32_t i = 0; i < operation->response_count; i++)

@@ -64,6 +64,7 @@ MUST_USE enum pawl_error api_init(struct api *api, const struct fragment *fragme
                                   struct pawl_diag *diag);
 void api_done(struct api *api);
 
+bool operation_has_parameter(const struct operation *operation, const char *name);
 /* Returns NULL if the operation does not declare the status. */
 const struct response *operation_response(const struct operation *operation, unsigned status);
 /* Returns the operation's first 2xx status. */
