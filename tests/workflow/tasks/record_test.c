@@ -67,6 +67,19 @@ static void test_each_concurrent_item_has_its_own_arguments(void **state)
     assert_string_equal(driver_history("w", VALUES("step-scheduled") " | map(.n)"), "[4,5,6]");
 }
 
+/* A lane keeps such arguments in a row, but the history event has its own copy. */
+static void test_medium_arguments_of_an_item_are_stored_once(void **state)
+{
+    (void)state;
+    driver_deploy(ALL("{ each: { for: { in: . }, metadata: { pawl: { concurrency: 2 } },"
+                      "do: [ { a: { call: work, with: { s: '${ \"x\" * $item }' } } } ] } }"));
+    driver_start("d", "w", "[1, 100, 500, 600]");
+    for (int i = 0; i < 3; i++)
+        driver_complete();
+    assert_string_equal(driver_history("w", VALUES("step-scheduled") " | map(.s | length)"),
+                        "[1,100,500,600]");
+}
+
 static void test_rejections(void **state)
 {
     (void)state;
@@ -91,6 +104,7 @@ int main(void)
         TEST(test_the_document_sets_the_default_also_for_compensations),
         TEST(test_large_arguments_outlive_their_step_and_reach_a_fork),
         TEST(test_each_concurrent_item_has_its_own_arguments),
+        TEST(test_medium_arguments_of_an_item_are_stored_once),
         TEST(test_rejections),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

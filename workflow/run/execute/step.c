@@ -107,8 +107,10 @@ enum pawl_error wf_step_record(struct decide *decide, struct run *run, const str
     event->value_number = step->arguments_value;
     if (step->arguments_value == 0)
         return PAWL_OK;
-    wf_value_retain(run, step->arguments_value);
-    return wf_value_get(decide, run, step->arguments_value, &event->value);
+    TRY(wf_value_get(decide, run, step->arguments_value, &event->value));
+    if (event->value.size > VALUE_REPEATED_BYTES_MAX) /* the event has a copy of smaller ones */
+        wf_value_retain(run, step->arguments_value);
+    return PAWL_OK;
 }
 
 static bool text_copy(struct arena *arena, struct bytes text, struct bytes *out)
