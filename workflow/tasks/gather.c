@@ -58,6 +58,14 @@ static enum pawl_error period_end(struct decide *decide, struct run *run, const 
     return PAWL_OK;
 }
 
+enum pawl_error gather_check(struct decide *decide, struct run *run, const struct token *token,
+                             const struct gather_spec *spec)
+{
+    uint64_t end_us;
+    TRY(period_end(decide, run, token, &spec->quiet, &end_us));
+    return period_end(decide, run, token, &spec->max, &end_us);
+}
+
 enum pawl_error gather_continue(struct decide *decide, struct run *run, struct token *token,
                                 const struct gather_spec *spec, bool *is_complete_out)
 {

@@ -12,6 +12,9 @@ struct gather_spec {
 
 MUST_USE enum pawl_error gather_read(struct compile *compile, struct bytes node,
                                      struct gather_spec *spec);
+/* Fails a task with an invalid duration at its start, while its input can still be corrected. */
+MUST_USE enum pawl_error gather_check(struct decide *decide, struct run *run,
+                                      const struct token *token, const struct gather_spec *spec);
 /* Call it when the innermost task has added an event to its items, and its token has no timer.
  * Unless the batch is complete, it sets that timer. */
 MUST_USE enum pawl_error gather_continue(struct decide *decide, struct run *run,

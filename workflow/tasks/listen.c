@@ -210,7 +210,9 @@ static enum pawl_error listen_take(struct decide *decide, struct run *run, struc
 static enum pawl_error listen_run(struct decide *decide, struct run *run, struct token *token,
                                   const struct task *task)
 {
-    (void)task;
+    const struct listen_spec *spec = task->spec;
+    if (task->gathers)
+        TRY(gather_check(decide, run, token, &spec->gather));
     return wf_listen_begin(decide, run, token);
 }
 

@@ -124,6 +124,19 @@ static void test_a_retry_after_a_timeout_keeps_the_events(void **state)
     assert_batch(1000, "[1]");
 }
 
+static void test_an_invalid_duration_fails_before_the_first_event(void **state)
+{
+    static const uint8_t input[] = "\x81\xa3max\xa4PT3S";
+    const struct msg_control set = {.act = CONTROL_SET, .input = {input, sizeof input - 1}};
+    (void)state;
+    begin(D("max: '${ .max }'"));
+    assert_string_equal(driver_show("w", ".status"), "\"faulted\"");
+    assert_int_equal(driver_control("w", set), PAWL_OK);
+    assert_int_equal(control(CONTROL_RETRY), PAWL_OK);
+    send_after(0, 1);
+    assert_batch(3000, "[1]");
+}
+
 static void test_a_migration_keeps_the_limits_of_a_started_batch(void **state)
 {
     struct msg_control migrate = {.act = CONTROL_MIGRATE, .version = BYTES_LITERAL("1.1.0")};
@@ -175,6 +188,7 @@ int main(void)
         TEST(test_large_events_complete_the_batch_before_it_overflows),
         TEST(test_a_paused_run_keeps_gathering),
         TEST(test_a_retry_after_a_timeout_keeps_the_events),
+        TEST(test_an_invalid_duration_fails_before_the_first_event),
         TEST(test_a_migration_keeps_the_limits_of_a_started_batch),
         TEST(test_rejections),
     };
