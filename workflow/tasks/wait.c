@@ -74,6 +74,10 @@ static enum pawl_error wait_run(struct decide *decide, struct run *run, struct t
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
     if (wait->text != NULL) {
         TRY(wf_render(decide, run, &place, wait->text, &value));
+        if (value_kind_of(value) == VALUE_INTEGER || value_kind_of(value) == VALUE_FLOAT)
+            return wf_fault(decide, PROBLEM_EXPRESSION,
+                            "the expression gave a number; 'wait' needs a duration such as PT10S, "
+                            "or a timestamp, which 'todate' makes from seconds since 1970");
         TRY(is_timestamp(value, &text) ? time_until(decide, text, &wait_us)
                                        : wf_duration_read(decide, value, &wait_us));
     }

@@ -45,7 +45,8 @@ static void test_values_of_the_expression(void **state)
         {"{\"at\": \"PT40S\"}", "2023-11-14T22:14:00.000Z"},
         {"{\"at\": \"2027-02-30\"}", "invalid timestamp"},
         {"{\"at\": \"2200-01-01\"}", "more than 100 years"},
-        {"{\"at\": 1800000000}", "faulted"}};
+        {"{\"at\": 1800000000}", "'todate'"},
+        {"{\"at\": 1800000000.5}", "'todate'"}};
     (void)state;
     driver_deploy(D(UNTIL));
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

@@ -105,7 +105,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
     if (task->kind->read_metadata == NULL)
         return compile_fail(compile, pawl, PAWL_E_INVALID,
                             "metadata.pawl is allowed only on a call, a try, a for, an emit or a "
-                            "listen");
+                            "listen, and not on a call of a built-in function");
     return task->kind->read_metadata(compile, pawl, task);
 }
 
