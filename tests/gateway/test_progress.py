@@ -13,7 +13,7 @@ do:
 """
 HANDLER = r"""
 if [ -z "$PAWL_CHECKPOINT" ]; then
-  printf 'save 1\nsave {"row": 7}\n' >&3
+  printf 'save 1\nsave {"row": 7}\nsave {\n' >&3
   exit 1
 fi
 echo "progress $PAWL_CHECKPOINT" >&3

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "proto/base/error.h"
+#include "proto/messages/remote_messages.h"
+#include "proto/text/json.h"
 #include "runtime/log.h"
 
 enum { LINE_BYTES_MAX = 64 << 10 };
@@ -25,6 +27,17 @@ static const char *argument_of(const char *line, const char *verb)
     return line[size] == ' ' ? line + size + 1 : "";
 }
 
+/* An invalid value must not replace a valid one that has not been saved yet. */
+static enum pawl_error save_check(const char *json, struct pawl_diag *diag)
+{
+    struct buffer value = {0};
+    enum pawl_error error = json_read(bytes_string(json), NULL, &value, diag);
+    if (error == PAWL_OK)
+        error = checkpoint_value_check(buffer_bytes(&value), diag);
+    buffer_done(&value);
+    return error;
+}
+
 static enum pawl_error line_apply(struct directives *directives, struct pawl_diag *diag)
 {
     buffer_append(&directives->line, "", 1);
@@ -37,6 +50,7 @@ static enum pawl_error line_apply(struct directives *directives, struct pawl_dia
         return pawl_task_log(directives->task, argument, diag);
     if ((argument = argument_of(line, "save")) == NULL)
         return diag_fail(diag, PAWL_E_INVALID, "it must start with progress, log or save");
+    TRY(save_check(argument, diag));
     buffer_reset(&directives->save);
     buffer_append(&directives->save, argument, strlen(argument) + 1);
     return PAWL_OK;
