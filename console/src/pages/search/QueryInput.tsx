@@ -74,7 +74,7 @@ export function QueryInput({ query, vocabulary, invalid, onSearch }: QueryInputP
           aria-controls={listId}
           aria-activedescendant={isOpen && active >= 0 ? `${listId}-${active}` : undefined}
           aria-invalid={invalid && text === query}
-          placeholder="status = failed and started > 2h ago, or a workflow ID"
+          placeholder="status = faulted and @startedAt > 2h ago, or a workflow ID"
           value={text}
           onChange={(event) => edit(event.target)}
           onClick={(event) => edit(event.currentTarget)}

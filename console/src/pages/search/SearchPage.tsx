@@ -19,9 +19,9 @@ const PRESETS = {
   All: '',
   Open: 'status in (running, waiting, paused)',
   Waiting: 'status = waiting',
-  Failed: 'status = failed',
+  Failed: 'status = faulted',
   'With an incident': 'incident = true',
-  'Last hour': 'started > 1h ago',
+  'Last hour': '@startedAt > 1h ago',
 };
 
 function useVocabulary(namespace: string, rows: WorkflowRow[] = []): Vocabulary {

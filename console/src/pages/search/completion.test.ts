@@ -8,16 +8,21 @@ const vocabulary = new Map([
 ]);
 
 test.each([
-  ['st', 0, ['status', 'started']],
+  ['st', 0, ['status', '@startedAt']],
+  ['@w', 0, ['@workflowId']],
+  ['fin', 0, ['@finishedAt']],
+  ['end', 0, []],
+  ['@finishedAt ', 12, ['>', '<']],
+  ['ended > 7', 8, ['7d ago']],
   ['not (cu', 5, ['customer']],
   ['started ', 8, ['>', '<']],
-  ['status=f', 7, ['failed']],
-  ['status not in (failed, c', 23, ['completed', 'cancelled']],
+  ['status=f', 7, ['faulted']],
+  ['status not in (faulted, c', 24, ['completed', 'cancelled']],
   ['definition = re', 13, ['"refund"']],
   ['customer = "acme c', 11, ['"acme corp"']],
   ['customer = "a and b" ', 21, ['and', 'or']],
   ['started > 1h ago AND inc', 21, ['incident']],
-  ['status = failed', 9, []],
+  ['status = faulted', 9, []],
   ['constructor = ', 14, []],
 ])('after %j', (text, from, texts) => {
   const completion = complete(text, vocabulary);

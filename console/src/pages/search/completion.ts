@@ -20,18 +20,33 @@ export function literal(value: unknown): string {
 }
 
 const TIMES = ['15m ago', '1h ago', '1d ago', '7d ago'];
-const STATUSES = ['running', 'waiting', 'paused', 'completed', 'failed', 'cancelled', 'terminated'];
+const STATUSES = [
+  'running',
+  'waiting',
+  'paused',
+  'completed',
+  'faulted',
+  'cancelled',
+  'terminated',
+];
 
 const FIELDS = new Map<string, { note: string; values?: string[] }>([
-  ['status', { note: 'running, failed, …', values: STATUSES }],
+  ['status', { note: 'running, faulted, …', values: STATUSES }],
   ['definition', { note: 'name of the definition' }],
   ['version', { note: 'version of the definition' }],
-  ['id', { note: 'workflow ID; * matches any suffix' }],
-  ['started', { note: 'timestamp', values: TIMES }],
-  ['ended', { note: 'timestamp', values: TIMES }],
+  ['@workflowId', { note: 'workflow ID; * matches any suffix' }],
+  ['@startedAt', { note: 'timestamp', values: TIMES }],
+  ['@finishedAt', { note: 'timestamp', values: TIMES }],
   ['incident', { note: 'has an open incident', values: ['true', 'false'] }],
   ['@task', { note: 'name or path of a current task' }],
   ['@parent', { note: 'workflow ID or run ID of the parent' }],
+]);
+
+/** These names are not suggested, but their operators and values are. */
+const LEGACY_FIELDS = new Map([
+  ['id', '@workflowId'],
+  ['started', '@startedAt'],
+  ['ended', '@finishedAt'],
 ]);
 
 type Expected = 'field' | 'operator' | 'value' | 'list' | 'connective';
@@ -52,7 +67,7 @@ function advance(expected: Expected, token: string): Expected {
 }
 
 function operators(field: string): string[] {
-  if (field === 'started' || field === 'ended') return ['>', '<'];
+  if (field === '@startedAt' || field === '@finishedAt') return ['>', '<'];
   if (field === 'incident') return ['='];
   return ['=', '!=', ...(FIELDS.has(field) ? [] : ['>', '>=', '<', '<=']), 'in (', 'not in ('];
 }
@@ -87,17 +102,21 @@ export function complete(text: string, vocabulary: Vocabulary): Completion {
   let expected: Expected = 'field';
   let field = '';
   for (const [token] of isTyping ? tokens.slice(0, -1) : tokens) {
-    if (expected === 'field') field = token;
+    if (expected === 'field') field = LEGACY_FIELDS.get(token) ?? token;
     expected = advance(expected, token.toLowerCase());
   }
   const bare = (word: string) => word.replace(/^"/, '').toLowerCase();
+  const matches = (word: string) => bare(word).startsWith(bare(prefix));
   const suggestions = candidates(expected, field, vocabulary).filter(
-    ({ text }) => text !== prefix && bare(text).startsWith(bare(prefix)),
+    ({ text }) => text !== prefix && (matches(text) || matches(text.replace(/^@/, ''))),
   );
   return { from: text.length - prefix.length, suggestions: suggestions.slice(0, 12) };
 }
 
-/** Reads a single word as a workflow ID, and anything else as a query. */
+/**
+ * Reads a single word as a workflow ID, and anything else as a query. Unlike `@workflowId`, `id`
+ * works with every cluster version.
+ */
 export function queryOf(text: string): string {
   return /^[^\s"<>!=()]+$/.test(text) ? `id = ${literal(text).replace(/\\\*"$/, '*"')}` : text;
 }
