@@ -25,6 +25,14 @@ import (
 
 var ctx = context.Background()
 
+// Programs written against 0.2.0 can compare these types. A map key must be comparable.
+var (
+	_ map[pawl.Step[string]]bool
+	_ map[pawl.Workflow]bool
+	_ map[pawl.ClientOptions]bool
+	_ map[api.EventReceipt]bool
+)
+
 func must[Value any](value Value, err error) Value {
 	if err != nil {
 		panic(err)

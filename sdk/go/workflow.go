@@ -140,10 +140,10 @@ func SignalAndWait[Reply any](
 			pace.pause(ctx)
 			continue
 		}
-		if len(receipt.Reply) == 0 {
+		if receipt.Reply == nil {
 			return reply, nil
 		}
-		if err := decodePayload(receipt.Reply, &reply); err != nil {
+		if err := decodePayload(*receipt.Reply, &reply); err != nil {
 			return reply, fmt.Errorf("pawl: the workflow sent an unexpected reply: %w", err)
 		}
 		return reply, nil

@@ -124,7 +124,7 @@ type EventReceipt struct {
 	// Present if the signal asks for a reply.
 	Replied bool `json:"replied,omitempty"`
 	// The value of "pawl.reply".
-	Reply json.RawMessage `json:"reply,omitempty"`
+	Reply *json.RawMessage `json:"reply,omitempty"`
 	// The run that received a signal.
 	Run    string `json:"run,omitempty"`
 	Source string `json:"source"`

@@ -101,6 +101,9 @@ func (g *generator) fields(name string, s *schema) string {
 	if strings.HasSuffix(name, "Request") || name == "CloudEvent" {
 		payload = "any"
 	}
+	if name == "EventReceipt" {
+		payload = "*json.RawMessage" // with a slice, programs could not compare receipts
+	}
 	for _, key := range keys(s.Properties) {
 		tag := key + ",omitempty"
 		for _, required := range s.Required {
