@@ -87,7 +87,7 @@ export class Session {
   readonly #senders = new Set<Promise<void>>();
   readonly #closing = new AbortController();
   #singleSender: Promise<void> | undefined;
-  #progressSender: Promise<void> | undefined;
+  #isSendingProgress = false;
   #progressWarning: string | undefined;
   #leaving: Promise<void> | undefined;
   #leaseMs = LEASE_MS_DEFAULT;
@@ -180,7 +180,7 @@ export class Session {
 
   progress(fence: string, progress: Progress): void {
     Object.assign(this.#held.get(fence) ?? {}, { progress, progressDueAt: 0 });
-    this.#progressSender ??= this.#sendProgress();
+    if (!this.#isSendingProgress) void this.#sendProgress();
   }
 
   /** Returns the error, unless the checkpoint is committed. `value` is JSON text. */
@@ -209,6 +209,7 @@ export class Session {
 
   /** An update that fails is repeated with the others. */
   async #sendProgress(): Promise<void> {
+    this.#isSendingProgress = true;
     await setImmediate();
     while (this.isOpen) {
       const all = [...this.#held.values()].filter(({ progress, ending }) => progress && !ending);
@@ -224,7 +225,7 @@ export class Session {
       }
       await sleep(PROGRESS_SEND_MS, this.closed);
     }
-    this.#progressSender = undefined;
+    this.#isSendingProgress = false;
   }
 
   /** Ends the session, so that its remaining steps go to other workers and cost no attempt. */
