@@ -13,7 +13,7 @@ import { Client } from './node/client.js';
 import { moveDefinition } from './node/move.js';
 import type { Schemas } from './types.js';
 import { appendLine, checkpointText, progressText } from './worker/progress.js';
-import type { Step } from './worker/step.js';
+import type { WorkerStep } from './worker/step.js';
 
 /** The last progress value, the log and the last checkpoint of a handler. */
 export interface Reported {
@@ -25,8 +25,8 @@ export interface Reported {
 /** Returns a step with which a test can call a handler. `reported` has what the handler reports. */
 export function makeStep<Input>(
   input: Input,
-  members: Partial<Step<Input>> = {},
-): Step<Input> & { reported: Reported } {
+  members: Partial<WorkerStep<Input>> = {},
+): WorkerStep<Input> & { reported: Reported } {
   const reported: Reported = { log: '' };
   return {
     reported,

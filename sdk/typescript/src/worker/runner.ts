@@ -22,7 +22,7 @@ import {
 } from './service.js';
 import { SESSION_SOURCE } from './session-source.js';
 import { now } from './session.js';
-import { completed, type Ending, failed, type Handler, type Step } from './step.js';
+import { completed, type Ending, failed, type WorkerHandler, type WorkerStep } from './step.js';
 
 /** How long cancelled handlers have to return before the worker leaves without them. */
 const CANCEL_GRACE_MS = 1000;
@@ -54,11 +54,11 @@ const SIGNAL = {
   },
 };
 
-type Reporting = Pick<Step, 'progress' | 'log' | 'save'>;
+type Reporting = Pick<WorkerStep, 'progress' | 'log' | 'save'>;
 
-function stepOf(assigned: AssignedStep, running: Running, reporting: Reporting): Step {
+function stepOf(assigned: AssignedStep, running: Running, reporting: Reporting): WorkerStep {
   const { input, type, namespace, workflowId, run, attempt, idempotencyKey, fence } = assigned;
-  const step: Omit<Step, 'signal'> = {
+  const step: Omit<WorkerStep, 'signal'> = {
     input,
     type,
     namespace,
@@ -78,7 +78,7 @@ function stepOf(assigned: AssignedStep, running: Running, reporting: Reporting):
     save: reporting.save,
   };
   Object.defineProperty(step, RUNNING, { value: running });
-  return Object.defineProperty(step, 'signal', SIGNAL) as Step;
+  return Object.defineProperty(step, 'signal', SIGNAL) as WorkerStep;
 }
 
 function cancel(running: Running, reason: 'revoked' | 'handed-over'): void {
@@ -99,7 +99,7 @@ function stopped(): PawlError {
 export class Runner {
   /** Settles when the worker has left, or was rejected. */
   readonly done: Promise<void>;
-  readonly #handlers: ReadonlyMap<string, Handler>;
+  readonly #handlers: ReadonlyMap<string, WorkerHandler>;
   readonly #logger: Logger;
   readonly #slots: number;
   readonly #port: MessagePort;
@@ -125,7 +125,11 @@ export class Runner {
   #isDelivering = false;
   #pollError: PawlError | undefined;
 
-  constructor(options: RunnerOptions, handlers: ReadonlyMap<string, Handler>, logger: Logger) {
+  constructor(
+    options: RunnerOptions,
+    handlers: ReadonlyMap<string, WorkerHandler>,
+    logger: Logger,
+  ) {
     this.#handlers = handlers;
     this.#logger = logger;
     this.#slots = options.slots;
@@ -352,9 +356,9 @@ export class Runner {
   }
 
   /** Calls a handler in a context of its own. It never throws, so #advance is not re-entered. */
-  #call(step: Step): Promise<unknown> {
+  #call(step: WorkerStep): Promise<unknown> {
     const { workflowId, run, type: stepType, attempt } = step;
-    const handler = this.#handlers.get(stepType) as Handler;
+    const handler = this.#handlers.get(stepType) as WorkerHandler;
     const call = async (): Promise<unknown> => await handler(step);
     const own = this.#context.runInAsyncScope(() => new AsyncResource('pawl.step'));
     return own.runInAsyncScope(() => withLogFields({ workflowId, run, stepType, attempt }, call));

@@ -29,6 +29,10 @@ export interface Step<Input = unknown> {
   readonly traceparent: string | undefined;
   /** Aborted when the step is revoked, or when the worker's drain times out. */
   readonly signal: AbortSignal;
+}
+
+/** The step that a worker passes to a handler. `Step` is the part that a program can construct. */
+export interface WorkerStep<Input = unknown> extends Step<Input> {
   /**
    * Leaves the step open when the handler returns, and ignores the handler's result. Any process
    * can then finish it with `client.completeStep` or `client.failStep`.
@@ -51,15 +55,26 @@ export type Handler<Input = unknown, Output = unknown> = (
   step: Step<Input>,
 ) => Output | Promise<Output>;
 
+/** A handler that can use the members of `WorkerStep`. Every `Handler` is one. */
+export type WorkerHandler<Input = unknown, Output = unknown> = (
+  step: WorkerStep<Input>,
+) => Output | Promise<Output>;
+
 /**
  * Runs around a handler, and returns the step's output. To change the input, pass a copy of the step
  * to `next`.
  */
-export type Middleware = (step: Step, next: (step?: Step) => Promise<unknown>) => unknown;
+export type Middleware = (
+  step: WorkerStep,
+  next: (step?: WorkerStep) => Promise<unknown>,
+) => unknown;
 
 /** The first middleware is the outermost. */
-export function withMiddleware(handler: Handler, chain: readonly Middleware[]): Handler {
-  return chain.reduceRight<Handler>(
+export function withMiddleware(
+  handler: WorkerHandler,
+  chain: readonly Middleware[],
+): WorkerHandler {
+  return chain.reduceRight<WorkerHandler>(
     (inner, middleware) => (step) =>
       middleware(step, async (changed = step) => await inner(changed)),
     handler,

@@ -7,7 +7,14 @@ import { invalid } from '../errors.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
 import { Runner, type RunnerOptions } from './runner.js';
-import { type Handler, type Middleware, type Schema, validate, withMiddleware } from './step.js';
+import {
+  type Handler,
+  type Middleware,
+  type Schema,
+  validate,
+  withMiddleware,
+  type WorkerHandler,
+} from './step.js';
 
 const CONCURRENCY_MAX = 4096;
 const TIMER_MS_MAX = 2 ** 31 - 1;
@@ -32,7 +39,7 @@ export type WorkerState =
 /** Executes the steps of workflows. */
 export class Worker {
   readonly #options: WorkerOptions;
-  readonly #handlers = new Map<string, Handler>();
+  readonly #handlers = new Map<string, WorkerHandler>();
   readonly #middleware: Middleware[] = [];
   #runner: Runner | undefined;
   #failure: Error | undefined;
@@ -65,23 +72,30 @@ export class Worker {
     return this;
   }
 
-  /** Registers the handler of a step type and returns it. Its input is not checked. */
+  /**
+   * Registers the handler of a step type and returns it. Its input is not checked. The result
+   * accepts any `Step`; if the handler needs a `WorkerStep`, call it with one from `makeStep`.
+   */
   step<Input = unknown, Output = unknown>(
     type: string,
-    handler: Handler<Input, Output>,
+    handler: WorkerHandler<Input, Output>,
   ): Handler<Input, Output>;
   /** Registers a handler whose input must pass the schema, and returns the handler. */
   step<Input, Output>(
     type: string,
     schema: Schema<Input>,
-    handler: Handler<Input, Output>,
+    handler: WorkerHandler<Input, Output>,
   ): Handler<Input, Output>;
-  step(type: string, first: Handler | Schema<unknown>, second?: Handler): Handler {
+  step(
+    type: string,
+    first: WorkerHandler | Schema<unknown>,
+    second?: WorkerHandler,
+  ): WorkerHandler {
     const handler = second ?? first;
     if (typeof handler !== 'function') throw invalid(`the handler of ${type} is not a function`);
     if (this.#runner) throw invalid('register all handlers before the worker runs');
     if (this.#handlers.has(type)) throw invalid(`the step type ${type} already has a handler`);
-    const checked: Handler = async (step) => {
+    const checked: WorkerHandler = async (step) => {
       const input = await validate(first as Schema<unknown>, step.input);
       return handler(Object.assign(step, { input }));
     };
