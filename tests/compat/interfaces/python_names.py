@@ -1,5 +1,6 @@
 """Prints the public interface of the package pawl in a folder, in the format of names.py."""
 
+import collections.abc
 import importlib
 import inspect
 import pkgutil
@@ -18,6 +19,8 @@ def alternatives(annotation):
         return [text for each in arguments for text in alternatives(each)]
     if origin is typing.Literal:
         return [repr(each) for each in arguments]
+    if origin is collections.abc.Iterable:
+        return [f'Iterable[{text}]' for text in alternatives(arguments[0])]
     text = annotation if isinstance(annotation, str) else inspect.formatannotation(annotation)
     return [re.sub(r'\b(\w+\.)+(?=\w)', '', text).replace('NoneType', 'None')]
 
