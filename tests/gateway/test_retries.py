@@ -17,7 +17,8 @@ TASKS = 'do: [first: {call: a.first}, second: {call: a.second}]\n'
 DATA = {'b': [1, {'y': 'é', 'x': None}], 'a': 2}
 EVENT = {'type': 'ping', 'data': DATA}
 # These change no stored data, or have a sequence number or a fence.
-WITHOUT_KEY = {'logIn', 'logOut', 'pollSteps', 'reportSteps', 'leaveWorker'}
+WITHOUT_KEY = {'logIn', 'logOut', 'pollSteps', 'reportSteps', 'leaveWorker', 'reportProgress',
+               'saveCheckpoint'}
 IN_A_CLUSTER = {'drainNode', 'transferLeadership'}  # need several nodes
 
 
@@ -122,6 +123,10 @@ def test_every_change_is_applied_once(test):
     repeat('startWorkflow', {'definition': 'two', 'input': DATA})
     repeat('completeStep', {'key': detach_new(api, 'clean'), 'output': DATA})
     repeat('failStep', {'key': detach_new(api, 'infected'), 'error': {'detail': 'é'}})
+    api.deploy(HEAD % ('desk', '1.0.0')
+               + 'do: [a: {call: a.desk}, b: {listen: {to: {one: {with: {type: ping}}}}}]')
+    repeat('signalWithStart', {'definition': 'desk', 'event': EVENT}, workflowId='desk',
+           observe=lambda: api.getWorkflowHistory(workflowId='desk')['events'])
     repeat('publishEvent', EVENT, observe=lambda: api.getEventUsage()['count'])
     for by in ('Workflow', 'Run'):
         repeat_on_workflows(repeat, api, by)
