@@ -10,7 +10,7 @@ from pathlib import Path
 import command_line
 import pytest
 from answers import fields
-from cluster import ORDER, STALL_S, wait_until
+from cluster import STALL_S, wait_until
 from releases import FORMAT_4, RELEASES
 from scenario import ask, serve, wait_for_event, write_definitions
 
@@ -24,8 +24,9 @@ NO_WORKFLOW = "--query 'definition = none'"
 class Session:
     """Runs commands, and records what a script could rely on."""
 
-    def __init__(self, test):
+    def __init__(self, test, released=None):
         self.test, self.facts, self.lines = test, set(), []
+        self.released = released  # the source tree of the release
 
     def run(self, line, *values, code=0, at=None, namespace='shop'):
         """`values` replace the braces of `line`, and may differ between two sessions."""
@@ -59,7 +60,7 @@ def _definitions(session, test):
     session.run('def lint {}', test.write('broken.yaml', 'do: []'), code=1)
     session.run('def graph {}', newer)
     session.run('def diff {} {}', paths[0], newer)
-    session.run('def test {}', os.path.join(ORDER, 'order.test.yaml'))
+    session.run('def test {}', session.released / 'examples/order/order.test.yaml')
     test.pawl_ok('def', 'schema')  # its fields describe the language, and are no answer
     session.lines.append('def schema')
     session.run_all("""
@@ -224,7 +225,7 @@ def _play(test, release, nodes, client):
     nodes.use(test)
     cluster = test.cluster(2)
     client.use(test)
-    session = Session(test)
+    session = Session(test, release.programs().source)
     session.run('cluster init --voters 1', at=cluster.nodes[0].start())
     cluster.enter(cluster.nodes[0])
     for part in (_definitions, _workflows, _batches, _rules):
