@@ -167,7 +167,8 @@ static void token_mark(const struct run *run, const struct token_row *row, struc
         const struct task_frame *known =
             i < marked.count ? (const struct task_frame *)marked.elements + i : &none;
         value_mark(run, frame->raw_input, known->raw_input);
-        value_mark(run, frame->input, known->input);
+        if (frame->input != frame->raw_input)
+            value_mark(run, frame->input, known->input);
         value_mark(run, frame->error, known->error);
         value_mark(run, frame->items, known->items);
         value_mark(run, frame->context, known->context);
