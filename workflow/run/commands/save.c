@@ -22,6 +22,8 @@ enum pawl_error wf_save(struct decide *decide)
     if (save->sequence == 0)
         return diag_fail(diag, PAWL_E_INVALID, "the sequence of a checkpoint starts at 1");
     TRY(checkpoint_value_check(save->value, diag));
+    if (!id128_is_none(save->worker.id)) /* a remote worker names its namespace */
+        TRY(wf_permit(decide, save->worker.namespace_name));
     TRY(wf_run_load(decide, save->run, &run));
     TRY(wf_permit(decide, run.row.namespace_name));
     const struct token *token = wf_step_token(&run, save->step);
