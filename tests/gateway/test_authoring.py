@@ -209,8 +209,10 @@ def case_an_expensive_request_is_isolated_and_stopped(test):
     children = children_of(gateway.process.pid)
     assert len(children) == 4
     for child in children:
+        # A child that is still starting has the gateway's files open, or a shared library.
+        wait_until('a child with only the standard descriptors',
+                   lambda child=child: sorted(os.listdir(child / 'fd')) == ['0', '1', '2'])
         assert (child / 'environ').read_bytes() == b''
-        assert sorted(os.listdir(child / 'fd')) == ['0', '1', '2']
 
     # A client that hangs up frees its process or its position in the queue.
     for request in requests[:-1]:

@@ -109,6 +109,13 @@ def repeat_administration(repeat, api):
     repeat('changeMembers', {'voters': 1})
 
 
+def repeat_signal_with_start(repeat, api):
+    api.deploy(HEAD % ('desk', '1.0.0')
+               + 'do: [a: {call: a.desk}, b: {listen: {to: {one: {with: {type: ping}}}}}]')
+    repeat('signalWithStart', {'definition': 'desk', 'event': EVENT}, workflowId='desk',
+           observe=lambda: api.getWorkflowHistory(workflowId='desk')['events'])
+
+
 def test_every_change_is_applied_once(test):
     repeat = Retrier(test)
     api = repeat.api
@@ -123,10 +130,7 @@ def test_every_change_is_applied_once(test):
     repeat('startWorkflow', {'definition': 'two', 'input': DATA})
     repeat('completeStep', {'key': detach_new(api, 'clean'), 'output': DATA})
     repeat('failStep', {'key': detach_new(api, 'infected'), 'error': {'detail': 'é'}})
-    api.deploy(HEAD % ('desk', '1.0.0')
-               + 'do: [a: {call: a.desk}, b: {listen: {to: {one: {with: {type: ping}}}}}]')
-    repeat('signalWithStart', {'definition': 'desk', 'event': EVENT}, workflowId='desk',
-           observe=lambda: api.getWorkflowHistory(workflowId='desk')['events'])
+    repeat_signal_with_start(repeat, api)
     repeat('publishEvent', EVENT, observe=lambda: api.getEventUsage()['count'])
     for by in ('Workflow', 'Run'):
         repeat_on_workflows(repeat, api, by)
