@@ -55,8 +55,8 @@ void wf_check_found(struct check *check)
         return;
     if (since.ids_us != 0 && check->row.started_us >= since.ids_us)
         check_id_found(check);
-    for (uint8_t status = RUN_RUNNING; status <= RUN_FORGOTTEN; status++)
+    for (int status = RUN_RUNNING; status <= RUN_FORGOTTEN; status++)
         assert(has_row(check, TABLE_SEARCH,
-                       key_search_status(&check->arena, space, status, check->run)) ==
-               (status == check->row.status && run_status_is_found(status)));
+                       key_search_status(&check->arena, space, (uint8_t)status, check->run)) ==
+               (status == check->row.status && run_status_is_found((uint8_t)status)));
 }

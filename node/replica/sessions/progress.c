@@ -1,5 +1,6 @@
 #include "node/replica/sessions/progress.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -48,6 +49,7 @@ static enum pawl_error step_put(struct progress *progress, struct share_holder *
     const struct progress_entry *old = id_map_get(&progress->map, key);
     const size_t held = old != NULL ? old->share.amount : 0;
     const size_t bytes = sizeof *old + step->progress.size + step->log.size;
+    assert(bytes > 0);
     if (step->progress.size > 0)
         TRY(progress_value_check(step->progress, diag));
     if (bytes > held && !share_admit(holder, POOL_PROGRESS, bytes - held))
