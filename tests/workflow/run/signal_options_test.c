@@ -211,6 +211,39 @@ static void test_a_failed_run_passes_on_all_signals_or_keeps_them(void **state)
     assert_true(has_event(second, "event-forwarded"));
 }
 
+static void test_the_next_signal_takes_over_those_of_a_failed_run(void **state)
+{
+    (void)state;
+    deploy("p: " PAUSE ", f: " FAIL ", l: " LISTEN ", q: " PAUSE);
+    for (char id[] = "1"; id[0] < '4'; id[0]++) {
+        give("a", id);
+        pass(600);
+        assert_true(has_event(newest(), "workflow-faulted"));
+        assert_false(has_event(newest(), "event-dropped"));
+    }
+    give("a", "2"); /* a duplicate */
+    for (char output[] = "[\"1\"]"; output[2] < '4'; output[2]++) {
+        const struct id128 run = newest();
+        assert_int_equal(control(CONTROL_MOVE, "l"), PAWL_OK);
+        pass(60);
+        assert_string_equal(query(REQUEST_RESULT, run, NULL), output);
+        assert_int_equal(id128_equal(run, newest()), output[2] == '3');
+    }
+}
+
+static void test_a_failed_run_without_room_rejects_the_next_signal(void **state)
+{
+    (void)state;
+    deploy("p: " PAUSE ", f: " FAIL ", l: " LISTEN);
+    for (char id[] = "1"; id[0] < '5'; id[0]++) {
+        assert_int_equal(send_as("d", "a", id, 250000), PAWL_OK);
+        pass(600);
+    }
+    assert_int_equal(send_as("d", "a", "5", 250000), PAWL_E_QUOTA);
+    assert_int_equal(control(CONTROL_DELETE, NULL), PAWL_OK);
+    assert_int_equal(send_as("d", "a", "5", 250000), PAWL_OK);
+}
+
 static void test_a_signal_that_nothing_consumes_ends_the_runs(void **state)
 {
     (void)state;
@@ -417,6 +450,8 @@ int main(void)
         CASE(test_unconsumed_signals_pass_from_run_to_run_in_order),
         CASE(test_a_successor_waits_behind_queued_runs),
         CASE(test_a_failed_run_passes_on_all_signals_or_keeps_them),
+        CASE(test_the_next_signal_takes_over_those_of_a_failed_run),
+        CASE(test_a_failed_run_without_room_rejects_the_next_signal),
         CASE(test_a_signal_that_nothing_consumes_ends_the_runs),
         CASE(test_a_stopped_run_records_its_signals_and_has_no_successor),
         CASE(test_a_signal_with_start_is_rejected_where_it_could_be_lost),

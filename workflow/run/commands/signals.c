@@ -14,6 +14,8 @@
 #include "workflow/run/state/succession.h"
 #include "workflow/run/state/value.h"
 
+static const struct journal_event nobody = {.kind = 0};
+
 enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
                           const struct journal_event *sent, bool *is_known_out)
 {
@@ -78,13 +80,48 @@ static enum pawl_error listen_check(struct decide *decide, const struct run *run
                      TEXT_OF(run->row.version), TEXT_OF(run->row.definition));
 }
 
-/* decide->command is the start. */
+static size_t starting_bytes(const struct run *run)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    size_t bytes = 0;
+    for (size_t i = 0; i < run->row.arrivals.count; i++)
+        for (size_t k = 0; arrivals[i].mode >= SIGNAL_STARTING && k < run->slot_count; k++)
+            bytes += run->slots[k].number == arrivals[i].value ? run->slots[k].value.size : 0;
+    return bytes;
+}
+
+/* Gives the new run the signals with start that the previous run of its ID kept when it failed. */
+static enum pawl_error kept_inherit(struct decide *decide, struct run *previous, struct run *run,
+                                    struct bytes event)
+{
+    const struct pending_event *arrivals = previous->row.arrivals.elements;
+    for (size_t i = 0; i < previous->row.arrivals.count; i++) {
+        struct bytes kept;
+        if (!wf_signal_is_kept(previous->row.status, &arrivals[i]))
+            continue;
+        TRY(wf_value_get(decide, previous, arrivals[i].value, &kept));
+        TRY(initial_give(decide, run, kept, &nobody));
+    }
+    if (run->row.arrivals.count == 0 || (run->row.arrivals.count < ARRIVALS_MAX &&
+                                         starting_bytes(run) + event.size <= STARTING_BYTES_MAX))
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
+                     "the failed workflow '%.*s' holds %zu unconsumed signals with start, and has "
+                     "no room for this one; nothing was changed; retry that workflow, or delete it "
+                     "to discard its signals",
+                     TEXT_OF(run->row.workflow_id), run->row.arrivals.count);
+}
+
+/* decide->command is the start. `previous` is the finished run that has the ID, or NULL. */
 static enum pawl_error new_run_signal(struct decide *decide, struct bytes event,
-                                      const struct journal_event *sent, struct run *run)
+                                      const struct journal_event *sent, struct run *previous,
+                                      struct run *run)
 {
     TRY(wf_run_new(decide, run));
     TRY(listen_check(decide, run));
     TRY(wf_run_enter(decide, run));
+    if (previous != NULL)
+        TRY(kept_inherit(decide, previous, run, event));
     TRY(initial_give(decide, run, event, sent));
     TRY(wf_advance(decide, run));
     if (wf_has_fault(run))
@@ -99,10 +136,9 @@ static enum pawl_error new_run_signal(struct decide *decide, struct bytes event,
 /* Checks that the run can pass the signals on, which it does in one decision. */
 static enum pawl_error open_run_check(struct decide *decide, struct run *run)
 {
-    const struct pending_event *arrivals = run->row.arrivals.elements;
     const struct token *ending = wf_ending_token(run);
     struct pawl_diag *diag = &decide->decision->diag;
-    size_t bytes = 0;
+    const size_t bytes = starting_bytes(run);
     if (!bytes_equal(run->row.definition, decide->command->publish.definition))
         return diag_fail(diag, PAWL_E_CONFLICT,
                          "the open workflow '%.*s' has the definition '%.*s', not '%.*s'; nothing "
@@ -116,9 +152,6 @@ static enum pawl_error open_run_check(struct decide *decide, struct run *run)
     if (ending != NULL && ending->row.undoing.is_for_cancel)
         return diag_fail(diag, PAWL_E_BUSY,
                          "the run is being cancelled; nothing was changed; repeat the request");
-    for (size_t i = 0; i < run->row.arrivals.count; i++)
-        for (size_t k = 0; arrivals[i].mode >= SIGNAL_STARTING && k < run->slot_count; k++)
-            bytes += run->slots[k].number == arrivals[i].value ? run->slots[k].value.size : 0;
     if (bytes > STARTING_BYTES_MAX)
         return diag_fail(diag, PAWL_E_QUOTA,
                          "the run would have %zu bytes of unconsumed signals with start; the limit "
@@ -155,15 +188,17 @@ enum pawl_error wf_signal_start(struct decide *decide, struct bytes namespace_na
         return open_run_signal(decide, event, sent, run_out, is_known_out);
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
+    struct run previous;
+    if (error == PAWL_OK)
+        previous = *run_out;
     decide->command = &start;
-    error = new_run_signal(decide, event, sent, run_out);
+    error = new_run_signal(decide, event, sent, error == PAWL_OK ? &previous : NULL, run_out);
     decide->command = signal;
     return error;
 }
 
 static enum pawl_error successor_start(struct decide *decide)
 {
-    static const struct journal_event nobody = {.kind = 0};
     const struct succession *succession = decide->successions;
     struct run run;
     decide->successions = succession->next;

@@ -153,11 +153,17 @@ enum pawl_error wf_run_unwind(struct decide *decide, struct run *run)
 }
 
 /* The run has events that no task has taken: the record says so. */
-static enum pawl_error arrivals_drop(struct decide *decide, struct run *run)
+static enum pawl_error arrivals_drop(struct decide *decide, struct run *run, enum run_status status)
 {
-    const struct pending_event *arrivals = run->row.arrivals.elements;
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    size_t kept = 0;
     for (size_t i = 0; i < run->row.arrivals.count && !WF_MUTANT(EVENT_UNTOLD); i++) {
         struct bytes event;
+        if (wf_signal_is_kept(status, &arrivals[i])) {
+            if (run->failed.count == 0)
+                arrivals[kept++] = arrivals[i];
+            continue;
+        }
         TRY(wf_value_get(decide, run, arrivals[i].value, &event));
         const struct journal_event told = {.kind = EV_EVENT_DROPPED,
                                            .type = value_map_string(event, BYTES_LITERAL("type")),
@@ -165,7 +171,7 @@ static enum pawl_error arrivals_drop(struct decide *decide, struct run *run)
         TRY(wf_journal(decide, run, &told));
     }
     if (run->failed.count == 0)
-        run->row.arrivals = (struct list){NULL, 0};
+        run->row.arrivals = (struct list){kept > 0 ? arrivals : NULL, kept};
     return PAWL_OK;
 }
 
@@ -183,7 +189,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
         run->failed = (struct list){NULL, 0};
     if (run->row.arrivals.count > 0 && (status == RUN_COMPLETED || status == RUN_FAULTED))
         TRY(wf_successor_plan(decide, run));
-    TRY(arrivals_drop(decide, run));
+    TRY(arrivals_drop(decide, run, status));
     if (run->failed.count == 0 && (status != RUN_COMPLETED || run->row.parent.step == 0))
         TRY(wf_undos_drop(decide, run));
     run->row.status = (uint8_t)status;

@@ -1,8 +1,9 @@
 /* Successors: a run that completes or fails with unconsumed signals with start passes them to a new
  * run of its definition version and input, in the same decision.
  *
- * A run that has consumed none of the signals with start, and received none after its start, keeps
- * them, or its successors would never end.
+ * A run that has consumed none of the signals with start, and received none after its start, has no
+ * successor, or the runs would never end. If it fails, it keeps them for a retry, or for the run
+ * that the next signal starts.
  */
 #ifndef PAWL_WORKFLOW_RUN_SUCCESSION_H
 #define PAWL_WORKFLOW_RUN_SUCCESSION_H
@@ -15,6 +16,11 @@ struct succession {
     struct bytes *signals; /* in their order */
     size_t count;
 };
+
+static inline bool wf_signal_is_kept(enum run_status status, const struct pending_event *arrival)
+{
+    return status == RUN_FAULTED && arrival->mode == SIGNAL_INITIAL;
+}
 
 /* Moves the signals that the closing run passes on from its arrivals to decide->successions. */
 MUST_USE enum pawl_error wf_successor_plan(struct decide *decide, struct run *run);
