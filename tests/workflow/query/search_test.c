@@ -269,6 +269,41 @@ static void test_every_run_of_an_id_is_found_without_a_scan(void **state)
     assert_count("id = w", "[3,false]");
 }
 
+static const char *find_everywhere(const char *query)
+{
+    const struct msg_list list = {.query = bytes_string(query)};
+    return driver_ask(REQUEST_FIND, &schema_list, &list, "[(.instances | length), .scans]");
+}
+
+static void test_an_id_is_found_in_all_namespaces_without_a_scan(void **state)
+{
+    char name[16], source[256];
+    (void)state;
+    driver_deploy(D("leaf", "{ a: { set: { a: 1 } } }"));
+    driver_deploy(D("d", CHILD("a", "")));
+    start("d", "w");
+    start("d", "w");
+    assert_string_equal(find_everywhere("@parent = w"), "[2,false]");
+    for (int i = 1; i <= 64; i++) {
+        snprintf(name, sizeof name, "n%d", i);
+        snprintf(source, sizeof source,
+                 "document: { dsl: '1.0.3', namespace: %s, name: d, version: '1.0.0' }\n"
+                 "do: [ { a: { set: { a: 1 } } } ]",
+                 name);
+        driver_deploy(source);
+        const struct msg_start elsewhere = {.namespace_name = bytes_string(name),
+                                            .definition = BYTES_LITERAL("d"),
+                                            .workflow_id = BYTES_LITERAL("w"),
+                                            .input = value_null};
+        if (i <= 2)
+            assert_int_equal(driver_decide((struct command){.kind = CMD_START, .start = elsewhere}),
+                             PAWL_OK);
+        if (i == 63)
+            assert_string_equal(find_everywhere("id = w"), "[4,false]");
+    }
+    assert_string_equal(find_everywhere("id = w"), "[4,true]");
+}
+
 static void test_queued_runs_are_found_by_their_id(void **state)
 {
     const struct msg_start queued = {.namespace_name = BYTES_LITERAL("test"),
@@ -319,6 +354,7 @@ int main(void)
         TEST(test_a_batch_checks_the_task_again),
         TEST(test_children_are_found_by_their_parent),
         TEST(test_every_run_of_an_id_is_found_without_a_scan),
+        TEST(test_an_id_is_found_in_all_namespaces_without_a_scan),
         TEST(test_queued_runs_are_found_by_their_id),
         TEST(test_runs_from_before_the_index_are_scanned),
     };

@@ -292,29 +292,75 @@ static void picked_sort(struct source *source)
     qsort(source->runs, source->run_count, sizeof *source->runs, newest_first);
 }
 
-/* The run that has the ID, the one that has it from its request, and those that had it before. */
-static enum pawl_error id_source(struct search *search, const struct filter *filter,
-                                 struct source **source_out)
+/* Advances `name` to the next namespace that has a row in the table. An empty name is before the
+ * first namespace and after the last. */
+static enum pawl_error namespace_next(struct search *search, enum row_table table,
+                                      struct bytes *name)
+{
+    const struct view *view = search->view;
+    const struct bytes none = {NULL, 0};
+    struct bytes begin = none;
+    struct row row;
+    size_t count;
+    if (name->size > 0) {
+        begin = key_end(search->arena, key_name(search->arena, *name, none));
+        if (begin.data == NULL)
+            return PAWL_E_NO_MEMORY;
+    }
+    TRY(view->scan(view->self, table, begin, none, 1, &row, &count));
+    *name = count > 0 ? arena_copy(search->arena, key_namespace(row.key)) : none;
+    return count > 0 && name->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+/* Adds the run that has the ID in the namespace, and the one that has it from its request. */
+static enum pawl_error holders_pick(struct search *search, struct bytes namespace_name,
+                                    struct bytes id, struct source *picked)
 {
     const struct changes rows = {.view = search->view, .arena = search->arena};
-    const struct bytes id = filter->value.bytes;
-    struct source *newest, *earlier, *early;
-    if (filter->order != IS_EQUAL || filter->is_beginning || search->namespace_name.size == 0)
-        return scan_new(search, source_out);
-    if (id.size == 0 || id.size > NAME_BYTES_MAX)
-        return source_new(search, SOURCE_NOTHING, source_out);
-    TRY(picked_new(search, 2, &newest));
     for (int i = 0; i < 2; i++) {
-        struct id128 *run = &newest->runs[newest->run_count];
+        struct id128 *run = &picked->runs[picked->run_count];
         struct ending ending;
         enum pawl_error error =
-            (i == 0 ? find_named : find_unnamed)(&rows, search->namespace_name, id, run);
+            (i == 0 ? find_named : find_unnamed)(&rows, namespace_name, id, run);
         if (error == PAWL_OK) /* the request of a renamed run outlives it */
             error = find_ending(&rows, *run, &ending);
         if (error != PAWL_E_NOT_FOUND)
             TRY(error);
-        newest->run_count += error == PAWL_OK;
+        picked->run_count += error == PAWL_OK;
     }
+    return PAWL_OK;
+}
+
+/* Returns PAWL_E_LIMIT if there are too many namespaces. Every run has a definition in its own. */
+static enum pawl_error all_holders_pick(struct search *search, struct bytes id,
+                                        struct source *picked)
+{
+    struct bytes name = search->namespace_name;
+    if (name.size > 0)
+        return holders_pick(search, name, id, picked);
+    for (size_t i = 0;; i++) {
+        TRY(namespace_next(search, TABLE_DEFINITION, &name));
+        if (name.size == 0 || i == SPACES_MAX)
+            return name.size == 0 ? PAWL_OK : PAWL_E_LIMIT;
+        TRY(holders_pick(search, name, id, picked));
+    }
+}
+
+/* The runs that have the ID, and those that had it before. */
+static enum pawl_error id_source(struct search *search, const struct filter *filter,
+                                 struct source **source_out)
+{
+    const struct bytes id = filter->value.bytes;
+    struct source *newest, *earlier, *early;
+    if (filter->order != IS_EQUAL || filter->is_beginning)
+        return scan_new(search, source_out);
+    if (id.size == 0 || id.size > NAME_BYTES_MAX)
+        return source_new(search, SOURCE_NOTHING, source_out);
+    TRY(picked_new(search, search->namespace_name.size > 0 ? 2 : 2 * SPACES_MAX, &newest));
+    const enum pawl_error error = all_holders_pick(search, id, newest);
+    if (error == PAWL_E_LIMIT)
+        return scan_new(search, source_out);
+    TRY(error);
     picked_sort(newest);
     TRY(value_source(search, SEARCH_ID, &filter->value, &earlier));
     TRY(early_source(search, true, &early));
@@ -426,26 +472,13 @@ static enum pawl_error filter_source(struct search *search, const struct filter 
 /* The namespaces in which anything is found by a value. */
 static enum pawl_error spaces_find(struct search *search)
 {
-    const struct view *view = search->view;
-    struct arena *arena = search->arena;
-    const struct bytes none = {NULL, 0};
-    struct bytes begin = none;
-    struct row row;
+    struct bytes name = {NULL, 0};
     for (;;) {
-        size_t count;
-        TRY(view->scan(view->self, TABLE_SEARCH, begin, none, 1, &row, &count));
-        search->has_more_spaces = count > 0 && search->space_count == SPACES_MAX;
-        if (count == 0 || search->has_more_spaces)
+        TRY(namespace_next(search, TABLE_SEARCH, &name));
+        search->has_more_spaces = name.size > 0 && search->space_count == SPACES_MAX;
+        if (name.size == 0 || search->has_more_spaces)
             return PAWL_OK;
-        const uint8_t *end = memchr(row.key.data, 0, row.key.size);
-        if (end == NULL)
-            return PAWL_E_CORRUPT;
-        const size_t size = (size_t)(end - row.key.data);
-        const struct bytes whole = arena_copy(arena, bytes_of(row.key.data, size + 1));
-        begin = key_end(arena, whole);
-        if (whole.data == NULL || begin.data == NULL)
-            return PAWL_E_NO_MEMORY;
-        search->spaces[search->space_count++] = bytes_of(whole.data, size);
+        search->spaces[search->space_count++] = name;
     }
 }
 
