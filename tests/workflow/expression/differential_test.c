@@ -358,8 +358,9 @@ static void write_programs(FILE *file, const struct generator *programs, size_t 
                 programs[i].text);
 }
 
-static void run_command(const char *command, const struct generator *programs, size_t count,
-                        struct result *results)
+/* Returns the number of programs that gave a result before the command ended. */
+static size_t run_command_once(const char *command, const struct generator *programs, size_t count,
+                               struct result *results)
 {
     char path[] = "/tmp/pawl_differential_XXXXXX";
     char line[1 << 16];
@@ -378,11 +379,22 @@ static void run_command(const char *command, const struct generator *programs, s
         read_result(line, &results[line_count++]);
     pclose(output);
     unlink(path);
-    if (line_count == 0)
-        fail_msg("%s gave no line for %zu programs; is it installed?", command, count);
-    /* gojq may die on the way; what it did not say is not compared. */
-    for (; line_count < count; line_count++)
-        results[line_count].verdict = VERDICT_UNKNOWN;
+    return line_count;
+}
+
+/* Some programs crash gojq. Such a program is not compared, and a new process runs the rest. */
+static void run_command(const char *command, const struct generator *programs, size_t count,
+                        struct result *results)
+{
+    enum { CRASHES_MAX = 32 };
+    size_t done = 0;
+    for (int crashes = 0; done < count; crashes++) {
+        if (crashes > CRASHES_MAX)
+            fail_msg("%s ended early %d times; is it installed?", command, crashes);
+        done += run_command_once(command, programs + done, count - done, results + done);
+        if (done < count)
+            results[done++].verdict = VERDICT_UNKNOWN;
+    }
 }
 
 static bool same(const struct result *a, const struct result *b)
