@@ -2,7 +2,7 @@ pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
 
 pawl_room(kafka
   FOLDERS config records .
-  ROOMS export monitor resources exec shell client rows definition expression runtime proto
+  ROOMS export monitor rules resources exec shell client rows definition expression runtime proto
   LIBRARIES PkgConfig::RDKAFKA PkgConfig::SODIUM Threads::Threads)
 
 pawl_program(pawl_kafka_program NAME pawl-kafka ROOM kafka COMPONENT kafka)

@@ -131,7 +131,7 @@ static void request_settle(struct record *record, enum pawl_error error, const c
 {
     struct partition *partition = record->partition;
     const uint64_t now_ms = clock_monotonic_ms();
-    enum entry_outcome outcome = request_outcome(&record->request, error, detail);
+    enum request_outcome outcome = request_outcome(&record->request, error, detail);
     if (outcome == OUTCOME_WAIT &&
         !window_may_wait(&partition->window, &record->entry, record->request.rule->wait_ms, now_ms))
         outcome = OUTCOME_REJECTED;
@@ -186,15 +186,11 @@ void dead_letter_delivered(void *user, void *token, const rd_kafka_message_t *re
 
 /* ---- sending ---- */
 
-static void request_send(struct delivery *delivery, struct record *record)
+static void record_send(struct delivery *delivery, struct record *record)
 {
-    const struct request *request = &record->request;
     struct pawl_diag diag = {0};
     const enum pawl_error error =
-        request->rule->action == ACTION_START
-            ? pawl_start_async(delivery->pawl, &request->start, request_answered, record, &diag)
-            : pawl_publish_async(delivery->pawl, &request->publish, request_answered, record,
-                                 &diag);
+        request_send(delivery->pawl, &record->request, request_answered, record, &diag);
     if (error != PAWL_OK)
         request_settle(record, error, diag.text);
 }
@@ -233,11 +229,11 @@ static enum pawl_error record_translate(struct record *record, const rd_kafka_me
         request_make(&delivery->bridge->mapping, partition->topic, &message, &delivery->scratch,
                      &record->request, &diag);
     record->entry.bytes = message.value.size + record->request.storage.size;
-    memcpy(record->entry.keys, record->request.keys, sizeof record->entry.keys);
     if (error != PAWL_OK) {
         record_reject(record, error, diag.text);
         record->entry.state = ENTRY_REJECTED;
     } else if (record->request.rule != NULL) {
+        request_keys(&record->request, partition->topic, &message, record->entry.keys);
         record->entry.state = ENTRY_READY;
     } else {
         partition->counts->skipped++;
@@ -362,7 +358,7 @@ bool partition_advance(struct partition *partition, uint64_t now_ms)
     const bool has_taken = records_take(partition);
     for (struct entry *entry; (entry = window_next(&partition->window, now_ms)) != NULL;) {
         if (entry->state == ENTRY_SENT)
-            request_send(partition->delivery, (struct record *)entry);
+            record_send(partition->delivery, (struct record *)entry);
         else
             dead_letter_send(partition->delivery, (struct record *)entry);
     }

@@ -17,10 +17,10 @@ import subprocess
 import sys
 import tempfile
 
-SHELL, EXEC, ADMIN, AUTHORING, EXPORT, MONITOR, VOCABULARY, RESOURCES = (
+SHELL, EXEC, ADMIN, AUTHORING, EXPORT, MONITOR, VOCABULARY, RESOURCES, RULES = (
     f"programs/common/{name}"
     for name in ("shell", "exec", "admin", "authoring", "export", "monitor", "vocabulary",
-                 "resources"))
+                 "resources", "rules"))
 
 # room: (rooms it may use, libraries it may use), each below what it uses
 ARROWS = {
@@ -73,6 +73,8 @@ ARROWS = {
                  "workflow/tasks", "workflow/trial", "runtime"], []),
     EXPORT: (["proto", "client", SHELL, "workflow/time"], []),
     RESOURCES: (["proto", SHELL, "workflow/definition"], []),
+    RULES: (["proto", "runtime", "client", SHELL, RESOURCES, "workflow/definition",
+             "workflow/expression"], ["sodium"]),
     MONITOR: (["proto", "runtime"], ["microhttpd"]),
     "programs/cli": (["proto", "wire", "client", SHELL, EXEC, "workflow/time",
                       "workflow/definition", "workflow/expression", "workflow/tasks",
@@ -88,7 +90,8 @@ ARROWS = {
                          MONITOR],
                         ["curl", "zlib"]),
     "programs/kafka": (["proto", "runtime", "client", SHELL, EXEC, EXPORT, "workflow/definition",
-                        "workflow/expression", "workflow/rows", MONITOR, VOCABULARY, RESOURCES],
+                        "workflow/expression", "workflow/rows", MONITOR, VOCABULARY, RESOURCES,
+                        RULES],
                        ["rdkafka", "sodium"]),
     "programs/stats": (["proto", "client", SHELL, ADMIN, "workflow/time", EXPORT, MONITOR],
                        ["lmdb", "sodium"]),

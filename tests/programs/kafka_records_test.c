@@ -33,12 +33,12 @@ static int mapping_load(void **state)
 }
 
 static enum pawl_error id_get(const struct in_topic *topic, const struct message *message,
-                              char id_out[RECORD_ID_BYTES])
+                              char id_out[REQUEST_UUID_BYTES])
 {
     struct request request = {0};
     arena_reset(&arena);
     const enum pawl_error error = request_make(&mapping, topic, message, &arena, &request, NULL);
-    memcpy(id_out, request.id, RECORD_ID_BYTES);
+    memcpy(id_out, request.id, REQUEST_UUID_BYTES);
     buffer_done(&request.storage);
     return error;
 }
@@ -50,7 +50,7 @@ static void an_id_is_stable_and_differs_in_a_recreated_topic(void **state)
         "orders", 3, 17, 1700000000000, BYTES_LITERAL("k"), .value = BYTES_LITERAL("{\"n\":1}")};
     struct message others[] = {record, record, record, record};
     struct in_topic recreated = mapping.topics[0];
-    char id[RECORD_ID_BYTES], other[RECORD_ID_BYTES];
+    char id[REQUEST_UUID_BYTES], other[REQUEST_UUID_BYTES];
     (void)state;
     assert_int_equal(id_get(mapping.topics, &record, id), PAWL_OK);
     assert_string_equal(id, "90629435-a921-824b-b2fc-88453fa06e1b");
@@ -70,7 +70,7 @@ static void an_id_is_stable_and_differs_in_a_recreated_topic(void **state)
 /* Otherwise the bridge would stop at every delivery of the record. */
 static void an_expensive_record_is_only_unusable(void **state)
 {
-    char value[32], id[RECORD_ID_BYTES];
+    char value[32], id[REQUEST_UUID_BYTES];
     (void)state;
     for (long long n = 2 << 20; n < 1LL << 40; n *= 4) {
         snprintf(value, sizeof value, "{\"n\":%lld}", n);

@@ -221,7 +221,7 @@ static void the_id_depends_on_name_topic_generation_and_key(void **state)
                                          "name: shop\nin: [ { topic: orders2, event: {} } ]"};
     const char *kafka = "kafka: { bootstrap.servers: localhost }\n";
     struct message record = record_of("1", NULL);
-    char id[RECORD_ID_BYTES];
+    char id[REQUEST_UUID_BYTES];
     (void)state;
     rules(START(""));
     translate("1", NULL);
@@ -247,7 +247,7 @@ static void a_rule_can_set_the_request_id(void **state)
         RULE("signal: { workflowId: w, requestId: '${ . }' }"),
         "in: [ { topic: other, event: { requestId: '${ . }' } } ]"};
     const char *expected = "edd59726-f101-8758-9672-472a2832fb6a";
-    char ids[3][RECORD_ID_BYTES];
+    char ids[3][REQUEST_UUID_BYTES];
     struct message repeated = record_of("\"7\"", NULL);
     (void)state;
     rules(START("requestId: '${ . }'"));
@@ -265,7 +265,7 @@ static void a_rule_can_set_the_request_id(void **state)
     for (size_t i = 0; i < 3; i++) {
         rules(others[i]);
         translate("7", NULL);
-        memcpy(ids[i], request.publish.request_id, RECORD_ID_BYTES);
+        memcpy(ids[i], request.publish.request_id, REQUEST_UUID_BYTES);
         assert_string_not_equal(ids[i], request.id);
         assert_string_not_equal(ids[i], expected);
         assert_true(i == 0 || strcmp(ids[i], ids[0]) != 0);
@@ -307,7 +307,7 @@ static bool waits(const char *first_key, const char *first, const char *second_k
         struct message record = record_of(i == 0 ? first : second, NULL);
         record.key = bytes_string(i == 0 ? first_key : second_key);
         assert_int_equal(make(record), PAWL_OK);
-        memcpy(entries[i].keys, request.keys, sizeof request.keys);
+        request_keys(&request, mapping.topics, &record, entries[i].keys);
         window_add(&window, &entries[i]);
     }
     assert_ptr_equal(window_next(&window, 0), &entries[0]);
@@ -349,7 +349,7 @@ static void only_a_fault_of_the_record_makes_a_dead_letter(void **state)
     translate("\"a\"", NULL);
     assert_int_equal(request_outcome(&request, PAWL_OK, ""), OUTCOME_ACKNOWLEDGED);
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
-        enum entry_outcome expected = OUTCOME_RETRY;
+        enum request_outcome expected = OUTCOME_RETRY;
         for (size_t k = 0; k < sizeof rejected / sizeof *rejected; k++)
             expected = rejected[k] == all[i] ? OUTCOME_REJECTED : expected;
         if (request_outcome(&request, all[i], "some reason") != expected)
@@ -365,7 +365,7 @@ static void a_missing_definition_pauses_unless_the_record_chose_it(void **state)
 {
     static const struct {
         const char *rule;
-        enum entry_outcome outcome;
+        enum request_outcome outcome;
     } cases[] = {{START(""), OUTCOME_RETRY},
                  {START("version: 1.0.0, workflowId: '${ . }'"), OUTCOME_RETRY},
                  {START("version: '${ . }.0.0'"), OUTCOME_REJECTED},

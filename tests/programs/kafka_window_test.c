@@ -37,7 +37,7 @@ struct message {
     unsigned life;
     size_t index;
     bool is_dead_letter, is_answer;
-    enum entry_outcome outcome;
+    enum request_outcome outcome;
 };
 
 static struct {
@@ -112,7 +112,7 @@ static void message_add(struct message message)
     world.messages[world.message_count++] = message;
 }
 
-static enum entry_outcome request_serve(const struct message *message)
+static enum request_outcome request_serve(const struct message *message)
 {
     struct record *record = &world.records[message->index];
     if (fault(40)) /* backpressure */

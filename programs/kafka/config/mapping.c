@@ -2,19 +2,9 @@
 
 #include <stdio.h>
 
-#include "programs/common/shell/arguments.h"
-#include "programs/kafka/config/template.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
-#include "workflow/definition/read/template.h"
 #include "workflow/rows/state.h"
-
-/* An event has the record's own attributes where the rule gives none. */
-#define EVENT_DEFAULTS                                                                             \
-    "{id: $record.id, source: (\"/kafka/\" + $record.topic), type: $record.topic} + $event"        \
-    " + (if $event.data_base64 then {} else {data: .} end)"
-
-enum { WAIT_MS_DEFAULT = 30000, WAIT_MS_MAX = 3600000 };
 
 static enum pawl_error topic_read(const struct document *document, struct bytes map,
                                   const char *key, const char **topic_out)
@@ -32,192 +22,11 @@ static enum pawl_error topic_read(const struct document *document, struct bytes 
 
 /* ---- in ---- */
 
-static bool has_expression(struct bytes node)
-{
-    struct bytes text;
-    size_t begin, end;
-    return value_string(node, &text) && text_expression_find(text, 0, &begin, &end);
-}
-
-/* `workflowId: .id` would give every record the same ID. */
-static enum pawl_error name_check(const struct document *document, struct bytes node,
-                                  const char *key)
-{
-    const char *text;
-    if (has_expression(node))
-        return PAWL_OK;
-    TRY(document_text(document, node, key, &text));
-    if (text[0] == '.' || text[0] == '$')
-        return document_fail(document, node, "write the expression in '%s' as ${ %.100s }", key,
-                             text);
-    return PAWL_OK;
-}
-
-/* Appends `+ {KEY: VALUE}` for each of `keys` that the map has. A name can be a number. */
-static enum pawl_error members_append(const struct document *document, struct bytes map,
-                                      const char *const *keys, bool are_names, struct buffer *code)
-{
-    for (; *keys != NULL; keys++) {
-        const struct bytes node = member_of(map, *keys);
-        struct bytes text = {0};
-        if (node.size == 0)
-            continue;
-        (void)value_string(node, &text);
-        if (are_names || bytes_have_prefix(text, BYTES_LITERAL(".")))
-            TRY(name_check(document, node, *keys));
-        code_append(code, " + {");
-        code_append(code, *keys);
-        code_append(code, ": (");
-        TRY(template_append(document, node, code));
-        code_append(code, are_names ? " | if type == \"number\" then tostring else . end)}" : ")}");
-    }
-    return PAWL_OK;
-}
-
-static enum pawl_error start_read(const struct document *document, struct bytes node,
-                                  struct in_rule *rule, struct buffer *code)
-{
-    unsigned on_conflict, on_reuse;
-    TRY(document_keys(document, node, "'start'",
-                      NAMES("definition", "version", "workflowId", "input", "attributes",
-                            "onConflict", "onReuse", "requestId")));
-    TRY(document_require(document, node, "'start'", "definition"));
-    TRY(document_choice(document, node, "onConflict",
-                        NAMES("fail", "use-existing", "terminate", "queue"), &on_conflict));
-    TRY(document_choice(document, node, "onReuse", NAMES("allow", "allow-if-failed", "reject"),
-                        &on_reuse));
-    rule->on_conflict = (enum pawl_on_conflict)on_conflict;
-    rule->on_reuse = (enum pawl_on_reuse)on_reuse;
-    if (rule->on_conflict == PAWL_CONFLICT_QUEUE && rule->on_reuse != PAWL_REUSE_ALLOW)
-        return document_fail(document, node,
-                             "'onConflict: queue' reuses the workflow ID; remove 'onReuse'");
-    rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
-                                !has_expression(member_of(node, "version"));
-    code_append(code, member_of(node, "input").size > 0 ? "{}" : "{input: .}");
-    TRY(members_append(document, node, NAMES("definition", "version", "workflowId"), true, code));
-    return members_append(document, node, NAMES("input", "attributes"), false, code);
-}
-
-static enum pawl_error ttl_read(const struct document *document, struct bytes node,
-                                uint64_t *ms_out)
-{
-    struct pawl_diag diag = {0};
-    const char *text;
-    if (node.size == 0)
-        return PAWL_OK;
-    TRY(document_text(document, node, "ttl", &text));
-    if (cli_duration(text, ms_out, &diag) != PAWL_OK)
-        return document_fail(document, node, "invalid ttl: %s", diag.text);
-    if (*ms_out == 0 || *ms_out > EVENT_KEPT_MS_MAX)
-        return document_fail(document, node, "'ttl' must be from 1ms to 7d");
-    return PAWL_OK;
-}
-
-static enum pawl_error wait_read(const struct document *document, struct bytes node,
-                                 uint64_t *ms_out)
-{
-    const char *text;
-    *ms_out = WAIT_MS_DEFAULT;
-    if (node.size == 0)
-        return PAWL_OK;
-    TRY(document_text(document, node, "wait", &text));
-    *ms_out = 0;
-    if (strcmp(text, "0") == 0 || strcmp(text, "0s") == 0 ||
-        (cli_duration(text, ms_out, NULL) == PAWL_OK && *ms_out <= WAIT_MS_MAX))
-        return PAWL_OK;
-    return document_fail(document, node, "'wait' must be a duration from 0s to 1h, such as 5m");
-}
-
-static enum pawl_error request_id_read(const struct document *document, struct bytes action,
-                                       struct buffer *code)
-{
-    const struct bytes node = member_of(action, "requestId");
-    if (node.size > 0 && !has_expression(node))
-        return document_fail(document, node,
-                             "'requestId' needs an expression, such as ${ .id }; otherwise only "
-                             "one record would take effect");
-    return members_append(document, action, NAMES("requestId"), true, code);
-}
-
-/* The `start` of a signal. Its input defaults to null, because the record is the event's data. */
-static enum pawl_error signal_start_read(const struct document *document, struct bytes node,
-                                         struct in_rule *rule, struct buffer *code)
-{
-    TRY(document_keys(document, node, "the 'start' of a signal",
-                      NAMES("definition", "version", "input")));
-    TRY(document_require(document, node, "the 'start' of a signal", "definition"));
-    rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
-                                !has_expression(member_of(node, "version"));
-    TRY(members_append(document, node, NAMES("definition", "version"), true, code));
-    return members_append(document, node, NAMES("input"), false, code);
-}
-
-static enum pawl_error event_read(const struct document *document, struct bytes node,
-                                  struct in_rule *rule, struct buffer *code)
-{
-    const bool is_signal = rule->action == ACTION_SIGNAL;
-    TRY(document_keys(document, node, is_signal ? "'signal'" : "'event'",
-                      NAMES("type", "source", "id", "subject", "data", "requestId",
-                            is_signal ? "workflowId" : "ttl", is_signal ? "wait" : NULL, "start")));
-    const struct bytes start = member_of(node, "start");
-    if (start.size > 0 && member_of(node, "wait").size > 0)
-        return document_fail(document, start, "a signal with 'start' has no 'wait'; remove one");
-    if (is_signal) {
-        TRY(document_require(document, node, "'signal'", "workflowId"));
-        TRY(wait_read(document, member_of(node, "wait"), &rule->wait_ms));
-    }
-    TRY(ttl_read(document, member_of(node, "ttl"), &rule->ttl_ms));
-    code_append(code, "{event: ((" EVENT_DEFAULTS);
-    if (member_of(node, "data").size > 0)
-        code_append(code, " | del(.data_base64, .datacontenttype)");
-    code_append(code, ")");
-    TRY(members_append(document, node, NAMES("type", "source", "id", "subject"), true, code));
-    TRY(members_append(document, node, NAMES("data"), false, code));
-    code_append(code, ")}");
-    if (start.size > 0)
-        TRY(signal_start_read(document, start, rule, code));
-    return members_append(document, node, NAMES("workflowId"), true, code);
-}
-
-static enum pawl_error action_read(const struct document *document, struct bytes entry,
-                                   struct in_rule *rule)
-{
-    static const char *const keys[] = {
-        [ACTION_START] = "start", [ACTION_SIGNAL] = "signal", [ACTION_EVENT] = "event"};
-    struct buffer code = {0};
-    unsigned count = 0;
-    for (unsigned i = 0; i < sizeof keys / sizeof *keys; i++) {
-        if (member_of(entry, keys[i]).size == 0)
-            continue;
-        rule->action = (enum rule_action)i;
-        count++;
-    }
-    if (count != 1)
-        return document_fail(document, entry,
-                             "a rule needs exactly one of 'start', 'signal' and 'event'");
-    const struct bytes node = member_of(entry, keys[rule->action]);
-    enum pawl_error error = rule->action == ACTION_START ? start_read(document, node, rule, &code)
-                                                         : event_read(document, node, rule, &code);
-    if (error == PAWL_OK)
-        error = request_id_read(document, node, &code);
-    if (error == PAWL_OK && code.is_failed)
-        error = PAWL_E_NO_MEMORY;
-    if (error == PAWL_OK)
-        error = template_compile(document, node, buffer_bytes(&code), &rule->arguments);
-    buffer_done(&code);
-    return error;
-}
-
-static enum pawl_error condition_read(const struct document *document, struct bytes node,
-                                      struct in_rule *rule)
-{
-    struct bytes text;
-    if (node.size == 0)
-        return PAWL_OK;
-    if (!value_string(node, &text))
-        return document_fail(document, node, "'if' must be an expression, such as ${ .paid }");
-    return template_compile(document, node, text_expression(text), &rule->condition);
-}
+static const struct rule_source records = {
+    .noun = "record",
+    .event_defaults =
+        "{id: $record.id, source: (\"/kafka/\" + $record.topic), type: $record.topic}",
+    .can_signals_wait = true};
 
 static enum pawl_error topic_add(const struct document *document, struct bytes entry,
                                  struct in_topic *topic)
@@ -264,8 +73,7 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
     }
     TRY(topic->rule_count == 0 ? topic_add(document, entry, topic)
                                : later_rule_check(document, entry, topic));
-    TRY(condition_read(document, member_of(entry, "if"), &rule));
-    TRY(action_read(document, entry, &rule));
+    TRY(rule_read(&records, document, entry, &rule));
     if (!ARENA_RESERVE(document->arena, &topic->rules, &topic->rule_capacity,
                        topic->rule_count + 1))
         return PAWL_E_NO_MEMORY;

@@ -2,26 +2,10 @@
 #ifndef PAWL_KAFKA_MAPPING_H
 #define PAWL_KAFKA_MAPPING_H
 
-#include "client/pawl.h"
+#include "programs/common/rules/rule.h"
 #include "programs/common/vocabulary/names.h"
 #include "programs/kafka/config/asyncapi.h"
 #include "programs/kafka/config/settings.h"
-#include "workflow/expression/expression.h"
-
-enum rule_action { ACTION_START, ACTION_SIGNAL, ACTION_EVENT };
-
-struct in_rule {
-    const struct expression *condition; /* NULL: every record */
-    enum rule_action action;
-    /* Gives a map: the members of a start; or `event`, and for a signal `workflowId` and the
-     * members of its `start`. Any rule can add `requestId`. */
-    const struct expression *arguments;
-    bool is_definition_fixed; /* no record can change the definition or its version */
-    enum pawl_on_conflict on_conflict;
-    enum pawl_on_reuse on_reuse;
-    uint64_t ttl_ms;  /* 0: the default */
-    uint64_t wait_ms; /* of a signal, for its workflow to start */
-};
 
 struct in_topic {
     const char *name, *generation;

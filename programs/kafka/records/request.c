@@ -3,41 +3,16 @@
 #include <sodium.h>
 #include <stdio.h>
 
-#include "programs/kafka/config/template.h"
 #include "programs/kafka/records/cloudevent.h"
 #include "proto/base/limits.h"
-#include "proto/text/json.h"
-#include "runtime/zones.h"
 
 /* ---- identity ---- */
-
-static void hash_part(crypto_generichash_state *state, struct bytes part)
-{
-    uint8_t size[8];
-    be64_put(size, part.size);
-    crypto_generichash_update(state, size, sizeof size);
-    crypto_generichash_update(state, part.data, part.size);
-}
-
-/* A version 8 UUID. Changing a formula would repeat the records that an upgrade redelivers. */
-static void uuid_derive(const struct bytes *parts, size_t count, char id_out[RECORD_ID_BYTES])
-{
-    crypto_generichash_state state;
-    struct id128 id;
-    crypto_generichash_init(&state, NULL, 0, sizeof id.byte);
-    for (size_t i = 0; i < count; i++)
-        hash_part(&state, parts[i]);
-    crypto_generichash_final(&state, id.byte, sizeof id.byte);
-    id.byte[6] = (uint8_t)(0x80 | (id.byte[6] & 0x0f));
-    id.byte[8] = (uint8_t)(0x80 | (id.byte[8] & 0x3f));
-    id128_format(id, id_out);
-}
 
 /* librdkafka 2.0 does not report topic IDs. The timestamp and the content tell apart the records
  * that a recreated or truncated topic has at the same offset, even if the generation is unchanged.
  */
 static void id_derive(const struct mapping *mapping, const struct in_topic *topic,
-                      const struct message *message, char id_out[RECORD_ID_BYTES])
+                      const struct message *message, char id_out[REQUEST_UUID_BYTES])
 {
     uint8_t position[20];
     be32_put(position, (uint32_t)message->partition);
@@ -50,29 +25,6 @@ static void id_derive(const struct mapping *mapping, const struct in_topic *topi
                                   message->key,
                                   message->value};
     uuid_derive(parts, sizeof parts / sizeof *parts, id_out);
-}
-
-/* Topic and action are included, so that a start and a signal can both use an order's number. */
-static enum pawl_error request_id_derive(const struct mapping *mapping,
-                                         const struct in_topic *topic, struct bytes given,
-                                         struct request *request, struct pawl_diag *diag)
-{
-    static const char *const actions[] = {
-        [ACTION_START] = "start", [ACTION_SIGNAL] = "signal", [ACTION_EVENT] = "event"};
-    struct bytes parts[] = {bytes_string(mapping->name),
-                            bytes_string(topic->name),
-                            bytes_string(actions[request->rule->action]),
-                            {NULL, 0}};
-    if (given.size == 0)
-        memcpy(request->request_id, request->id, sizeof request->id);
-    else if (value_string(given, &parts[3]) && parts[3].size > 0)
-        uuid_derive(parts, sizeof parts / sizeof *parts, request->request_id);
-    else
-        return diag_fail(diag, PAWL_E_INVALID, "requestId %s",
-                         value_kind_of(given) == VALUE_NULL
-                             ? "is null"
-                             : "must be a number or a string that is not empty");
-    return PAWL_OK;
 }
 
 /* A collision only orders two records that need no order. */
@@ -105,136 +57,6 @@ static void record_pack(const struct message *message, const char *id, struct bu
     (void)headers_pack(message, "", out);
 }
 
-static enum pawl_error rule_find(const struct in_topic *topic,
-                                 const struct expression_context *context,
-                                 const struct in_rule **rule_out, struct pawl_diag *diag)
-{
-    for (size_t i = 0; i < topic->rule_count; i++) {
-        const struct in_rule *rule = &topic->rules[i];
-        struct bytes value = value_empty_map;
-        bool is_true = true;
-        if (rule->condition != NULL)
-            TRY(expression_evaluate(rule->condition, context, &value, NULL, diag));
-        (void)value_boolean(value, &is_true);
-        if (is_true && value_kind_of(value) != VALUE_NULL) {
-            *rule_out = rule;
-            break;
-        }
-    }
-    return PAWL_OK;
-}
-
-/* ---- arguments ---- */
-
-enum part {
-    PART_DEFINITION,
-    PART_VERSION,
-    PART_WORKFLOW,
-    PART_ATTRIBUTES,
-    PART_EVENT,
-    PART_INPUT,
-    PART_TRACE
-};
-enum { PART_COUNT = PART_TRACE + 1 };
-
-/* Appends a member as a C string: a name as it is, otherwise as JSON. */
-static enum pawl_error part_append(struct bytes value, const char *key, bool is_name,
-                                   struct buffer *out, struct pawl_diag *diag)
-{
-    struct bytes text = {0};
-    if (is_name && value_kind_of(value) == VALUE_NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "%s is null", key);
-    if (is_name && (!value_string(value, &text) || !utf8_is_name(text)))
-        return diag_fail(diag, PAWL_E_INVALID, "%s must be a number or a string of 1 to %d bytes",
-                         key, NAME_BYTES_MAX);
-    if (is_name)
-        buffer_append(out, text.data, text.size);
-    else
-        json_write(value, JSON_COMPACT, out);
-    buffer_append(out, "", 1);
-    return PAWL_OK;
-}
-
-static void calls_fill(struct request *request, const char *const parts[PART_COUNT],
-                       size_t input_bytes)
-{
-    request->start = (struct pawl_start){.size = sizeof request->start,
-                                         .definition = parts[PART_DEFINITION],
-                                         .version = parts[PART_VERSION],
-                                         .workflow_id = parts[PART_WORKFLOW],
-                                         .request_id = request->request_id,
-                                         .input_msgpack = request->storage.data,
-                                         .input_msgpack_bytes = input_bytes,
-                                         .on_conflict = request->rule->on_conflict,
-                                         .on_reuse = request->rule->on_reuse,
-                                         .attributes_json = parts[PART_ATTRIBUTES],
-                                         .traceparent = parts[PART_TRACE]};
-    request->publish = (struct pawl_publish){.size = sizeof request->publish,
-                                             .event_json = parts[PART_EVENT],
-                                             .workflow_id = parts[PART_WORKFLOW],
-                                             .definition = parts[PART_DEFINITION],
-                                             .version = parts[PART_VERSION],
-                                             .input_json = parts[PART_INPUT],
-                                             .keep_ms = request->rule->ttl_ms,
-                                             .request_id = request->request_id};
-}
-
-static enum pawl_error arguments_take(struct request *request, struct bytes arguments,
-                                      struct bytes traceparent, struct pawl_diag *diag)
-{
-    static const char *const keys[PART_TRACE] = {"definition", "version", "workflowId",
-                                                 "attributes", "event",   "input"};
-    /* A start takes its input as a value, and a signal with start as JSON. */
-    const bool is_start = request->rule->action == ACTION_START;
-    const struct bytes input = is_start ? member_of(arguments, "input") : bytes_of(NULL, 0);
-    struct buffer *storage = &request->storage;
-    const char *parts[PART_COUNT];
-    size_t bounds[PART_COUNT + 1] = {input.size};
-    buffer_append(storage, input.data, input.size);
-    for (size_t i = 0; i < PART_TRACE; i++) {
-        const struct bytes value = member_of(arguments, keys[i]);
-        if (value.size > 0 && !(is_start && i == PART_INPUT))
-            TRY(part_append(value, keys[i], i <= PART_WORKFLOW, storage, diag));
-        bounds[i + 1] = storage->size;
-    }
-    buffer_append(storage, traceparent.data, traceparent.size);
-    buffer_append(storage, "", traceparent.size > 0);
-    bounds[PART_COUNT] = storage->size;
-    if (storage->is_failed)
-        return PAWL_E_NO_MEMORY;
-    for (size_t i = 0; i < PART_COUNT; i++)
-        parts[i] = bounds[i + 1] > bounds[i] ? (const char *)storage->data + bounds[i] : NULL;
-    calls_fill(request, parts, input.size);
-    return PAWL_OK;
-}
-
-static enum pawl_error rules_apply(const struct mapping *mapping, const struct in_topic *topic,
-                                   const struct message *message, struct expression_context context,
-                                   struct request *request, struct pawl_diag *diag)
-{
-    struct bytes arguments, traceparent = message_header(message, "traceparent");
-    uint64_t fuel = HEAVY_FUEL;
-    struct zone_uses zones = {.zones = zones_installed()};
-    context.zones = &zones;
-    context.fuel = &fuel;
-    context.arena_bytes_max = HEAVY_ARENA_MAX;
-    context.now_us = message->timestamp_ms > 0 ? (uint64_t)message->timestamp_ms * 1000 : 0;
-    TRY(rule_find(topic, &context, &request->rule, diag));
-    if (request->rule == NULL)
-        return PAWL_OK;
-    TRY(expression_evaluate(request->rule->arguments, &context, &arguments, NULL, diag));
-    if (traceparent.size == 0)
-        (void)value_string(member_of(context.variables[VARIABLE_EVENT], "traceparent"),
-                           &traceparent);
-    TRY(request_id_derive(mapping, topic, member_of(arguments, "requestId"), request, diag));
-    TRY(arguments_take(request, arguments, traceparent, diag));
-    request->keys[KEY_RECORD] = topic->is_ordered_by_key ? ordering_key(message->key) : 1;
-    request->keys[KEY_WORKFLOW] = ordering_key(bytes_string(request->start.workflow_id));
-    if (request->rule->action == ACTION_SIGNAL)
-        request->keys[KEY_SIGNAL] = request->keys[KEY_WORKFLOW];
-    return PAWL_OK;
-}
-
 enum pawl_error request_make(const struct mapping *mapping, const struct in_topic *topic,
                              const struct message *message, struct arena *scratch,
                              struct request *request, struct pawl_diag *diag)
@@ -247,12 +69,17 @@ enum pawl_error request_make(const struct mapping *mapping, const struct in_topi
     if (record.is_failed || event.is_failed || data.is_failed)
         error = diag_fail(diag, PAWL_E_LIMIT, "the decoded record is larger than %zu MiB",
                           BUFFER_BYTES_MAX >> 20);
-    const struct bytes variables[VARIABLE_COUNT] = {
-        [VARIABLE_RECORD] = buffer_bytes(&record), [VARIABLE_EVENT] = buffer_bytes(&event)};
-    const struct expression_context context = {
-        .input = buffer_bytes(&data), .variables = variables, .arena = scratch};
+    const struct rule_input input = {
+        .rules = topic->rules,
+        .rule_count = topic->rule_count,
+        .scope = {mapping->name, topic->name},
+        .data = buffer_bytes(&data),
+        .description = buffer_bytes(&record),
+        .event = buffer_bytes(&event),
+        .traceparent = message_header(message, "traceparent"),
+        .now_us = message->timestamp_ms > 0 ? (uint64_t)message->timestamp_ms * 1000 : 0};
     if (error == PAWL_OK)
-        error = rules_apply(mapping, topic, message, context, request, diag);
+        error = request_build(&input, scratch, request, diag);
     if (error == PAWL_E_NO_MEMORY) /* it would recur at every delivery */
         error = diag_fail(diag, PAWL_E_LIMIT,
                           "the record or its rule needs more than %zu MiB of memory",
@@ -263,36 +90,15 @@ enum pawl_error request_make(const struct mapping *mapping, const struct in_topi
     return error;
 }
 
-/* ---- answers ---- */
-
-static bool starts_with(const char *text, const char *prefix)
+void request_keys(const struct request *request, const struct in_topic *topic,
+                  const struct message *message, uint64_t keys_out[WINDOW_KEYS])
 {
-    return strncmp(text, prefix, strlen(prefix)) == 0;
+    keys_out[KEY_RECORD] = topic->is_ordered_by_key ? ordering_key(message->key) : 1;
+    keys_out[KEY_WORKFLOW] = ordering_key(bytes_string(request->start.workflow_id));
+    keys_out[KEY_SIGNAL] = request->rule->action == ACTION_SIGNAL ? keys_out[KEY_WORKFLOW] : 0;
 }
 
-enum entry_outcome request_outcome(const struct request *request, enum pawl_error error,
-                                   const char *detail)
-{
-    /* The record has taken effect under an earlier version of its rule. */
-    if (error == PAWL_OK ||
-        (error == PAWL_E_CONFLICT && starts_with(detail, "the request id was used")))
-        return OUTCOME_ACKNOWLEDGED;
-    /* A definition that is not deployed yet is no fault of the record. */
-    if (error == PAWL_E_NOT_FOUND && request->rule->is_definition_fixed)
-        return OUTCOME_RETRY;
-    if (error == PAWL_E_NOT_FOUND && request->rule->action == ACTION_SIGNAL &&
-        request->publish.definition == NULL)
-        return OUTCOME_WAIT;
-    /* Earlier releases report a namespace that is full of events, and a full mailbox, like this. */
-    if (error == PAWL_E_LIMIT && (starts_with(detail, "the namespace keeps ") ||
-                                  starts_with(detail, "the run already has ")))
-        return OUTCOME_RETRY;
-    const bool is_about_record =
-        error == PAWL_E_INVALID || error == PAWL_E_LIMIT || error == PAWL_E_UNSUPPORTED ||
-        error == PAWL_E_EXPRESSION || error == PAWL_E_NOT_FOUND || error == PAWL_E_EXISTS ||
-        error == PAWL_E_CONFLICT || error == PAWL_E_QUOTA_PAYLOAD || error == PAWL_E_INTERNAL;
-    return is_about_record ? OUTCOME_REJECTED : OUTCOME_RETRY;
-}
+/* ---- dead letters ---- */
 
 void dead_letter_make(struct message *message, const char *topic, const char *id,
                       enum pawl_error error, const char *reason, bool is_shortened,

@@ -108,7 +108,7 @@ static void window_pause(struct window *window, uint64_t now_ms)
     window->flight_max = 1;
 }
 
-void window_answer(struct window *window, struct entry *entry, enum entry_outcome outcome,
+void window_answer(struct window *window, struct entry *entry, enum request_outcome outcome,
                    uint64_t now_ms)
 {
     const bool is_dead_letter = entry->state == ENTRY_DEAD_LETTER_SENT;

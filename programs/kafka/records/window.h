@@ -16,6 +16,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "programs/common/rules/outcome.h"
 #include "proto/base/list.h"
 
 enum { WINDOW_ENTRIES_MAX = 256, WINDOW_WAITING_MAX = 2048, WINDOW_OFFSET_NONE = -1 };
@@ -30,8 +31,6 @@ enum entry_state {
     ENTRY_DEAD_LETTER_SENT,
     ENTRY_DONE,
 };
-
-enum entry_outcome { OUTCOME_ACKNOWLEDGED, OUTCOME_REJECTED, OUTCOME_RETRY, OUTCOME_WAIT };
 
 /* The caller owns an entry, and sets its first four members. */
 struct entry {
@@ -62,7 +61,7 @@ void window_add(struct window *window, struct entry *entry);
 /* Returns the next entry to send, whose state is now SENT or DEAD_LETTER_SENT, or NULL. */
 struct entry *window_next(struct window *window, uint64_t now_ms);
 /* Records the outcome of an entry in flight. A dead letter is ACKNOWLEDGED or RETRY. */
-void window_answer(struct window *window, struct entry *entry, enum entry_outcome outcome,
+void window_answer(struct window *window, struct entry *entry, enum request_outcome outcome,
                    uint64_t now_ms);
 /* Records that the caller sends nothing now, which counts as a pause for window_may_wait. */
 void window_hold(struct window *window, uint64_t now_ms);

@@ -1,4 +1,4 @@
-#include "programs/kafka/config/template.h"
+#include "programs/common/rules/template.h"
 
 #include "proto/text/json.h"
 #include "workflow/definition/read/template.h"
@@ -17,29 +17,29 @@ static void literal_append(struct buffer *code, struct bytes text)
     buffer_done(&value);
 }
 
-enum pawl_error template_compile(const struct document *document, struct bytes node,
+enum pawl_error template_compile(const struct template_context *context, struct bytes node,
                                  struct bytes code, const struct expression **expression_out)
 {
-    static const char *const variables[] = {
-        [VARIABLE_RECORD] = "record", [VARIABLE_EVENT] = "event"};
-    static const struct expression_names names = {variables, VARIABLE_COUNT};
+    const char *const variables[] = {
+        [VARIABLE_MESSAGE] = context->variable, [VARIABLE_EVENT] = "event"};
+    const struct expression_names names = {variables, VARIABLE_COUNT};
     struct pawl_diag diag = {0};
     const enum pawl_error error =
-        expression_compile(code, &names, document->arena, expression_out, &diag);
+        expression_compile(code, &names, context->document->arena, expression_out, &diag);
     if (error == PAWL_OK || error == PAWL_E_NO_MEMORY)
         return error;
-    return document_fail(document, node, "invalid expression: %s", diag.text);
+    return document_fail(context->document, node, "invalid expression: %s", diag.text);
 }
 
 /* The value of an expression is its first output, or null. */
-static enum pawl_error expression_append(const struct document *document, struct bytes node,
+static enum pawl_error expression_append(const struct template_context *context, struct bytes node,
                                          struct bytes text, struct buffer *code)
 {
     const struct expression *checked;
     if (!text_is_expression(text))
-        return document_fail(document, node, "an expression is missing its closing '}'");
+        return document_fail(context->document, node, "an expression is missing its closing '}'");
     const struct bytes inside = text_expression(text);
-    TRY(template_compile(document, node, inside, &checked));
+    TRY(template_compile(context, node, inside, &checked));
     code_append(code, "[first(");
     buffer_append(code, inside.data, inside.size);
     code_append(code, "\n)][0]"); /* the expression may end in a comment */
@@ -47,18 +47,18 @@ static enum pawl_error expression_append(const struct document *document, struct
 }
 
 /* A null would give many records the same ID, such as "order-null". */
-static enum pawl_error string_append(const struct document *document, struct bytes node,
+static enum pawl_error string_append(const struct template_context *context, struct bytes node,
                                      struct bytes text, struct buffer *code)
 {
     size_t at = 0, begin, end;
     if (text_is_expression(text))
-        return expression_append(document, node, text, code);
+        return expression_append(context, node, text, code);
     code_append(code, "(");
     for (; text_expression_find(text, at, &begin, &end); at = end) {
         const struct bytes expression = bytes_of(text.data + begin, end - begin);
         literal_append(code, bytes_of(text.data + at, begin - at));
         code_append(code, "+(");
-        TRY(expression_append(document, node, expression, code));
+        TRY(expression_append(context, node, expression, code));
         code_append(code, "|if . == null then error(");
         literal_append(code, expression);
         code_append(code, "+\" is null\") else tostring end)+");
@@ -68,7 +68,7 @@ static enum pawl_error string_append(const struct document *document, struct byt
     return PAWL_OK;
 }
 
-static enum pawl_error map_append(const struct document *document, struct bytes node,
+static enum pawl_error map_append(const struct template_context *context, struct bytes node,
                                   struct buffer *code)
 {
     struct node_pair pair;
@@ -76,36 +76,36 @@ static enum pawl_error map_append(const struct document *document, struct bytes 
     for (struct node_pairs pairs = node_pairs_of(node); node_pair_next(&pairs, &pair);) {
         literal_append(code, pair.key);
         code_append(code, ":(");
-        TRY(template_append(document, pair.value, code));
+        TRY(template_append(context, pair.value, code));
         code_append(code, pairs.left > 0 ? ")," : ")");
     }
     code_append(code, "}");
     return PAWL_OK;
 }
 
-static enum pawl_error array_append(const struct document *document, struct bytes node,
+static enum pawl_error array_append(const struct template_context *context, struct bytes node,
                                     struct buffer *code)
 {
     struct bytes element;
     code_append(code, "[");
     for (struct node_elements all = node_elements_of(node); node_element_next(&all, &element);) {
-        TRY(template_append(document, element, code));
+        TRY(template_append(context, element, code));
         code_append(code, all.left > 0 ? "," : "");
     }
     code_append(code, "]");
     return PAWL_OK;
 }
 
-enum pawl_error template_append(const struct document *document, struct bytes node,
+enum pawl_error template_append(const struct template_context *context, struct bytes node,
                                 struct buffer *code)
 {
     struct bytes text;
     if (value_string(node, &text))
-        return string_append(document, node, text, code);
+        return string_append(context, node, text, code);
     if (value_kind_of(node) == VALUE_MAP)
-        return map_append(document, node, code);
+        return map_append(context, node, code);
     if (value_kind_of(node) == VALUE_ARRAY)
-        return array_append(document, node, code);
+        return array_append(context, node, code);
     json_write(node, JSON_COMPACT, code);
     return PAWL_OK;
 }

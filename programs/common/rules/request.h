@@ -1,0 +1,46 @@
+/* What a message asks of pawl under its rules. The same message and rules always give the same
+ * request. */
+#ifndef PAWL_RULES_REQUEST_H
+#define PAWL_RULES_REQUEST_H
+
+#include "programs/common/rules/outcome.h"
+#include "programs/common/rules/rule.h"
+
+enum { REQUEST_UUID_BYTES = 37 };
+
+struct rule_input {
+    const struct in_rule *rules; /* the first one whose condition holds applies */
+    size_t rule_count;
+    const char *scope[2];     /* two names within which a rule's requestId is unique */
+    struct bytes data;        /* the value of `.` */
+    struct bytes description; /* the value of the source's variable, such as $record */
+    struct bytes event;       /* $event: the attributes of a CloudEvent, or null */
+    struct bytes traceparent; /* text; may be empty */
+    uint64_t now_us;
+};
+
+struct request {
+    const struct in_rule *rule;          /* NULL: no rule applies */
+    char id[REQUEST_UUID_BYTES];         /* of the message */
+    char request_id[REQUEST_UUID_BYTES]; /* the same, unless the rule has a requestId */
+    struct pawl_start start;             /* for ACTION_START */
+    struct pawl_publish publish;         /* for the others */
+    struct buffer storage;               /* what `start` and `publish` point to */
+};
+
+/* Derives a version 8 UUID. Changing it would repeat the messages that an upgrade redelivers. */
+void uuid_derive(const struct bytes *parts, size_t count, char id_out[REQUEST_UUID_BYTES]);
+
+/* Fills a request that is zeroed apart from `id`, and must not move afterwards. Any error means that
+ * the message is unusable; PAWL_E_NO_MEMORY, that its rule needs more than HEAVY_ARENA_MAX. Free
+ * `storage` in every case. */
+MUST_USE enum pawl_error request_build(const struct rule_input *input, struct arena *scratch,
+                                       struct request *request, struct pawl_diag *diag);
+/* Sends a request that has a rule, as pawl_start_async does. */
+MUST_USE enum pawl_error request_send(struct pawl *pawl, const struct request *request,
+                                      pawl_answered answered, void *user, struct pawl_diag *diag);
+/* Classifies pawl's answer to a request. */
+enum request_outcome request_outcome(const struct request *request, enum pawl_error error,
+                                     const char *detail);
+
+#endif

@@ -1,0 +1,224 @@
+#include "programs/common/rules/rule.h"
+
+#include "programs/common/rules/template.h"
+#include "programs/common/shell/arguments.h"
+#include "proto/base/limits.h"
+#include "workflow/definition/read/template.h"
+
+enum { WAIT_MS_DEFAULT = 30000, WAIT_MS_MAX = 3600000 };
+
+struct reading {
+    const struct rule_source *source;
+    struct template_context context;
+};
+
+static bool has_expression(struct bytes node)
+{
+    struct bytes text;
+    size_t begin, end;
+    return value_string(node, &text) && text_expression_find(text, 0, &begin, &end);
+}
+
+/* `workflowId: .id` would give every message the same ID. */
+static enum pawl_error name_check(const struct document *document, struct bytes node,
+                                  const char *key)
+{
+    const char *text;
+    if (has_expression(node))
+        return PAWL_OK;
+    TRY(document_text(document, node, key, &text));
+    if (text[0] == '.' || text[0] == '$')
+        return document_fail(document, node, "write the expression in '%s' as ${ %.100s }", key,
+                             text);
+    return PAWL_OK;
+}
+
+/* Appends `+ {KEY: VALUE}` for each of `keys` that the map has. A name can be a number. */
+static enum pawl_error members_append(const struct reading *reading, struct bytes map,
+                                      const char *const *keys, bool are_names, struct buffer *code)
+{
+    const struct document *document = reading->context.document;
+    for (; *keys != NULL; keys++) {
+        const struct bytes node = member_of(map, *keys);
+        struct bytes text = {0};
+        if (node.size == 0)
+            continue;
+        (void)value_string(node, &text);
+        if (are_names || bytes_have_prefix(text, BYTES_LITERAL(".")))
+            TRY(name_check(document, node, *keys));
+        code_append(code, " + {");
+        code_append(code, *keys);
+        code_append(code, ": (");
+        TRY(template_append(&reading->context, node, code));
+        code_append(code, are_names ? " | if type == \"number\" then tostring else . end)}" : ")}");
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error start_read(const struct reading *reading, struct bytes node,
+                                  struct in_rule *rule, struct buffer *code)
+{
+    const struct document *document = reading->context.document;
+    unsigned on_conflict, on_reuse;
+    TRY(document_keys(document, node, "'start'",
+                      NAMES("definition", "version", "workflowId", "input", "attributes",
+                            "onConflict", "onReuse", "requestId")));
+    TRY(document_require(document, node, "'start'", "definition"));
+    TRY(document_choice(document, node, "onConflict",
+                        NAMES("fail", "use-existing", "terminate", "queue"), &on_conflict));
+    TRY(document_choice(document, node, "onReuse", NAMES("allow", "allow-if-failed", "reject"),
+                        &on_reuse));
+    rule->on_conflict = (enum pawl_on_conflict)on_conflict;
+    rule->on_reuse = (enum pawl_on_reuse)on_reuse;
+    if (rule->on_conflict == PAWL_CONFLICT_QUEUE && rule->on_reuse != PAWL_REUSE_ALLOW)
+        return document_fail(document, node,
+                             "'onConflict: queue' reuses the workflow ID; remove 'onReuse'");
+    rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
+                                !has_expression(member_of(node, "version"));
+    code_append(code, member_of(node, "input").size > 0 ? "{}" : "{input: .}");
+    TRY(members_append(reading, node, NAMES("definition", "version", "workflowId"), true, code));
+    return members_append(reading, node, NAMES("input", "attributes"), false, code);
+}
+
+static enum pawl_error ttl_read(const struct document *document, struct bytes node,
+                                uint64_t *ms_out)
+{
+    struct pawl_diag diag = {0};
+    const char *text;
+    if (node.size == 0)
+        return PAWL_OK;
+    TRY(document_text(document, node, "ttl", &text));
+    if (cli_duration(text, ms_out, &diag) != PAWL_OK)
+        return document_fail(document, node, "invalid ttl: %s", diag.text);
+    if (*ms_out == 0 || *ms_out > EVENT_KEPT_MS_MAX)
+        return document_fail(document, node, "'ttl' must be from 1ms to 7d");
+    return PAWL_OK;
+}
+
+static enum pawl_error wait_read(const struct document *document, struct bytes node,
+                                 uint64_t *ms_out)
+{
+    const char *text;
+    *ms_out = WAIT_MS_DEFAULT;
+    if (node.size == 0)
+        return PAWL_OK;
+    TRY(document_text(document, node, "wait", &text));
+    *ms_out = 0;
+    if (strcmp(text, "0") == 0 || strcmp(text, "0s") == 0 ||
+        (cli_duration(text, ms_out, NULL) == PAWL_OK && *ms_out <= WAIT_MS_MAX))
+        return PAWL_OK;
+    return document_fail(document, node, "'wait' must be a duration from 0s to 1h, such as 5m");
+}
+
+static enum pawl_error request_id_read(const struct reading *reading, struct bytes action,
+                                       struct buffer *code)
+{
+    const struct document *document = reading->context.document;
+    const struct bytes node = member_of(action, "requestId");
+    if (node.size > 0 && !has_expression(node))
+        return document_fail(document, node,
+                             "'requestId' needs an expression, such as ${ .id }; otherwise only "
+                             "one %s would take effect",
+                             reading->source->noun);
+    return members_append(reading, action, NAMES("requestId"), true, code);
+}
+
+/* The `start` of a signal. Its input defaults to null, because the message is the event's data. */
+static enum pawl_error signal_start_read(const struct reading *reading, struct bytes node,
+                                         struct in_rule *rule, struct buffer *code)
+{
+    const struct document *document = reading->context.document;
+    TRY(document_keys(document, node, "the 'start' of a signal",
+                      NAMES("definition", "version", "input")));
+    TRY(document_require(document, node, "the 'start' of a signal", "definition"));
+    rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
+                                !has_expression(member_of(node, "version"));
+    TRY(members_append(reading, node, NAMES("definition", "version"), true, code));
+    return members_append(reading, node, NAMES("input"), false, code);
+}
+
+static enum pawl_error event_read(const struct reading *reading, struct bytes node,
+                                  struct in_rule *rule, struct buffer *code)
+{
+    const struct document *document = reading->context.document;
+    const bool is_signal = rule->action == ACTION_SIGNAL;
+    const bool can_wait = reading->source->can_signals_wait;
+    TRY(document_keys(document, node, is_signal ? "'signal'" : "'event'",
+                      NAMES("type", "source", "id", "subject", "data", "requestId",
+                            is_signal ? "workflowId" : "ttl",
+                            !is_signal ? NULL
+                            : can_wait ? "wait"
+                                       : "start",
+                            can_wait ? "start" : NULL)));
+    const struct bytes start = member_of(node, "start");
+    if (start.size > 0 && member_of(node, "wait").size > 0)
+        return document_fail(document, start, "a signal with 'start' has no 'wait'; remove one");
+    if (is_signal) {
+        TRY(document_require(document, node, "'signal'", "workflowId"));
+        TRY(wait_read(document, member_of(node, "wait"), &rule->wait_ms));
+    }
+    TRY(ttl_read(document, member_of(node, "ttl"), &rule->ttl_ms));
+    code_append(code, "{event: ((");
+    code_append(code, reading->source->event_defaults);
+    code_append(code, " + $event + (if $event.data_base64 then {} else {data: .} end)");
+    if (member_of(node, "data").size > 0)
+        code_append(code, " | del(.data_base64, .datacontenttype)");
+    code_append(code, ")");
+    TRY(members_append(reading, node, NAMES("type", "source", "id", "subject"), true, code));
+    TRY(members_append(reading, node, NAMES("data"), false, code));
+    code_append(code, ")}");
+    if (start.size > 0)
+        TRY(signal_start_read(reading, start, rule, code));
+    return members_append(reading, node, NAMES("workflowId"), true, code);
+}
+
+static enum pawl_error action_read(const struct reading *reading, struct bytes entry,
+                                   struct in_rule *rule)
+{
+    const struct document *document = reading->context.document;
+    static const char *const keys[] = {
+        [ACTION_START] = "start", [ACTION_SIGNAL] = "signal", [ACTION_EVENT] = "event"};
+    struct buffer code = {0};
+    unsigned count = 0;
+    for (unsigned i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (member_of(entry, keys[i]).size == 0)
+            continue;
+        rule->action = (enum rule_action)i;
+        count++;
+    }
+    if (count != 1)
+        return document_fail(document, entry,
+                             "a rule needs exactly one of 'start', 'signal' and 'event'");
+    const struct bytes node = member_of(entry, keys[rule->action]);
+    enum pawl_error error = rule->action == ACTION_START ? start_read(reading, node, rule, &code)
+                                                         : event_read(reading, node, rule, &code);
+    if (error == PAWL_OK)
+        error = request_id_read(reading, node, &code);
+    if (error == PAWL_OK && code.is_failed)
+        error = PAWL_E_NO_MEMORY;
+    if (error == PAWL_OK)
+        error = template_compile(&reading->context, node, buffer_bytes(&code), &rule->arguments);
+    buffer_done(&code);
+    return error;
+}
+
+static enum pawl_error condition_read(const struct reading *reading, struct bytes node,
+                                      struct in_rule *rule)
+{
+    const struct document *document = reading->context.document;
+    struct bytes text;
+    if (node.size == 0)
+        return PAWL_OK;
+    if (!value_string(node, &text))
+        return document_fail(document, node, "'if' must be an expression, such as ${ .paid }");
+    return template_compile(&reading->context, node, text_expression(text), &rule->condition);
+}
+
+enum pawl_error rule_read(const struct rule_source *source, const struct document *document,
+                          struct bytes entry, struct in_rule *rule_out)
+{
+    const struct reading reading = {source, {document, source->noun}};
+    *rule_out = (struct in_rule){0};
+    TRY(condition_read(&reading, member_of(entry, "if"), rule_out));
+    return action_read(&reading, entry, rule_out);
+}

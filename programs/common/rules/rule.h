@@ -1,0 +1,38 @@
+/* A rule turns a message from outside, such as a Kafka record or a webhook, into a start, a signal
+ * or an event. docs/guides/kafka.md describes the rules. */
+#ifndef PAWL_RULES_RULE_H
+#define PAWL_RULES_RULE_H
+
+#include "client/pawl.h"
+#include "programs/common/resources/document.h"
+#include "workflow/expression/expression.h"
+
+/* A kind of message. */
+struct rule_source {
+    const char *noun; /* "record": names a message in errors, and its variable in expressions */
+    const char *event_defaults; /* a jq object with an event's default id, source and type */
+    bool can_signals_wait;      /* a signal accepts `wait` */
+};
+
+enum rule_action { ACTION_START, ACTION_SIGNAL, ACTION_EVENT };
+
+struct in_rule {
+    const struct expression *condition; /* NULL: every message */
+    enum rule_action action;
+    /* Gives a map: the members of a start; or `event`, and for a signal `workflowId` and the
+     * members of its `start`. Any rule can add `requestId`. */
+    const struct expression *arguments;
+    bool is_definition_fixed; /* no message can change the definition or its version */
+    enum pawl_on_conflict on_conflict;
+    enum pawl_on_reuse on_reuse;
+    uint64_t ttl_ms;  /* 0: the default */
+    uint64_t wait_ms; /* of a signal, for its workflow to start */
+};
+
+/* Reads `if` and one of `start`, `signal` and `event` from a map, whose keys the caller checks. The
+ * rule lives in the document's arena. */
+MUST_USE enum pawl_error rule_read(const struct rule_source *source,
+                                   const struct document *document, struct bytes entry,
+                                   struct in_rule *rule_out);
+
+#endif
