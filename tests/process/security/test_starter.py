@@ -4,8 +4,8 @@ import json
 WHO = {'who': {'set': {'by': '${ $workflow.startedBy }'}}}
 
 
-def _deploy(test, name, *tasks, **more):
-    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': '1.0.0'}
+def _deploy(test, name, *tasks, version='1.0.0', **more):
+    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': version}
     with open(test.path('flow.json'), 'w') as file:
         json.dump({'document': document, 'do': list(tasks), **more}, file)
     test.pawl_ok('def', 'deploy', test.path('flow.json'))
@@ -40,3 +40,28 @@ def case_children_and_forks_keep_the_starter(test):
     assert ask('bob', 'wf history who')['events'][0]['by'] == 'ada'
     ask('bob', 'schedule trigger yearly')
     assert starter(ask('bob', 'wf ls definition=yearly')['instances'][0]['workflowId']) is None
+
+    # A user is always recorded, and a service if the definition can read its name.
+    test.pawl_ok('auth', 'create', 'till', '--can', 'start', '--kind', 'service', '--out',
+                 test.path('till'), namespace='shop')
+    _deploy(test, 'computed', {'who': {'set': {'by': '${ $workflow["started" + "By"] }'}}})
+    ask('till', 'wf start computed --id computed')
+    assert starter('computed') == 'till'
+    hold = {'hold': {'call': 'no.worker'}}
+    _deploy(test, 'later', hold)
+    for name in ('ada', 'till'):
+        ask(name, f'wf start later --id {name}')
+    _deploy(test, 'later', hold, WHO, version='2.0.0')
+    _deploy(test, 'later', hold, _run('who'), version='3.0.0')
+    ask('bob', 'wf migrate ada --to 2.0.0')
+    ask('bob', 'wf skip ada')
+    assert starter('ada') == 'ada'
+    for line in ('wf migrate till --to 2.0.0', 'wf fork till --from hold --id x --version 2.0.0'):
+        assert 'was not recorded' in test.pawl(*line.split(), namespace='shop').err
+    ask('bob', 'wf migrate till --to 3.0.0')
+    ask('bob', 'wf skip till')
+    assert 'was not recorded' in test.pawl('wf', 'result', 'till', namespace='shop').err
+
+    _deploy(test, 'daily', _run('middle'), schedule={'cron': '0 6 1 1 *'})
+    ask('bob', 'schedule trigger daily')
+    assert starter(ask('bob', 'wf ls definition=daily')['instances'][0]['workflowId']) is None

@@ -83,6 +83,7 @@ struct task {
     bool has_scope; /* of a compensation or a commit: only what was done inside task `scope` */
     bool is_scope_a_round; /* and only in its current round */
     bool is_commit;
+    bool is_human;        /* a call of pawl.human */
     bool is_batch;        /* a `for` with `concurrency`, `tolerate` or `collect` */
     uint32_t concurrency; /* of a batch; 0: it is sequential */
     uint32_t scope;
@@ -118,7 +119,8 @@ struct definition {
     bool records_arguments; /* the default of its tasks */
     bool listens_since_run; /* its runs record where in the log they started */
     bool has_reply;         /* a task calls pawl.reply */
-    bool names_starter;     /* its text contains "startedBy" */
+    bool names_starter;     /* an expression may read $workflow.startedBy */
+    bool reads_starter;     /* one evidently does */
     bool runs_workflows;
     /* Imported from store format 4. A catch without `do` continues when its retries run out, `.` in
      * the conditions of a catch and of its retry is the try's input, and the conditions of a

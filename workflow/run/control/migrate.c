@@ -14,6 +14,7 @@
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/items.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/starter.h"
 #include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/ending.h"
@@ -584,6 +585,8 @@ enum pawl_error wf_migrate(struct decide *decide, struct run *run)
     TRY(counterparts_find(run->definition, to, control->map, decide->arena, &migration.tasks,
                           &decide->decision->diag));
     TRY(wf_items_migration_check(decide, run, &migration.tasks));
+    if (!run->definition->reads_starter)
+        TRY(wf_starter_require(decide, &run->row, to));
     TRY(places_open(&migration));
     TRY(all_check(&migration));
     if (control->is_dry_run)

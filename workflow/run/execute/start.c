@@ -16,6 +16,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/eval/attributes.h"
 #include "workflow/run/eval/priority.h"
+#include "workflow/run/eval/starter.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/id_queue.h"
@@ -289,22 +290,6 @@ static enum pawl_error before_find(struct decide *decide, struct target *target)
     return PAWL_OK;
 }
 
-/* Only a run that may need the name stores it, because every step rewrites the header. A client
- * on a node's own socket has no credential, and counts only where the definition asks for it. */
-static struct bytes starter_of(const struct decide *decide, const struct definition *definition)
-{
-    const struct credential_row *by = decide->context->by;
-    if (decide->context->level < LEVEL_STARTERS ||
-        (!definition->names_starter && !definition->runs_workflows))
-        return bytes_of(NULL, 0);
-    if (decide->command->started_by != NULL)
-        return *decide->command->started_by;
-    if (by == NULL || decide->command->is_scheduled ||
-        (by->kind == 0 && !definition->names_starter))
-        return bytes_of(NULL, 0);
-    return arena_copy(decide->arena, by->name);
-}
-
 static enum pawl_error run_make(struct decide *decide, const struct target *target, struct run *run)
 {
     *run = (struct run){.id = wf_id_make(decide)};
@@ -322,7 +307,7 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
     };
     TRY(wf_run_begin(decide, run));
     TRY(wf_run_define(decide, run));
-    run->row.started_by = starter_of(decide, run->definition);
+    TRY(wf_starter_record(decide, run));
     if (run->definition->listens_since_run)
         run->row.since_index = decide->command->event_index != 0 ? decide->command->event_index
                                                                  : decide->context->index;

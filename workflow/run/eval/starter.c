@@ -1,0 +1,46 @@
+#include "workflow/run/eval/starter.h"
+
+#include "proto/messages/peer_messages.h"
+#include "workflow/definition/clauses/task.h"
+#include "workflow/rows/find.h"
+
+static struct bytes starter_of(const struct decide *decide, const struct definition *definition)
+{
+    const struct credential_row *by = decide->context->by;
+    if (decide->command->started_by != NULL)
+        return *decide->command->started_by;
+    if (by == NULL || decide->command->is_scheduled)
+        return bytes_of(NULL, 0);
+    const bool is_local = by->kind == 0;
+    const bool is_kept = by->kind == CREDENTIAL_PERSON || definition->names_starter ||
+                         (definition->runs_workflows && !is_local);
+    return is_kept ? arena_copy(decide->arena, by->name) : bytes_of(NULL, 0);
+}
+
+enum pawl_error wf_starter_record(struct decide *decide, struct run *run)
+{
+    if (decide->context->level < LEVEL_STARTERS)
+        return PAWL_OK;
+    run->row.started_by = starter_of(decide, run->definition);
+    return run->row.parent.depth > 0 ? wf_starter_require(decide, &run->row, run->definition)
+                                     : PAWL_OK;
+}
+
+enum pawl_error wf_starter_require(struct decide *decide, const struct run_row *row,
+                                   const struct definition *definition)
+{
+    if (!definition->reads_starter || row->started_by.size > 0)
+        return PAWL_OK;
+    struct run_row root = *row;
+    enum pawl_error error = PAWL_OK;
+    while (error == PAWL_OK && !id128_is_none(root.parent.run))
+        error = find_run(&decide->changes, root.parent.run, &root);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    if (error == PAWL_OK && root.is_scheduled) /* it has no starter */
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the definition reads $workflow.startedBy, but the workflow's starter was not "
+                     "recorded; start it again with a user's credential, or use startedBy in the "
+                     "definition that is started first");
+}

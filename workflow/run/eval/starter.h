@@ -1,0 +1,15 @@
+/* $workflow.startedBy. Every step rewrites the header of its run, so a run that a program starts
+ * stores the name only if it may need it. A definition that reads a name that was not stored is
+ * rejected, and never sees null instead. */
+#ifndef PAWL_WORKFLOW_RUN_STARTER_H
+#define PAWL_WORKFLOW_RUN_STARTER_H
+
+#include "workflow/run/eval/run.h"
+
+/* Sets `started_by` of a new run that has its definition. For a child, fails as the next does. */
+MUST_USE enum pawl_error wf_starter_record(struct decide *decide, struct run *run);
+/* Returns PAWL_E_CONFLICT if the definition reads the starter, and the run did not store it. */
+MUST_USE enum pawl_error wf_starter_require(struct decide *decide, const struct run_row *row,
+                                            const struct definition *definition);
+
+#endif
