@@ -749,6 +749,7 @@ struct pawl_credential {
                                                again; none: the first that comes, and no other */
     size_t node_count;
     const char *request_id; /* a UUID, to try an earlier one again; NULL: drawn */
+    const char *groups;     /* "finance,legal", for human tasks; needs the permission `work` */
 };
 
 /* Let whoever holds the other half of a key do something. Answer: name; expiresAt, or null.
@@ -772,6 +773,40 @@ PAWL_MUST_USE enum pawl_error pawl_whoami_async(struct pawl *pawl, uint32_t time
  * next. */
 enum pawl_error pawl_audit(struct pawl *pawl, const struct pawl_list *list,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+/* Human tasks (docs/guides/human-tasks.md). These calls need the permission `work`. */
+
+struct pawl_human_task_list {
+    size_t size;
+    const char *workflow_id; /* NULL: of all workflows */
+    uint32_t limit;          /* 0: 50; at most 1000 */
+    const char *after;       /* `next` of the previous page */
+};
+/* Lists the open tasks of which the caller is a candidate, by due time. `list` may be NULL.
+ * Answer: tasks[], each with id, title, openedAt, and dueAt and claimedBy if set; next. */
+enum pawl_error pawl_human_task_list(struct pawl *pawl, const struct pawl_human_task_list *list,
+                                     struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* Answer: as in the list, and show and form. */
+enum pawl_error pawl_human_task_show(struct pawl *pawl, const char *id,
+                                     struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+enum pawl_human_task_action {
+    PAWL_HUMAN_TASK_CLAIM = 1,
+    PAWL_HUMAN_TASK_RELEASE,
+    PAWL_HUMAN_TASK_COMPLETE,
+};
+struct pawl_human_task_change {
+    size_t size;
+    const char *id;
+    enum pawl_human_task_action action;
+    const char *data_json;  /* complete: the filled form; NULL: null */
+    const char *request_id; /* a UUID, to repeat an earlier call; NULL: generated */
+};
+/* Answer: id, state, actor. PAWL_E_INVALID: the data does not fit the form. PAWL_E_CONFLICT:
+ * another user has claimed or completed the task. PAWL_E_FORBIDDEN: `except` names the caller. */
+enum pawl_error pawl_human_task_change(struct pawl *pawl,
+                                       const struct pawl_human_task_change *change,
+                                       struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 /* Working */
 

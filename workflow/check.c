@@ -11,6 +11,7 @@
 #include "workflow/rows/state.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/events/event_ids.h"
+#include "workflow/run/state/human.h"
 #include "workflow/run/state/token.h"
 
 static struct bytes numbered(struct check *check, uint32_t number)
@@ -129,6 +130,16 @@ static void check_step(const struct step_row *step)
     assert((step->ready_us != 0) == (step->state == STEP_READY));
 }
 
+static void check_inbox(struct check *check, const struct step_row *step)
+{
+    struct list keys;
+    const enum pawl_error error =
+        wf_inbox_keys(&check->arena, check->row.namespace_name, check->run, step, &keys);
+    assert(error == PAWL_OK);
+    for (size_t i = 0; i < keys.count; i++)
+        assert(has_row(check, TABLE_SEARCH, ((const struct bytes *)keys.elements)[i]));
+}
+
 static void check_awaited(struct check *check, uint32_t number, const struct step_row *step)
 {
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
@@ -149,8 +160,11 @@ static void check_awaited(struct check *check, uint32_t number, const struct ste
     }
     assert(step->queued.size == 0 || (queued.out_us != 0) == (step->state == STEP_OUT));
     assert(!step->is_finished_by_key);
+    assert((step->human.size > 0) == (step->is_human && step->state == STEP_DETACHED));
+    if (step->human.size > 0)
+        check_inbox(check, step);
     assert(
-        step->state != STEP_DETACHED ||
+        step->state != STEP_DETACHED || step->is_human ||
         (step_was_out(step) && !step->is_child && !step->is_undo &&
          !has_row(check, TABLE_HANDOUT, key_handout(&check->arena, step->session, &step->fence))));
     if (step->state != STEP_OUT || step->is_child)

@@ -10,6 +10,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/heavy.h"
+#include "workflow/run/state/human.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/tasks/kinds.h"
 
@@ -27,6 +28,8 @@ struct id128 command_subject(const struct command *command)
     switch (command->kind) {
     case CMD_STEP_REPORT:
         return command->report.run;
+    case CMD_TASK:
+        return wf_human_id_parse(command->task.id, &run, &number) ? run : none;
     case CMD_FINISH:
         return wf_key_run(command->finish.key);
     case CMD_STEP_SAVE:
@@ -72,6 +75,8 @@ static enum pawl_error command_decide(struct decide *decide)
         return wf_start(decide);
     case CMD_STEP_REPORT:
         return wf_report(decide);
+    case CMD_TASK:
+        return wf_task_act(decide);
     case CMD_FINISH:
         return wf_finish(decide);
     case CMD_STEP_SAVE:

@@ -1,4 +1,4 @@
-/* Completing or failing a step by its idempotency key. */
+/* Finishing detached steps: by their idempotency key, or as human tasks. */
 #include "client/lib/options.h"
 #include "client/lib/question.h"
 #include "client/lib/report.h"
@@ -38,5 +38,59 @@ enum pawl_error pawl_step_finish(struct pawl *pawl, const struct pawl_step_finis
     const enum pawl_error error = finish_ask(pawl, finish, &texts, &output, answer_out, diag);
     buffer_done(&output);
     arena_done(&texts);
+    return error;
+}
+
+enum pawl_error pawl_human_task_list(struct pawl *pawl, const struct pawl_human_task_list *list,
+                                     struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct pawl_human_task_list page = {.size = sizeof page};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(options_take(&page, sizeof page, list, diag));
+    const struct msg_tasks message = {.namespace_name = question_namespace(pawl),
+                                      .limit = page.limit,
+                                      .workflow_id = bytes_string(page.workflow_id),
+                                      .after = bytes_string(page.after)};
+    const struct question question = {
+        .kind = REQUEST_TASKS, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
+enum pawl_error pawl_human_task_show(struct pawl *pawl, const char *id,
+                                     struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    const struct msg_tasks message = {.namespace_name = question_namespace(pawl),
+                                      .id = bytes_string(id)};
+    const struct question question = {
+        .kind = REQUEST_TASKS, .message = &message, .timeout_ms = pawl->timeout_ms};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    if (message.id.size == 0)
+        return diag_fail(diag, PAWL_E_INVALID, "missing task ID");
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
+enum pawl_error pawl_human_task_change(struct pawl *pawl,
+                                       const struct pawl_human_task_change *change,
+                                       struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct pawl_human_task_change given = {.size = sizeof given};
+    struct buffer data = {0};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(options_take(&given, sizeof given, change, diag));
+    enum pawl_error error = given.data_json != NULL
+                                ? json_read(bytes_string(given.data_json), NULL, &data, diag)
+                                : PAWL_OK;
+    const struct msg_task_act message = {question_namespace(pawl), bytes_string(given.id),
+                                         (uint8_t)given.action, buffer_bytes(&data)};
+    const struct question question = {.kind = REQUEST_TASK,
+                                      .message = &message,
+                                      .request_id = given.request_id,
+                                      .timeout_ms = pawl->timeout_ms};
+    if (error == PAWL_OK)
+        error = question_wait(pawl, &question, answer_out, diag);
+    buffer_done(&data);
     return error;
 }

@@ -363,6 +363,23 @@ enum pawl_error pawl_compact(struct pawl *pawl, uint64_t node, struct pawl_answe
 
 /* credentials */
 
+static enum pawl_error groups_split(const char *text, struct arena *arena, struct list *groups_out,
+                                    struct pawl_diag *diag)
+{
+    struct bytes *groups = arena_array(arena, GROUPS_MAX, sizeof *groups);
+    if (groups == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (*groups_out = (struct list){groups, 0}; text != NULL;) {
+        const size_t size = strcspn(text, ",");
+        if (groups_out->count == GROUPS_MAX)
+            return diag_fail(diag, PAWL_E_LIMIT, "a credential can have at most %d groups",
+                             GROUPS_MAX);
+        groups[groups_out->count++] = bytes_of(text, size);
+        text = text[size] == ',' ? text + size + 1 : NULL;
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error credential_message(const struct pawl_credential *given, struct arena *arena,
                                           struct msg_credential *message_out,
                                           struct pawl_diag *diag)
@@ -381,7 +398,7 @@ static enum pawl_error credential_message(const struct pawl_credential *given, s
         .kind = given->kind != 0 ? (uint8_t)given->kind : CREDENTIAL_SERVICE,
         .life_ms = given->life_ms,
         .nodes = {.elements = nodes, .count = given->node_count}};
-    return PAWL_OK;
+    return groups_split(given->groups, arena, &message_out->groups, diag);
 }
 
 enum pawl_error pawl_credential_create(struct pawl *pawl, const struct pawl_credential *credential,

@@ -16,6 +16,15 @@ static enum pawl_error undeploy_decode(struct bytes body, struct arena *arena, s
     return asked.name.size > 0 && asked.version.size > 0 ? PAWL_OK : PAWL_E_INVALID;
 }
 
+static enum pawl_error save_decode(struct replica *replica, struct bytes body,
+                                   const struct client_connection *connection, struct command *out)
+{
+    out->kind = CMD_STEP_SAVE;
+    TRY(codec_decode(&schema_save, body, &replica->turn_arena, &out->save, NULL));
+    out->session = remote_sender_id(replica, connection, out->save.worker);
+    return PAWL_OK;
+}
+
 enum pawl_error command_decode(struct replica *replica, const struct msg_request *request,
                                const struct client_connection *connection, struct command *out)
 {
@@ -35,10 +44,10 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
         out->kind = CMD_FINISH;
         return codec_decode(&schema_finish, request->body, arena, &out->finish, NULL);
     case REQUEST_SAVE:
-        out->kind = CMD_STEP_SAVE;
-        TRY(codec_decode(&schema_save, request->body, arena, &out->save, NULL));
-        out->session = remote_sender_id(replica, connection, out->save.worker);
-        return PAWL_OK;
+        return save_decode(replica, request->body, connection, out);
+    case REQUEST_TASK:
+        out->kind = CMD_TASK;
+        return codec_decode(&schema_task_act, request->body, arena, &out->task, NULL);
     case REQUEST_DEPLOY:
         out->kind = CMD_DEPLOY;
         return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
@@ -113,6 +122,8 @@ uint32_t command_level(const struct command *command)
         return LEVEL_LIMITS;
     if (command->kind == CMD_BATCH)
         return LEVEL_BATCHES;
+    if (command->kind == CMD_TASK)
+        return LEVEL_HUMAN_TASKS;
     if (command->kind == CMD_FINISH)
         return LEVEL_DETACHED_STEPS;
     if (command->kind == CMD_STEP_SAVE)

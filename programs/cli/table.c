@@ -39,6 +39,7 @@ const struct noun nouns[] = {
     {"batch", "Change many workflows", "workflows"},
     {"incident", "List, resolve incidents", "workflows"},
     {"schedule", "Pause, trigger, backfill", "workflows"},
+    {"task", "Complete human tasks", "workflows"},
     {"step", "Finish a detached step", "workflows"},
     {"event", "Publish an event", "workflows"},
     {"events", "Follow history events", "workflows"},

@@ -212,7 +212,31 @@ struct msg_finish {
     struct bytes output;         /* value; empty: null */
     struct msg_fault fault;
 };
-extern const struct schema schema_finish;
+
+enum task_act { TASK_CLAIM = 1, TASK_RELEASE = 2, TASK_COMPLETE = 3 };
+struct msg_task_act {
+    struct bytes namespace_name, id;
+    uint8_t act;       /* enum task_act */
+    struct bytes data; /* COMPLETE: value; empty: null */
+};
+
+/* A client that may be a candidate of human tasks. */
+struct task_viewer {
+    struct bytes name;
+    struct list groups; /* struct bytes */
+    bool is_admin;
+};
+struct task_viewer task_viewer_of(const struct credential_row *credential);
+
+struct msg_tasks {
+    struct bytes namespace_name;
+    struct bytes id;           /* empty: a page of all open tasks */
+    struct bytes workflow_id;  /* of a page: only the tasks of this workflow; empty: of all */
+    uint32_t limit;            /* 0: 50; at most 1000 */
+    struct bytes after;        /* `next` of the previous page */
+    struct task_viewer viewer; /* the node replaces what a client sends */
+};
+extern const struct schema schema_finish, schema_task_act, schema_tasks;
 
 struct msg_deploy {
     struct bytes source; /* YAML or JSON text */
@@ -438,6 +462,7 @@ struct msg_credential {
     uint64_t life_ms;   /* by the cluster's clock; 0: until it is deleted */
     struct list nodes;  /* struct bytes: of a token, the names of the nodes that it lets in; none:
                            whichever comes first, and then no other */
+    struct list groups; /* struct bytes */
 };
 /* It opens nothing any more. */
 struct msg_revoke {

@@ -14,6 +14,7 @@ static const struct field credential_row_fields[] = {
     FIELD(struct credential_row, created_by, 6, FIELD_STRING),
     FIELD(struct credential_row, nodes, 7, FIELD_STRING, .is_list = true),
     FIELD(struct credential_row, joined, 8, FIELD_ID),
+    FIELD(struct credential_row, groups, 9, FIELD_STRING, .is_list = true),
 };
 const struct schema schema_credential_row =
     SCHEMA("credential-row", struct credential_row, credential_row_fields);
@@ -30,6 +31,8 @@ static const struct field credential_fields[] = {
     FIELD(struct msg_credential, life_ms, 5, FIELD_U64, .meaning = "0: until it is deleted"),
     FIELD(struct msg_credential, nodes, 6, FIELD_STRING, .is_list = true, .max = MEMBERS_MAX,
           .meaning = "join token: names of the nodes that it lets in, again and again"),
+    FIELD(struct msg_credential, groups, 7, FIELD_STRING, .is_list = true, .max = GROUPS_MAX,
+          .meaning = "for human tasks"),
 };
 const struct schema schema_credential =
     SCHEMA("credential", struct msg_credential, credential_fields);

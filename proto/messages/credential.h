@@ -18,6 +18,8 @@ enum credential_kind {
     CREDENTIAL_TOKEN, /* lets nodes join */
 };
 
+enum { GROUPS_MAX = 32 };
+
 struct credential_row {
     struct bytes name;
     uint8_t kind;       /* enum credential_kind; 0: not a row, but somebody on a node itself */
@@ -27,6 +29,7 @@ struct credential_row {
     struct bytes created_by; /* name of a credential */
     struct list nodes; /* struct bytes: of a token, the names of nodes that it lets in; none: one */
     struct id128 joined; /* ... of whatever name: this was its data. None: nobody has come yet */
+    struct list groups;  /* struct bytes: for human tasks */
 };
 
 extern const struct schema schema_credential_row;

@@ -14,3 +14,40 @@ static const struct field finish_fields[] = {
           .meaning = "of a failed step"),
 };
 const struct schema schema_finish = SCHEMA("finish", struct msg_finish, finish_fields);
+
+static const struct field task_act_fields[] = {
+    FIELD(struct msg_task_act, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_task_act, id, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of the human task"),
+    FIELD(struct msg_task_act, act, 3, FIELD_U8, .is_required = true,
+          .meaning = "1 claim, 2 release, 3 complete"),
+    FIELD(struct msg_task_act, data, 4, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "the filled form"),
+};
+const struct schema schema_task_act = SCHEMA("task-act", struct msg_task_act, task_act_fields);
+
+static const struct field tasks_fields[] = {
+    FIELD(struct msg_tasks, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_tasks, id, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of one human task; empty: a page"),
+    FIELD(struct msg_tasks, limit, 3, FIELD_U32, .meaning = "of the page"),
+    FIELD(struct msg_tasks, after, 4, FIELD_BINARY, .max = NAME_BYTES_MAX,
+          .meaning = "next of the previous page"),
+    FIELD(struct msg_tasks, viewer.name, 5, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "set by the node"),
+    FIELD(struct msg_tasks, viewer.groups, 6, FIELD_STRING, .is_list = true, .max = GROUPS_MAX,
+          .meaning = "set by the node"),
+    FIELD(struct msg_tasks, viewer.is_admin, 7, FIELD_BOOL, .meaning = "set by the node"),
+    FIELD(struct msg_tasks, workflow_id, 8, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "only the tasks of this workflow"),
+};
+const struct schema schema_tasks = SCHEMA("tasks", struct msg_tasks, tasks_fields);
+
+struct task_viewer task_viewer_of(const struct credential_row *credential)
+{
+    return (struct task_viewer){.name = credential->name,
+                                .groups = credential->groups,
+                                .is_admin = rights_have(&credential->rights, VERB_ADMIN)};
+}

@@ -61,6 +61,7 @@ enum {
     LEVEL_COMMIT = 10,
     LEVEL_DETACHED_STEPS = 10,
     LEVEL_STARTERS = 10,
+    LEVEL_HUMAN_TASKS = 10, /* also the permission `work`, and groups */
     LEVEL_BATCH_LOOPS = 10, /* concurrency, tolerate and collect on a `for` */
     LEVEL_LISTEN_SINCE = 10,
     LEVEL_QUEUED_STARTS = 10,

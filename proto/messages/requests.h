@@ -32,6 +32,7 @@
     X(DECIDED, LIMIT, 62, &schema_limit_act, TIMED, CONTROL)   /* what limits the type */          \
     X(DECIDED, BATCH, 70, &schema_batch, TIMED, CONTROL)       /* the batch */                     \
     X(DECIDED, FINISH, 160, &schema_finish, TIMED, SERVE)      /* {run, workflowId, ..} */         \
+    X(DECIDED, TASK, 161, &schema_task_act, TIMED, WORK)       /* {id, ..} */                      \
     X(DECIDED, QUOTA, 80, &schema_quota, TIMED, ADMIN)         /* the quota */                     \
     /* The same with a `visit`. An older node rejects these, but would skip the field. */          \
     X(DECIDED, CONTROL_AT, 100, &schema_control, TIMED, CONTROL)                                   \
@@ -55,6 +56,7 @@
     X(READ, SCHEDULE_LIST, 61, &schema_list, NONE, READ)  /* {schedules[], areMore} */             \
     X(READ, LIMIT_LIST, 63, &schema_list, NONE, READ)     /* {limits[], areMore} */                \
     X(READ, BATCHES, 71, &schema_batch, NONE, READ)       /* {batches[]}, newest first */          \
+    X(READ, TASKS, 162, &schema_tasks, NONE, WORK)        /* {tasks[], next}, or one task */       \
     X(READ, QUOTAS, 81, &schema_list, NONE, READ)         /* {quotas[], areMore} */                \
     X(READ, WHY, 40, &schema_target, NONE, READ)          /* {says, waits[], ..} */                \
     X(READ, WORKERS, 41, &schema_workers, NONE, READ)     /* {workers[]} */                        \

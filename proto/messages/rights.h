@@ -21,7 +21,8 @@
     X(DEPLOY, 5, "deploy", NAMESPACE, "deploy definitions")                                        \
     X(SERVE, 6, "serve", TYPE, "receive steps of a type and report their results")                 \
     X(JOIN, 7, "join", CLUSTER, "add a node to the cluster")                                       \
-    X(ADMIN, 8, "admin", CLUSTER, "everything, in every namespace")
+    X(ADMIN, 8, "admin", CLUSTER, "everything, in every namespace")                                \
+    X(WORK, 9, "work", NAMESPACE, "see and complete the human tasks for which it is a candidate")
 
 #define VERB_NUMBER(name, number, text, where, meaning) VERB_##name = (number),
 enum verb {

@@ -37,6 +37,8 @@ COMMANDS = {
     'schedule stop-backfill': ['stopBackfill'],
     'event publish': ['publishEvent'], 'event usage': ['getEventUsage'], 'events': ['listEvents'],
     'step complete': ['completeStep'], 'step fail': ['failStep'],
+    'task ls': ['listHumanTasks'], 'task show': ['getHumanTask'],
+    'task claim': ['claimHumanTask', 'releaseHumanTask'], 'task complete': ['completeHumanTask'],
     'retention set': ['setRetention'], 'retention unset': ['deleteRetention'],
     'retention ls': ['getRetention'],
     'archive': ['listWorkflows', 'getRunHistory', 'getRun', 'deleteRun'],

@@ -5,7 +5,7 @@ import re
 from cluster import SUPPORT, wait_until
 from contract import Api
 from gateway import Gateway
-from http_worker import Worker, detach_new, serve
+from http_worker import Worker, detach_new, open_task, serve
 from stats import Stats
 
 TRIP = '''# Books a room, charges a card and waits for approval.
@@ -246,7 +246,16 @@ def search_and_batch(api):
         assert 'custmer' in search(q='custmer = acme')['warning']
     assert api.completeStep({'key': detach_new(api, 'clean'), 'output': 1})['repeated'] is False
     api.failStep({'key': detach_new(api, 'infected'), 'error': {'detail': 'a virus'}})
-    for name in ('clean', 'infected'):
+    task = {'taskId': open_task(api, 'asked')}
+    assert api.claimHumanTask(**task)['actor'] == api.getHumanTask(**task)['claimedBy']
+    api.releaseHumanTask(**task)
+    clerk = api.createCredential({'namespace': 'shop', 'permissions': ['work'],
+                                  'groups': ['some', 'all']})
+    assert api.whoami(token=clerk['token'])['groups'] == ['some', 'all']
+    assert len(api.listHumanTasks(token=clerk['token'], workflowId='asked')['tasks']) == 1
+    api.revokeCredential(name=clerk['name'])
+    api.completeHumanTask({'data': True}, **task)
+    for name in ('clean', 'infected', 'asked'):
         api.deleteWorkflow(workflowId=name)
     api.publishEvent({'type': 'order.paid', 'data': {'order': 0}}, ttlMs=60000)
     wait_until('the event', lambda: 'approved' in api.getRun(run=runs[0])['position'])

@@ -6,7 +6,7 @@ from cluster import SUPPORT
 from contract import Api
 from gateway import Gateway
 
-VERBS = ['start', 'signal', 'control', 'read', 'deploy', 'serve:*']
+VERBS = ['start', 'signal', 'control', 'read', 'deploy', 'work', 'serve:*']
 
 
 def example_request(api, operation, run):

@@ -9,7 +9,7 @@ import pytest
 from cluster import wait_until
 from contract import Api
 from gateway import Gateway, token_of
-from http_worker import detach_new
+from http_worker import detach_new, open_task
 from serving import SHOP, check_problem, open_shop, start
 
 HEAD = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '%s'}\n"
@@ -116,6 +116,15 @@ def repeat_signal_with_start(repeat, api):
            observe=lambda: api.getWorkflowHistory(workflowId='desk')['events'])
 
 
+def repeat_on_detached_steps(repeat, api):
+    repeat('completeStep', {'key': detach_new(api, 'clean'), 'output': DATA})
+    repeat('failStep', {'key': detach_new(api, 'infected'), 'error': {'detail': 'é'}})
+    task = {'taskId': open_task(api, 'asked')}
+    repeat('claimHumanTask', undo=lambda: api.releaseHumanTask(**task), **task)
+    repeat('releaseHumanTask', undo=lambda: api.claimHumanTask(**task), **task)
+    repeat('completeHumanTask', {'data': DATA}, **task)
+
+
 def test_every_change_is_applied_once(test):
     repeat = Retrier(test)
     api = repeat.api
@@ -128,8 +137,7 @@ def test_every_change_is_applied_once(test):
         'try': [{'charge': {'call': 'bank.charge'}}], 'catch': retry,
         'metadata': {'pawl': {'onFault': 'pause'}}}}]})
     repeat('startWorkflow', {'definition': 'two', 'input': DATA})
-    repeat('completeStep', {'key': detach_new(api, 'clean'), 'output': DATA})
-    repeat('failStep', {'key': detach_new(api, 'infected'), 'error': {'detail': 'é'}})
+    repeat_on_detached_steps(repeat, api)
     repeat_signal_with_start(repeat, api)
     repeat('publishEvent', EVENT, observe=lambda: api.getEventUsage()['count'])
     for by in ('Workflow', 'Run'):

@@ -324,8 +324,8 @@ $defs:
       call:
         description: >-
           A type of steps that workers serve, one of use.functions, a connector, or the built-in
-          pawl.attributes, pawl.compensate, pawl.commit or pawl.reply.
-        examples: [pawl.attributes, pawl.compensate, pawl.commit, pawl.reply]
+          pawl.attributes, pawl.compensate, pawl.commit, pawl.human or pawl.reply.
+        examples: [pawl.attributes, pawl.compensate, pawl.commit, pawl.human, pawl.reply]
         type: string
         minLength: 1
       with: { description: What it is called with., type: object }
@@ -654,6 +654,8 @@ $defs:
             with:
               description: The search attributes to change; null removes one.
               additionalProperties: { type: [string, number, boolean, 'null'] }
+      - if: { properties: { call: { const: pawl.human } } }
+        then: { required: [with], properties: { with: { $ref: '#/$defs/human' } } }
       - if: { properties: { call: { const: http } } }
         then: { required: [with], properties: { with: { $ref: '#/$defs/http' } } }
       - if: { properties: { call: { const: openapi } } }
@@ -666,6 +668,24 @@ $defs:
         then: { required: [with], properties: { with: { $ref: '#/$defs/a2a' } } }
       - if: { properties: { call: { const: mcp } } }
         then: { required: [with], properties: { with: { $ref: '#/$defs/mcp' } } }
+  human:
+    type: object
+    required: [title]
+    additionalProperties: false
+    properties:
+      title: { description: The title in the inbox., type: string }
+      users: { description: Credentials that may decide., $ref: '#/$defs/candidates' }
+      groups: { description: Groups whose members may decide., $ref: '#/$defs/candidates' }
+      except: { description: Credentials that may not decide., $ref: '#/$defs/candidates' }
+      show: { description: Data for the candidate. }
+      form: { description: The JSON Schema of the decision., type: [object, boolean] }
+    anyOf:
+      - { required: [users], properties: { users: { minItems: 1 } } }
+      - { required: [groups], properties: { groups: { minItems: 1 } } }
+  candidates:
+    anyOf:
+      - { type: array, items: { type: string } }
+      - { type: string, pattern: '^\s*\$\{' }
   uri:
     description: 'An address; {name} stands for a member of the task''s input.'
     type: string

@@ -67,8 +67,14 @@ static const char *kind_text(uint8_t kind)
 static void credential_pack(struct buffer *out, struct bytes key, const struct credential_row *row)
 {
     const struct bytes *nodes = row->nodes.elements;
-    pack_map(out, 9);
+    pack_map(out, 9u + (row->groups.count > 0));
     pack_pair_string(out, "name", row->name);
+    if (row->groups.count > 0) {
+        pack_text(out, "groups");
+        pack_array(out, (uint32_t)row->groups.count);
+    }
+    for (size_t i = 0; i < row->groups.count; i++)
+        pack_string(out, ((const struct bytes *)row->groups.elements)[i]);
     pack_text(out, "kind");
     pack_text(out, kind_text(row->kind));
     pack_text(out, "key");

@@ -291,6 +291,11 @@ enum pawl_error wf_query_scope(enum request_kind kind, struct bytes body, struct
         TRY(codec_decode(schema, body, arena, &retention, NULL));
         *namespace_out = retention.namespace_name;
         is_one = kind == REQUEST_RETENTION_SET;
+    } else if (schema == &schema_tasks) {
+        struct msg_tasks tasks;
+        TRY(codec_decode(schema, body, arena, &tasks, NULL));
+        *namespace_out = tasks.namespace_name;
+        is_one = true;
     } else if (schema == &schema_incidents) {
         TRY(codec_decode(schema, body, arena, &incidents, NULL));
         *namespace_out = incidents.namespace_name;
@@ -348,6 +353,8 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
         return query_definition_show(&query, &wanted, answer_out);
     case REQUEST_INCIDENTS:
         return query_incidents(&query, body, answer_out);
+    case REQUEST_TASKS:
+        return query_tasks(&query, body, answer_out);
     case REQUEST_RETENTION:
         return query_retention(&query, body, answer_out);
     case REQUEST_BATCHES:

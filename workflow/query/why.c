@@ -14,6 +14,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/control/precondition.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/run/state/human.h"
 #include "workflow/run/state/token.h"
 #include "workflow/run/state/visit.h"
 
@@ -145,6 +146,21 @@ static enum pawl_error child_tell(struct search *search, struct id128 child, str
     return PAWL_OK;
 }
 
+static enum pawl_error human_tell(struct search *search, const struct step_row *step,
+                                  struct wait *wait)
+{
+    struct human_task task;
+    char id[HUMAN_ID_BYTES];
+    TRY(codec_decode(&schema_human_task, step->human, search->query->arena, &task, NULL));
+    wf_human_id_format(search->run->id, task.number, id);
+    wait->cause = WAIT_FOR_DECISION;
+    wait->since_us = task.opened_us;
+    wait->due_us = task.due_us;
+    wait->by = task.by;
+    wait->detail = arena_copy(search->query->arena, bytes_string(id));
+    return wait->detail.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 static enum pawl_error step_tell(struct search *search, const struct token_row *token)
 {
     const struct step_row *step = &token->awaited;
@@ -161,6 +177,8 @@ static enum pawl_error step_tell(struct search *search, const struct token_row *
     wait->fence_ordinal = step->fence.ordinal;
     wait->since_us = step->ready_us;
     search->clues[search->count - 1].fence = step->fence;
+    if (step->human.size > 0)
+        return human_tell(search, step, wait);
     if (step->state == STEP_DETACHED) {
         wait->cause = WAIT_FOR_OUTCOME;
         wait->due_us = step->deadline_us;

@@ -23,6 +23,8 @@ enum wait_cause {
     WAIT_FOR_QUEUE, /* another run has its workflow ID */
     /* Its step is detached; `detail` is the idempotency key. */
     WAIT_FOR_OUTCOME,
+    /* A human task is open; `detail` is its ID, and `by` has claimed it. */
+    WAIT_FOR_DECISION,
     WAIT_CAUSES,
 };
 

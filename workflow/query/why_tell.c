@@ -177,6 +177,18 @@ static void detached_tell(struct teller *teller, const struct wait *wait)
         say_time(teller, until(teller, wait->due_us));
 }
 
+static void decision_tell(struct teller *teller, const struct wait *wait)
+{
+    teller->because = "human-task";
+    say(teller, "it waits for the human task ");
+    say_bytes(teller, wait->detail);
+    say(teller, "%s", wait->by.size > 0 ? ", claimed by " : "");
+    say_bytes(teller, wait->by);
+    say(teller, wait->due_us == 0 ? "; it has no timeout" : "; it times out in ");
+    if (wait->due_us != 0)
+        say_time(teller, until(teller, wait->due_us));
+}
+
 static void child_tell(struct teller *teller, const struct wait *wait)
 {
     char id[37];
@@ -395,13 +407,14 @@ static void failure_tell(struct teller *teller, const struct wait *wait)
 static void wait_tell(struct teller *teller, const struct wait *wait)
 {
     static void (*const tell[WAIT_CAUSES])(struct teller *, const struct wait *) = {
-        [WAIT_FOR_WORKER] = worker_tell, [WAIT_FOR_REPORT] = report_tell,
-        [WAIT_FOR_CHILD] = child_tell,   [WAIT_FOR_TIME] = time_tell,
-        [WAIT_FOR_RETRY] = retry_tell,   [WAIT_FOR_PERSON] = person_tell,
-        [WAIT_FOR_RESUME] = pause_tell,  [WAIT_FOR_TURN] = turn_tell,
-        [WAIT_FOR_UNDO] = undo_tell,     [WAIT_FOR_RESCUE] = failure_tell,
-        [WAIT_FOR_EVENT] = event_tell,   [WAIT_FOR_LIMIT] = limit_tell,
-        [WAIT_FOR_QUEUE] = queue_tell,   [WAIT_FOR_OUTCOME] = detached_tell,
+        [WAIT_FOR_WORKER] = worker_tell,     [WAIT_FOR_REPORT] = report_tell,
+        [WAIT_FOR_CHILD] = child_tell,       [WAIT_FOR_TIME] = time_tell,
+        [WAIT_FOR_RETRY] = retry_tell,       [WAIT_FOR_PERSON] = person_tell,
+        [WAIT_FOR_RESUME] = pause_tell,      [WAIT_FOR_TURN] = turn_tell,
+        [WAIT_FOR_UNDO] = undo_tell,         [WAIT_FOR_RESCUE] = failure_tell,
+        [WAIT_FOR_EVENT] = event_tell,       [WAIT_FOR_LIMIT] = limit_tell,
+        [WAIT_FOR_QUEUE] = queue_tell,       [WAIT_FOR_OUTCOME] = detached_tell,
+        [WAIT_FOR_DECISION] = decision_tell,
     };
     const uint32_t *items = wait->items.elements;
     buffer_reset(teller->says);

@@ -51,6 +51,9 @@ enum event_kind {
     EV_REPLY_SENT,
     EV_EVENT_FORWARDED, /* the run has finished first, and the next one has the signal */
     EV_STEP_DETACHED,
+    EV_HUMAN_TASK_OPENED,
+    EV_HUMAN_TASK_CLAIMED,
+    EV_HUMAN_TASK_RELEASED,
     EV_COUNT,
 };
 /* "workflow-started" and so on. */

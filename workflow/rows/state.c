@@ -84,6 +84,8 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, queued, 29, FIELD_BINARY),
     FIELD(struct step_row, priority, 30, FIELD_U8),
     FIELD(struct step_row, fails_fast, 31, FIELD_BOOL),
+    FIELD(struct step_row, is_human, 37, FIELD_BOOL),
+    FIELD(struct step_row, human, 38, FIELD_BINARY),
     FIELD(struct step_row, is_finished_by_key, 39, FIELD_BOOL),
 };
 SCHEMA_LOOPS(step_row)

@@ -140,8 +140,10 @@ struct step_row {
     bool is_child;            /* a run of its own does it, whose workflow id is `session` */
     uint8_t priority;         /* 0: that of its run */
     bool fails_fast;          /* it does not wait for a breaker */
+    bool is_human;            /* it is never dispatched, but detached in an inbox */
     bool is_finished_by_key;  /* its outcome did not come from the worker under `fence` */
     struct task_name name;    /* of its task */
+    struct bytes human;       /* struct human_task, encoded, while it has rows in the inbox */
     struct bytes queued; /* struct queued, encoded: of a type that has limits; empty: of none */
 };
 

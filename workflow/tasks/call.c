@@ -35,6 +35,8 @@ static enum pawl_error call_read(struct compile *compile, struct bytes node, str
         task->kind = &task_attributes;
         return task->kind->read(compile, node, task);
     }
+    if (bytes_equal(name, BYTES_LITERAL("pawl.human")))
+        return human_read(compile, task);
     struct function_call call = {.with = NULL};
     CHECK(compile, compile_function_call(compile, task->source, PLACE_TASK, &call));
     task->call_type = call.type;
@@ -145,6 +147,10 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
     struct step_row step = {.type = task->call_type, .is_at_most_once = task->is_at_most_once};
     struct bytes arguments;
     TRY(arguments_make(decide, run, token, task, &arguments));
+    if (task->is_human) {
+        step.is_human = true;
+        TRY(human_arguments_check(decide, arguments));
+    }
     if (task->compensation != NULL) {
         bool is_stopped;
         TRY(wf_capture_prepare(decide, run, token, &is_stopped));

@@ -15,6 +15,7 @@
 #include "workflow/rows/shelf.h"
 #include "workflow/trial/answer.h"
 #include "workflow/trial/outside.h"
+#include "workflow/trial/trail.h"
 
 /* A call that a worker has. */
 struct call {
@@ -65,42 +66,6 @@ static struct id128 id_of(uint64_t number)
 
 /* ---- what a decision tells ---- */
 
-static enum pawl_error name_add(struct play *play, struct bytes name, struct names *names)
-{
-    if (!ARENA_RESERVE(play->arena, &names->name, &names->capacity, names->count + 1))
-        return PAWL_E_NO_MEMORY;
-    names->name[names->count++] = arena_copy(play->arena, name);
-    return PAWL_OK;
-}
-
-static enum pawl_error path_add(struct play *play, struct bytes task)
-{
-    return name_add(play, task, &play->played->path);
-}
-
-/* A task that fails has told of itself before, unless it does nothing else: a raise, or one whose
- * expression fails. What holds others is no part of a path. */
-static bool is_told_by_fault(const struct play *play, struct bytes pointer)
-{
-    const struct names *path = &play->played->path;
-    const bool is_told = path->count > 0 && bytes_equal(path->name[path->count - 1], pointer);
-    for (uint32_t i = 1; i < play->definition->task_count; i++) {
-        const struct task *task = play->definition->tasks[i];
-        if (bytes_equal(task->pointer, pointer))
-            return task->last == i && task->call_type.size == 0 && !is_told;
-    }
-    return false;
-}
-
-/* A loop compensates its failed items itself. */
-static bool is_compensate_task(const struct play *play, struct bytes pointer)
-{
-    for (uint32_t i = 1; i < play->definition->task_count; i++)
-        if (bytes_equal(play->definition->tasks[i]->pointer, pointer))
-            return !play->definition->tasks[i]->is_batch;
-    return false;
-}
-
 static enum pawl_error step_note(struct play *play, struct id128 run,
                                  const struct journal_event *event)
 {
@@ -114,49 +79,12 @@ static enum pawl_error step_note(struct play *play, struct id128 run,
     return PAWL_OK;
 }
 
-static void incident_note(struct play *play, const struct journal_event *event)
-{
-    struct buffer detail = {.limit = 0};
-    pack_string(&detail, event->detail);
-    play->played->task = arena_copy(play->arena, event->task);
-    play->played->result = arena_copy(play->arena, buffer_bytes(&detail));
-    buffer_done(&detail);
-}
-
-static enum pawl_error event_note(struct play *play, const struct journal_event *event)
-{
-    switch (event->kind) {
-    case EV_TASK_COMPLETED:
-    case EV_WAIT_STARTED:
-    case EV_LISTEN_STARTED:
-        return path_add(play, event->task);
-    case EV_EVENT_EMITTED:
-        TRY(path_add(play, event->task));
-        return name_add(play, event->type, &play->played->emitted);
-    case EV_COMPENSATION_STARTED:
-        return is_compensate_task(play, event->task) ? path_add(play, event->task) : PAWL_OK;
-    case EV_TASK_FAULTED:
-        return is_told_by_fault(play, event->task) ? path_add(play, event->task) : PAWL_OK;
-    case EV_STEP_SCHEDULED:
-        return bytes_equal(event->detail, BYTES_LITERAL("undo")) ? PAWL_OK
-                                                                 : path_add(play, event->task);
-    case EV_UNDO_COMPLETED:
-        return name_add(play, event->type, &play->played->undone);
-    case EV_REPLY_SENT:
-        return name_add(play, event->value, &play->played->replies);
-    case EV_INCIDENT_RAISED:
-        incident_note(play, event);
-        return PAWL_OK;
-    default:
-        return PAWL_OK;
-    }
-}
-
 static enum pawl_error journal_note(struct play *play, struct bytes value)
 {
     struct journal_record record;
     TRY(journal_record_read(value, &play->work, &record));
     const struct journal_event *events = record.events.elements;
+    const struct trail trail = {play->definition, play->played, play->arena};
     const struct view view = shelf_view(&play->rows);
     const struct changes rows = {.view = &view, .arena = &play->work};
     if (record.events.count > 0 &&
@@ -167,7 +95,7 @@ static enum pawl_error journal_note(struct play *play, struct bytes value)
         if (events[i].kind == EV_STEP_SCHEDULED)
             TRY(step_note(play, record.run, &events[i]));
         if (id128_equal(record.run, play->run))
-            TRY(event_note(play, &events[i]));
+            TRY(trail_note(&trail, &events[i]));
     }
     return PAWL_OK;
 }
@@ -264,6 +192,29 @@ static void call_end(struct play *play, const struct msg_fence *fence)
             play->calls[i].is_over = true;
 }
 
+/* A human task is a call without a fence, whose key is the task's ID. */
+static enum pawl_error human_tasks_note(struct play *play, struct bytes value)
+{
+    struct journal_record record;
+    TRY(journal_record_read(value, &play->work, &record));
+    const struct journal_event *event = record.events.elements;
+    for (size_t left = record.events.count; left > 0 && !play->has_ended; left--, event++) {
+        for (size_t i = 0; event->kind == EV_STEP_ABANDONED && i < play->call_count; i++)
+            play->calls[i].is_over |= play->calls[i].handout.step == event->step &&
+                                      id128_equal(play->calls[i].handout.run, record.run);
+        if (event->kind != EV_HUMAN_TASK_OPENED)
+            continue;
+        const struct decision_handout task = {
+            .handout = {.run = record.run,
+                        .step = event->step,
+                        .type = event->type,
+                        .input = event->value,
+                        .idempotency_key = arena_copy(play->arena, event->detail)}};
+        TRY(call_add(play, &task));
+    }
+    return PAWL_OK;
+}
+
 /* ---- deciding ---- */
 
 static enum pawl_error adopt(struct play *play)
@@ -276,6 +227,9 @@ static enum pawl_error adopt(struct play *play)
     for (size_t i = 0; i < decision->write_count; i++)
         if (decision->writes[i].table == TABLE_JOURNAL)
             TRY(journal_note(play, decision->writes[i].value));
+    for (size_t i = 0; i < decision->write_count; i++)
+        if (decision->writes[i].table == TABLE_JOURNAL)
+            TRY(human_tasks_note(play, decision->writes[i].value));
     for (size_t i = 0; i < decision->release_count; i++)
         call_end(play, &decision->releases[i].fence);
     for (size_t i = 0; i < decision->handout_count && !play->has_ended; i++)
@@ -316,7 +270,7 @@ static enum pawl_error worker_begin(struct play *play, struct bytes space, struc
     for (size_t i = 0; i < play->served.count; i++)
         if (bytes_equal(play->served.name[i], name))
             return PAWL_OK;
-    TRY(name_add(play, name, &play->served));
+    TRY(names_add(play->arena, name, &play->served));
     return dispatch_session_put(play->dispatch, id_of(play->served.count), &name, 1,
                                 SESSION_CREDIT_MAX);
 }
@@ -358,7 +312,9 @@ static enum pawl_error event_publish(struct play *play, const struct timed_event
 
 static enum pawl_error begin(struct play *play)
 {
+    static const struct bytes starter = BYTES_INITIAL("requester");
     struct command start = {.kind = CMD_START,
+                            .started_by = &starter,
                             .start = {.namespace_name = definition_namespace(play->definition),
                                       .definition = definition_name(play->definition),
                                       .version = definition_version(play->definition),
@@ -419,12 +375,32 @@ static struct call *call_next(const struct play *play)
     return next;
 }
 
+static enum pawl_error human_answer(struct play *play, const struct call *call)
+{
+    const struct view view = shelf_view(&play->rows);
+    const struct changes rows = {.view = &view, .arena = play->arena};
+    struct command command = {.kind = CMD_TASK,
+                              .task = {.id = call->handout.idempotency_key, .act = TASK_COMPLETE}};
+    struct run_row row;
+    if (call->answer->is_lost || call->answer->is_failure)
+        return diag_fail(
+            play->diag, PAWL_E_INVALID,
+            "a human task cannot fail or be lost; give it an output, or let it time out");
+    TRY(find_run(&rows, call->handout.run, &row));
+    command.task.namespace_name = arena_copy(play->arena, row.namespace_name);
+    TRY(answer_output(call->answer, call->handout.input, play->scenarios->zones, play->arena,
+                      &command.task.data, play->diag));
+    return decide(play, &command);
+}
+
 static enum pawl_error call_answer(struct play *play, struct call *call)
 {
     const struct answer *answer = call->answer;
     struct command command = {.kind = answer->is_lost ? CMD_LEASE_LOST : CMD_STEP_REPORT,
                               .session = call->session};
     call->is_over = true;
+    if (call->handout.fence.index == 0)
+        return human_answer(play, call);
     if (answer->is_lost) {
         command.session = (struct id128){{0}};
         command.lease.session = call->session;

@@ -90,6 +90,8 @@ static uint64_t command_fingerprint(const struct command *command)
         return hash_message(hash, &schema_batch, &command->batch);
     case CMD_FINISH:
         return hash_message(hash, &schema_finish, &command->finish);
+    case CMD_TASK:
+        return hash_message(hash, &schema_task_act, &command->task);
     case CMD_RECEIPT:
         return hash_message(hash, &schema_receipt, &command->receipt);
     case CMD_QUOTA:

@@ -53,6 +53,8 @@ static bool copy_command(struct arena *arena, struct command *command)
         return codec_own(&schema_finish, arena, &command->finish);
     case CMD_STEP_SAVE:
         return codec_own(&schema_save, arena, &command->save);
+    case CMD_TASK:
+        return codec_own(&schema_task_act, arena, &command->task);
     case CMD_DEPLOY:
         return codec_own(&schema_deploy, arena, &command->deploy);
     case CMD_UNDEPLOY:

@@ -194,10 +194,10 @@ static enum pawl_error prepare_query(struct partition *partition, struct job *jo
     job->query.kind = reading->kind;
     job->query.cluster = partition->replica->options.cluster;
     job->query.token = loads_new_token(partition);
-    job->query.body = arena_copy(&job->arena, body);
+    TRY(caller_query_body(partition, reading->origin.connection, body, job));
     job->work = (struct engine_work){
         .request = reading->kind, .body = job->query.body, .at_us = timekeeper_now_us(partition)};
-    if (job->query.body.size != body.size || !lend_window(partition, job, reading))
+    if (!lend_window(partition, job, reading))
         return PAWL_E_NO_MEMORY;
     return reading->kind == REQUEST_BACKUP ? backups_prepare(partition, job) : PAWL_OK;
 }
@@ -352,7 +352,7 @@ static bool wants_snapshot(enum request_kind kind)
            kind == REQUEST_STEPS || kind == REQUEST_SCHEDULE_LIST || kind == REQUEST_LIMIT_LIST ||
            kind == REQUEST_BATCHES || kind == REQUEST_CREDENTIAL_LIST || kind == REQUEST_AUDIT ||
            kind == REQUEST_BACKUP || kind == REQUEST_CONTROL || kind == REQUEST_QUOTAS ||
-           kind == REQUEST_UNDEPLOY;
+           kind == REQUEST_UNDEPLOY || kind == REQUEST_TASKS;
 }
 
 static bool waits_for_end(const struct reading *reading)

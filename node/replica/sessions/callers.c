@@ -95,6 +95,23 @@ enum pawl_error caller_permit_read(const struct credential_row *by, uint8_t requ
     return caller_permit(by, verb, namespace_name, none, diag);
 }
 
+enum pawl_error caller_query_body(struct partition *partition, uint64_t connection,
+                                  struct bytes body, struct job *job)
+{
+    struct arena *arena = &job->arena;
+    struct bytes *body_out = &job->query.body;
+    struct msg_tasks tasks;
+    if (job->query.kind != REQUEST_TASKS) {
+        *body_out = arena_copy(arena, body);
+        return body_out->size == body.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+    }
+    const struct client_connection *found = connection_find(partition->replica, connection);
+    TRY(codec_decode(&schema_tasks, body, arena, &tasks, NULL));
+    tasks.viewer = task_viewer_of(found != NULL ? caller_committed(partition, found) : &nobody);
+    *body_out = codec_encode_in(arena, &schema_tasks, &tasks);
+    return body_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 void callers_suspend(struct partition *partition)
 {
     for (struct client_connection *c = partition->replica->connections.all.first; c != NULL;

@@ -12,6 +12,7 @@
 #include "node/replica/sessions/connections.h"
 #include "proto/messages/credential.h"
 
+struct job;
 struct partition;
 
 /* Never NULL; without a name: nobody knows the key. Borrowed until credentials change. */
@@ -40,5 +41,9 @@ MUST_USE enum pawl_error caller_permit_read(const struct credential_row *by, uin
 /* After a decision that has changed credentials, or when the time of one is over: who is known no
  * more is handed nothing more. */
 void callers_suspend(struct partition *partition);
+/* Copies the body of a read into its job. A read of human tasks gets the caller's identity,
+ * in place of whatever the client has sent. */
+MUST_USE enum pawl_error caller_query_body(struct partition *partition, uint64_t connection,
+                                           struct bytes body, struct job *job);
 
 #endif

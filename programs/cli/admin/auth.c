@@ -59,6 +59,7 @@ static enum exit_code create_in(struct session *session, const char *path,
                                                .kind = kind_of(arguments),
                                                .key = drawn->open,
                                                .can = arguments->values[OPTION_CAN],
+                                               .groups = arguments->values[OPTION_GROUPS],
                                                .life_ms = credential_life_ms(arguments, 0),
                                                .request_id = request};
     request_draw(request);

@@ -144,6 +144,7 @@ components:
           description: Each is `NAMESPACE/VERB`, `NAMESPACE/serve:TYPE`, `join` or `admin`.
           items: {type: string}
           x-from: can
+        groups: {type: array, items: {type: string}, description: The groups for human tasks.}
         createdBy: {type: string}
         createdAt: {type: string, format: date-time, nullable: true}
         expiresAt: &expiresAt {type: string, format: date-time, nullable: true}
@@ -177,9 +178,14 @@ components:
           minItems: 1
           maxItems: 32
           description: >-
-            `start`, `signal`, `control`, `read`, `deploy`, `serve:TYPE` or `admin`, optionally
-            after `<namespace>/`. Namespaces and step types can end in `*`.
+            `start`, `signal`, `control`, `read`, `deploy`, `serve:TYPE`, `work` or `admin`,
+            optionally after `<namespace>/`. Namespaces and step types can end in `*`.
           items: {type: string, minLength: 1}
+        groups:
+          type: array
+          maxItems: 32
+          description: The groups whose human tasks it may complete. Needs `work`.
+          items: {type: string, maxLength: 128, pattern: '^[^,]+$'}
         namespace:
           type: string
           maxLength: 63

@@ -180,7 +180,7 @@ components:
              workflow-cancelled, workflow-paused, workflow-resumed, task-completed, task-skipped,
              task-faulted, fault-caught, step-scheduled, step-dispatched, step-completed,
              step-failed, step-abandoned, step-returned, step-handed-over, step-skipped,
-             step-detached,
+             step-detached, human-task-opened, human-task-claimed, human-task-released,
              lease-lost, report-rejected, wait-started, timer-fired, retry-scheduled,
              decision-continued, compensation-captured, compensation-started,
              compensation-completed, compensation-step-completed, compensation-step-failed,

@@ -469,7 +469,7 @@ components:
           type: string
           enum: [no-worker, workers-busy, workers-drained, workers-disconnected, dispatching,
                  step-running, limit, timer, event, retry, incident, paused, yielding,
-                 child-workflow, queued, compensation, failed, detached]
+                 child-workflow, queued, compensation, failed, detached, human-task]
           x-from: because
           x-values:
             nobody-serves: no-worker

@@ -159,6 +159,20 @@ static enum pawl_credential_kind kind_of(struct bytes name, const char *permissi
     return credential_default_kind(permissions);
 }
 
+/* Returns the groups of the body with commas between them, or NULL if it has none. */
+static const char *groups_join(struct request *request)
+{
+    size_t count, size = 0;
+    const char **groups = body_texts(request, "groups", &count);
+    char *text = count > 0 ? request_alloc(request, member_of(request->body, "groups").size) : NULL;
+    for (size_t i = 0; text != NULL && i < count; i++) {
+        memcpy(text + size, groups[i], strlen(groups[i]));
+        size += strlen(groups[i]);
+        text[size++] = i + 1 < count ? ',' : '\0';
+    }
+    return text;
+}
+
 void route_create_credential(struct request *request)
 {
     struct creation *creation = start_creation(request);
@@ -176,6 +190,7 @@ void route_create_credential(struct request *request)
         return;
     }
     creation->options.can = (const char *)creation->permissions.data;
+    creation->options.groups = groups_join(request);
     creation->options.kind =
         kind_of(value_map_string(request->body, BYTES_LITERAL("kind")), creation->options.can);
     REQUEST_CALL(request, on_cluster_located, pawl_status);

@@ -120,6 +120,8 @@ union body {
     struct msg_start start;
     struct msg_report report;
     struct msg_finish finish;
+    struct msg_task_act task;
+    struct msg_tasks tasks;
     struct msg_deploy deploy;
     struct msg_control control;
     struct msg_retention retention;
@@ -205,6 +207,14 @@ static struct bytes step_key(struct id128 run)
 
 static union body other_body_of(enum request_kind kind, struct id128 run)
 {
+    if (kind == REQUEST_QUOTA)
+        return (union body){.quota = {.namespace_name = space, .document = value_empty_map}};
+    if (kind == REQUEST_EVENTS)
+        return (union body){.events = {.namespace_name = space}};
+    if (kind == REQUEST_TASK)
+        return (union body){.task = {.namespace_name = space, .id = one, .act = TASK_CLAIM}};
+    if (kind == REQUEST_TASKS)
+        return (union body){.tasks = {.namespace_name = space}};
     if (kind == REQUEST_FINISH)
         return (union body){.finish = {.key = step_key(run), .outcome = REPORT_COMPLETED}};
     if (kind == REQUEST_UNDEPLOY)
@@ -231,8 +241,6 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.schedule = {space, one, SCHEDULE_PAUSE, 0, 0}};
     case REQUEST_LIMIT:
         return (union body){.limit = {.namespace_name = space, .type = one, .act = LIMIT_PAUSE}};
-    case REQUEST_QUOTA:
-        return (union body){.quota = {.namespace_name = space, .document = value_empty_map}};
     case REQUEST_BATCH:
         return (union body){.batch = pausing};
     case REQUEST_BATCHES:
@@ -263,8 +271,6 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.workers = {.namespace_name = space, .worker = one}};
     case REQUEST_INCIDENTS:
         return (union body){.incidents = {.namespace_name = space}};
-    case REQUEST_EVENTS:
-        return (union body){.events = {.namespace_name = space}};
     case REQUEST_DEFINITION_SHOW:
         return (union body){.definition = {.namespace_name = space, .name = one}};
     case REQUEST_UNDEPLOY:
@@ -275,6 +281,10 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_AUDIT:
     case REQUEST_BACKUP:
     case REQUEST_RECEIPT:
+    case REQUEST_QUOTA:
+    case REQUEST_EVENTS:
+    case REQUEST_TASK:
+    case REQUEST_TASKS:
     case REQUEST_FINISH:
     case REQUEST_SAVE:
     case REQUEST_WHOAMI:

@@ -34,6 +34,8 @@ ASKING = {
     'wf signal': ('kept approved --by id', 'signal'), 'event publish': ('order.paid', 'signal'),
     'step complete': (f'{SOME_BATCH}/do/0/a/0', 'serve'),
     'step fail': (f'{SOME_BATCH}/do/0/a/0', 'serve'),
+    'task ls': ('', 'work'), 'task show': ('any', 'work'), 'task claim': ('any', 'work'),
+    'task complete': ('any', 'work'),
     'wf move': ('kept --by id --to approve', 'control'), 'wf count': ('', 'read'),
     'wf migrate': ('kept --by id --to 2.0.0', 'control'),
     'wf fork': ('kept --by id --from charge', 'control'),
@@ -96,7 +98,7 @@ def case_every_command_with_what_is_not_yours(test):
                offered ^ (set(ASKING) | OTHERS))
     test.pawl_ok('def', 'deploy', HOLD)
     test.pawl_ok('wf', 'start', 'hold', '--id', 'kept', namespace='shop')
-    stolen = _create(test, 'stolen', '--can', 'start,signal,read,deploy,control,serve:*',
+    stolen = _create(test, 'stolen', '--can', 'start,signal,read,deploy,control,work,serve:*',
                      namespace='guest')
     expired = _create(test, 'expired', '--can', 'admin', '--ttl', '1s', namespace='shop')
     wait_until('a credential to expire',

@@ -50,3 +50,11 @@ def detach_new(api, workflow):
     key = worker.detach()
     worker.leave()
     return key
+
+
+def open_task(api, workflow):
+    """Starts a workflow of one human task, and returns the task's ID."""
+    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: agree, version: '1.0.0'}\n"
+               'do: [{ask: {call: pawl.human, with: {title: Agree, groups: [all]}}}]')
+    run = api.start('agree', workflow)
+    return next(task['id'] for task in api.listHumanTasks()['tasks'] if run in task['id'])

@@ -128,6 +128,19 @@ def _steps(story):
     story('wf show infected', 'faulted')
 
 
+def _tasks(story):
+    source = story.test.path('ask.yaml')
+    with open(source, 'w') as file:
+        file.write("document: {dsl: '1.0.3', namespace: shop, name: agree, version: '1.0.0'}\n"
+                   'do: [{ask: {call: pawl.human, with: {title: Agree, groups: [all]}}}]')
+    story(f'def deploy {source}')
+    story('wf start agree --id agree')
+    task = story('task ls', r'TITLE\n\S+ .*Agree').out.splitlines()[1].split()[0]
+    story(f'task show {task}', 'title: Agree')
+    story(f'task claim {task}', 'now claimed')
+    story(f'task complete {task} --data 7', 'now completed')
+
+
 def _events(story):
     story(f'def deploy {os.path.join(SUPPORT, "hear.yaml")}', 'hear')
     story('wf start hear --id ear --input \'{"order":7}\'')
@@ -293,6 +306,7 @@ def case_every_command_works(test):
     _definitions_and_workflows(story)
     _events(story)
     _steps(story)
+    _tasks(story)
     _workers_and_incidents(story)
     _limits(story)
     _connector(story, test)

@@ -28,7 +28,8 @@ BEYOND = [
     r"must be a duration of up to a day", r"need a 'key'",
     r"a map needs dsl 1.0.0 to 1.0.2$", r"^there is no time zone",
     r"is not a valid cron expression", r"without a 'schedule'$",
-    r"there is no workflow data yet$", r"of every event, or of none$"]
+    r"there is no workflow data yet$", r"of every event, or of none$",
+    r"^'form' cannot contain expressions"]
 
 
 def lint(pawl, documents):

@@ -316,9 +316,9 @@ enum pawl_error traps_find(struct compile *compile)
         if (task->export_as != NULL)
             TRY(export_check(compile, task));
         if (waits_for_worker(task) && !has_time_limit(compile, task))
-            TRY(compile_warn(compile, task->name,
-                             "'%.*s' has no timeout: if no worker answers, it waits forever",
-                             TEXT_OF(task->name)));
+            TRY(compile_warn(
+                compile, task->name, "'%.*s' has no timeout: if no %s, it waits forever",
+                TEXT_OF(task->name), task->is_human ? "candidate decides" : "worker answers"));
         if (task->filter_count > 0 && !has_time_limit(compile, task))
             TRY(compile_warn(compile, task->name,
                              "'%.*s' has no timeout: if no event arrives, it waits forever",

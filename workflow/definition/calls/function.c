@@ -122,7 +122,7 @@ static enum pawl_error function_find(struct compile *compile, struct bytes node,
     if (bytes_have_prefix(name, BYTES_LITERAL("pawl.")))
         return compile_fail(compile, at, PAWL_E_INVALID,
                             "'%.*s' is not a built-in function; those are pawl.attributes, "
-                            "pawl.compensate, pawl.commit and pawl.reply",
+                            "pawl.compensate, pawl.commit, pawl.human and pawl.reply",
                             TEXT_OF(name));
     use.type = name;
     *use_out = use;

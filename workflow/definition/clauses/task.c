@@ -19,6 +19,23 @@ static void schema_note(void *user, const struct pawl_diag *diag)
     (void)compile_fail(at->compile, at->node, PAWL_E_INVALID, "the schema: %s", diag->text);
 }
 
+enum pawl_error compile_schema(struct compile *compile, struct bytes schema)
+{
+    uint64_t fuel = EXPRESSION_FUEL;
+    bool needs_ecma = false;
+    const struct schema_means means = {
+        .arena = compile->arena, .fuel = &fuel, .needs_ecma = &needs_ecma};
+    struct pawl_diag found = {.text = "it is too large"};
+    struct schema_node at = {compile, schema};
+    const enum pawl_error error = compile->findings != NULL
+                                      ? schema_lint(schema, &means, schema_note, &at)
+                                      : schema_check(schema, &means, &found);
+    if (error != PAWL_OK)
+        return compile_fail(compile, schema, error, "the schema: %s", found.text);
+    compile_need_level(compile, needs_ecma ? LEVEL_WIDER_INPUT : LEVEL_SCHEMAS);
+    return PAWL_OK;
+}
+
 /* `schema: { document: ... }`, as it will be asked. */
 static enum pawl_error schema_read(struct compile *compile, struct bytes node,
                                    struct bytes *schema_out)
@@ -28,11 +45,6 @@ static enum pawl_error schema_read(struct compile *compile, struct bytes node,
         {"document", NULL},
         {"resource", "pawl does not fetch schemas; write the schema under 'document'"},
         {NULL, NULL}};
-    uint64_t fuel = EXPRESSION_FUEL;
-    bool needs_ecma = false;
-    const struct schema_means means = {
-        .arena = compile->arena, .fuel = &fuel, .needs_ecma = &needs_ecma};
-    struct pawl_diag found = {.text = "it is too large"};
     struct bytes format = BYTES_LITERAL("json"), part;
     CHECK(compile, node_want_keys(compile, node, "a schema", rules));
     if (node_get(node, "format", &part))
@@ -43,14 +55,7 @@ static enum pawl_error schema_read(struct compile *compile, struct bytes node,
                             "the schema format must be JSON Schema ('json'), not '%.*s'",
                             TEXT_OF(format));
     TRY(node_want(compile, node, "a schema", "document", schema_out));
-    struct schema_node at = {compile, *schema_out};
-    const enum pawl_error error = compile->findings != NULL
-                                      ? schema_lint(*schema_out, &means, schema_note, &at)
-                                      : schema_check(*schema_out, &means, &found);
-    if (error != PAWL_OK)
-        return compile_fail(compile, *schema_out, error, "the schema: %s", found.text);
-    compile_need_level(compile, needs_ecma ? LEVEL_WIDER_INPUT : LEVEL_SCHEMAS);
-    return PAWL_OK;
+    return compile_schema(compile, *schema_out);
 }
 
 static enum pawl_error filter_read(struct compile *compile, struct bytes node, const char *key,

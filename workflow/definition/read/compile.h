@@ -53,5 +53,7 @@ static inline const struct task *compile_concurrent_loop(const struct compile *c
             return compile->tasks[i];
     return NULL;
 }
+/* Checks a JSON Schema. */
+MUST_USE enum pawl_error compile_schema(struct compile *compile, struct bytes schema);
 
 #endif

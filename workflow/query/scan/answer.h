@@ -64,6 +64,8 @@ MUST_USE enum pawl_error query_reply(struct query *query, const struct query_run
 /* body: of INCIDENTS. */
 MUST_USE enum pawl_error query_incidents(struct query *query, struct bytes body,
                                          struct bytes *answer_out); /* incidents.c */
+MUST_USE enum pawl_error query_tasks(struct query *query, struct bytes body,
+                                     struct bytes *answer_out); /* inbox.c */
 /* body: of RETENTION. */
 MUST_USE enum pawl_error query_retention(struct query *query, struct bytes body,
                                          struct bytes *answer_out); /* retention.c */

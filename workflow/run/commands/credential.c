@@ -3,6 +3,7 @@
 #include "workflow/run/commands/credential.h"
 
 #include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -67,6 +68,30 @@ static bool has_join(const struct list *rights)
     return false;
 }
 
+static enum pawl_error work_check(struct decide *decide)
+{
+    const struct msg_credential *credential = &decide->command->credential;
+    const struct right *rights = credential->rights.elements;
+    const struct bytes *groups = credential->groups.elements;
+    struct pawl_diag *diag = &decide->decision->diag;
+    bool has_work = false;
+    for (size_t i = 0; i < credential->rights.count; i++)
+        has_work |= rights[i].verb == VERB_WORK;
+    if (has_work && decide->context->level < LEVEL_HUMAN_TASKS)
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "the permission work needs cluster version %d; upgrade all nodes first",
+                         LEVEL_HUMAN_TASKS);
+    if (credential->groups.count > 0 && !has_work)
+        return diag_fail(diag, PAWL_E_INVALID, "groups need the permission work");
+    if (credential->groups.count > GROUPS_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "a credential can have at most %d groups", GROUPS_MAX);
+    for (size_t i = 0; i < credential->groups.count; i++)
+        if (!utf8_is_name(groups[i]))
+            return diag_fail(diag, PAWL_E_INVALID, "a group name must be 1 to %d bytes of UTF-8",
+                             NAME_BYTES_MAX);
+    return PAWL_OK;
+}
+
 static enum pawl_error credential_check(struct decide *decide)
 {
     const struct msg_credential *credential = &decide->command->credential;
@@ -83,6 +108,7 @@ static enum pawl_error credential_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID,
                          "the credential's lifetime is too long; omit it for no expiry");
     TRY(rights_check(&credential->rights, diag));
+    TRY(work_check(decide));
     if (is_token != has_join(&credential->rights) || (is_token && credential->rights.count > 1) ||
         (!is_token && credential->nodes.count > 0))
         return diag_fail(
@@ -137,6 +163,12 @@ static struct bytes told(struct decide *decide, const struct msg_credential *cre
         buffer_append(decide->scratch, i == 0 ? ": " : ",", i == 0 ? 2 : 1);
         right_write(&rights[i], decide->scratch);
     }
+    for (size_t i = 0; i < credential->groups.count; i++) {
+        const struct bytes group = ((const struct bytes *)credential->groups.elements)[i];
+        const char *before = i == 0 ? "; groups: " : ",";
+        buffer_append(decide->scratch, before, strlen(before));
+        buffer_append(decide->scratch, group.data, group.size);
+    }
     return wf_scratch_take(decide, begin, &text) == PAWL_OK ? text : credential->name;
 }
 
@@ -158,7 +190,8 @@ enum pawl_error wf_credential(struct decide *decide)
                                        .expires_us =
                                            given->life_ms == 0 ? 0 : now_us + given->life_ms * 1000,
                                        .created_by = by != NULL ? by->name : bytes_of(NULL, 0),
-                                       .nodes = given->nodes};
+                                       .nodes = given->nodes,
+                                       .groups = given->groups};
     TRY(changes_put_row(&decide->changes, TABLE_CREDENTIAL, arena_copy(decide->arena, given->key),
                         &schema_credential_row, &row, true));
     TRY(wf_audit(decide, given->kind == CREDENTIAL_TOKEN ? "token-created" : "credential-created",

@@ -13,6 +13,7 @@
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/human.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/value.h"
 
@@ -200,7 +201,9 @@ static enum pawl_error step_drop(struct decide *decide, struct run *run, struct 
 static enum pawl_error output_take(struct decide *decide, struct run *run,
                                    const struct token *token, uint32_t *number_out)
 {
-    const struct bytes output = decide->command->control.output;
+    struct bytes output = decide->command->control.output;
+    if (wf_run_task(run, wf_token_top(token))->is_human) /* a skip cannot name a decider */
+        TRY(wf_human_output(decide, output, bytes_of(NULL, 0), &output));
     *number_out = wf_token_top(token)->input;
     return output.size > 0 ? wf_value_add(decide, run, output, number_out) : PAWL_OK;
 }

@@ -225,7 +225,7 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
     const bool is_step = step->state != 0 && !step->is_undo;
     const bool is_listening = place->row->state == TOKEN_LISTEN && frame->items == 0;
     const bool is_begun = (!is_step && !is_listening) || step->state == STEP_OUT ||
-                          step->state == STEP_DETACHED ||
+                          (step->state == STEP_DETACHED && !step->is_human) ||
                           (step->is_at_most_once && step_was_out(step));
     if (is_step && !is_begun && place->token != NULL && to->is_at_most_once && step_was_out(step))
         return meet(migration, IS_BEGUN, frame->task);

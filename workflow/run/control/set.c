@@ -52,6 +52,10 @@ static enum pawl_error data_find(struct decide *decide, struct run *run, struct 
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "a worker already has the step with the old input; wait for its report, "
                          "or change only the variables");
+    if (step != NULL && step->is_human)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the arguments of a human task cannot be changed; move the run to the "
+                         "task with a new input, or change only the variables");
     if (step != NULL && step->state == STEP_DETACHED)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "the step was detached with the old input; complete or fail it, or "

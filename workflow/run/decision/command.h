@@ -54,6 +54,7 @@ enum command_kind {
     CMD_UNDEPLOY,     /* deletes a definition version */
     CMD_RECEIPT,      /* stores or returns the answer to an operation that is no command */
     CMD_FINISH,       /* completes or fails a step by its idempotency key */
+    CMD_TASK,         /* claims, releases or completes a human task */
 };
 
 struct command {
@@ -78,6 +79,7 @@ struct command {
         struct msg_report report;
         struct msg_finish finish;
         struct msg_save save;
+        struct msg_task_act task;
         struct msg_deploy deploy;
         struct msg_control control;
         struct msg_credential credential;

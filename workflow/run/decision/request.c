@@ -51,11 +51,11 @@ static struct bytes payload_of(struct bytes value, bool is_by_meaning, uint8_t r
     return bytes_of(room, 8);
 }
 
-static uint64_t finish_sum(uint64_t sum, const struct msg_finish *finish)
+static uint64_t finish_sum(uint64_t sum, struct bytes name, uint8_t act, struct bytes value)
 {
     uint8_t room[8];
-    const struct bytes parts[] = {finish->key, bytes_of(&finish->outcome, 1),
-                                  payload_of(or_else(finish->output, value_null), true, room)};
+    const struct bytes parts[] = {name, bytes_of(&act, 1),
+                                  payload_of(or_else(value, value_null), true, room)};
     return sum_of(sum, parts, sizeof parts / sizeof parts[0]);
 }
 
@@ -71,7 +71,9 @@ static uint32_t content_of(const struct command *command, bool is_by_meaning)
     else if (command->kind == CMD_CONTROL)
         sum = control_sum(sum, &command->control);
     else if (command->kind == CMD_FINISH)
-        sum = finish_sum(sum, &command->finish);
+        sum = finish_sum(sum, command->finish.key, command->finish.outcome, command->finish.output);
+    else if (command->kind == CMD_TASK)
+        sum = finish_sum(sum, command->task.id, command->task.act, command->task.data);
     else if (command->kind == CMD_PUBLISH)
         sum = publish_sum(sum, &command->publish,
                           payload_of(command->publish.event, is_by_meaning, room));
@@ -139,7 +141,7 @@ static enum pawl_error conflict_fail(struct decide *decide, const struct request
     const size_t begin = decide->scratch->size;
     char request[37];
     bool is_disclosed = false;
-    if (row->kind != CMD_FINISH)
+    if (row->kind != CMD_FINISH && row->kind != CMD_TASK)
         TRY(may_disclose(decide, row, &is_disclosed));
     if (!is_disclosed)
         return diag_fail(&decision->diag, PAWL_E_CONFLICT, "%s; nothing was changed", used);

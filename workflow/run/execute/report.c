@@ -279,6 +279,8 @@ enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct to
 
 const char *wf_detach_obstacle(const struct run *run, const struct step_row *step)
 {
+    if (step->is_human)
+        return "only a candidate can complete a human task, and not by its key";
     if (step->is_child)
         return "a child workflow cannot be detached or finished by its key";
     if (step->is_undo)

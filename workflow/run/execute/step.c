@@ -17,6 +17,7 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/state/correction.h"
+#include "workflow/run/state/human.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
@@ -326,6 +327,10 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
     struct id128 session;
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     const struct bytes type = step_type_name(run->row.namespace_name, step->type, room);
+    if (step->is_human && !run->row.is_held) {
+        TRY(wf_human_open(decide, run, token, step));
+        return wf_step_put(decide, run, token, step);
+    }
     if ((run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) || run->reliving != NULL) {
         step->state = STEP_HELD;
         return wf_step_put(decide, run, token, step);
@@ -361,7 +366,7 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct 
         return wf_ready_delete(decide, step, key);
     }
     if (step->state != STEP_OUT)
-        return PAWL_OK;
+        return wf_human_close(decide, run, step);
     if (step->is_child)
         return wf_child_withdraw(decide, run, step);
     TRY(changes_delete(&decide->changes, TABLE_HANDOUT,

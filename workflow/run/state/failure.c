@@ -28,6 +28,7 @@ static void step_keep(struct token_row *place, uint32_t number, const struct ste
     place->awaited.attempt += step_was_out(step);
     place->awaited.losses = 0;
     place->awaited.is_finished_by_key = false;
+    place->awaited.human = bytes_of(NULL, 0);
     place->awaited.ready_us = 0;
     place->awaited.queued = bytes_of(NULL, 0);
 }

@@ -1,0 +1,109 @@
+paths:
+  /v1/namespaces/{namespace}/tasks:
+    get:
+      operationId: listHumanTasks
+      tags: [workflows]
+      summary: List the caller's open human tasks by due time
+      x-permission: work
+      parameters:
+        - &namespace {$ref: '#/components/parameters/Namespace'}
+        - name: workflowId
+          in: query
+          description: Only the tasks of this workflow's latest run.
+          schema: {type: string, minLength: 1, maxLength: 128}
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
+      responses:
+        '200':
+          description: A page, which can be short or empty although `next` is not null.
+          content: {application/json: {schema: {$ref: '#/components/schemas/HumanTaskList'}}}
+        default: &problem {$ref: '#/components/responses/Problem'}
+  /v1/namespaces/{namespace}/tasks/{taskId}:
+    get:
+      operationId: getHumanTask
+      tags: [workflows]
+      summary: Get a human task with its data and its form
+      x-permission: work
+      parameters:
+        - *namespace
+        - &task
+          name: taskId
+          in: path
+          required: true
+          description: The ID of the human task.
+          schema: {type: string, minLength: 1, maxLength: 128}
+          example: &id 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42-2
+      responses:
+        '200':
+          description: The task.
+          content: {application/json: {schema: {$ref: '#/components/schemas/HumanTask'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/tasks/{taskId}/claim:
+    post:
+      operationId: claimHumanTask
+      tags: [workflows]
+      summary: Reserve a human task for the caller
+      x-permission: work
+      parameters: &changing [*namespace, *task, {$ref: '#/components/parameters/IdempotencyKey'}]
+      responses: &changed
+        '200':
+          description: The new state of the task.
+          content: {application/json: {schema: {$ref: '#/components/schemas/HumanTaskChange'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/tasks/{taskId}/release:
+    post:
+      operationId: releaseHumanTask
+      tags: [workflows]
+      summary: End the reservation of a human task
+      x-permission: work
+      parameters: *changing
+      responses: *changed
+  /v1/namespaces/{namespace}/tasks/{taskId}/complete:
+    post:
+      operationId: completeHumanTask
+      tags: [workflows]
+      summary: Complete a human task
+      x-permission: work
+      description: >-
+        Data that does not fit the form fails with 400, and the task stays open. If another user has
+        claimed or completed the task, the request fails with 409 and names that user.
+      parameters: *changing
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/HumanTaskDecision'}}}
+      responses: *changed
+components:
+  schemas:
+    HumanTask:
+      type: object
+      required: [id, title, openedAt]
+      properties:
+        id: {type: string}
+        title: {type: string}
+        openedAt: {type: string, format: date-time}
+        dueAt: {type: string, format: date-time, description: When the task times out.}
+        claimedBy: {type: string, description: The user who has reserved the task.}
+        show: {description: The data to show. A list omits it.}
+        form: {description: The JSON Schema of the decision. A list omits it.}
+      example: &example {id: *id, title: Refund 40 for o-7, openedAt: '2026-12-01T09:00:00.000Z'}
+    HumanTaskList:
+      type: object
+      required: [tasks, next]
+      properties:
+        tasks: {type: array, items: {$ref: '#/components/schemas/HumanTask'}}
+        next: {type: string, nullable: true, description: The cursor of the next page.}
+      example: {tasks: [*example], next: null}
+    HumanTaskDecision:
+      type: object
+      additionalProperties: false
+      properties:
+        data: {description: 'The values for the form (default: null).'}
+      example: {data: {approved: true}}
+    HumanTaskChange:
+      type: object
+      required: [id, state, actor]
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [open, claimed, completed]}
+        actor: {type: string, description: The credential that made the request.}
+      example: {id: *id, state: completed, actor: clerk}

@@ -1,0 +1,28 @@
+/* The human tasks of which the caller is a candidate. */
+#include "programs/gateway/routes/route.h"
+
+void route_list_human_tasks(struct request *request)
+{
+    const struct pawl_human_task_list page = {.size = sizeof page,
+                                              .workflow_id = request_text(request, "workflowId"),
+                                              .limit = route_page(request).limit,
+                                              .after = request_text(request, "after")};
+    REQUEST_CALL(request, request_relay, pawl_human_task_list, &page);
+}
+
+void route_get_human_task(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_human_task_show, request_text(request, "taskId"));
+}
+
+void route_change_human_task(struct request *request)
+{
+    const struct pawl_human_task_change change = {
+        .size = sizeof change,
+        .id = request_text(request, "taskId"),
+        .action = route_action_is(request, "claim")     ? PAWL_HUMAN_TASK_CLAIM
+                  : route_action_is(request, "release") ? PAWL_HUMAN_TASK_RELEASE
+                                                        : PAWL_HUMAN_TASK_COMPLETE,
+        .data_json = body_json(request, "data")};
+    REQUEST_CALL(request, request_relay, pawl_human_task_change, &change);
+}

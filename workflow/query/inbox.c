@@ -1,0 +1,277 @@
+/* The human tasks of a candidate. A page merges the inbox rows of the candidate's name and groups,
+ * which sort by due time, so its cost does not depend on the number of open tasks. */
+#include <stdio.h>
+
+#include "workflow/query/scan/answer.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/state/human.h"
+#include "workflow/time/time.h"
+
+enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000, EXCLUDED_MAX = 1000 };
+
+struct open_task {
+    struct query_run run;
+    const struct step_row *step; /* NULL: there is no such task */
+    struct human_task task;
+};
+
+static enum pawl_error task_find(struct query *query, struct bytes space, struct id128 run,
+                                 uint32_t number, struct open_task *found)
+{
+    const struct run_row *row = &found->run.row;
+    const enum pawl_error error = find_run(&query->rows, run, &found->run.row);
+    found->run.id = run;
+    found->step = NULL;
+    if (error != PAWL_OK || !bytes_equal(row->namespace_name, space))
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    const struct token_row *tokens = row->tokens.elements;
+    for (size_t i = 0; i < row->tokens.count && found->step == NULL; i++) {
+        bool is_found;
+        TRY(wf_human_match(query->arena, &tokens[i].awaited, number, &found->task, &is_found));
+        found->step = is_found ? &tokens[i].awaited : NULL;
+    }
+    return PAWL_OK;
+}
+
+static void part_pack(struct buffer *out, struct bytes arguments, const char *key)
+{
+    const struct bytes part = value_map_part(arguments, bytes_string(key));
+    pack_text(out, key);
+    pack_value(out, part.size > 0 ? part : value_null);
+}
+
+/* Reveals nothing else of the run: the viewer may lack the permission to read it. */
+static enum pawl_error task_pack(struct query *query, const struct open_task *found, bool is_whole)
+{
+    struct buffer *out = query->scratch;
+    struct bytes arguments = found->step->arguments;
+    char id[HUMAN_ID_BYTES];
+    if (found->step->arguments_value != 0)
+        TRY(query_value(query, found->run.id, &found->run.row.values, found->step->arguments_value,
+                        &arguments));
+    wf_human_id_format(found->run.id, found->task.number, id);
+    pack_map(out, 3u + (found->task.due_us != 0) + (found->task.by.size > 0) + 2u * is_whole);
+    pack_pair_string(out, "id", bytes_string(id));
+    part_pack(out, arguments, "title");
+    pack_text(out, "openedAt");
+    time_pack(found->task.opened_us, out);
+    if (found->task.due_us != 0) {
+        pack_text(out, "dueAt");
+        time_pack(found->task.due_us, out);
+    }
+    if (found->task.by.size > 0)
+        pack_pair_string(out, "claimedBy", found->task.by);
+    if (is_whole) {
+        part_pack(out, arguments, "show");
+        part_pack(out, arguments, "form");
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error one_show(struct query *query, const struct msg_tasks *asked)
+{
+    struct open_task found = {.step = NULL};
+    struct id128 run;
+    uint32_t number;
+    if (wf_human_id_parse(asked->id, &run, &number))
+        TRY(task_find(query, asked->namespace_name, run, number, &found));
+    if (found.step == NULL)
+        return wf_human_admit(HUMAN_STRANGER, query->diag);
+    TRY(wf_human_admit(wf_human_standing(&found.task, &asked->viewer), query->diag));
+    return task_pack(query, &found, true);
+}
+
+/* ---- a page ---- */
+
+/* The rows of one name, or the tasks of one run. */
+struct stream {
+    bool is_of_run;
+    struct bytes tails; /* of a run's tasks, unsorted */
+    enum inbox_kind kind;
+    struct bytes name;
+    bool has_head;
+    uint8_t head[INBOX_TAIL_BYTES];
+};
+
+static void tails_seek(struct stream *stream, struct bytes after)
+{
+    stream->has_head = false;
+    for (size_t i = 0; i < stream->tails.size; i += INBOX_TAIL_BYTES) {
+        const uint8_t *tail = stream->tails.data + i;
+        if ((after.size > 0 && memcmp(tail, after.data, INBOX_TAIL_BYTES) <= 0) ||
+            (stream->has_head && memcmp(tail, stream->head, INBOX_TAIL_BYTES) > 0))
+            continue;
+        memcpy(stream->head, tail, INBOX_TAIL_BYTES);
+        stream->has_head = true;
+    }
+}
+
+/* Collects only the viewer's tasks, so that `next` reveals nothing about the others. */
+static enum pawl_error tails_collect(struct query *query, const struct msg_tasks *asked,
+                                     struct bytes *tails_out)
+{
+    struct id128 run;
+    struct run_row row;
+    const enum pawl_error error =
+        find_workflow(&query->rows, asked->namespace_name, asked->workflow_id, &run);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    TRY(find_run(&query->rows, run, &row));
+    const struct token_row *tokens = row.tokens.elements;
+    uint8_t *tails = arena_array(query->arena, row.tokens.count + 1, INBOX_TAIL_BYTES);
+    size_t count = 0;
+    if (tails == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < row.tokens.count; i++) {
+        struct human_task task;
+        if (tokens[i].awaited.human.size == 0)
+            continue;
+        TRY(codec_decode(&schema_human_task, tokens[i].awaited.human, query->arena, &task, NULL));
+        if (wf_human_standing(&task, &asked->viewer) == HUMAN_CANDIDATE)
+            wf_inbox_tail(run, &task, tails + INBOX_TAIL_BYTES * count++);
+    }
+    *tails_out = bytes_of(tails, INBOX_TAIL_BYTES * count);
+    return PAWL_OK;
+}
+
+/* Moves to the first row after `tail`, or to the first of all if `tail` is empty. */
+static enum pawl_error stream_seek(struct query *query, struct bytes space, struct stream *stream,
+                                   struct bytes tail)
+{
+    if (stream->is_of_run) {
+        tails_seek(stream, tail);
+        return PAWL_OK;
+    }
+    const struct view *view = query->rows.view;
+    const struct bytes prefix =
+        wf_inbox_key(query->arena, space, stream->kind, stream->name, bytes_of(NULL, 0));
+    const struct bytes last = wf_inbox_key(query->arena, space, stream->kind, stream->name, tail);
+    const struct bytes begin = tail.size > 0 ? key_end(query->arena, last) : prefix;
+    const struct bytes end = key_end(query->arena, prefix);
+    struct row row;
+    size_t count;
+    if (begin.data == NULL || end.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(view->scan(view->self, TABLE_SEARCH, begin, end, 1, &row, &count));
+    stream->has_head = count > 0;
+    if (count > 0 && row.key.size != prefix.size + INBOX_TAIL_BYTES)
+        return PAWL_E_CORRUPT;
+    if (count > 0)
+        memcpy(stream->head, row.key.data + prefix.size, INBOX_TAIL_BYTES);
+    return PAWL_OK;
+}
+
+struct merge {
+    struct stream streams[1 + GROUPS_MAX];
+    size_t count;
+    uint8_t last[INBOX_TAIL_BYTES];
+};
+
+static const struct stream *merge_first(const struct merge *merge)
+{
+    const struct stream *first = NULL;
+    for (const struct stream *at = merge->streams; at < merge->streams + merge->count; at++)
+        if (at->has_head && (first == NULL || memcmp(at->head, first->head, sizeof at->head) < 0))
+            first = at;
+    return first;
+}
+
+static int digit_of(uint8_t c)
+{
+    return c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
+}
+
+static enum pawl_error merge_open(struct query *query, const struct msg_tasks *asked,
+                                  struct merge *merge)
+{
+    const struct task_viewer *viewer = &asked->viewer;
+    const struct bytes *groups = viewer->groups.elements, after = asked->after;
+    bool is_valid = after.size == 0 || after.size == 2 * sizeof merge->last;
+    for (size_t i = 0; is_valid && i < after.size; i++) {
+        is_valid = digit_of(after.data[i]) >= 0;
+        merge->last[i / 2] = (uint8_t)(merge->last[i / 2] * 16 + digit_of(after.data[i]));
+    }
+    if (!is_valid)
+        return diag_fail(query->diag, PAWL_E_INVALID,
+                         "'after' must be the `next` of an earlier page");
+    if (asked->workflow_id.size > 0) {
+        merge->streams[merge->count++] = (struct stream){.is_of_run = true};
+        TRY(tails_collect(query, asked, &merge->streams[0].tails));
+    } else if (viewer->is_admin) {
+        merge->streams[merge->count++] = (struct stream){.kind = INBOX_ALL};
+    } else {
+        merge->streams[merge->count++] = (struct stream){.kind = INBOX_USER, .name = viewer->name};
+        for (size_t i = 0; i < viewer->groups.count && i < GROUPS_MAX; i++)
+            merge->streams[merge->count++] =
+                (struct stream){.kind = INBOX_GROUP, .name = groups[i]};
+    }
+    for (size_t i = 0; i < merge->count; i++)
+        TRY(stream_seek(query, asked->namespace_name, &merge->streams[i],
+                        bytes_of(merge->last, after.size / 2)));
+    return PAWL_OK;
+}
+
+/* Finds the task of the first row, and moves past all of its rows. */
+static enum pawl_error merge_take(struct query *query, struct bytes space, struct merge *merge,
+                                  struct open_task *found)
+{
+    struct id128 run;
+    memcpy(merge->last, merge_first(merge)->head, sizeof merge->last);
+    memcpy(run.byte, merge->last + 8, sizeof run.byte);
+    for (struct stream *at = merge->streams; at < merge->streams + merge->count; at++)
+        if (at->has_head && memcmp(at->head, merge->last, sizeof at->head) == 0)
+            TRY(stream_seek(query, space, at, bytes_of(merge->last, sizeof merge->last)));
+    TRY(task_find(query, space, run, be32_get(merge->last + 24), found));
+    if (found->step == NULL)
+        return diag_fail(query->diag, PAWL_E_INTERNAL, "the inbox lists a task that is not open");
+    return PAWL_OK;
+}
+
+static enum pawl_error page_show(struct query *query, const struct msg_tasks *asked)
+{
+    const uint32_t limit = asked->limit == 0         ? PAGE_DEFAULT
+                           : asked->limit > PAGE_MAX ? PAGE_MAX
+                                                     : asked->limit;
+    struct buffer *out = query->scratch;
+    const size_t begin = out->size;
+    struct merge merge = {.count = 0};
+    struct bytes tasks = {NULL, 0};
+    char next[2 * INBOX_TAIL_BYTES + 1];
+    uint32_t count = 0, excluded_count = 0;
+    TRY(merge_open(query, asked, &merge));
+    while (merge_first(&merge) != NULL && count < limit && excluded_count < EXCLUDED_MAX &&
+           query->arena->used < ARENA_BYTES_MAX / 2) {
+        struct open_task found;
+        TRY(merge_take(query, asked->namespace_name, &merge, &found));
+        const bool is_shown = wf_human_standing(&found.task, &asked->viewer) == HUMAN_CANDIDATE;
+        if (is_shown)
+            TRY(task_pack(query, &found, false));
+        count += is_shown;
+        excluded_count += !is_shown;
+    }
+    if (count > 0)
+        TRY(query_answer_take(query, begin, &tasks));
+    pack_map(out, 2);
+    pack_text(out, "tasks");
+    pack_array(out, count);
+    buffer_append(out, tasks.data, tasks.size);
+    for (size_t i = 0; i < sizeof merge.last; i++)
+        snprintf(next + 2 * i, 3, "%02x", merge.last[i]);
+    pack_text(out, "next");
+    if (merge_first(&merge) != NULL)
+        pack_text(out, next);
+    else
+        pack_null(out);
+    return PAWL_OK;
+}
+
+enum pawl_error query_tasks(struct query *query, struct bytes body, struct bytes *answer_out)
+{
+    const size_t begin = query->scratch->size;
+    struct msg_tasks asked;
+    TRY(codec_decode(&schema_tasks, body, query->arena, &asked, query->diag));
+    if (asked.namespace_name.size == 0)
+        asked.namespace_name = BYTES_LITERAL("default");
+    TRY(asked.id.size > 0 ? one_show(query, &asked) : page_show(query, &asked));
+    return query_answer_take(query, begin, answer_out);
+}

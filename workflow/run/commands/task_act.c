@@ -1,0 +1,174 @@
+/* CMD_TASK: a candidate claims, releases or completes a human task. A decision leaves the task's
+ * candidates and its decider in TABLE_TAKEN, so that a later candidate learns who was first. */
+#include "workflow/definition/read/node.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/decision/request.h"
+#include "workflow/run/eval/evaluate.h"
+#include "workflow/run/execute/report.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/human.h"
+#include "workflow/time/time.h"
+
+enum { DATA_BYTES_MAX = 64 << 10 };
+
+struct act {
+    struct task_viewer viewer;
+    struct run run;
+    uint32_t number;
+    struct token *token;
+    struct human_task task;
+};
+
+static struct bytes decision_key(struct decide *decide, const struct act *act)
+{
+    const uint64_t sum[2] = {0x68756d616e, act->number};
+    return key_taken(decide->arena, act->run.id, sum);
+}
+
+static enum pawl_error closed_fail(struct decide *decide, struct act *act)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    char at[25];
+    const enum pawl_error error = changes_get_row(
+        &decide->changes, TABLE_TAKEN, decision_key(decide, act), &schema_human_task, &act->task);
+    if (error == PAWL_E_NOT_FOUND)
+        return wf_human_admit(HUMAN_STRANGER, diag);
+    TRY(error);
+    TRY(wf_human_admit(wf_human_standing(&act->task, &act->viewer), diag));
+    time_format(act->task.decided_us, at);
+    return diag_fail(diag, PAWL_E_CONFLICT,
+                     "the task was already completed by \"%.*s\" at %s; nothing was changed",
+                     TEXT_OF(act->task.by), at);
+}
+
+static enum pawl_error task_find(struct decide *decide, struct act *act)
+{
+    const struct msg_task_act *asked = &decide->command->task;
+    const struct bytes space =
+        asked->namespace_name.size > 0 ? asked->namespace_name : BYTES_LITERAL("default");
+    struct pawl_diag *diag = &decide->decision->diag;
+    struct id128 run;
+    const enum pawl_error error = wf_human_id_parse(asked->id, &run, &act->number)
+                                      ? wf_run_load(decide, run, &act->run)
+                                      : PAWL_E_NOT_FOUND;
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    if (error == PAWL_E_NOT_FOUND || !bytes_equal(act->run.row.namespace_name, space))
+        return wf_human_admit(HUMAN_STRANGER, diag);
+    for (act->token = act->run.tokens; act->token != NULL; act->token = act->token->next) {
+        bool is_found;
+        TRY(wf_human_match(decide->arena, &act->token->row.awaited, act->number, &act->task,
+                           &is_found));
+        if (is_found)
+            return wf_human_admit(wf_human_standing(&act->task, &act->viewer), diag);
+    }
+    return closed_fail(decide, act);
+}
+
+/* An empty name releases the task. */
+static enum pawl_error claim_set(struct decide *decide, struct act *act, struct bytes name)
+{
+    struct step_row *step = &act->token->row.awaited;
+    const struct journal_event event = {.kind = name.size > 0 ? EV_HUMAN_TASK_CLAIMED
+                                                              : EV_HUMAN_TASK_RELEASED,
+                                        .task = step->pointer,
+                                        .step = act->token->row.step,
+                                        .by = act->viewer.name};
+    if (bytes_equal(act->task.by, name))
+        return PAWL_OK;
+    act->task.by = name;
+    step->human = codec_encode_in(decide->arena, &schema_human_task, &act->task);
+    return step->human.data != NULL ? wf_journal(decide, &act->run, &event) : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error data_check(struct decide *decide, struct act *act, struct bytes data)
+{
+    const struct step_row *step = &act->token->row.awaited;
+    struct pawl_diag *diag = &decide->decision->diag;
+    struct bytes arguments = step->arguments;
+    if (data.size > DATA_BYTES_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT,
+                         "the data has %zu bytes, and the limit is %d; the task is still open",
+                         data.size, DATA_BYTES_MAX);
+    TRY(wf_quota_payload(decide, act->run.row.namespace_name, "the data", data));
+    if (step->arguments_value != 0)
+        TRY(wf_value_get(decide, &act->run, step->arguments_value, &arguments));
+    const enum pawl_error error = wf_schema_hold(
+        decide, &act->run, value_map_part(arguments, BYTES_LITERAL("form")), data, "data");
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+    return diag_fail(diag, PAWL_E_INVALID, "%.*s; the task is still open",
+                     (int)decide->fault.problem.detail.size,
+                     (const char *)decide->fault.problem.detail.data);
+}
+
+static enum pawl_error complete(struct decide *decide, struct act *act)
+{
+    const struct command *asked = decide->command;
+    const struct bytes data = asked->task.data.size > 0 ? asked->task.data : value_null;
+    struct step_row step = act->token->row.awaited;
+    struct command report = {
+        .kind = CMD_STEP_REPORT,
+        .report = {.run = act->run.id, .step = act->token->row.step, .outcome = REPORT_COMPLETED}};
+    TRY(wf_run_define(decide, &act->run));
+    TRY(data_check(decide, act, data));
+    TRY(wf_human_output(decide, data, act->viewer.name, &report.report.output));
+    act->task.by = decide->finished_by = act->viewer.name;
+    act->task.decided_us = decide->context->now_us;
+    TRY(changes_put_row(&decide->changes, TABLE_TAKEN, decision_key(decide, act),
+                        &schema_human_task, &act->task, true));
+    decide->command = &report;
+    const enum pawl_error error = wf_report_take(decide, &act->run, act->token, &step);
+    decide->command = asked;
+    return error;
+}
+
+static enum pawl_error answer_keep(struct decide *decide, const struct act *act)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    pack_map(out, 3);
+    pack_pair_string(out, "id", decide->command->task.id);
+    pack_pair_string(out, "state",
+                     bytes_string(act->task.decided_us != 0 ? "completed"
+                                  : act->task.by.size > 0   ? "claimed"
+                                                            : "open"));
+    pack_pair_string(out, "actor", act->viewer.name);
+    TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
+    return wf_request_answer_keep(decide);
+}
+
+enum pawl_error wf_task_act(struct decide *decide)
+{
+    const struct msg_task_act *asked = &decide->command->task;
+    const struct credential_row *by = decide->context->by;
+    /* Only a scenario has no credential. */
+    struct act act = {.viewer = {.name = BYTES_LITERAL("approver"), .is_admin = true}};
+    bool is_answered;
+    if (by != NULL)
+        act.viewer = task_viewer_of(by);
+    if (asked->act < TASK_CLAIM || asked->act > TASK_COMPLETE)
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "unknown operation on a task");
+    TRY(wf_permit(decide, asked->namespace_name));
+    TRY(wf_request_answered(decide, &is_answered));
+    if (is_answered)
+        return PAWL_OK;
+    TRY(task_find(decide, &act));
+    if (act.task.by.size > 0 && !bytes_equal(act.task.by, act.viewer.name) &&
+        !(asked->act == TASK_RELEASE && act.viewer.is_admin))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the task is claimed by \"%.*s\"; nothing was changed; that user or an "
+                         "administrator can release it",
+                         TEXT_OF(act.task.by));
+    if (asked->act == TASK_COMPLETE)
+        TRY(complete(decide, &act));
+    else
+        TRY(claim_set(decide, &act,
+                      asked->act == TASK_CLAIM ? act.viewer.name : bytes_of(NULL, 0)));
+    TRY(wf_run_finish(decide, &act.run));
+    return answer_keep(decide, &act);
+}

@@ -1,0 +1,253 @@
+#include "workflow/run/state/human.h"
+
+#include <stdio.h>
+
+#include "proto/base/utf8.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/state/value.h"
+#include "workflow/time/time.h"
+
+enum { NAMES_MAX = 32, TITLE_BYTES_MAX = 512, ARGUMENTS_BYTES_MAX = 64 << 10 };
+
+static const struct field human_task_fields[] = {
+    FIELD(struct human_task, number, 1, FIELD_U32),
+    FIELD(struct human_task, opened_us, 2, FIELD_U64),
+    FIELD(struct human_task, due_us, 3, FIELD_U64),
+    FIELD(struct human_task, users, 4, FIELD_STRING, .is_list = true),
+    FIELD(struct human_task, groups, 5, FIELD_STRING, .is_list = true),
+    FIELD(struct human_task, except, 6, FIELD_STRING, .is_list = true),
+    FIELD(struct human_task, by, 7, FIELD_STRING),
+    FIELD(struct human_task, decided_us, 8, FIELD_U64),
+};
+const struct schema schema_human_task = SCHEMA("human-task", struct human_task, human_task_fields);
+
+/* ---- candidates ---- */
+
+static bool is_among(const struct list *names, struct bytes name)
+{
+    const struct bytes *each = names->elements;
+    for (size_t i = 0; i < names->count; i++)
+        if (bytes_equal(each[i], name))
+            return true;
+    return false;
+}
+
+enum human_standing wf_human_standing(const struct human_task *task,
+                                      const struct task_viewer *viewer)
+{
+    const struct bytes *groups = viewer->groups.elements;
+    bool is_named = viewer->is_admin || is_among(&task->users, viewer->name);
+    for (size_t i = 0; i < viewer->groups.count && !is_named; i++)
+        is_named = is_among(&task->groups, groups[i]);
+    if (!is_named)
+        return HUMAN_STRANGER;
+    return is_among(&task->except, viewer->name) ? HUMAN_EXCLUDED : HUMAN_CANDIDATE;
+}
+
+enum pawl_error wf_human_admit(enum human_standing standing, struct pawl_diag *diag)
+{
+    if (standing == HUMAN_STRANGER)
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "you have no open task with this ID");
+    if (standing == HUMAN_EXCLUDED)
+        return diag_fail(diag, PAWL_E_FORBIDDEN,
+                         "this task excludes you; another candidate must complete it");
+    return PAWL_OK;
+}
+
+static enum pawl_error names_read(struct arena *arena, struct bytes arguments, const char *key,
+                                  struct list *names_out, struct pawl_diag *diag)
+{
+    struct bytes list, element, name;
+    if (!node_get(arguments, key, &list))
+        return PAWL_OK;
+    if (value_kind_of(list) != VALUE_ARRAY || node_elements_of(list).left > NAMES_MAX)
+        return diag_fail(diag, PAWL_E_INVALID, "'%s' must be a list of at most %d names", key,
+                         NAMES_MAX);
+    struct node_elements elements = node_elements_of(list);
+    struct bytes *names = arena_array(arena, elements.left + 1, sizeof *names);
+    if (names == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (*names_out = (struct list){names, 0}; node_element_next(&elements, &element);) {
+        if (value_kind_of(element) == VALUE_NULL)
+            return diag_fail(diag, PAWL_E_INVALID, "'%s' contains null instead of a name", key);
+        if (!value_string(element, &name) || !utf8_is_name(name))
+            return diag_fail(diag, PAWL_E_INVALID,
+                             "each name in '%s' must be a string of 1 to %d bytes", key,
+                             NAME_BYTES_MAX);
+        if (!is_among(names_out, name))
+            names[names_out->count++] = name;
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_human_arguments_read(struct arena *arena, struct bytes arguments,
+                                        struct human_task *task_out, struct pawl_diag *diag)
+{
+    const struct bytes title = value_map_string(arguments, BYTES_LITERAL("title"));
+    struct human_task task = {.number = 0};
+    if (arguments.size > ARGUMENTS_BYTES_MAX)
+        return diag_fail(diag, PAWL_E_INVALID, "its arguments have %zu bytes; the limit is %d",
+                         arguments.size, ARGUMENTS_BYTES_MAX);
+    if (title.size == 0 || title.size > TITLE_BYTES_MAX)
+        return diag_fail(diag, PAWL_E_INVALID, "'title' must be a string of 1 to %d bytes",
+                         TITLE_BYTES_MAX);
+    TRY(names_read(arena, arguments, "users", &task.users, diag));
+    TRY(names_read(arena, arguments, "groups", &task.groups, diag));
+    TRY(names_read(arena, arguments, "except", &task.except, diag));
+    if (task.users.count + task.groups.count == 0)
+        return diag_fail(diag, PAWL_E_INVALID, "it has no candidates; specify 'users' or 'groups'");
+    *task_out = task;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_human_match(struct arena *arena, const struct step_row *step, uint32_t number,
+                               struct human_task *task_out, bool *is_found_out)
+{
+    if (step->human.size > 0)
+        TRY(codec_decode(&schema_human_task, step->human, arena, task_out, NULL));
+    *is_found_out = step->human.size > 0 && task_out->number == number;
+    return PAWL_OK;
+}
+
+/* ---- IDs and keys ---- */
+
+void wf_human_id_format(struct id128 run, uint32_t number, char text_out[HUMAN_ID_BYTES])
+{
+    id128_format(run, text_out);
+    snprintf(text_out + 36, HUMAN_ID_BYTES - 36, "-%u", (unsigned)number);
+}
+
+bool wf_human_id_parse(struct bytes id, struct id128 *run_out, uint32_t *number_out)
+{
+    uint64_t number = 0;
+    if (id.size <= 37 || id.size >= HUMAN_ID_BYTES || id.data[36] != '-')
+        return false;
+    for (size_t i = 37; i < id.size; i++) {
+        if (id.data[i] < '0' || id.data[i] > '9')
+            return false;
+        number = number * 10 + (uint64_t)(id.data[i] - '0');
+    }
+    *number_out = (uint32_t)number;
+    return number <= UINT32_MAX && id128_parse(bytes_of(id.data, 36), run_out);
+}
+
+struct bytes wf_inbox_key(struct arena *arena, struct bytes namespace_name, enum inbox_kind kind,
+                          struct bytes name, struct bytes tail)
+{
+    static const char index[] = "\0@open-human-tasks";
+    const uint8_t letter = (uint8_t)kind;
+    const struct bytes parts[] = {namespace_name,       bytes_of(index, sizeof index),
+                                  bytes_of(&letter, 1), name,
+                                  bytes_of("", 1),      tail};
+    uint8_t *key =
+        arena_room(arena, namespace_name.size + sizeof index + name.size + 2 + tail.size);
+    size_t size = 0;
+    for (size_t i = 0; key != NULL && i < sizeof parts / sizeof parts[0]; size += parts[i++].size)
+        if (parts[i].size > 0)
+            memcpy(key + size, parts[i].data, parts[i].size);
+    return bytes_of(key, size);
+}
+
+void wf_inbox_tail(struct id128 run, const struct human_task *task,
+                   uint8_t tail_out[INBOX_TAIL_BYTES])
+{
+    be64_put(tail_out, task->due_us != 0 ? task->due_us : UINT64_MAX);
+    memcpy(tail_out + 8, run.byte, sizeof run.byte);
+    be32_put(tail_out + 24, task->number);
+}
+
+enum pawl_error wf_inbox_keys(struct arena *arena, struct bytes namespace_name, struct id128 run,
+                              const struct step_row *step, struct list *keys_out)
+{
+    struct human_task task;
+    uint8_t place[INBOX_TAIL_BYTES];
+    TRY(codec_decode(&schema_human_task, step->human, arena, &task, NULL));
+    const struct bytes *users = task.users.elements, *groups = task.groups.elements;
+    const struct bytes tail = bytes_of(place, sizeof place);
+    struct bytes *keys = arena_array(arena, 1 + task.users.count + task.groups.count, sizeof *keys);
+    size_t count = 0;
+    if (keys == NULL)
+        return PAWL_E_NO_MEMORY;
+    wf_inbox_tail(run, &task, place);
+    keys[count++] = wf_inbox_key(arena, namespace_name, INBOX_ALL, bytes_of(NULL, 0), tail);
+    for (size_t i = 0; i < task.users.count; i++)
+        keys[count++] = wf_inbox_key(arena, namespace_name, INBOX_USER, users[i], tail);
+    for (size_t i = 0; i < task.groups.count; i++)
+        keys[count++] = wf_inbox_key(arena, namespace_name, INBOX_GROUP, groups[i], tail);
+    *keys_out = (struct list){keys, count};
+    return PAWL_OK;
+}
+
+/* ---- opening and closing ---- */
+
+static enum pawl_error rows_change(struct decide *decide, const struct run *run,
+                                   const struct step_row *step, bool is_open)
+{
+    struct list list;
+    TRY(wf_inbox_keys(decide->arena, run->row.namespace_name, run->id, step, &list));
+    const struct bytes *keys = list.elements;
+    for (size_t i = 0; i < list.count - (WF_MUTANT(INBOX_ROW_LEFT) && !is_open); i++)
+        TRY(is_open ? changes_put_new(&decide->changes, TABLE_SEARCH, keys[i], bytes_of(NULL, 0))
+                    : changes_delete(&decide->changes, TABLE_SEARCH, keys[i]));
+    return PAWL_OK;
+}
+
+enum pawl_error wf_human_open(struct decide *decide, struct run *run, const struct token *token,
+                              struct step_row *step)
+{
+    struct human_task task = {.number = 0};
+    struct bytes arguments = step->arguments;
+    char id[HUMAN_ID_BYTES];
+    if (step->arguments_value != 0)
+        TRY(wf_value_get(decide, run, step->arguments_value, &arguments));
+    /* The call has checked them, unless a correction of an earlier version has replaced them. Then
+     * only an administrator is a candidate. */
+    if (wf_human_arguments_read(decide->arena, arguments, &task, NULL) == PAWL_E_NO_MEMORY)
+        return PAWL_E_NO_MEMORY;
+    task.number = ++run->row.timer_last;
+    task.opened_us = decide->context->now_us;
+    task.due_us = step->deadline_us;
+    wf_human_id_format(run->reliving != NULL ? run->reliving->run : run->id, task.number, id);
+    const struct journal_event event = {.kind = EV_HUMAN_TASK_OPENED,
+                                        .task = step->pointer,
+                                        .type = step->type,
+                                        .step = token->row.step,
+                                        .attempt = step->attempt,
+                                        .value = arguments,
+                                        .detail = wf_text(decide, "%s", id),
+                                        .due_us = task.due_us};
+    TRY(wf_journal(decide, run, &event));
+    step->state = STEP_DETACHED;
+    if (run->reliving != NULL)
+        return PAWL_OK;
+    step->human = codec_encode_in(decide->arena, &schema_human_task, &task);
+    return step->human.data != NULL ? rows_change(decide, run, step, true) : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error wf_human_close(struct decide *decide, const struct run *run, struct step_row *step)
+{
+    if (step->human.size > 0)
+        TRY(rows_change(decide, run, step, false));
+    step->human = bytes_of(NULL, 0);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_human_output(struct decide *decide, struct bytes value, struct bytes by,
+                                struct bytes *output_out)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    pack_map(out, 3);
+    pack_text(out, "value");
+    pack_value(out, value.size > 0 ? value : value_null);
+    pack_text(out, "by");
+    if (by.size > 0)
+        pack_string(out, by);
+    else
+        pack_null(out);
+    pack_text(out, "at");
+    time_pack(decide->context->now_us, out);
+    return wf_scratch_take(decide, begin, output_out);
+}

@@ -1,0 +1,77 @@
+/* call: pawl.human: reading and checking its arguments. The task itself is a call. */
+#include "workflow/run/state/human.h"
+#include "proto/messages/peer_messages.h"
+#include "workflow/definition/read/compile.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/tasks/kinds.h"
+
+static enum pawl_error form_check(struct compile *compile, struct bytes form)
+{
+    const struct template *template;
+    TRY(compile_template(compile, form, PLACE_TASK, &template));
+    if (template->kind != TEMPLATE_VALUE)
+        return compile_fail(compile, form, PAWL_E_INVALID,
+                            "'form' cannot contain expressions; put computed values in 'show'");
+    return compile_schema(compile, form);
+}
+
+/* A list of names, or an expression that gives one. */
+static enum pawl_error names_check(struct compile *compile, struct bytes with, const char *key,
+                                   bool *has_any)
+{
+    struct bytes list, element, text;
+    if (!node_get(with, key, &list))
+        return PAWL_OK;
+    if (value_string(list, &text) && text_is_expression(text)) {
+        *has_any = true;
+        return PAWL_OK;
+    }
+    *has_any |= value_kind_of(list) != VALUE_ARRAY; /* one mistake gets one message */
+    TRY(node_want_array(compile, list, key));
+    for (struct node_elements at = node_elements_of(list); node_element_next(&at, &element);) {
+        CHECK(compile, node_want_string(compile, element, "the name of a user or a group", &text));
+        *has_any = true;
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error human_read(struct compile *compile, struct task *task)
+{
+    static const char what[] = "the arguments of pawl.human";
+    static const struct key_rule rules[] = {{"title", NULL},  {"users", NULL}, {"groups", NULL},
+                                            {"except", NULL}, {"show", NULL},  {"form", NULL},
+                                            {NULL, NULL}};
+    const struct template *arguments = NULL;
+    struct bytes with, part, title;
+    bool has_candidates = false, has_exceptions = false;
+    compile_need_level(compile, LEVEL_HUMAN_TASKS);
+    task->is_human = true;
+    task->call_type = BYTES_LITERAL("pawl.human");
+    TRY(node_want(compile, task->source, "a call of pawl.human", "with", &with));
+    TRY(node_want_map(compile, with, what));
+    CHECK(compile, node_want_keys(compile, with, what, rules));
+    TRY(node_want(compile, with, what, "title", &part));
+    CHECK(compile, node_want_string(compile, part, "'title'", &title));
+    CHECK(compile, names_check(compile, with, "users", &has_candidates));
+    CHECK(compile, names_check(compile, with, "groups", &has_candidates));
+    CHECK(compile, names_check(compile, with, "except", &has_exceptions));
+    if (!has_candidates)
+        CHECK(compile, compile_fail(compile, with, PAWL_E_INVALID,
+                                    "the human task has no candidates; specify 'users' or "
+                                    "'groups'"));
+    if (node_get(with, "form", &part))
+        TRY(form_check(compile, part));
+    TRY(compile_template(compile, with, PLACE_TASK, &arguments));
+    task->spec = arguments;
+    return PAWL_OK;
+}
+
+enum pawl_error human_arguments_check(struct decide *decide, struct bytes arguments)
+{
+    struct human_task task;
+    struct pawl_diag diag;
+    const enum pawl_error error = wf_human_arguments_read(decide->arena, arguments, &task, &diag);
+    if (error != PAWL_E_INVALID)
+        return error;
+    return wf_fault(decide, PROBLEM_VALIDATION, "cannot open the human task: %s", diag.text);
+}

@@ -1,0 +1,78 @@
+#include "workflow/trial/trail.h"
+
+#include "proto/base/array.h"
+#include "workflow/definition/clauses/task.h"
+
+enum pawl_error names_add(struct arena *arena, struct bytes name, struct names *names)
+{
+    if (!ARENA_RESERVE(arena, &names->name, &names->capacity, names->count + 1))
+        return PAWL_E_NO_MEMORY;
+    names->name[names->count++] = arena_copy(arena, name);
+    return PAWL_OK;
+}
+
+static enum pawl_error path_add(const struct trail *trail, struct bytes task)
+{
+    return names_add(trail->arena, task, &trail->played->path);
+}
+
+/* A task that fails has told of itself before, unless it does nothing else: a raise, or one whose
+ * expression fails. What holds others is no part of a path. */
+static bool is_told_by_fault(const struct trail *trail, struct bytes pointer)
+{
+    const struct names *path = &trail->played->path;
+    const bool is_told = path->count > 0 && bytes_equal(path->name[path->count - 1], pointer);
+    for (uint32_t i = 1; i < trail->definition->task_count; i++) {
+        const struct task *task = trail->definition->tasks[i];
+        if (bytes_equal(task->pointer, pointer))
+            return task->last == i && task->call_type.size == 0 && !is_told;
+    }
+    return false;
+}
+
+/* A loop compensates its failed items itself. */
+static bool is_compensate_task(const struct trail *trail, struct bytes pointer)
+{
+    for (uint32_t i = 1; i < trail->definition->task_count; i++)
+        if (bytes_equal(trail->definition->tasks[i]->pointer, pointer))
+            return !trail->definition->tasks[i]->is_batch;
+    return false;
+}
+
+static void incident_note(const struct trail *trail, const struct journal_event *event)
+{
+    struct buffer detail = {.limit = 0};
+    pack_string(&detail, event->detail);
+    trail->played->task = arena_copy(trail->arena, event->task);
+    trail->played->result = arena_copy(trail->arena, buffer_bytes(&detail));
+    buffer_done(&detail);
+}
+
+enum pawl_error trail_note(const struct trail *trail, const struct journal_event *event)
+{
+    switch (event->kind) {
+    case EV_TASK_COMPLETED:
+    case EV_WAIT_STARTED:
+    case EV_LISTEN_STARTED:
+        return path_add(trail, event->task);
+    case EV_EVENT_EMITTED:
+        TRY(path_add(trail, event->task));
+        return names_add(trail->arena, event->type, &trail->played->emitted);
+    case EV_COMPENSATION_STARTED:
+        return is_compensate_task(trail, event->task) ? path_add(trail, event->task) : PAWL_OK;
+    case EV_TASK_FAULTED:
+        return is_told_by_fault(trail, event->task) ? path_add(trail, event->task) : PAWL_OK;
+    case EV_STEP_SCHEDULED:
+        return bytes_equal(event->detail, BYTES_LITERAL("undo")) ? PAWL_OK
+                                                                 : path_add(trail, event->task);
+    case EV_UNDO_COMPLETED:
+        return names_add(trail->arena, event->type, &trail->played->undone);
+    case EV_REPLY_SENT:
+        return names_add(trail->arena, event->value, &trail->played->replies);
+    case EV_INCIDENT_RAISED:
+        incident_note(trail, event);
+        return PAWL_OK;
+    default:
+        return PAWL_OK;
+    }
+}
