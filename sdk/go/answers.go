@@ -24,6 +24,9 @@ var (
 	workflowMembers   = []string{"workflowId", "run", "status"}
 	receiptMembers    = []string{"id", "source", "duplicate"}
 	finishedMembers   = []string{"run", "workflowId", "repeated"}
+	humanTaskMembers  = []string{"id", "title", "openedAt"}
+	humanTasksMembers = []string{"tasks", "next"}
+	decisionMembers   = []string{"id", "state", "actor"}
 	searchMembers     = []string{"workflows", "next"}
 	feedMembers       = []string{"events", "next"}
 	pollMembers       = []string{"steps", "revoked", "leaseMs"}

@@ -18,6 +18,24 @@ def test_signal_with_start_and_reply(sdk):
     assert client.error('signal-and-wait', **asking).code == 'CONFLICT'
 
 
+def test_human_tasks(sdk):
+    client = sdk.client()
+    client.deploy('approve')
+    for name in ('a/b', 'c', 'd'):
+        client.start('approve', name)
+    [task] = client.call('humanTasks', workflowId='a/b', pageSize=2)
+    others = set(client.call('humanTasks', pageSize=2)) - {task}
+    assert len(others) == 2
+    shown = client.call('humanTask', key=task)
+    assert (shown['show'], shown['form']) == ({'n': 1}, {'type': 'integer'})
+    assert client.error('completeHumanTask', key=task, dataJson='"no"').code == 'INVALID'
+    decided = client.call('completeHumanTask', key=task, dataJson=str(LARGE))
+    result = client.result('a/b')
+    assert (result['value'], result['by']) == (LARGE, decided['actor'])
+    assert client.error('completeHumanTask', key=task, dataJson='1').code == 'CONFLICT'
+    assert set(client.call('humanTasks', pageSize=2)) == others
+
+
 def test_calls(sdk):
     client = sdk.client()
     client.deploy('listen')

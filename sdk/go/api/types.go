@@ -326,6 +326,9 @@ const (
 	HistoryEventTypeStepHandedOver            HistoryEventType = "step-handed-over"
 	HistoryEventTypeStepSkipped               HistoryEventType = "step-skipped"
 	HistoryEventTypeStepDetached              HistoryEventType = "step-detached"
+	HistoryEventTypeHumanTaskOpened           HistoryEventType = "human-task-opened"
+	HistoryEventTypeHumanTaskClaimed          HistoryEventType = "human-task-claimed"
+	HistoryEventTypeHumanTaskReleased         HistoryEventType = "human-task-released"
 	HistoryEventTypeLeaseLost                 HistoryEventType = "lease-lost"
 	HistoryEventTypeReportRejected            HistoryEventType = "report-rejected"
 	HistoryEventTypeWaitStarted               HistoryEventType = "wait-started"
@@ -351,6 +354,36 @@ const (
 	HistoryEventTypeReplySent                 HistoryEventType = "reply-sent"
 	HistoryEventTypeEventForwarded            HistoryEventType = "event-forwarded"
 )
+
+// HumanTask is a schema of the HTTP API.
+type HumanTask struct {
+	// The user who has reserved the task.
+	ClaimedBy string `json:"claimedBy,omitempty"`
+	// When the task times out.
+	DueAt *time.Time `json:"dueAt,omitempty"`
+	// The JSON Schema of the decision. A list omits it.
+	Form     json.RawMessage `json:"form,omitempty"`
+	ID       string          `json:"id"`
+	OpenedAt *time.Time      `json:"openedAt"`
+	// The data to show. A list omits it.
+	Show  json.RawMessage `json:"show,omitempty"`
+	Title string          `json:"title"`
+}
+
+// HumanTaskChange is a schema of the HTTP API.
+type HumanTaskChange struct {
+	// The credential that made the request.
+	Actor string `json:"actor"`
+	ID    string `json:"id"`
+	State string `json:"state"`
+}
+
+// HumanTaskList is a schema of the HTTP API.
+type HumanTaskList struct {
+	// The cursor of the next page.
+	Next  string      `json:"next"`
+	Tasks []HumanTask `json:"tasks"`
+}
 
 // IncidentKind is a schema of the HTTP API. Such as "fault", "compensation-exhausted",
 // "compensation-limit", "compensation-arguments", "run-too-large" or "quarantine".

@@ -1,4 +1,13 @@
-import { isDeployment, isFinishedStep, isReceipt, isSearchPage, isStart } from './answers.js';
+import {
+  isDeployment,
+  isFinishedStep,
+  isHumanTask,
+  isHumanTaskChange,
+  isHumanTaskPage,
+  isReceipt,
+  isSearchPage,
+  isStart,
+} from './answers.js';
 import {
   Caller,
   type ClientMiddleware,
@@ -8,7 +17,7 @@ import {
   WAIT_S,
   type WriteOptions,
 } from './caller.js';
-import { type BaseConnectionOptions, resolveConnection } from './connection.js';
+import { type BaseConnectionOptions, resolveConnection, segment } from './connection.js';
 import { invalid, PawlError, type StepError } from './errors.js';
 import { Feed, type FeedOptions } from './feed.js';
 import type { Platform } from './platform.js';
@@ -21,6 +30,9 @@ const EXECUTE = { operation: 'execute', method: 'POST', isAnswer: isStart };
 const PUBLISH = { operation: 'publish', method: 'POST', isAnswer: isReceipt };
 const COMPLETE_STEP = { operation: 'completeStep', method: 'POST', isAnswer: isFinishedStep };
 const FAIL_STEP = { operation: 'failStep', method: 'POST', isAnswer: isFinishedStep };
+const HUMAN_TASKS = { operation: 'humanTasks', method: 'GET', isAnswer: isHumanTaskPage };
+const HUMAN_TASK = { operation: 'humanTask', method: 'GET', isAnswer: isHumanTask };
+const DECIDE = { operation: 'completeHumanTask', method: 'POST', isAnswer: isHumanTaskChange };
 const SEARCH = { operation: 'search', method: 'GET', isAnswer: isSearchPage };
 
 export interface BaseClientOptions extends BaseConnectionOptions {
@@ -120,6 +132,37 @@ export class BaseClient {
     const retryAfterMs = thrown.retryAfterMs && Math.ceil(thrown.retryAfterMs);
     const body = { key, error: { type, status, title, detail, retryable, retryAfterMs } };
     return this.#caller.call(FAIL_STEP, 'steps/fail', { ...options, body });
+  }
+
+  /** Yields the caller's open human tasks by due time, without `show` and `form`. */
+  async *humanTasks(
+    options: ReadOptions & { workflowId?: string; pageSize?: number } = {},
+  ): AsyncGenerator<Schemas['HumanTask'], void> {
+    const { signal, workflowId, pageSize: limit } = options;
+    let after: string | undefined;
+    do {
+      const page: Schemas['HumanTaskList'] = await this.#caller.call(HUMAN_TASKS, 'tasks', {
+        signal,
+        query: { workflowId, limit, after },
+      });
+      yield* page.tasks;
+      after = page.next ?? undefined;
+    } while (after !== undefined);
+  }
+
+  /** Returns an open human task with its `show` and its `form`. */
+  humanTask(id: string, options: ReadOptions = {}): Promise<Schemas['HumanTask']> {
+    return this.#caller.call(HUMAN_TASK, `tasks/${segment(id)}`, options);
+  }
+
+  /** Completes a human task with the values for its form. */
+  completeHumanTask(
+    id: string,
+    data?: unknown,
+    options: WriteOptions = {},
+  ): Promise<Schemas['HumanTaskChange']> {
+    const path = `tasks/${segment(id)}/complete`;
+    return this.#caller.call(DECIDE, path, { ...options, body: { data } });
   }
 
   /** Yields the runs that match a query, newest first. */

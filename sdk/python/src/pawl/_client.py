@@ -40,6 +40,9 @@ _FORMS: dict[str, Form | None] = {  # by operation; the answers of all others de
     "publish": _RECEIPT,
     "complete_step": having("run", "workflowId", "repeated"),
     "fail_step": having("run", "workflowId", "repeated"),
+    "human_tasks": having("tasks", "next"),
+    "human_task": having("id", "title", "openedAt"),
+    "complete_human_task": having("id", "state", "actor"),
     "search": having("workflows", "next"),
     "count": having("count", "next"),
     "incidents": having("causes", "next"),
@@ -238,6 +241,29 @@ class Client:
         """Fail a detached step, as if its handler had raised `error`."""
         answer: api.FinishedStep = self._request(
             "fail_step", "POST", "steps/fail", {"key": key, "error": problem(error)},
+            idempotency_key=idempotency_key,
+        )
+        return answer
+
+    def human_tasks(
+        self, *, workflow_id: str | None = None, page_size: int = 200
+    ) -> Iterator[api.HumanTask]:
+        """Iterate over the caller's open human tasks by due time, without `show` and `form`."""
+        pages = self._pages("human_tasks", "tasks", workflowId=workflow_id, limit=page_size)
+        for page in pages:
+            yield from page["tasks"]
+
+    def human_task(self, id: str) -> api.HumanTask:
+        """Return an open human task with its `show` and its `form`."""
+        answer: api.HumanTask = self._request("human_task", "GET", f"tasks/{segment(id)}")
+        return answer
+
+    def complete_human_task(
+        self, id: str, data: Any = None, *, idempotency_key: str | None = None
+    ) -> api.HumanTaskChange:
+        """Complete a human task with the values for its form."""
+        answer: api.HumanTaskChange = self._request(
+            "complete_human_task", "POST", f"tasks/{segment(id)}/complete", {"data": data},
             idempotency_key=idempotency_key,
         )
         return answer

@@ -94,7 +94,7 @@ class Wait(TypedDict):
     reason: Literal[
         "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "dispatching",
         "step-running", "limit", "timer", "event", "retry", "incident", "paused", "yielding",
-        "child-workflow", "queued", "compensation", "failed", "detached",
+        "child-workflow", "queued", "compensation", "failed", "detached", "human-task",
     ]
     message: str
     visit: NotRequired[str]
@@ -131,8 +131,9 @@ HistoryEventType = Literal[
     "workflow-queued", "workflow-dequeued", "workflow-cancelled", "workflow-paused",
     "workflow-resumed", "task-completed", "task-skipped", "task-faulted", "fault-caught",
     "step-scheduled", "step-dispatched", "step-completed", "step-failed", "step-abandoned",
-    "step-returned", "step-handed-over", "step-skipped", "step-detached", "lease-lost",
-    "report-rejected", "wait-started", "timer-fired", "retry-scheduled", "decision-continued",
+    "step-returned", "step-handed-over", "step-skipped", "step-detached", "human-task-opened",
+    "human-task-claimed", "human-task-released", "lease-lost", "report-rejected",
+    "wait-started", "timer-fired", "retry-scheduled", "decision-continued",
     "compensation-captured", "compensation-started", "compensation-completed",
     "compensation-step-completed", "compensation-step-failed", "incident-raised",
     "incident-resolved", "operator-request", "listen-started", "event-received",
@@ -186,6 +187,22 @@ class HistoryEvent(TypedDict):
     assignee: NotRequired[str]
     traceparent: NotRequired[str]
     fence: NotRequired[str]
+
+
+class HumanTask(TypedDict):
+    id: str
+    title: str
+    openedAt: str
+    dueAt: NotRequired[str]
+    claimedBy: NotRequired[str]
+    show: NotRequired[Any]
+    form: NotRequired[Any]
+
+
+class HumanTaskChange(TypedDict):
+    id: str
+    state: Literal["open", "claimed", "completed"]
+    actor: str
 
 
 IncidentKind = str

@@ -42,6 +42,16 @@ func search(ctx context.Context, client *pawl.Client, c command) (ids []string, 
 	return ids, err
 }
 
+func humanTasks(ctx context.Context, client *pawl.Client, c command) (ids []string, err error) {
+	ids = []string{}
+	client.HumanTasks(ctx, pawl.HumanTaskOptions{WorkflowID: c.WorkflowID, PageSize: c.PageSize})(
+		func(task api.HumanTask, failure error) bool {
+			ids, err = append(ids, task.ID), failure
+			return true
+		})
+	return ids, err
+}
+
 func follow(ctx context.Context, client *pawl.Client, c command) (any, error) {
 	feed := client.Events(pawl.FeedOptions{After: c.After, Types: c.Types})
 	events := make([]api.FeedEvent, c.Count)
@@ -95,6 +105,12 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 		return client.Publish(ctx, event, 0)
 	case "completeStep":
 		return client.CompleteStep(ctx, c.Key, raw(c.DataJSON))
+	case "humanTasks":
+		return humanTasks(ctx, client, c)
+	case "humanTask":
+		return client.HumanTask(ctx, c.Key)
+	case "completeHumanTask":
+		return client.CompleteHumanTask(ctx, c.Key, raw(c.DataJSON))
 	case "failStep":
 		failure := &pawl.StepError{Type: c.Type, Detail: c.Detail, NonRetryable: true}
 		return client.FailStep(ctx, c.Key, failure)

@@ -192,6 +192,14 @@ async def execute(client, command):
         return await call(client.publish, command['type'], value)
     if op == 'completeStep':
         return await call(client.complete_step, command['key'], value)
+    if op == 'humanTasks':
+        tasks = client.human_tasks(workflow_id=command.get('workflowId'),
+                                   page_size=command['pageSize'])
+        return [task['id'] for task in await collect(tasks)]
+    if op == 'humanTask':
+        return await call(client.human_task, command['key'])
+    if op == 'completeHumanTask':
+        return await call(client.complete_human_task, command['key'], value)
     if op == 'failStep':
         error = pawl.StepError(command['detail'], type=command['type'], retryable=False)
         return await call(client.fail_step, command['key'], error)

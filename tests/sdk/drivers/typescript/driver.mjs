@@ -137,6 +137,16 @@ async function execute(client, command) {
       return client.publish(command.type, data);
     case 'completeStep':
       return client.completeStep(command.key, data);
+    case 'humanTasks': {
+      const ids = [];
+      const options = { workflowId: id, pageSize: command.pageSize };
+      for await (const task of client.humanTasks(options)) ids.push(task.id);
+      return ids;
+    }
+    case 'humanTask':
+      return client.humanTask(command.key);
+    case 'completeHumanTask':
+      return client.completeHumanTask(command.key, data);
     case 'failStep': {
       const options = { type: command.type, retryable: false };
       return client.failStep(command.key, new pawl.StepError(command.detail, options));
