@@ -53,6 +53,9 @@ struct wire {
     LIST_OF(struct connection) deferred; /* with deferred frames only; the earliest due first */
     struct connection_list unread;       /* neither read to the end nor armed */
     struct connection_list received;     /* the same, and their blocks hold what is not cut yet */
+    struct connection_list postponed;    /* not armed, and waiting for an input slot */
+    uint32_t slots_held;                 /* input slots of connections */
+    uint32_t slots_lent;                 /* those whose blocks events still point into */
     struct events events;
     bool has_begun; /* events are being gathered for the next wire_take */
     uint64_t take_count;
@@ -84,6 +87,8 @@ struct connection {
     LIST_LINK(struct connection) reading; /* in that */
     size_t large_input_bytes;             /* of its block, if that holds a large frame */
     bool is_uncut;                        /* its block holds what a receive brought */
+    bool has_slot;                        /* only while a frame is partly received */
+    bool needs_slot;                      /* it is not read until it has one */
     uint32_t skip_count, skip_next;       /* looks before a receive is armed; see look_is_due */
 
     /* The owner's; its handshake the greeter's while that computes. NULL: nothing is sealed. */
@@ -137,9 +142,13 @@ void connection_reap(struct connection *connection);
 /* The owner's thread. */
 
 /* Read what has arrived, or a bounded part of it, and make events of its frames; what cannot be a
- * frame ends the connection. False: nothing is left; the receive is armed, or the connection is
- * down. */
+ * frame ends the connection. False: nothing is left; the receive is armed, the connection is
+ * down, or it needs an input slot. */
 bool connection_read(struct connection *connection);
+/* Gives the connection an input slot. Returns false if none is free. */
+bool connection_slot_take(struct connection *connection);
+/* Its slot, if it has one, becomes free when the owner has finished with the current events. */
+void connection_slot_release(struct connection *connection);
 /* Receives on a connection that is not armed, waiting as notices_wait does if may_block. What came
  * is cut when it is read next. Returns false, and does nothing, in a state that needs callbacks. */
 bool connection_await(struct connection *connection, bool may_block);

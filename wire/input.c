@@ -150,15 +150,49 @@ static size_t block_bytes_for(const struct connection *connection, size_t cut)
     return bytes > least ? bytes : least;
 }
 
+bool connection_slot_take(struct connection *connection)
+{
+    struct wire *wire = connection->wire;
+    if (wire->slots_held + wire->slots_lent >= wire->options.input_slots)
+        return false;
+    wire->slots_held++;
+    connection->has_slot = true;
+    connection->needs_slot = false;
+    return true;
+}
+
+void connection_slot_release(struct connection *connection)
+{
+    connection->wire->slots_held -= connection->has_slot;
+    connection->wire->slots_lent += connection->has_slot;
+    connection->has_slot = false;
+}
+
+/* Returns the size of the next block if input slots are limited. A slot ends with each cut, so a
+ * busy connection cannot keep the others waiting. */
+static size_t block_bytes_granted(struct connection *connection, size_t cut, size_t begun)
+{
+    const size_t wanted = begun > 0 ? block_bytes_for(connection, cut) : (size_t)BLOCK_BYTES_SMALL;
+    if (cut > 0)
+        connection_slot_release(connection);
+    if (wanted <= BLOCK_BYTES_SMALL || connection->has_slot ||
+        (connection->wire->postponed.count == 0 && connection_slot_take(connection)))
+        return wanted;
+    connection->needs_slot = true;
+    return begun;
+}
+
 /* Take another block, with what follows the cut. False: no memory. */
 static bool block_change(struct connection *connection, size_t cut)
 {
     struct blocks *blocks = &connection->wire->blocks;
     struct block *before = connection->block;
-    struct block *next = block_take(blocks, block_bytes_for(connection, cut));
+    const size_t begun = connection->filled_bytes + connection->sealed_bytes - cut;
+    struct block *next = block_take(blocks, connection->wire->options.input_slots > 0
+                                                ? block_bytes_granted(connection, cut, begun)
+                                                : block_bytes_for(connection, cut));
     if (next == NULL)
         return false;
-    const size_t begun = connection->filled_bytes + connection->sealed_bytes - cut;
     if (begun > 0)
         memcpy(next->memory, before->memory + cut, begun);
     connection->block = next;
@@ -274,8 +308,9 @@ bool connection_read(struct connection *connection)
     if (is_computing(connection))
         return false; /* what it says next cannot be opened yet */
     bool is_full = !connection->is_uncut || cut_received(connection);
-    for (int i = 0; i < READS_MAX && is_full && !is_computing(connection) &&
-                    (i == 0 || !events_are_enough(&connection->wire->events));
+    for (int i = 0;
+         i < READS_MAX && is_full && !is_computing(connection) && !connection->needs_slot &&
+         (i == 0 || !events_are_enough(&connection->wire->events));
          i++) {
         pthread_mutex_lock(&connection->mutex);
         const bool is_read = !connection->is_down && receive(connection);
@@ -284,7 +319,7 @@ bool connection_read(struct connection *connection)
             return false;
         is_full = cut(connection);
     }
-    return true;
+    return !connection->needs_slot;
 }
 
 /* Without a pending write, no other thread can end the connection and free its stream. */

@@ -345,6 +345,8 @@ static void reading_go(struct wire *wire, struct connection_list *list)
         reading_remove(connection);
         if (connection_read(connection))
             LIST_PREPEND(&again, connection, reading);
+        else if (connection->needs_slot)
+            reading_add(&wire->postponed, connection);
         if (connection_is_met(connection))
             staged_add(wire, connection);
     }
@@ -355,11 +357,24 @@ static void reading_go(struct wire *wire, struct connection_list *list)
     }
 }
 
+/* Cutting its block again gives each of them a larger one. */
+static void postponed_resume(struct wire *wire)
+{
+    wire->slots_lent = 0;
+    while (wire->postponed.first != NULL && connection_slot_take(wire->postponed.first)) {
+        struct connection *connection = wire->postponed.first;
+        connection->is_uncut = connection->block != NULL;
+        reading_remove(connection);
+        reading_add(&wire->unread, connection);
+    }
+}
+
 static void events_reset(struct wire *wire)
 {
     wire->has_begun = true;
     wire->events.count = 0;
     blocks_unlend(&wire->blocks);
+    postponed_resume(wire);
 }
 
 /* The owner is done with the events before; read what arrived meanwhile. */
@@ -407,6 +422,7 @@ static bool closed_report(struct wire *wire, struct connection *connection)
     connection_leave(wire, connection);
     deferred_remove(wire, connection);
     reading_remove(connection);
+    connection_slot_release(connection);
     connection_free(connection);
     return true;
 }

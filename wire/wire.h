@@ -51,6 +51,10 @@ struct wire_options {
     size_t frame_bytes_max;   /* 0: FRAME_BYTES_MAX; a larger one closes the connection */
     uint32_t connections_max; /* 0: CONNECTIONS_MAX; more are closed at once */
     uint64_t first_tag_max;   /* connections of tags 1 to this are read before all others */
+    /* Bounds the memory of input: only this many connections at a time receive more than a small
+     * block, and the others wait in order. A peer that stalls within a frame keeps its slot until
+     * the connection is closed, so this suits trusted peers only. 0: no limit. */
+    uint32_t input_slots;
     const struct record_port *records;      /* outlives the wire; NULL: records_sodium */
     const struct wire_plaintext *plaintext; /* outlives the wire; NULL: no such peer is answered */
 };

@@ -7,6 +7,7 @@
 #include "proto/base/array.h"
 
 enum { WAIT_MS_MAX = 60000 }; /* a caller's timer may stop while the machine is suspended */
+enum { INPUT_SLOTS = 4 };     /* so that memory does not grow with the number of handles */
 
 struct route {
     uint64_t connection;
@@ -27,7 +28,8 @@ enum pawl_error pawl_loop_new(struct pawl_loop **loop_out, struct pawl_diag *dia
     struct pawl_loop *loop = calloc(1, sizeof *loop);
     if (loop == NULL)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a loop");
-    const enum pawl_error error = wire_new(NULL, &loop->wire, diag);
+    const enum pawl_error error =
+        wire_new(&(struct wire_options){.input_slots = INPUT_SLOTS}, &loop->wire, diag);
     if (error != PAWL_OK) {
         free(loop);
         return error;

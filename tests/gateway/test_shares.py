@@ -220,16 +220,38 @@ def test_responses(test):
 @pytest.mark.parametrize('credential_count', [1, 100])
 def test_300_slow_readers_take_less_than_200_mib(test, credential_count):
     gateway = open_with_a_large_history(test)
-    tokens = [token_of(test, f'c{i}', 'read', 'shop') for i in range(credential_count)]
+    test.pawl_ok('def', 'deploy', '-', stdin=(
+        'document: {dsl: 1.0.3, namespace: shop, name: late, version: 1.0.0}\n'
+        'do: [a: {listen: {to: {one: {with: {type: go}}}}}, b: {set: "${ $workflow.input }"}]'))
+    tokens = [token_of(test, f'c{i}', 'read,start', 'shop') for i in range(credential_count)]
     for token in tokens:
         assert gateway.get('/v1/whoami', token=token).status == 200
-    readers = [send(gateway, HISTORY, token=tokens[i % credential_count]) for i in range(300)]
-    statuses = [status_of(reader) for reader in readers]
-    assert set(statuses) == {200, 429}
-    status = pathlib.Path(f'/proc/{gateway.pid}/status').read_text()
-    peak_kib = int(status.partition('VmHWM:')[2].split()[0])
-    test.note(f'{statuses.count(200)} responses, {peak_kib // KIB} MiB')
-    assert peak_kib < 200 * KIB
+
+    def send_many(count, target, *headers, body=b''):
+        return [send(gateway, target, *headers, f'Content-Length: {len(body)}', body=body,
+                     token=tokens[i % credential_count]) for i in range(count)]
+
+    def check_peak(readers, discarded):
+        statuses = [status_of(reader) for reader in readers]
+        assert {200} < set(statuses) <= {200, *discarded}
+        status = pathlib.Path(f'/proc/{gateway.pid}/status').read_text()
+        peak_kib = int(status.partition('VmHWM:')[2].split()[0])
+        test.note(f'{statuses.count(200)} responses, {peak_kib // KIB} MiB')
+        assert peak_kib < 200 * KIB
+        release(gateway, 'response_bytes', readers)
+
+    check_peak(send_many(300, HISTORY), {429})
+    if credential_count == 1:
+        return
+
+    # One signal answers all of these simultaneously, each with 2 MB of JSON.
+    assert start(gateway, 'late', 'late', input='"' * 1_000_000).response().status == 201
+    body = b'{"definition": "late", "workflowId": "late", "onConflict": "use-existing"}'
+    waiting = send_many(150, f'POST {SHOP}/workflows', 'Prefer: wait=300', body=body)
+    waiting += send_many(150, f'GET {SHOP}/workflows/late/result', 'Prefer: wait=300')
+    wait_until('the waits', lambda: test.nodes[0].status()['resultsWaiting'] == 300)
+    test.pawl_ok('wf', 'signal', 'late', 'go', namespace='shop')
+    check_peak(waiting, {429, 503})
 
 
 def open_with_stalled_statistics(test, timeout):
@@ -241,42 +263,21 @@ def open_with_stalled_statistics(test, timeout):
     return gateway, reader
 
 
-def test_waiting_and_stalled_reads_do_not_block_other_credentials(test):
+def test_waiting_and_stalled_reads_do_not_delay_other_credentials(test):
     gateway, reader = open_with_stalled_statistics(test, '5m')
-    assert start(gateway, 'await', 'open').response().status == 201
+    assert start(gateway, 'await', 'open', input='x' * 200 * KIB).response().status == 201
     tokens = [token_of(test, f'c{i}', 'read', 'shop') for i in range(10)]
     held = [send(gateway, f'GET {SHOP}/statistics', token=token) for token in tokens]
     held += [send(gateway, f'GET {SHOP}/workflows/open/result', 'Prefer: wait=300', token=token)
              for token in tokens]
+    history = f'{SHOP}/workflows/open/history'
     for token in tokens:
-        send(gateway, f'GET {SHOP}/workflows/open', token=token).close()
+        send(gateway, f'GET {history}', token=token).close()
+        held.append(send(gateway, f'GET {history}', token=token))
     wait_until('the queries', lambda: used(gateway, 'statistics_queries') == 10)
-    assert gateway.get(f'{SHOP}/workflows/open').status == 200
+    assert len(gateway.get(history).body) > 200 * KIB
     reader.close()
     release(gateway, 'statistics_queries', held)
-    assert gateway.stop() == 0
-
-
-def test_a_read_that_waits_too_long_is_rejected_and_a_stream_is_not(test):
-    gateway, _ = open_with_stalled_statistics(test, '1s')
-    tokens = [token_of(test, f'c{i}', 'read', 'shop') for i in range(24)]
-    for token in (gateway.token, *tokens):
-        wait_until('the token', lambda t=token: gateway.get('/v1/whoami', token=t).status == 200)
-    detail = 'reads of other credentials'
-
-    def rejected_reads():
-        reads = [send(gateway, f'GET {SHOP}/statistics', token=token) for token in tokens]
-        stream = send(gateway, f'GET {SHOP}/events', STREAM)
-        long_poll = send(gateway, f'GET {SHOP}/workflows/absent/result', 'Prefer: wait=1')
-        assert status_of(stream) == 200
-        assert detail not in read_response(long_poll).text
-        assert gateway.get('/livez', token=None).status == 200
-        return [response for response in map(read_response, reads) if detail in response.text]
-
-    for response in wait_until('a rejection', rejected_reads):
-        check_rejected(response, detail, 503)
-    wait_until('a free slot', lambda: gateway.get(f'{SHOP}/workflows').status == 200)
-    release(gateway, 'statistics_queries', [])
     assert gateway.stop() == 0
 
 

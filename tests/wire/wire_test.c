@@ -206,6 +206,83 @@ static void test_echo_many_sizes_arrive_whole_and_in_order(void **state)
     bed_close(&bed);
 }
 
+/* Each connection has a tag of its own, and gets every size once. */
+static void test_input_slots_bound_each_take_and_keep_frames_in_order(void **state)
+{
+    (void)state;
+    enum { SLOTS = 2, CONNECTIONS = 6, BLOCK_BYTES = 128 << 10 };
+    struct bed bed;
+    bed_open(&bed, NULL, &(struct wire_options){.input_slots = SLOTS});
+    uint8_t *body = malloc(3000000);
+    size_t received[CONNECTIONS] = {0}, total = 0;
+    for (uint64_t tag = 0; tag < CONNECTIONS; tag++) {
+        const uint64_t connection = wire_dial(bed.client, bed.target, tag, DIAL_MS, NULL);
+        for (size_t frame = 0; frame < SIZE_COUNT; frame++) {
+            for (size_t at = 0; at < sizes[frame]; at++)
+                body[at] = pattern(frame, at);
+            assert_true(wire_send(bed.client, connection, (uint8_t)(frame + 1),
+                                  bytes_of(body, sizes[frame])));
+        }
+    }
+    while (total < (size_t)CONNECTIONS * SIZE_COUNT) {
+        wire_flush(bed.client);
+        struct pollfd pollers[2] = {{.fd = wire_fd(bed.client), .events = POLLIN},
+                                    {.fd = wire_fd(bed.server), .events = POLLIN}};
+        assert_true(poll(pollers, 2, DEADLINE_POLLS * POLL_MS) > 0);
+        echo_all(bed.server);
+        const struct wire_event *events;
+        size_t large_count = 0;
+        for (size_t i = 0, count = wire_take(bed.client, &events); i < count; i++) {
+            if (events[i].kind != WIRE_FRAME)
+                continue;
+            frame_check(&events[i], received[events[i].tag]++);
+            large_count += events[i].body.size > BLOCK_BYTES;
+            total++;
+        }
+        assert_true(large_count <= SLOTS);
+    }
+    free(body);
+    bed_close(&bed);
+}
+
+static void test_input_slot_of_a_stalled_frame_is_freed_by_closing(void **state)
+{
+    (void)state;
+    enum { BODY_BYTES = 20000 };
+    static uint8_t frame[FRAME_HEAD_BYTES + BODY_BYTES];
+    static const uint8_t empty[FRAME_HEAD_BYTES] = {0};
+    struct bed bed;
+    int fds[3];
+    uint64_t connections[3];
+    bed_open(&bed, &(struct wire_options){.input_slots = 1}, NULL);
+    for (size_t i = 0; i < 3; i++) {
+        fds[i] = raw_dial(&bed);
+        connections[i] = accept_one(&bed);
+    }
+    le32_put(frame, BODY_BYTES);
+    /* A connection that is idle after a large frame holds no slot. */
+    for (size_t i = 0; i < 3; i++) {
+        raw_write(fds[i], frame, sizeof frame);
+        assert_int_equal(event_wait(bed.server).body.size, BODY_BYTES);
+    }
+    /* One read brings the empty frame and the head of the next, which takes the slot. */
+    static uint8_t stalled[FRAME_HEAD_BYTES + BODY_BYTES / 2];
+    le32_put(stalled + FRAME_HEAD_BYTES, BODY_BYTES);
+    raw_write(fds[0], stalled, sizeof stalled);
+    assert_true(event_wait(bed.server).connection == connections[0]);
+    raw_write(fds[1], frame, sizeof frame);
+    for (size_t i = 0; i < 20; i++) {
+        raw_write(fds[2], empty, sizeof empty);
+        assert_true(event_wait(bed.server).connection == connections[2]);
+    }
+    wire_close(bed.server, connections[0]);
+    assert_int_equal(event_wait(bed.server).kind, WIRE_CLOSED);
+    assert_int_equal(event_wait(bed.server).body.size, BODY_BYTES);
+    for (size_t i = 0; i < 3; i++)
+        close(fds[i]);
+    bed_close(&bed);
+}
+
 static void test_frames_byte_by_byte_are_cut_whole(void **state)
 {
     (void)state;
@@ -695,6 +772,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_echo_many_sizes_arrive_whole_and_in_order),
+        cmocka_unit_test(test_input_slots_bound_each_take_and_keep_frames_in_order),
+        cmocka_unit_test(test_input_slot_of_a_stalled_frame_is_freed_by_closing),
         cmocka_unit_test(test_frames_byte_by_byte_are_cut_whole),
         cmocka_unit_test(test_bad_heads_close_the_connection),
         cmocka_unit_test(test_largest_frame_is_taken),

@@ -5,6 +5,8 @@
  * 3. A request is anonymous until the cluster has accepted its token. Shares belong to the name of
  *    the credential, so made-up tokens and other spellings of a token get none.
  * 4. Small bodies and responses are not counted. The number of connections bounds them.
+ * 5. A response is counted once it has arrived from the cluster. Until then, libpawl's loop bounds
+ *    it, by receiving only a few large ones at a time.
  */
 #ifndef PAWL_GATEWAY_BOUNDS_H
 #define PAWL_GATEWAY_BOUNDS_H
@@ -46,20 +48,5 @@ MUST_USE bool bounds_identify(struct exchange *exchange, const struct caller_use
 MUST_USE bool bounds_response_take(struct exchange *exchange);
 /* The same without a check, for a stream whose producer has called stream_defer. */
 void bounds_response_force(struct exchange *exchange);
-
-/* Read slots bound the memory of responses that are still arriving from the cluster.
- *
- * Each credential has its own connection to the leader, which buffers a response whole before its
- * size can be charged. Therefore only a few credentials read at a time.
- *
- * 1. A slot belongs to one credential, and serves any number of its reads.
- * 2. While a read waits for a slot, new reads wait too, so that every slot becomes free.
- * 3. A slow read gives its slot up after a while. Streams and long polls need none.
- */
-
-/* Calls `run` once the credential has a slot, or `on_timeout`, which must reply. */
-void read_slot_acquire(struct exchange *exchange, request_handler run, request_handler on_timeout);
-/* Gives up the slot, or stops waiting for one. Does nothing otherwise. */
-void read_slot_release(struct exchange *exchange);
 
 #endif

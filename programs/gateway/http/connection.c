@@ -34,7 +34,6 @@ static void exchange_finish(struct exchange *exchange)
     exchange->phase = PHASE_DONE;
     exchange->on_drain = exchange->on_authenticated = exchange->on_empty = NULL;
     exchange->continuation = NULL;
-    read_slot_release(exchange);
 }
 
 void connection_drop(struct connection *connection)

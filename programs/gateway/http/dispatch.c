@@ -282,34 +282,6 @@ static void handler_run(struct request *request)
     request->gateway->endpoints[request->operation->index].handler(request);
 }
 
-static void slot_missed(struct request *request)
-{
-    request_fail(request, PAWL_E_BUSY,
-                 "the read waited too long for the reads of other credentials; retry later");
-}
-
-/* These would hold a slot while nothing arrives, and an EventSource does not survive a 503. */
-static bool is_stream_or_long_poll(struct request *request)
-{
-    const char *accept = request_header(request, "Accept");
-    return operation_has_parameter(request->operation, "Prefer") &&
-           (request_wait_ms(request) > 0 ||
-            (accept != NULL && strcasestr(accept, "text/event-stream") != NULL));
-}
-
-/* Reads of the cluster's own state never wait, so that an outage can be examined. */
-static void handler_admit(struct request *request)
-{
-    struct exchange *exchange = exchange_of(request);
-    if (list_has("GET,HEAD", bytes_string(exchange->method)) &&
-        bytes_have_prefix(bytes_string(request->operation->path),
-                          BYTES_LITERAL("/v1/namespaces/")) &&
-        !is_stream_or_long_poll(request))
-        read_slot_acquire(exchange, handler_run, slot_missed);
-    else
-        handler_run(request);
-}
-
 static bool is_probe(const struct exchange *exchange)
 {
     return text_is(exchange->path, "/livez") || text_is(exchange->path, "/readyz");
@@ -362,7 +334,7 @@ void exchange_dispatch(struct exchange *exchange)
     if (request->operation == NULL)
         unrouted_answer(exchange);
     else if (!request->operation->is_public)
-        authenticate(exchange, handler_admit);
+        authenticate(exchange, handler_run);
     else if (request->raw_body.size > SMALL_BYTES)
         reject(exchange, PAWL_E_LIMIT, 0, "the body is larger than 16 KiB");
     else if (is_open_to_any_host(exchange) || browser_admit(exchange))
@@ -403,7 +375,6 @@ void exchange_free(struct exchange *exchange)
     const uint64_t duration_us = clock_monotonic_us() - exchange->began_us;
     exchange->phase = PHASE_DONE;
     call_cancel(exchange);
-    read_slot_release(exchange);
     if (exchange->on_end != NULL)
         exchange->on_end(request);
     metrics_count(&gateway->metrics, request->operation, status, duration_us);

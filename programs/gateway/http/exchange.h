@@ -66,13 +66,6 @@ struct exchange {
     request_continuation continuation;
     struct call_options next_call;
     request_handler on_drain;
-    struct {
-        struct read_slot *slot;
-        request_handler run; /* set while it waits for a slot */
-        request_handler on_timeout;
-        LIST_LINK(struct exchange) link;
-        struct timer timer;
-    } read;
 
     /* The response */
     unsigned status;

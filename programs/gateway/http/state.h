@@ -29,19 +29,6 @@ struct endpoint {
     bool has_warned; /* of a field that its response schema does not know */
 };
 
-enum { READ_SLOTS = 8 };
-
-struct read_slot {
-    const struct share_holder *holder; /* only compared */
-    uint32_t read_count;               /* 0: the slot is free */
-};
-
-struct read_slots {
-    struct read_slot at[READ_SLOTS];
-    LIST_OF(struct exchange) waiting;
-    struct timer admission;
-};
-
 struct gateway {
     const struct config *config;
     struct loop loop;
@@ -68,7 +55,6 @@ struct gateway {
     bool is_loopback;
     uint32_t connection_count;
     struct shares shares;
-    struct read_slots read_slots;
     LIST_OF(struct connection) anonymous; /* the longest without a new request first */
     uint32_t anonymous_count;
     uint32_t file_count; /* being sent */
