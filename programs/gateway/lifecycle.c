@@ -226,6 +226,11 @@ static enum pawl_error process_open(struct process *process, struct pawl_diag *d
     TRY(loop_watch(&gateway->loop, &process->cluster, EPOLLIN));
     callers_init(&gateway->callers, gateway->config, &gateway->loop, gateway->pawl_loop);
     TRY(addresses_check(gateway, diag));
+    gateway->statistics = (struct query_queue){.loop = &gateway->loop,
+                                               .address = gateway->config->stats_address,
+                                               .key = &gateway->config->stats_key,
+                                               .timeout_ms = gateway->config->request_timeout_ms,
+                                               .threads_max = UINT32_MAX}; /* shares limit them */
     bounds_init(gateway);
     return server_open(gateway, diag);
 }

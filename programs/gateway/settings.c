@@ -84,8 +84,8 @@ static enum pawl_error stats_read(const struct arguments *arguments, struct conf
     if (address != NULL && !address_is_sound(bytes_string(address)))
         return diag_fail(diag, PAWL_E_INVALID, "--stats must be HOST:PORT, such as 127.0.0.1:4781");
     config->stats_address = address;
-    config->stats_key_path = key;
-    return key != NULL ? stats_key_read(key, config->stats_key, diag) : PAWL_OK;
+    config->stats_key = (struct channel_key){.service = &channel_statistics, .path = key};
+    return key != NULL ? channel_key_read(&config->stats_key, diag) : PAWL_OK;
 }
 
 enum pawl_error config_read(struct arguments *arguments, struct config *config_out,

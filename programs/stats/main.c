@@ -64,12 +64,13 @@ static enum pawl_error reader_run(struct arguments *arguments, struct pawl_diag 
     reader.retention_ms = retention_ms != 0 ? retention_ms : RETENTION_MS_DEFAULT;
     if (reader.retention_ms < DAY_MS)
         return diag_fail(diag, PAWL_E_INVALID, "--retention must be at least a day, such as 30d");
-    reader.key_path = values[OPTION_KEY];
-    TRY(stats_key_read(reader.key_path, reader.key, diag));
+    reader.server.key =
+        (struct channel_key){.service = &channel_statistics, .path = values[OPTION_KEY]};
+    TRY(channel_key_read(&reader.server.key, diag));
     TRY(cluster_open(arguments, &reader, diag));
     TRY(store_open(&reader.store, values[OPTION_DATA], diag));
     TRY(serve_start(&reader, listen, diag));
-    address_print(arguments, reader.listener.address);
+    address_print(arguments, reader.server.listener.address);
     return follow_feed(&reader, diag);
 }
 

@@ -6,8 +6,7 @@
 
 #include "client/pawl.h"
 #include "programs/common/export/feed_health.h"
-#include "programs/common/monitor/monitor.h"
-#include "programs/common/shell/stats_channel.h"
+#include "programs/common/monitor/channel_server.h"
 #include "programs/stats/report.h"
 #include "programs/stats/store.h"
 
@@ -16,15 +15,11 @@ struct reader {
     struct pawl *pawl; /* without a namespace */
     uint64_t retention_ms;
     char cluster[PAWL_CONNECTION_BYTES]; /* a connection string without a secret */
-    const char *key_path;
-    struct tcp_listener listener;
-    struct monitor monitor; /* gets the HTTP connections of the listener */
+    struct channel_server server;
     struct feed_health health;
 
-    pthread_mutex_t mutex; /* protects the following members */
+    pthread_mutex_t mutex; /* protects `freshness` */
     struct freshness freshness;
-    uint32_t connection_count;
-    uint8_t key[STATS_KEY_BYTES]; /* the last valid content of key_path */
 };
 
 /* Follows the feed, and returns only an error that needs an operator. */

@@ -75,7 +75,7 @@ ARROWS = {
     RESOURCES: (["proto", SHELL, "workflow/definition"], []),
     RULES: (["proto", "runtime", "client", SHELL, RESOURCES, "workflow/definition",
              "workflow/expression"], ["sodium"]),
-    MONITOR: (["proto", "runtime"], ["microhttpd"]),
+    MONITOR: (["proto", "runtime", SHELL], ["microhttpd"]),
     "programs/cli": (["proto", "wire", "client", SHELL, EXEC, "workflow/time",
                       "workflow/definition", "workflow/expression", "workflow/tasks",
                       "workflow/trial", ADMIN, AUTHORING], ["sodium", "zstd"]),

@@ -45,7 +45,8 @@ ONLY_IN_THE_API = {'fullScan', 'previous', 'next'}  # the command reads all page
 # The code whose messages can reach an HTTP response, and the files in it whose messages cannot.
 REACHING_HTTP = ('workflow', 'node/replica', 'node/daemon/health.c', 'proto/base', 'client/core',
                  'client/lib', 'programs/common/admin', 'programs/common/authoring',
-                 'programs/common/shell/stats_channel.c', 'programs/stats/serve.c',
+                 'programs/common/shell/channel.c', 'programs/stats/serve.c',
+                 'programs/common/monitor/channel_server.c',
                  *(f'programs/gateway/{folder}' for folder in
                    ('http', 'routes', 'service', 'workers', 'authoring', 'openapi', 'base')))
 NOT_RESPONSES = ('client/lib/access.c', 'programs/gateway/http/listener.c',

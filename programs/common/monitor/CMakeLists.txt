@@ -1,5 +1,5 @@
 pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd)
 
 pawl_room(monitor
-  ROOMS runtime proto
+  ROOMS shell runtime proto
   LIBRARIES PkgConfig::MICROHTTPD Threads::Threads)

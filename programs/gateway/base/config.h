@@ -3,8 +3,8 @@
 #define PAWL_GATEWAY_CONFIG_H
 
 #include "client/pawl.h"
+#include "programs/common/shell/channel.h"
 #include "programs/common/shell/rate.h"
-#include "programs/common/shell/stats_channel.h"
 
 enum {
     HEAD_BYTES_MAX = 8 << 10, /* request line and headers */
@@ -33,8 +33,8 @@ struct config {
     const char *cookie_key;
     uint64_t session_ms;
     const char *console;
-    const char *stats_address, *stats_key_path;
-    uint8_t stats_key[STATS_KEY_BYTES];
+    const char *stats_address;
+    struct channel_key stats_key;
     enum access_log access_log;
 };
 

@@ -4,6 +4,7 @@
 
 #include "programs/common/admin/ticket.h"
 #include "programs/gateway/base/config.h"
+#include "programs/gateway/base/queries.h"
 #include "programs/gateway/http/callers.h"
 #include "programs/gateway/http/metrics.h"
 #include "programs/gateway/http/request.h"
@@ -41,6 +42,7 @@ struct gateway {
     struct callers callers;
     struct metrics metrics;
     struct readiness readiness;
+    struct query_queue statistics;
 
     uint8_t cookie_key[TICKET_KEY_BYTES];
     char cookie_name[32];

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "programs/common/shell/stats_channel.h"
+#include "programs/common/shell/channel.h"
 
 #define KEY "0123456789abcdef0123456789abcdef"
 
@@ -20,21 +20,23 @@ struct wire {
     size_t size;
 };
 
-static uint8_t key[STATS_KEY_BYTES], other_key[STATS_KEY_BYTES];
+static uint8_t key[CHANNEL_KEY_BYTES], other_key[CHANNEL_KEY_BYTES];
 
-static enum pawl_error key_of(const char *text, uint8_t key_out[STATS_KEY_BYTES])
+static enum pawl_error key_of(const char *text, uint8_t key_out[CHANNEL_KEY_BYTES])
 {
     char path[] = "/tmp/pawl-key.XXXXXX";
     const int fd = mkstemp(path);
     dprintf(fd, "%s", text);
     close(fd);
-    const enum pawl_error error = stats_key_read(path, key_out, NULL);
+    struct channel_key read = {.service = &channel_statistics, .path = path};
+    const enum pawl_error error = channel_key_read(&read, NULL);
+    memcpy(key_out, read.bytes, sizeof read.bytes);
     unlink(path);
     return error;
 }
 
 /* Returns the bytes that the channel sends for the text. */
-static struct wire sent(struct stats_channel *channel, const char *text)
+static struct wire sent(struct channel *channel, const char *text)
 {
     struct buffer content = {0};
     struct wire wire;
@@ -42,7 +44,7 @@ static struct wire sent(struct stats_channel *channel, const char *text)
     assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
     channel->fd = fds[0];
     pack_text(&content, text);
-    assert_int_equal(stats_send(channel, &content, TIMEOUT_MS), PAWL_OK);
+    assert_int_equal(channel_send(channel, &content, TIMEOUT_MS), PAWL_OK);
     wire.size = (size_t)read(fds[1], wire.data, sizeof wire.data);
     close(fds[0]);
     close(fds[1]);
@@ -50,7 +52,7 @@ static struct wire sent(struct stats_channel *channel, const char *text)
     return wire;
 }
 
-static enum pawl_error received(struct stats_channel *channel, struct wire wire, size_t size_max)
+static enum pawl_error received(struct channel *channel, struct wire wire, size_t size_max)
 {
     struct buffer content = {0};
     int fds[2];
@@ -58,7 +60,7 @@ static enum pawl_error received(struct stats_channel *channel, struct wire wire,
     assert_int_equal(write(fds[1], wire.data, wire.size), wire.size);
     close(fds[1]);
     channel->fd = fds[0];
-    const enum pawl_error error = stats_receive(channel, size_max, TIMEOUT_MS, &content);
+    const enum pawl_error error = channel_receive(channel, size_max, TIMEOUT_MS, &content);
     close(fds[0]);
     buffer_done(&content);
     return error;
@@ -82,25 +84,24 @@ static void a_message_is_encrypted_and_authenticated(void **state)
 {
     (void)state;
     assert_int_equal(key_of(KEY, key) | key_of(KEY "b", other_key), PAWL_OK);
-    const struct wire query = sent(&(struct stats_channel){.key = key}, "payroll");
-    const struct wire again = sent(&(struct stats_channel){.key = key}, "payroll");
+    const struct wire query = sent(&(struct channel){.key = key}, "payroll");
+    const struct wire again = sent(&(struct channel){.key = key}, "payroll");
     assert_null(memmem(query.data, query.size, "payroll", 7));
     assert_memory_not_equal(query.data + query.size - 8, again.data + again.size - 8, 8);
-    assert_int_equal(received(&(struct stats_channel){.key = key}, query, 8), PAWL_OK);
-    assert_int_equal(received(&(struct stats_channel){.key = key}, query, 7),
-                     PAWL_E_UNAUTHENTICATED);
-    assert_int_equal(received(&(struct stats_channel){.key = other_key}, query, 8),
+    assert_int_equal(received(&(struct channel){.key = key}, query, 8), PAWL_OK);
+    assert_int_equal(received(&(struct channel){.key = key}, query, 7), PAWL_E_UNAUTHENTICATED);
+    assert_int_equal(received(&(struct channel){.key = other_key}, query, 8),
                      PAWL_E_UNAUTHENTICATED);
     for (size_t i = 0; i < query.size; i++) {
         struct wire changed = query;
         changed.data[i] ^= 1;
-        assert_int_not_equal(received(&(struct stats_channel){.key = key}, changed, 99), PAWL_OK);
+        assert_int_not_equal(received(&(struct channel){.key = key}, changed, 99), PAWL_OK);
     }
 }
 
 static void a_reply_answers_only_its_own_query(void **state)
 {
-    struct stats_channel gateway = {.key = key}, later = {.key = key}, reader = {.key = key};
+    struct channel gateway = {.key = key}, later = {.key = key}, reader = {.key = key};
     (void)state;
     assert_int_equal(key_of(KEY, key), PAWL_OK);
     const struct wire query = sent(&gateway, "query");

@@ -1,4 +1,4 @@
-#include "programs/common/shell/stats_channel.h"
+#include "programs/common/shell/channel.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -18,52 +18,61 @@ enum {
     KEY_FILE_BYTES_MIN = 32,
     KEY_FILE_BYTES_MAX = 4096,
     TAG_BYTES = crypto_aead_xchacha20poly1305_ietf_ABYTES,
-    HEAD_BYTES = 4 + STATS_NONCE_BYTES + TAG_BYTES,
+    HEAD_BYTES = 4 + CHANNEL_NONCE_BYTES + TAG_BYTES,
     REPLY_BYTES_MAX = 32 << 20,
     CONNECT_MS = 5000,
 };
 
-enum pawl_error stats_key_read(const char *path, uint8_t key_out[STATS_KEY_BYTES],
-                               struct pawl_diag *diag)
+const struct channel_service channel_statistics = {.label = "pawl statistics channel",
+                                                   .name = "the statistics reader",
+                                                   .key_name = "statistics key",
+                                                   .remedy = "start the reader"};
+const struct channel_service channel_sso = {.label = "pawl single sign-on channel",
+                                            .name = "the single sign-on service",
+                                            .key_name = "single sign-on key",
+                                            .remedy = "start pawl sso"};
+
+enum pawl_error channel_key_read(struct channel_key *key, struct pawl_diag *diag)
 {
-    static const uint8_t label[] = "pawl statistics channel";
+    const char *path = key->path, *label = key->service->label, *name = key->service->key_name;
     struct buffer text = {0};
     struct pawl_diag reason = {0};
     if (sodium_init() < 0)
         return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
     enum pawl_error error = file_read(path, KEY_FILE_BYTES_MAX, &text, &reason);
-    const struct bytes key = text_unmarked(buffer_bytes(&text));
-    size_t size = key.size;
-    while (size > KEY_FILE_BYTES_MIN && isspace(key.data[size - 1]))
+    const struct bytes content = text_unmarked(buffer_bytes(&text));
+    size_t size = content.size;
+    while (size > KEY_FILE_BYTES_MIN && isspace(content.data[size - 1]))
         size--;
     if (error != PAWL_OK && error != PAWL_E_LIMIT) /* the start of a longer file is the key */
-        error = diag_fail(diag, PAWL_E_INVALID, "cannot read the statistics key %s: %s", path,
-                          reason.text);
+        error =
+            diag_fail(diag, PAWL_E_INVALID, "cannot read the %s %s: %s", name, path, reason.text);
     else if (size < KEY_FILE_BYTES_MIN)
         error = diag_fail(diag, PAWL_E_INVALID,
-                          "the statistics key %s is shorter than %d bytes; generate one with: "
+                          "the %s %s is shorter than %d bytes; generate one with: "
                           "head -c 32 /dev/urandom | base64",
-                          path, KEY_FILE_BYTES_MIN);
+                          name, path, KEY_FILE_BYTES_MIN);
     else
         error = PAWL_OK;
     if (error == PAWL_OK)
-        (void)crypto_generichash(key_out, STATS_KEY_BYTES, key.data, size, label, sizeof label);
+        (void)crypto_generichash(key->bytes, sizeof key->bytes, content.data, size,
+                                 (const uint8_t *)label, strlen(label) + 1);
     if (text.data != NULL)
         sodium_memzero(text.data, text.size);
     buffer_done(&text);
     return error;
 }
 
-void stats_key_refresh(const char *path, uint8_t key[STATS_KEY_BYTES])
+void channel_key_refresh(struct channel_key *key)
 {
     struct stat file;
-    if (stat(path, &file) != 0 || !S_ISREG(file.st_mode))
+    if (stat(key->path, &file) != 0 || !S_ISREG(file.st_mode))
         return;
-    const enum pawl_error ignored = stats_key_read(path, key, NULL);
+    const enum pawl_error ignored = channel_key_read(key, NULL);
     (void)ignored;
 }
 
-struct bytes stats_cluster_key(const char *connection)
+struct bytes channel_cluster_key(const char *connection)
 {
     return bytes_string(strrchr(connection, '=') + 1);
 }
@@ -86,19 +95,19 @@ static enum pawl_error transfer(int fd, short direction, uint8_t *data, size_t s
     return PAWL_OK;
 }
 
-enum pawl_error stats_send(struct stats_channel *channel, const struct buffer *content,
-                           uint32_t timeout_ms)
+enum pawl_error channel_send(struct channel *channel, const struct buffer *content,
+                             uint32_t timeout_ms)
 {
     uint8_t *message = content->is_failed ? NULL : malloc(HEAD_BYTES + content->size);
     if (message == NULL)
         return PAWL_E_NO_MEMORY;
-    uint8_t *nonce = message + 4, *tag = nonce + STATS_NONCE_BYTES;
+    uint8_t *nonce = message + 4, *tag = nonce + CHANNEL_NONCE_BYTES;
     be32_put(message, (uint32_t)content->size);
-    randombytes_buf(nonce, STATS_NONCE_BYTES);
+    randombytes_buf(nonce, CHANNEL_NONCE_BYTES);
     (void)crypto_aead_xchacha20poly1305_ietf_encrypt_detached(
         message + HEAD_BYTES, tag, NULL, content->data, content->size, channel->last_nonce,
-        STATS_NONCE_BYTES, NULL, nonce, channel->key);
-    memcpy(channel->last_nonce, nonce, STATS_NONCE_BYTES);
+        CHANNEL_NONCE_BYTES, NULL, nonce, channel->key);
+    memcpy(channel->last_nonce, nonce, CHANNEL_NONCE_BYTES);
     const enum pawl_error error =
         transfer(channel->fd, POLLOUT, message, HEAD_BYTES + content->size,
                  (int64_t)clock_monotonic_ms() + timeout_ms);
@@ -106,13 +115,13 @@ enum pawl_error stats_send(struct stats_channel *channel, const struct buffer *c
     return error;
 }
 
-enum pawl_error stats_receive(struct stats_channel *channel, size_t size_max, uint32_t timeout_ms,
-                              struct buffer *content_out)
+enum pawl_error channel_receive(struct channel *channel, size_t size_max, uint32_t timeout_ms,
+                                struct buffer *content_out)
 {
     const struct value_limits limits = {size_max, VALUE_DEPTH_MAX, UINT32_MAX};
     const int64_t deadline_ms = (int64_t)clock_monotonic_ms() + timeout_ms;
     uint8_t head[HEAD_BYTES];
-    const uint8_t *nonce = head + 4, *tag = nonce + STATS_NONCE_BYTES;
+    const uint8_t *nonce = head + 4, *tag = nonce + CHANNEL_NONCE_BYTES;
     TRY(transfer(channel->fd, POLLIN, head, sizeof head, deadline_ms));
     const size_t size = be32_get(head);
     if (size == 0 || size > size_max)
@@ -121,36 +130,35 @@ enum pawl_error stats_receive(struct stats_channel *channel, size_t size_max, ui
     if (content == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(transfer(channel->fd, POLLIN, content, size, deadline_ms));
-    if (crypto_aead_xchacha20poly1305_ietf_decrypt_detached(content, NULL, content, size, tag,
-                                                            channel->last_nonce, STATS_NONCE_BYTES,
-                                                            nonce, channel->key) != 0)
+    if (crypto_aead_xchacha20poly1305_ietf_decrypt_detached(
+            content, NULL, content, size, tag, channel->last_nonce, CHANNEL_NONCE_BYTES, nonce,
+            channel->key) != 0)
         return PAWL_E_UNAUTHENTICATED;
-    memcpy(channel->last_nonce, nonce, STATS_NONCE_BYTES);
+    memcpy(channel->last_nonce, nonce, CHANNEL_NONCE_BYTES);
     return value_check(bytes_of(content, size), &limits, NULL);
 }
 
-enum pawl_error stats_ask(const char *address, const uint8_t key[STATS_KEY_BYTES],
-                          const struct buffer *query, uint32_t timeout_ms, struct buffer *reply_out,
-                          struct pawl_diag *diag)
+enum pawl_error channel_ask(const char *address, const struct channel_key *key,
+                            const struct buffer *query, uint32_t timeout_ms,
+                            struct buffer *reply_out, struct pawl_diag *diag)
 {
-    struct stats_channel channel = {.fd = -1, .key = key};
+    const struct channel_service *service = key->service;
+    struct channel channel = {.fd = -1, .key = key->bytes};
     struct addrinfo *addresses = NULL;
     struct pawl_diag why = {0};
     if (tcp_resolve(address, &addresses, &why) != PAWL_OK)
-        return diag_fail(diag, PAWL_E_NOT_READY, "cannot reach the statistics reader: %s",
-                         why.text);
+        return diag_fail(diag, PAWL_E_NOT_READY, "cannot reach %s: %s", service->name, why.text);
     const int failure = tcp_connect(addresses, CONNECT_MS, &channel.fd);
     if (failure != 0)
-        return diag_fail(diag, PAWL_E_NOT_READY,
-                         "cannot reach the statistics reader at %s: %s; start the reader", address,
-                         strerror(failure));
-    enum pawl_error error = stats_send(&channel, query, timeout_ms);
+        return diag_fail(diag, PAWL_E_NOT_READY, "cannot reach %s at %s: %s; %s", service->name,
+                         address, strerror(failure), service->remedy);
+    enum pawl_error error = channel_send(&channel, query, timeout_ms);
     if (error == PAWL_OK)
-        error = stats_receive(&channel, REPLY_BYTES_MAX, timeout_ms, reply_out);
+        error = channel_receive(&channel, REPLY_BYTES_MAX, timeout_ms, reply_out);
     close(channel.fd);
     if (error == PAWL_OK)
         return PAWL_OK;
-    return diag_fail(diag, PAWL_E_NOT_READY, "the statistics reader at %s %s", address,
+    return diag_fail(diag, PAWL_E_NOT_READY, "%s at %s %s", service->name, address,
                      error == PAWL_E_TIMEOUT
                          ? "did not answer in time"
                          : "sent no valid reply; check that it has the same key as the gateway");
