@@ -47,6 +47,25 @@ def lint(pawl, documents):
     return [wrong[name] for name in names]
 
 
+def unwarned_options(pawl, schema):
+    """The keys of metadata.pawl that the linter accepts silently directly under `metadata`."""
+    head = schema["$defs"]["document"]["properties"]["metadata"]["properties"]["pawl"]
+    own = list(head["properties"])
+    tasks = sorted({key for name, part in schema["$defs"].items() if name.endswith("Metadata")
+                    for key in part["properties"]})
+    assert "runBy" in own and "concurrency" in tasks
+    document = {"document": {"dsl": "1.0.3", "namespace": "n", "name": "d", "version": "1.0.0",
+                             "metadata": dict.fromkeys(own, 1)},
+                "do": [{"a": {"wait": "PT1S", "metadata": dict.fromkeys(tasks, 1)}}]}
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
+        json.dump(document, file)
+        file.flush()
+        answer = subprocess.run([pawl, "def", "lint", "--strict", "-o", "json", file.name],
+                                capture_output=True, text=True, check=True)
+    warned = [finding["text"].split("'")[1] for finding in json.loads(answer.stdout)]
+    return collections.Counter(own + tasks) - collections.Counter(warned)
+
+
 def main():
     pawl, source = sys.argv[1], pathlib.Path(sys.argv[2])
     schema = subprocess.run([pawl, "def", "schema"], capture_output=True, text=True, check=True)
@@ -54,7 +73,9 @@ def main():
     language.whole.check_schema(language.whole.schema)
     cases = list(documents_of(source))
     cases += changes([document for _, document in cases])
-    problems, missed = [], 0
+    problems = [f"no warning about '{key}' outside metadata.pawl"
+                for key in unwarned_options(pawl, json.loads(schema.stdout))]
+    missed = 0
     for (word, case), wrong in zip(cases, lint(pawl, [case for _, case in cases])):
         is_taken = language.takes_part(case, False)
         if not wrong and not is_taken:

@@ -216,8 +216,26 @@ static void test_trap_is_warned_of(void **state)
                  "- d: { call: pawl.commit }\n",
          {{4, 33, "'b' stores a compensation in each iteration"}}},
         {PATIENT "do:\n- a: " SAGA "\n- b: { wait: PT1S, then: a }\n", {{4, 3, "pawl.commit"}}},
+        {PATIENT "do:\n- a: { for: { in: .x }, metadata: { concurrency: 4, owner: me },\n"
+                 "       do: [ { b: { call: x } } ] }\n",
+         {{4, 37, "'concurrency' has no effect directly under 'metadata'"}}},
     };
     CHECK_ALL(examples, true);
+}
+
+static void test_misused_built_in_function(void **state)
+{
+    (void)state;
+    static const struct example examples[] = {
+        {PATIENT
+         "do:\n- a: { call: x, metadata: { pawl: { compensate: { call: pawl.attributes } } } }\n",
+         {{4, 57, "'pawl.attributes' is a built-in function, so it cannot be a compensation"}}},
+        {PATIENT
+         "use: { functions: { done: { call: pawl.commit } } }\ndo: [ { a: { call: done } } ]\n",
+         {{3, 35, "call it directly from a task"}}},
+        {PATIENT "do: [ { a: { call: pawl.comit } } ]\n", {{3, 20, "is not a built-in function"}}},
+    };
+    CHECK_ALL(examples, false);
 }
 
 static void test_what_is_meant_is_no_trap(void **state)
@@ -256,6 +274,7 @@ int main(void)
         cmocka_unit_test(test_every_error_is_told_in_order),
         cmocka_unit_test(test_what_only_follows_from_an_error_is_not_told),
         cmocka_unit_test(test_trap_is_warned_of),
+        cmocka_unit_test(test_misused_built_in_function),
         cmocka_unit_test(test_what_is_meant_is_no_trap),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -300,14 +300,43 @@ static enum pawl_error idle_find(struct compile *compile)
     return PAWL_OK;
 }
 
+/* ---- Options outside metadata.pawl. ---- */
+
+static const char *const document_options[] = {"attributes", "limits", "onFault",  "priority",
+                                               "record",     "runBy",  "schedule", NULL};
+static const char *const task_option_names[] = {
+    "atMostOnce", "collect", "compensate", "compensateOn", "concurrency", "failFast", "gather",
+    "keep",       "onFault", "priority",   "record",       "since",       "tolerate", NULL};
+
+static enum pawl_error stray_options_find(struct compile *compile, struct bytes owner,
+                                          const char *const *names)
+{
+    struct bytes metadata, value;
+    if (!node_get(owner, "metadata", &metadata))
+        return PAWL_OK;
+    for (; *names != NULL; names++) {
+        if (!node_get(metadata, *names, &value))
+            continue;
+        TRY(compile_warn(compile, node_key(metadata, *names),
+                         "'%s' has no effect directly under 'metadata'; put it under "
+                         "metadata.pawl, or rename it if it is your own",
+                         *names));
+        compile_mark_pedantic(compile);
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error traps_find(struct compile *compile)
 {
     TRY(unreachable_find(compile));
     TRY(idle_find(compile));
     TRY(uncommitted_find(compile));
+    TRY(stray_options_find(compile, value_map_part(compile->document, BYTES_LITERAL("document")),
+                           document_options));
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];
         TRY(name_find(compile, task));
+        TRY(stray_options_find(compile, task->source, task_option_names));
         TRY(program_check(compile, task));
         if (task->kind->way != NULL)
             TRY(fall_through_find(compile, task));

@@ -87,6 +87,24 @@ static enum pawl_error circle_tell(const struct compile *compile, struct bytes n
                         "the functions under 'use' call each other in a cycle");
 }
 
+/* A task that calls a built-in function does not get here. */
+static enum pawl_error built_in_reject(struct compile *compile, struct bytes node,
+                                       struct bytes name)
+{
+    static const char *const names[] = {"pawl.attributes", "pawl.compensate", "pawl.commit",
+                                        "pawl.human", "pawl.reply"};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+        if (bytes_equal(name, bytes_string(names[i])))
+            return compile_fail(compile, node, PAWL_E_INVALID,
+                                "'%s' is a built-in function, so it cannot be a compensation or "
+                                "have another name under 'use'; call it directly from a task",
+                                names[i]);
+    return compile_fail(compile, node, PAWL_E_INVALID,
+                        "'%.*s' is not a built-in function; those are pawl.attributes, "
+                        "pawl.compensate, pawl.commit, pawl.human and pawl.reply",
+                        TEXT_OF(name));
+}
+
 static enum pawl_error function_find(struct compile *compile, struct bytes node,
                                      struct function_use *use_out)
 {
@@ -120,10 +138,7 @@ static enum pawl_error function_find(struct compile *compile, struct bytes node,
                             ". _ : / -, starting with a letter or digit",
                             TEXT_OF(name), NAME_BYTES_MAX);
     if (bytes_have_prefix(name, BYTES_LITERAL("pawl.")))
-        return compile_fail(compile, at, PAWL_E_INVALID,
-                            "'%.*s' is not a built-in function; those are pawl.attributes, "
-                            "pawl.compensate, pawl.commit, pawl.human and pawl.reply",
-                            TEXT_OF(name));
+        return built_in_reject(compile, at, name);
     use.type = name;
     *use_out = use;
     return PAWL_OK;
