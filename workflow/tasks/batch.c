@@ -199,20 +199,36 @@ static void collected_share(const struct run *run, const struct token *token)
     }
 }
 
-/* Gives a free lane the next item. The last lane that finds none finishes the loop. */
-static enum pawl_error lane_continue(struct decide *decide, struct run *run, struct token *token)
+/* Returns the frame with the highest item. Sets *is_alone_out if all other lanes have finished. */
+static const struct task_frame *lanes_scan(const struct run *run, const struct token *token,
+                                           bool *is_alone_out)
 {
-    struct task_frame *frame = wf_token_top(token), next;
-    const struct task_frame *last = frame;
-    bool is_alone = true, exists;
-    collected_share(run, token);
+    const struct task_frame *last = wf_token_top(token);
+    *is_alone_out = true;
     for (const struct token *other = run->tokens; other != NULL; other = other->next) {
         const struct task_frame *lane = other != token ? lane_of(token, other) : NULL;
         if (lane == NULL)
             continue;
         last = lane->round > last->round ? lane : last;
-        is_alone &= other->row.state == TOKEN_JOINED;
+        *is_alone_out &= other->row.state == TOKEN_JOINED;
     }
+    return last;
+}
+
+static enum pawl_error batch_is_finishing(struct decide *decide, struct run *run,
+                                          const struct token *token, bool *is_last_out)
+{
+    const struct task_frame *last = lanes_scan(run, token, is_last_out);
+    return *is_last_out ? for_item_is_last(decide, run, last, is_last_out) : PAWL_OK;
+}
+
+/* Gives a free lane the next item. The last lane that finds none finishes the loop. */
+static enum pawl_error lane_continue(struct decide *decide, struct run *run, struct token *token)
+{
+    struct task_frame *frame = wf_token_top(token), next;
+    bool is_alone, exists;
+    collected_share(run, token);
+    const struct task_frame *last = lanes_scan(run, token, &is_alone);
     TRY(item_find(decide, run, token, last, &next, &exists));
     frame->context = 0;
     if (exists) {
@@ -321,6 +337,7 @@ static const struct task_kind task_batch = {
     .run = batch_run,
     .resume = batch_resume,
     .catch = batch_catch,
+    .is_finishing = batch_is_finishing,
     .variable = for_variable,
     .check = batch_check,
 };

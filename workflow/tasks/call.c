@@ -205,23 +205,6 @@ static enum pawl_error function_run(struct decide *decide, struct run *run, stru
     return PAWL_OK;
 }
 
-/* Whether the task at `index` is inside the function, and no work of the function follows it. */
-static bool is_last_of(const struct definition *definition, const struct task *call, uint32_t index)
-{
-    if (index <= call->index || index > call->last)
-        return false;
-    for (const struct task *task = definition->tasks[index]; task->owner != call->index;) {
-        const struct task *owner = definition->tasks[task->owner];
-        const bool continues =
-            task->flow.kind == FLOW_TASK || (task->flow.kind == FLOW_CONTINUE && task->next != 0);
-        if (continues || owner->kind->has_rounds || owner->kind->has_branches ||
-            (owner->extension != NULL && owner->extension->inner->index != task->index))
-            return false;
-        task = owner;
-    }
-    return true;
-}
-
 /* Catches nothing. If the function has done its work and only its result has failed, the call still
  * stores its compensation. */
 static enum pawl_error function_catch(struct decide *decide, struct run *run, struct token *token,
@@ -229,9 +212,8 @@ static enum pawl_error function_catch(struct decide *decide, struct run *run, st
 {
     const struct task *task = wf_run_task(run, wf_token_top(token));
     *is_caught_out = false;
-    if (!is_last_of(run->definition, task, decide->fault.completed_task))
+    if (decide->fault.completed_task != task->index)
         return PAWL_OK;
-    decide->fault.completed_task = task->index;
     if (task->compensation == NULL || !task->compensation->on_completed ||
         !wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED))
         return PAWL_OK;

@@ -93,6 +93,12 @@ static enum pawl_error for_resume(struct decide *decide, struct run *run, struct
     return error;
 }
 
+static enum pawl_error for_is_finishing(struct decide *decide, struct run *run,
+                                        const struct token *token, bool *is_last_out)
+{
+    return for_item_is_last(decide, run, wf_token_top(token), is_last_out);
+}
+
 const struct task_kind task_for = {
     .key = "for",
     .parts = {"while", "do"},
@@ -101,5 +107,6 @@ const struct task_kind task_for = {
     .read_metadata = batch_body_check,
     .run = for_run,
     .resume = for_resume,
+    .is_finishing = for_is_finishing,
     .variable = for_variable,
 };

@@ -51,6 +51,18 @@ enum pawl_error for_item_next(struct decide *decide, struct run *run, const stru
     return PAWL_OK;
 }
 
+enum pawl_error for_item_is_last(struct decide *decide, struct run *run,
+                                 const struct task_frame *frame, bool *is_last_out)
+{
+    struct task_frame next = *frame;
+    struct bytes items;
+    TRY(wf_value_get(decide, run, frame->items, &items));
+    if (frame->at < items.size)
+        TRY(for_item_next(decide, run, frame, &next));
+    *is_last_out = next.at >= items.size;
+    return PAWL_OK;
+}
+
 enum pawl_error for_variable(struct decide *decide, struct run *run, const struct task_frame *frame,
                              uint32_t slot, struct bytes *value_out, bool *is_given_out)
 {

@@ -24,6 +24,8 @@ MUST_USE enum pawl_error for_continues(struct decide *decide, struct run *run,
 /* Points `frame` at the item that follows the one of `last`, which may be the same frame. */
 MUST_USE enum pawl_error for_item_next(struct decide *decide, struct run *run,
                                        const struct task_frame *last, struct task_frame *frame);
+MUST_USE enum pawl_error for_item_is_last(struct decide *decide, struct run *run,
+                                          const struct task_frame *frame, bool *is_last_out);
 MUST_USE enum pawl_error for_variable(struct decide *decide, struct run *run,
                                       const struct task_frame *frame, uint32_t slot,
                                       struct bytes *value_out, bool *is_given_out);

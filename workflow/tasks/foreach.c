@@ -47,6 +47,13 @@ bool foreach_may_discard(const struct foreach_spec *spec, const struct expressio
     return !spec->is_endless && (condition == NULL || !expression_reads_input(condition));
 }
 
+bool foreach_reads_input(const struct foreach_spec *spec, const struct expression *condition)
+{
+    const uint64_t slots = (uint64_t)1 << SLOT_INPUT | (uint64_t)1 << SLOT_TASK;
+    return (spec->round != NULL && spec->round->keeps_input) ||
+           (condition != NULL && (expression_slots_used(condition) & slots) != 0);
+}
+
 enum pawl_error foreach_begin(struct decide *decide, struct run *run, struct token *token)
 {
     const size_t begin = decide->scratch->size;

@@ -20,6 +20,8 @@ MUST_USE enum pawl_error foreach_read(struct compile *compile, struct bytes node
 bool condition_is(struct bytes text, const char *word);
 /* Returns true if the task can end, and its `condition`, which may be NULL, ignores the items. */
 bool foreach_may_discard(const struct foreach_spec *spec, const struct expression *condition);
+/* Returns true if `condition`, which may be NULL, or a round's output or export reads $input. */
+bool foreach_reads_input(const struct foreach_spec *spec, const struct expression *condition);
 
 /* The others concern the innermost task of the token. Nothing has come to it. */
 MUST_USE enum pawl_error foreach_begin(struct decide *decide, struct run *run, struct token *token);

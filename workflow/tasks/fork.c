@@ -193,10 +193,20 @@ static enum pawl_error fork_resume(struct decide *decide, struct run *run, struc
     return PAWL_OK;
 }
 
+static enum pawl_error fork_is_finishing(struct decide *decide, struct run *run,
+                                         const struct token *token, bool *is_last_out)
+{
+    const struct fork_spec *spec = wf_run_task(run, wf_token_top(token))->spec;
+    struct ends ends;
+    *is_last_out = true;
+    return spec->is_competing ? PAWL_OK : ends_find(decide, run, token, &ends, is_last_out);
+}
+
 const struct task_kind task_fork = {
     .key = "fork",
     .has_branches = true,
     .read = fork_read,
     .run = fork_run,
     .resume = fork_resume,
+    .is_finishing = fork_is_finishing,
 };

@@ -83,6 +83,7 @@ static enum pawl_error listen_read(struct compile *compile, struct bytes node, s
         CHECK(compile, foreach_read(compile, part, task, "/foreach/do", &spec->each));
     task->first = spec->each.first;
     task->may_discard = foreach_may_discard(&spec->each, spec->condition);
+    task->reads_input_per_event = foreach_reads_input(&spec->each, spec->condition);
     compile_need_level(compile, LEVEL_LISTEN);
     task->keeps_input = true;
     task->spec = spec;
@@ -216,25 +217,40 @@ static enum pawl_error listen_run(struct decide *decide, struct run *run, struct
     return wf_listen_begin(decide, run, token);
 }
 
+/* Whether the events so far are all that the task needs, whatever a condition would say. */
+static enum pawl_error has_enough(struct decide *decide, const struct task *task,
+                                  const struct task_frame *frame, bool *has_enough_out)
+{
+    const struct listen_spec *spec = task->spec;
+    struct listening listening;
+    *has_enough_out = !spec->has_condition && !task->gathers && spec->count == task->filter_count;
+    if (spec->to != TO_ALL)
+        return PAWL_OK;
+    TRY(wf_listening_get(decide, frame, &listening));
+    *has_enough_out = are_all_met(&listening, 0, spec->count);
+    return PAWL_OK;
+}
+
+static enum pawl_error listen_is_finishing(struct decide *decide, struct run *run,
+                                           const struct token *token, bool *is_last_out)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    *is_last_out = false;
+    return frame->phase == PHASE_ROUND
+               ? has_enough(decide, wf_run_task(run, frame), frame, is_last_out)
+               : PAWL_OK;
+}
+
 static enum pawl_error is_over(struct decide *decide, struct run *run, struct token *token,
                                bool *is_over_out)
 {
     const struct task_frame *frame = wf_token_top(token);
     const struct listen_spec *spec = wf_run_task(run, frame)->spec;
     struct place place = {.token = token, .frame = frame};
-    struct listening listening;
     if (spec->gather.count > 0)
         return gather_continue(decide, run, token, &spec->gather, is_over_out);
-    *is_over_out = spec->to == TO_ONE;
-    if (spec->to == TO_ALL) {
-        TRY(wf_listening_get(decide, frame, &listening));
-        *is_over_out = are_all_met(&listening, 0, spec->count);
-    }
-    if (spec->to != TO_ANY)
-        return PAWL_OK;
-    *is_over_out = spec->count == wf_run_task(run, frame)->filter_count; /* no events end it */
     if (!spec->has_condition)
-        return PAWL_OK;
+        return has_enough(decide, wf_run_task(run, frame), frame, is_over_out);
     TRY(wf_value_get(decide, run, frame->items, &place.dot));
     return wf_evaluate_truth(decide, run, &place, spec->condition, is_over_out);
 }
@@ -307,6 +323,7 @@ const struct task_kind task_listen = {
     .read_metadata = listen_read_metadata,
     .run = listen_run,
     .resume = listen_resume,
+    .is_finishing = listen_is_finishing,
     .take = listen_take,
     .variable = foreach_variable,
     .check = listen_check,

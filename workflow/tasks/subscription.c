@@ -184,6 +184,8 @@ static enum pawl_error subscription_read(struct compile *compile, struct bytes n
     TRY(node_want(compile, node, "a subscription", "consume", &part));
     TRY(consume_read(compile, part, spec));
     task->may_discard = foreach_may_discard(&spec->each, spec->condition);
+    task->reads_input_per_event = foreach_reads_input(&spec->each, spec->condition) ||
+                                  foreach_reads_input(&spec->each, spec->filter);
     return PAWL_OK;
 }
 
@@ -301,6 +303,17 @@ static enum pawl_error subscription_catch(struct decide *decide, struct run *run
     return *is_caught_out ? foreach_leave(decide, run, token) : PAWL_OK;
 }
 
+static enum pawl_error subscription_is_finishing(struct decide *decide, struct run *run,
+                                                 const struct token *token, bool *is_last_out)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    const struct subscription *spec = wf_run_task(run, frame)->spec;
+    (void)decide;
+    *is_last_out =
+        frame->phase == PHASE_ROUND && spec->condition == NULL && frame->round + 1 >= spec->amount;
+    return PAWL_OK;
+}
+
 const struct task_kind task_subscription = {
     .key = "call",
     .has_rounds = true,
@@ -309,5 +322,6 @@ const struct task_kind task_subscription = {
     .follow = subscription_follow,
     .resume = subscription_resume,
     .catch = subscription_catch,
+    .is_finishing = subscription_is_finishing,
     .variable = foreach_variable,
 };

@@ -17,8 +17,13 @@
 #define BY_OUTPUT        PAWL(", with: { id: '${ $output.id }' }", "")
 #define ALSO_UNKNOWN                                                                               \
     PAWL(", with: { id: '${ $output.id }' }", ", compensateOn: [completed, unknown]")
+#define CHARGE         "{ a: { call: charge } }"
+#define SECOND_FAILS   "{ a: { call: charge, output: { as: 'if $index == 1 then error end' } } }"
+#define FIRST_FAILS    "{ a: { call: charge, output: { as: 'if $index == 0 then error end' } } }"
+#define SPOILT         "{ b: { call: charge, output: { as: error } } }"
+#define ITEMS(options) "for: { in: [1, 2] }, metadata: { pawl: { " options " } }"
 #define FUNCTIONS                                                                                  \
-    "use: { functions: {\n"                                                                        \
+    "use: { functions: {\n%s"                                                                      \
     "  shaped: { call: charge, output: { as: error } },\n"                                         \
     "  checked: { do: [ { a: { call: charge } } ], output: { schema: { document: { not: {} } } } " \
     "},\n"                                                                                         \
@@ -30,6 +35,51 @@
     "  looped: { for: { in: [1, 2] }, do: [ { a: { call: charge, output: { as: error } } } ] },\n" \
     "  partial: { do: [ { a: { call: charge, output: { as: error } } }, { b: { call: ship } } ] "  \
     "} } }\n"
+/* Some of these need the newest cluster version. */
+#define LOOPS_AND_FORKS                                                                            \
+    "  twice: { for: { in: [1, 2] }, do: [ " SECOND_FAILS " ] },\n"                                \
+    "  thrice: { for: { in: [1, 2, 3] }, do: [ " SECOND_FAILS " ] },\n"                            \
+    "  deep: { for: { in: [1] }, do: [ { i: { call: twice } } ] },\n"                              \
+    "  again: { for: { in: [1, 2] }, do: [ { i: { call: twice } } ] },\n"                          \
+    "  each: { for: { in: [1, 2] }, do: [ " CHARGE " ] },\n"                                       \
+    "  lanes: { " ITEMS(                                                                           \
+        "concurrency: 2") ", do: [ " SECOND_FAILS " ] },\n"                                        \
+                          "  lane: { " ITEMS(                                                      \
+                              "concurrency: 1") ", do: [ " FIRST_FAILS " ] },\n"                   \
+                                                "  summed: { " ITEMS(                              \
+                                                    "collect: 'if $index == 1 "                    \
+                                                    "then error end'") ", do: "                    \
+                                                                       "[ " CHARGE " ] },\n"       \
+                                                                       "  "                        \
+                                                                       "unsummed:"                 \
+                                                                       " {"                        \
+                                                                       " " ITEMS(                  \
+                                                                           "colle"                 \
+                                                                           "ct: "                  \
+                                                                           "erro"                  \
+                                                                           "r") ", do: [ " CHARGE  \
+                                                                                " ] },\n"          \
+                                                                                "  joined: { "     \
+                                                                                "fork: { "         \
+                                                                                "branches: "       \
+                                                                                "[ " CHARGE        \
+                                                                                ", " SPOILT        \
+                                                                                " ] } },\n"        \
+                                                                                "  ahead: { "      \
+                                                                                "fork: { "         \
+                                                                                "branches: "       \
+                                                                                "[ " SPOILT        \
+                                                                                ", { c: { wait: "  \
+                                                                                "PT1H } } ] } "    \
+                                                                                "},\n"             \
+                                                                                "  raced: { "      \
+                                                                                "fork: { "         \
+                                                                                "compete: true, "  \
+                                                                                "branches: "       \
+                                                                                "[ " SPOILT        \
+                                                                                ", { c: { wait: "  \
+                                                                                "PT1H } } ] } "    \
+                                                                                "},\n"
 
 enum attempt { COMPLETES, IS_UNDELIVERABLE, FAILS, IS_LOST, IS_HANDED_OVER, IS_RETURNED };
 enum fate { KEPT, REFUNDED, INCIDENT };
@@ -106,7 +156,7 @@ static struct run_row header(void)
 /* A fork from the last step replays everything before it, and must compensate nothing again. */
 static void check(const struct example *example, uint32_t level)
 {
-    char source[2048];
+    char source[4096];
     world_init(&world);
     world.level = level;
     reported_count = charge_count = refund_count = 0;
@@ -120,7 +170,7 @@ static void check(const struct example *example, uint32_t level)
              "- order: { try: [ { pay: { %s } } ], catch: { as: error } }\n"
              "- undo: { call: pawl.compensate }\n"
              "- last: { call: ship }\n",
-             example->task);
+             level == RELEASE_LEVEL ? LOOPS_AND_FORKS : "", example->task);
     decide((struct command){.kind = CMD_DEPLOY, .deploy = {.source = bytes_string(source)}});
     const struct msg_start start = {
         .namespace_name = test, .definition = BYTES_LITERAL("d"), .workflow_id = workflow_id};
@@ -188,6 +238,29 @@ static void test_function_whose_result_fails(void **state)
     check_all(examples, sizeof examples / sizeof examples[0]);
 }
 
+static void test_function_whose_last_iteration_or_branch_fails(void **state)
+{
+    (void)state;
+    static const struct example examples[] = {
+        {"call: twice, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
+        {"call: twice, " BY_OUTPUT, INCIDENT, {COMPLETES, COMPLETES}},
+        {"call: thrice, " BY_INPUT, KEPT, {COMPLETES, COMPLETES}},
+        {"call: deep, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
+        {"call: again, " BY_INPUT, KEPT, {COMPLETES, COMPLETES}},
+        {"call: each, " BY_INPUT, REFUNDED, {COMPLETES, IS_UNDELIVERABLE}},
+        {"call: each, " BY_INPUT, KEPT, {COMPLETES, FAILS}},
+        {"call: lanes, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
+        {"call: lane, " BY_INPUT, KEPT, {COMPLETES}},
+        {"call: summed, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
+        {"call: unsummed, " BY_INPUT, KEPT, {COMPLETES}},
+        {"call: joined, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
+        {"call: ahead, " BY_INPUT, KEPT, {COMPLETES}},
+        {"call: raced, " BY_INPUT, REFUNDED, {COMPLETES}},
+    };
+    for (size_t i = 0; i < sizeof examples / sizeof examples[0]; i++)
+        check(&examples[i], RELEASE_LEVEL);
+}
+
 static void test_step_of_a_function_that_fails_later(void **state)
 {
     (void)state;
@@ -213,6 +286,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_undeliverable_result),
         cmocka_unit_test(test_function_whose_result_fails),
+        cmocka_unit_test(test_function_whose_last_iteration_or_branch_fails),
         cmocka_unit_test(test_step_of_a_function_that_fails_later),
         cmocka_unit_test(test_failure_after_an_interrupted_attempt),
     };

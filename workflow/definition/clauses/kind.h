@@ -61,6 +61,10 @@ struct task_kind {
      * move, and the fault goes no further. NULL: it catches nothing. */
     enum pawl_error (*catch)(struct decide *decide, struct run *run, struct token *token,
                              bool *is_caught_out);
+    /* Of a kind with iterations or branches: sets *is_last_out if no work of the task is left after
+     * the token's current one. False if that depends on a condition, which is not evaluated. */
+    enum pawl_error (*is_finishing)(struct decide *decide, struct run *run,
+                                    const struct token *token, bool *is_last_out);
     /* A variable that it gives to what stands inside it; is_given_out false: not now, or not this
      * slot. NULL: it gives none. */
     enum pawl_error (*variable)(struct decide *decide, struct run *run,

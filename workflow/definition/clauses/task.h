@@ -61,9 +61,10 @@ struct task {
     struct flow flow;
     bool keeps_input; /* something that runs after the task began names its input */
     bool is_part;     /* the step of a subscription, which says its arguments and its time limit */
-    bool reads_raw_input; /* `if`, `input.from` or $task can see what the task is given */
-    bool reads_input;     /* another of its own expressions can see its input */
-    bool may_discard;     /* it collects events or messages into a list that nothing reads */
+    bool reads_raw_input;       /* `if`, `input.from` or $task can see what the task is given */
+    bool reads_input;           /* another of its own expressions can see its input */
+    bool reads_input_per_event; /* $input, when an event or a message has arrived or is handled */
+    bool may_discard;           /* it collects events or messages into a list that nothing reads */
 
     const void *spec; /* what its kind has read for itself */
     /* What others ask for too: */

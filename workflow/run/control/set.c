@@ -43,6 +43,14 @@ struct data {
     uint32_t undo_number;
 };
 
+/* The run has failed on an event or a message, in an expression that may read the task's input. */
+static bool rereads_input(const struct run *run, const struct token *token,
+                          const struct token_row *row)
+{
+    return row->state == TOKEN_RESUME &&
+           wf_run_task(run, wf_token_top(token))->reads_input_per_event;
+}
+
 static enum pawl_error data_find(struct decide *decide, struct run *run, struct token *token,
                                  struct token_row *row, struct data *data_out)
 {
@@ -69,7 +77,7 @@ static enum pawl_error data_find(struct decide *decide, struct run *run, struct 
         data.step = step;
     } else {
         const bool is_waiting = row->state == TOKEN_WAIT || row->state == TOKEN_RETRY ||
-                                row->state == TOKEN_LISTEN ||
+                                row->state == TOKEN_LISTEN || rereads_input(run, token, row) ||
                                 (row->state == TOKEN_STOPPED && row->task == 0);
         data.number = is_waiting ? &wf_token_top(token)->input : &row->value;
     }
@@ -177,7 +185,8 @@ static enum pawl_error data_spread(struct decide *decide, struct run *run, const
     struct task_at at = {token->frames, token->frame_count, row->task};
     enum corrected what = CORRECTED_GIVEN;
     bool is_whole = true;
-    if (data->undo_number != 0 || row->state == TOKEN_LEAVE || row->state == TOKEN_RESUME)
+    if (data->undo_number != 0 || row->state == TOKEN_LEAVE ||
+        (row->state == TOKEN_RESUME && !rereads_input(run, token, row)))
         return PAWL_OK;                /* it is no input of a task */
     if (data->number != &row->value) { /* it has begun */
         const struct task *task = wf_run_task(run, wf_token_top(token));

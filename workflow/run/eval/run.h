@@ -25,6 +25,7 @@ struct reliving {
     struct bytes retried;   /* pointer: this one is tried again; empty: none */
     const struct journal_record *record, *records_end; /* the one at hand, and those to come */
     bool has_come;                                     /* to the last task */
+    size_t read_count, replayed_count; /* events of the record that are passed, and the run's own */
 };
 
 struct run {
@@ -86,6 +87,9 @@ MUST_USE enum pawl_error wf_run_tell(struct decide *decide, struct run *run);
 /* The header alone, as it is. */
 MUST_USE enum pawl_error wf_header_put(struct decide *decide, struct id128 id,
                                        const struct run_row *row, bool is_new);
+/* Clears the timeouts of the tasks around the token, for every token inside them. */
+MUST_USE enum pawl_error wf_timeouts_stop(struct decide *decide, struct run *run,
+                                          struct token *token);
 /* An incident stops the token until a person has resolved it; the timeouts around it count no more.
  * Other tokens go on. */
 MUST_USE enum pawl_error wf_run_pause(struct decide *decide, struct run *run, struct token *token,

@@ -285,11 +285,26 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
     return flow_follow(decide, run, token, task, move.flow, number);
 }
 
+/* Whether the decision that is being replayed yielded here. The number of history events so far
+ * tells the visits of a task apart. A replay adds assignments later, and sends no replies. */
+static bool has_yielded_before(const struct run *run, const struct task *task)
+{
+    struct reliving *past = run->reliving;
+    const struct journal_event *events = past->record->events.elements;
+    for (; past->read_count < past->record->events.count; past->read_count++) {
+        const struct journal_event *event = &events[past->read_count];
+        if (event->kind == EV_STEP_HANDED_OUT || event->kind == EV_REPLY_SENT)
+            continue;
+        if (past->replayed_count == run->event_count)
+            return event->kind == EV_DECISION_CONTINUED && bytes_equal(event->task, task->pointer);
+        past->replayed_count++;
+    }
+    return false;
+}
+
 /* A task may still add several values of the largest size to what is written by then. */
 static bool is_spent(const struct decide *decide, const struct run *run, size_t unsaved_bytes)
 {
-    if (run->reliving != NULL) /* all of it is one decision, or none */
-        return false;
     return wf_is_spent(decide) || decide->changes.count >= DECISION_WRITES_MAX / 2 ||
            decide->changes.bytes + run->event_bytes + unsaved_bytes >= DECISION_BYTES_MAX / 4 ||
            decide->arena->used - decide->arena_begin >= DECIDE_ARENA_MAX;
@@ -347,7 +362,8 @@ static enum pawl_error task_enter(struct decide *decide, struct run *run, struct
         wf_token_wait(token, TOKEN_ENTER);
         return PAWL_OK;
     }
-    if (is_spent(decide, run, bytes.unsaved))
+    if (run->reliving != NULL ? has_yielded_before(run, task)
+                              : is_spent(decide, run, bytes.unsaved))
         return go_on_later(decide, run, token);
     if (bytes.live > INSTANCE_BYTES_MAX) {
         stop_before(token);
@@ -376,17 +392,26 @@ static enum pawl_error move_make(struct decide *decide, struct run *run, struct 
     return PAWL_E_INTERNAL;
 }
 
+/* A task has done its work if it fails while it is left, or after its last iteration or branch. */
+static enum pawl_error move_fail(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    bool has_completed = token->move.kind == MOVE_LEAVE;
+    if (token->move.kind == MOVE_RESUME && task->kind->is_finishing != NULL)
+        TRY(task->kind->is_finishing(decide, run, token, &has_completed));
+    if (has_completed)
+        decide->fault.completed_task = task->index;
+    return wf_fault_raise(decide, run, token);
+}
+
 static enum pawl_error token_advance(struct decide *decide, struct run *run, struct token *token)
 {
     while (token->move.kind != MOVE_NONE) {
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
         enum pawl_error error = move_make(decide, run, token);
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL; /* for what may catch it */
-        if (error == PAWL_E_EXPRESSION) {
-            if (token->move.kind == MOVE_LEAVE)
-                decide->fault.completed_task = wf_token_top(token)->task;
-            error = wf_fault_raise(decide, run, token);
-        }
+        if (error == PAWL_E_EXPRESSION)
+            error = move_fail(decide, run, token);
         TRY(error);
     }
     return PAWL_OK;

@@ -87,6 +87,22 @@ static enum pawl_error fault_offer(struct decide *decide, struct run *run, struc
     return fault_note(decide, run, token);
 }
 
+/* If only the result of an inner task has failed, and no work of the innermost task was to follow,
+ * then only the result of the innermost task has failed too. */
+static enum pawl_error completion_follow(struct decide *decide, struct run *run,
+                                         const struct token *token)
+{
+    const struct task *inner = run->definition->tasks[decide->fault.completed_task];
+    const struct task *owner = wf_run_task(run, wf_token_top(token));
+    bool is_last = inner->index != 0 && inner->flow.kind != FLOW_TASK &&
+                   (inner->flow.kind != FLOW_CONTINUE || inner->next == 0) &&
+                   (owner->extension == NULL || owner->extension->inner == inner);
+    if (is_last && owner->kind->is_finishing != NULL)
+        TRY(owner->kind->is_finishing(decide, run, token, &is_last));
+    decide->fault.completed_task = is_last ? owner->index : 0;
+    return PAWL_OK;
+}
+
 /* Offer the fault to the tries around the innermost frame; is_inside: to that frame first. */
 static enum pawl_error fault_unwind(struct decide *decide, struct run *run, struct token *token,
                                     bool is_inside)
@@ -97,6 +113,7 @@ static enum pawl_error fault_unwind(struct decide *decide, struct run *run, stru
         TRY(fault_offer(decide, run, token, &is_caught));
     while (!is_caught && token->frame_count > 1) {
         TRY(wf_frame_pop(decide, run, token));
+        TRY(completion_follow(decide, run, token));
         const bool is_batch = wf_run_task(run, wf_token_top(token))->is_batch;
         if (!is_batch)
             TRY(others_fail(decide, run, token));
