@@ -151,6 +151,9 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
     }
     for (token = run->tokens; token != NULL; token = token->next)
         TRY(token_renew(decide, run, token));
+    for (token = run->tokens; token != NULL; token = token->next)
+        if (token->row.state == TOKEN_STOPPED) /* another version has restarted its timeouts */
+            TRY(wf_timeouts_stop(decide, run, token));
     run->row.is_held = true;
     TRY(wf_unpause(decide, run));
     return wf_advance(decide, run);

@@ -6,6 +6,8 @@
  * 2. Between two records the run is as if it had been stored and loaded again.
  * 3. Whatever a person had it do is done again too, another version and another past included.
  * 4. The run comes to the history of all that, with the times of then.
+ * 5. A token yields where it did, and continues when it did, so that an input which arrived in
+ * between finds the run in the same state.
  */
 #include "workflow/run/control/replay.h"
 
@@ -29,7 +31,8 @@
 struct lived {
     const struct journal_event *event, *record_end; /* behind it stands what followed */
     const struct journal_record *record;
-    bool is_first; /* of its record */
+    bool is_first;        /* of its record */
+    bool is_continuation; /* the timer of a token that had yielded; `event` only followed from it */
 };
 
 struct replay {
@@ -40,7 +43,8 @@ struct replay {
     struct command command;         /* as it may have been then */
     struct command_context context; /* likewise */
     struct reliving reliving;
-    size_t branch; /* the next place where the run left a past; count: it comes to none */
+    bool has_yielded; /* in the records collected so far */
+    size_t branch;    /* the next place where the run left a past; count: it comes to none */
 };
 
 static bool is_branch(const struct journal_event *event)
@@ -55,11 +59,17 @@ static void record_collect(struct replay *replay, const struct journal_record *r
     const struct journal_event *events = record->events.elements;
     const struct journal_event *end = events + record->events.count;
     bool is_first = true, is_led = false;
+    if (replay->has_yielded && events < end && !event_is_from_outside(events) &&
+        events->kind != EV_REPORT_REJECTED) {
+        replay->lived[replay->count++] = (struct lived){events, end, record, true, true};
+        is_first = false;
+    }
     for (const struct journal_event *event = events; event < end; event++) {
         const bool is_handout = event->kind == EV_STEP_HANDED_OUT;
+        replay->has_yielded |= event->kind == EV_DECISION_CONTINUED;
         if (!event_is_from_outside(event) || (is_led && !is_handout))
             continue;
-        replay->lived[replay->count++] = (struct lived){event, end, record, is_first};
+        replay->lived[replay->count++] = (struct lived){event, end, record, is_first, false};
         is_first = false;
         is_led = is_led || !is_handout;
     }
@@ -242,6 +252,35 @@ static enum pawl_error timer_again(struct replay *replay, const struct journal_e
     return wf_advance(decide, run);
 }
 
+/* ---- yields ---- */
+
+/* Returns the token that yielded first and has not continued, or NULL. */
+static struct token *yielded_find(const struct run *run)
+{
+    struct token *first = NULL;
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token->row.state == TOKEN_ENTER && token->row.timer != 0 &&
+            (first == NULL || token->row.timer < first->row.timer))
+            first = token;
+    return first;
+}
+
+static enum pawl_error yielded_continue(struct replay *replay, struct token *token)
+{
+    TRY(wf_timer_clear(replay->decide, replay->run, &token->row.due_us, &token->row.timer));
+    TRY(wf_token_fire(replay->decide, replay->run, token));
+    return wf_advance(replay->decide, replay->run);
+}
+
+/* A continuation without history events has no record, so this one may be of a later token. */
+static enum pawl_error continuation_again(struct replay *replay)
+{
+    for (struct token *token;
+         replay->run->event_count == 0 && (token = yielded_find(replay->run)) != NULL;)
+        TRY(yielded_continue(replay, token));
+    return PAWL_OK;
+}
+
 /* ---- events ---- */
 
 static enum pawl_error event_again(struct replay *replay, const struct journal_event *event)
@@ -271,6 +310,8 @@ static enum pawl_error resume_prepare(struct replay *replay, const struct lived 
         struct token *token =
             next->kind == EV_TIMER_FIRED ? waiting_in(replay->run, next->task) : NULL;
         if (token != NULL)
+            TRY(wf_timer_clear(replay->decide, replay->run, &token->row.due_us, &token->row.timer));
+        while (next->kind != EV_WORKFLOW_RESUMED && (token = yielded_find(replay->run)) != NULL)
             TRY(wf_timer_clear(replay->decide, replay->run, &token->row.due_us, &token->row.timer));
     }
     return PAWL_OK;
@@ -351,6 +392,8 @@ static enum pawl_error start_again(struct replay *replay, const struct lived *li
 static enum pawl_error live(struct replay *replay, const struct lived *lived,
                             const struct command *start)
 {
+    if (lived->is_continuation)
+        return continuation_again(replay);
     switch (lived->event->kind) {
     case EV_WORKFLOW_STARTED:
         return start_again(replay, lived, start);
@@ -367,6 +410,20 @@ static enum pawl_error live(struct replay *replay, const struct lived *lived,
     default:
         return step_again(replay, lived);
     }
+}
+
+/* An input that no token awaits may have followed a continuation that has no record. */
+static enum pawl_error input_again(struct replay *replay, const struct lived *lived,
+                                   const struct command *start)
+{
+    enum pawl_error error = live(replay, lived, start);
+    for (struct token *token; error == PAWL_E_CONFLICT && lived->event->kind != EV_CONTROLLED &&
+                              (token = yielded_find(replay->run)) != NULL;) {
+        replay->decide->decision->diag = (struct pawl_diag){.text = ""};
+        TRY(yielded_continue(replay, token));
+        error = live(replay, lived, start);
+    }
+    return error;
 }
 
 /* As if it had been stored and loaded. */
@@ -398,11 +455,12 @@ static enum pawl_error record_begin(struct replay *replay, const struct journal_
     return PAWL_OK;
 }
 
-/* Only hand-outs come between, and the branch. */
+/* Only hand-outs and continuations come between, and the branch. */
 static bool is_led_last(const struct replay *replay, size_t at)
 {
     size_t next = at + 1;
-    while (next < replay->branch && replay->lived[next].event->kind == EV_STEP_HANDED_OUT)
+    while (next < replay->branch && (replay->lived[next].is_continuation ||
+                                     replay->lived[next].event->kind == EV_STEP_HANDED_OUT))
         next++;
     return next == replay->branch;
 }
@@ -432,14 +490,22 @@ static void self_find(struct replay *replay, size_t at, const struct past *past,
     replay->run->workflow_variable = bytes_of(NULL, 0);
 }
 
-/* The run has stopped where its past ends, and what went on beside that has ended it there. */
-static bool is_overtaken(const struct replay *replay)
+/* A token has stopped where the past ends, and no other branch has ended it there. */
+static bool has_arrived(const struct replay *replay)
 {
     const uint32_t task = wf_task_at(replay->run, replay->reliving.last_task);
     for (const struct token *token = replay->run->tokens; token != NULL; token = token->next)
-        if (token->row.state == TOKEN_ENTER && token->row.task == task)
-            return false;
-    return true;
+        if (token->row.state == TOKEN_ENTER && token->row.task == task && token->row.timer == 0)
+            return true;
+    return false;
+}
+
+/* The past may end before the first history event of a continuation. */
+static enum pawl_error past_finish(struct replay *replay)
+{
+    for (struct token *token; (token = yielded_find(replay->run)) != NULL && !has_arrived(replay);)
+        TRY(yielded_continue(replay, token));
+    return PAWL_OK;
 }
 
 static enum pawl_error relive(struct replay *replay, const struct past *past,
@@ -451,8 +517,10 @@ static enum pawl_error relive(struct replay *replay, const struct past *past,
             TRY(record_begin(replay, lived->record));
         self_find(replay, i, past, old);
         TRY(wf_items_event_check(replay->decide, replay->run, lived->event));
-        TRY(live(replay, lived, start));
-        if (replay->reliving.has_come && is_overtaken(replay))
+        TRY(input_again(replay, lived, start));
+        if (i + 1 == replay->branch)
+            TRY(past_finish(replay));
+        if (replay->reliving.has_come && !has_arrived(replay))
             return diag_fail(
                 &replay->decide->decision->diag, PAWL_E_CONFLICT,
                 "another branch fails or wins immediately and ends '%.*s' before it can start; "

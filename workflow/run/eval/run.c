@@ -276,8 +276,7 @@ enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run, stru
                            false);
 }
 
-/* The timeouts around what waits for a person no longer count, for nobody inside. */
-static enum pawl_error timeouts_stop(struct decide *decide, struct run *run, struct token *token)
+enum pawl_error wf_timeouts_stop(struct decide *decide, struct run *run, struct token *token)
 {
     for (uint32_t i = 0; i < token->frame_count; i++)
         TRY(wf_frame_timers_clear(decide, run, &token->frames[i]));
@@ -298,7 +297,7 @@ enum pawl_error wf_run_pause(struct decide *decide, struct run *run, struct toke
                                     .raised_us = decide->context->now_us,
                                     .step = token->row.step,
                                     .is_listed = decide->context->level >= LEVEL_INCIDENTS};
-    TRY(timeouts_stop(decide, run, token));
+    TRY(wf_timeouts_stop(decide, run, token));
     TRY(incident_put(decide, run, token, &incident));
     wf_token_wait(token, TOKEN_STOPPED);
     struct journal_event event = {.kind = EV_WORKFLOW_PAUSED, .task = pointer, .detail = detail};
