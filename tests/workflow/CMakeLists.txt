@@ -24,6 +24,8 @@ pawl_test(workflow_handout_test SOURCES run/handout_test.c ROOMS workflow LIBRAR
 pawl_test(workflow_credential_test SOURCES run/credential_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_fork_test SOURCES run/fork_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_replay_test SOURCES run/replay_test.c support/driver.c ROOMS workflow
+  LIBRARIES support_workflow)
 pawl_test(workflow_compensation_limit_test SOURCES run/compensation_limit_test.c ROOMS workflow
   LIBRARIES support_workflow TIMEOUT 300)
 pawl_test(workflow_batch_loop_test SOURCES run/batch_loop_test.c support/inspect.c ROOMS workflow
@@ -120,8 +122,8 @@ else()
   set(random_seeds 300)
 endif()
 pawl_test(workflow_random_test SOURCES run/engine_random_test.c support/play.c support/play_person.c
-  support/play_work.c support/author.c support/deeds.c support/taken.c ROOMS workflow LIBRARIES
-  support_workflow ARGS --seeds ${random_seeds} TIMEOUT 120)
+  support/play_work.c support/author.c support/deeds.c support/taken.c support/play_signals.c
+  ROOMS workflow LIBRARIES support_workflow ARGS --seeds ${random_seeds} TIMEOUT 120)
 add_test(NAME workflow_random_migrating_test
          COMMAND workflow_random_test --migrating --seeds ${random_seeds})
 math(EXPR options_seeds "${random_seeds} / 2")
@@ -131,7 +133,10 @@ add_test(NAME workflow_random_options_migrating_test
          COMMAND workflow_random_test --options --migrating --seeds ${options_seeds})
 add_test(NAME workflow_random_options_batches_test
          COMMAND workflow_random_test --options --batches --seeds ${options_seeds})
+add_test(NAME workflow_random_signals_test
+         COMMAND workflow_random_test --signals --seeds ${options_seeds})
 set_tests_properties(workflow_random_test workflow_random_migrating_test
+  workflow_random_signals_test
   workflow_random_options_test workflow_random_options_migrating_test
   workflow_random_options_batches_test PROPERTIES LABELS random TIMEOUT 600)
 pawl_failing_seeds(workflow_random_test)
@@ -139,7 +144,8 @@ pawl_failing_seeds(workflow_random_test)
 pawl_mutants(workflow workflow_random_test
   fence-unchecked request-forgotten step-handed-out-twice undo-forward timer-early
   attempt-forgotten undo-doubled loop-uncounted round-unnamed
-  paused-run-goes-on cancel-forgets-to-undo failure-uncounted event-repeated)
+  paused-run-goes-on cancel-forgets-to-undo failure-uncounted event-repeated
+  signal-not-forwarded)
 
 math(EXPR repair_seeds "${random_seeds} * 10")
 pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.c support/inspect.c

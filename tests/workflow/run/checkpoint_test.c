@@ -32,17 +32,22 @@ static void timers_fire(uint64_t after_us)
                                 .timer_key = arena_copy(&world.lasting, timer->key)});
 }
 
-static void start(const char *task)
+static void deploy(const char *version, const char *before, const char *task)
 {
     char source[1024];
+    snprintf(source, sizeof source,
+             "document: { dsl: '1.0.3', namespace: test, name: d, version: '%s' }\n"
+             "do: [ %s{ first: { %s } }, { rest: { wait: P1D } } ]\n",
+             version, before, task);
+    decide((struct command){.kind = CMD_DEPLOY, .deploy = {.source = bytes_string(source)}});
+}
+
+static void start(const char *task)
+{
     world_init(&world);
     const struct bytes type = world_type(&world.lasting, "test", "work");
     assert_int_equal(dispatch_session_put(world.dispatch, world_id(1), &type, 1, 9), PAWL_OK);
-    snprintf(source, sizeof source,
-             "document: { dsl: '1.0.3', namespace: test, name: d, version: '1.0.0' }\n"
-             "do: [ { first: { %s } }, { rest: { wait: P1D } } ]\n",
-             task);
-    decide((struct command){.kind = CMD_DEPLOY, .deploy = {.source = bytes_string(source)}});
+    deploy("1.0.0", "", task);
     const struct msg_start message = {
         .namespace_name = test, .definition = BYTES_LITERAL("d"), .workflow_id = workflow_id};
     decide((struct command){.kind = CMD_START, .start = message});
@@ -168,6 +173,104 @@ static void test_no_ending_leaves_it_behind(void **state)
     finish_with(0);
 }
 
+/* The new version has another task in front, so all paths and task numbers change. */
+static void migrate(const char *task)
+{
+    deploy("2.0.0", "{ added: { do: [ { nap: { wait: PT1S } } ] } }, ", task);
+    const struct msg_control message = {.namespace_name = test,
+                                        .workflow_id = workflow_id,
+                                        .act = CONTROL_MIGRATE,
+                                        .version = BYTES_LITERAL("2.0.0")};
+    decide((struct command){.kind = CMD_CONTROL, .control = message});
+}
+
+#define SLOW_RETRY(with) "try: [ { a: { call: work" with " } } ], catch: { retry: { delay: PT1H } }"
+
+static void test_a_migration_keeps_it_unless_the_arguments_change(void **state)
+{
+    (void)state;
+    start(SLOW_RETRY("")); /* a worker holds the step */
+    save(0);
+    migrate(SLOW_RETRY(""));
+    report(0, REPORT_HANDED_OVER);
+    assert_int_equal(received(1), 1);
+    finish_with(1);
+    for (int is_changed = 0; is_changed < 2; is_changed++) { /* it waits for its retry */
+        start(SLOW_RETRY(""));
+        save(0);
+        report(0, REPORT_FAILED);
+        migrate(is_changed ? SLOW_RETRY(", with: { n: 1 }") : SLOW_RETRY(""));
+        timers_fire(3600000000);
+        assert_int_equal(received(1), !is_changed);
+        report(1, REPORT_COMPLETED);
+        finish_with(0);
+    }
+    for (int is_changed = 0; is_changed < 2; is_changed++) { /* the run has failed */
+        start("call: work");
+        save(0);
+        report(0, REPORT_FAILED);
+        migrate(is_changed ? "call: work, with: { n: 1 }" : "call: work");
+        control(CONTROL_RETRY, bytes_of(NULL, 0));
+        assert_int_equal(received(1), !is_changed);
+        report(1, REPORT_COMPLETED);
+        finish_with(0);
+    }
+}
+
+static void test_a_fork_leaves_it_to_the_original(void **state)
+{
+    (void)state;
+    start("call: work");
+    save(0);
+    struct command fork = {.kind = CMD_CONTROL,
+                           .control = {.namespace_name = test,
+                                       .workflow_id = workflow_id,
+                                       .act = CONTROL_FORK,
+                                       .task = BYTES_LITERAL("first"),
+                                       .new_id = BYTES_LITERAL("other")}};
+    world_past(&world, &fork);
+    decide(fork);
+    assert_int_equal(received(1), 0);
+    save(1);
+    report(0, REPORT_HANDED_OVER);
+    report(1, REPORT_HANDED_OVER);
+    assert_int_equal(received(2), 1);
+    assert_int_equal(received(3), 2);
+    report(3, REPORT_COMPLETED);
+    finish_with(1);
+}
+
+static void finish_by_key(size_t number, enum report_outcome outcome)
+{
+    const struct msg_finish message = {.key = assigned(number).idempotency_key,
+                                       .outcome = (uint8_t)outcome};
+    decide((struct command){.kind = CMD_FINISH, .finish = message});
+    timers_fire(60000000);
+}
+
+static void test_a_detached_step_keeps_it_for_a_retry(void **state)
+{
+    (void)state;
+    start("try: [ { a: { call: work } } ], " RETRY);
+    save(0);
+    report(0, REPORT_DETACHED);
+    const struct msg_handout step = assigned(0);
+    const struct command late = {.kind = CMD_STEP_SAVE,
+                                 .request = world_id(99),
+                                 .session = world_id(1),
+                                 .save = {.run = step.run,
+                                          .step = step.step,
+                                          .fence = step.fence,
+                                          .sequence = 2,
+                                          .value = BYTES_LITERAL("\x09")}};
+    assert_int_equal(world_decide(&world, &late)->rejection, PAWL_E_STALE);
+    finish_by_key(0, REPORT_FAILED);
+    assert_int_equal(received(1), 1);
+    report(1, REPORT_DETACHED);
+    finish_by_key(1, REPORT_COMPLETED);
+    finish_with(0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -175,6 +278,9 @@ int main(void)
         cmocka_unit_test(test_items_have_their_own),
         cmocka_unit_test(test_a_failed_run_keeps_it_unless_the_arguments_change),
         cmocka_unit_test(test_no_ending_leaves_it_behind),
+        cmocka_unit_test(test_a_migration_keeps_it_unless_the_arguments_change),
+        cmocka_unit_test(test_a_fork_leaves_it_to_the_original),
+        cmocka_unit_test(test_a_detached_step_keeps_it_for_a_retry),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,9 +2,10 @@
  * world.h), and a model of what has been promised (play.h).
  *
  *   workflow_random_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating]
- *                        [--batches] [--options]
+ *                        [--batches] [--options] [--signals]
  *
  * With --options definitions have more of pawl's additions (see author.h).
+ * With --signals they also reply, and clients send signals with start or wait for a reply.
  * With --migrating runs come to other versions all the time, whatever they are doing.
  * With a mutant the test succeeds when some seed finds it. */
 #include <inttypes.h>
@@ -16,10 +17,10 @@
 #include "workflow/rows/mutant.h"
 
 /* Timers take it to those who listen. */
-static void event_deliver(struct play *play)
+static void event_deliver(struct play *play, void (*send)(struct play *play))
 {
     const struct shelf_row *row;
-    play_publish(play);
+    send(play);
     for (int i = 0; i < 8 && (row = world_first(&play->world, TABLE_TIMER)) != NULL &&
                     timer_key_due_us(row->key) <= play->world.now_us;
          i++)
@@ -31,8 +32,10 @@ static void play_once(struct play *play)
     uint64_t kind = play_draw(play, play->is_forked ? 26 : play->is_controlled ? 24 : 20);
     if (play->is_migrating && play_draw(play, 4) == 0)
         play_migrate(play);
+    else if (author_adds_replies && play_draw(play, 4) == 0)
+        event_deliver(play, play_signal);
     else if ((play->is_migrating || author_adds_options) && play_draw(play, 6) == 0)
-        event_deliver(play);
+        event_deliver(play, play_publish);
     else if (play_draw(play, 12) == 0)
         play_publish(play);
     else if (kind < 3)
@@ -86,7 +89,7 @@ static bool play_run(struct play *play, uint64_t seed)
     play->is_controlled = seed % 2 == 0;
     play->is_forked = seed % 4 == 0;
     play->is_mapped = play->is_migrating && seed % 3 == 0;
-    play->request_last = 0;
+    play->request_last = play->signal_count = 0;
     memset(play->has_session, 0, sizeof play->has_session);
     play->world.random = seed * 0x9e3779b97f4a7c15u;
     play->world.is_checked_inside = play->world.misses_rows = !play->is_mutant;
@@ -130,10 +133,12 @@ static bool choose_mutant(const char *name)
         {"cancel-forgets-to-undo", WF_MUTANT_CANCEL_FORGETS_TO_UNDO},
         {"failure-uncounted", WF_MUTANT_FAILURE_UNCOUNTED},
         {"event-repeated", WF_MUTANT_EVENT_REPEATED},
+        {"signal-not-forwarded", WF_MUTANT_SIGNAL_NOT_FORWARDED},
     };
     for (size_t i = 0; i < sizeof mutants / sizeof mutants[0]; i++) {
         if (strcmp(mutants[i].name, name) == 0) {
             wf_mutant = mutants[i].mutant;
+            author_adds_replies |= wf_mutant == WF_MUTANT_SIGNAL_NOT_FORWARDED;
             return true;
         }
     }
@@ -166,6 +171,8 @@ static bool plan_read(struct plan *plan, int argc, char **argv)
             plan->has_batches = true;
         else if (strcmp(argv[i], "--options") == 0)
             author_adds_options = true;
+        else if (strcmp(argv[i], "--signals") == 0)
+            author_adds_replies = true;
         else if (strcmp(argv[i], "--seeds") == 0 && has_value)
             plan->seed_count = strtoull(argv[++i], NULL, 0);
         else if (strcmp(argv[i], "--mutant") == 0 && has_value)
@@ -185,7 +192,7 @@ int main(int argc, char **argv)
     if (!plan_read(&plan, argc, argv)) {
         fprintf(stderr,
                 "usage: %s [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating] "
-                "[--batches] [--options]\n",
+                "[--batches] [--options] [--signals]\n",
                 argv[0]);
         return 2;
     }
@@ -202,8 +209,8 @@ int main(int argc, char **argv)
     }
     printf("%" PRIu64 " seeds: %" PRIu64 " decisions, %" PRIu64 " runs completed, %" PRIu64
            " faulted, %" PRIu64 " paused, %" PRIu64 " under another version, %" PRIu64 " forked, "
-           "%" PRIu64 " events taken\n",
+           "%" PRIu64 " events taken, %" PRIu64 " replies, %" PRIu64 " signals forwarded\n",
            plan.seed_count, play.decisions, play.completed, play.faulted, play.paused,
-           play.migrated, play.forked, play.taken_count);
+           play.migrated, play.forked, play.taken_count, play.reply_count, play.forwarded_count);
     return plan.mutant != NULL ? 1 : 0;
 }

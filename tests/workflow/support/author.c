@@ -5,7 +5,7 @@
 
 #include "proto/base/random.h"
 
-bool author_adds_options;
+bool author_adds_options, author_adds_replies;
 
 struct author {
     struct buffer *out;
@@ -309,7 +309,7 @@ static void gather_write(struct author *author)
                                          "quiet: PT0.2S, max: PT0.3S, count: 3",
                                          "quiet: '${ { milliseconds: (.n * 100) } }'"};
     say(author, "listen: { to: { any: [ %s",
-        chance(author, 70) ? "{ with: { type: 'e.' } }, " : "");
+        chance(author, 70) ? "{ with: { type: 'e.+' } }, " : "");
     filter_write(author);
     say(author, " ] } }, metadata: { pawl: { gather: { %s } } }", limits[pick(author, 5)]);
 }
@@ -329,11 +329,27 @@ static void option_write(struct author *author)
             chance(author, 50) ? "null" : "'${ now }'");
 }
 
+static void request_write(struct author *author)
+{
+    const unsigned kind = pick(author, 4);
+    if (kind < 3)
+        say(author, "listen: { to: { one: { with: { type: 'e.+' } } } }");
+    if (kind == 1 || kind == 2)
+        say(author, ", foreach: { do: [ { t0: { call: pawl.reply } } ] }");
+    if (kind < 3)
+        return;
+    say(author, "call: pawl.reply, with: { n: ");
+    expression_write(author);
+    say(author, " }");
+}
+
 static void kind_write(struct author *author, unsigned count)
 {
     unsigned kind = pick(author, author->depth >= 4 ? 12 : 20);
     const bool may_listen = author->concurrent_count == 0;
-    if (author_adds_options && chance(author, 30))
+    if (author_adds_replies && may_listen && chance(author, 40))
+        request_write(author);
+    else if (author_adds_options && chance(author, 30))
         option_write(author);
     else if (author->has_batches && author->depth < 4 && chance(author, 40 / author->depth))
         batch_write(author);

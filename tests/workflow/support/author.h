@@ -10,6 +10,8 @@ enum { AUTHOR_EVENTS = 3 }; /* types of events "e0" to "e2" */
 /* Definitions also gather events, wait for timestamps, record arguments and change attributes.
  * While it is false, nothing is drawn for these, so that recorded seeds keep their meaning. */
 extern bool author_adds_options;
+/* Likewise: definitions listen more often, and call pawl.reply. */
+extern bool author_adds_replies;
 
 /* Append the text of a definition of namespace "test", whose name is "d" and a digit. The same
  * random state gives the same text, but for a few changes that another one draws; changes NULL:

@@ -288,5 +288,6 @@ const struct decision *play_decide(struct play *play, const struct command *comm
         (void)play_fail(play, "an idempotency key stands for two pieces of work");
     if (!taken_follow(&play->taken, decision))
         (void)play_fail(play, "a run takes an event again");
+    play_signals_follow(play, decision);
     return decision;
 }

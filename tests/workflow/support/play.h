@@ -37,12 +37,23 @@ struct forked {
     uint64_t done;      /* steps of it that had completed: a bit for each of the first 64 */
 };
 
+/* An accepted signal with start or a reply. Its ID is "s" and its index. */
+struct sent_signal {
+    struct id128 run; /* that has it now */
+    bool wants_reply, is_taken, is_answered;
+    bool is_owed;     /* it was sent with start to an open run, which must consume or forward it */
+    bool is_underway; /* forwarded in this decision, and not yet received */
+};
+
 struct play {
     struct world world;
     struct forked forks[STARTS_MAX];
     size_t fork_count;
     struct controlled controlled[STARTS_MAX];
     size_t controlled_count;
+    struct sent_signal signals[COMMANDS];
+    size_t signal_count;
+    uint64_t reply_count, forwarded_count;
     struct deeds deeds;
     struct taken taken;
     enum fate *fates;  /* one per hand-out of the world */
@@ -89,6 +100,12 @@ void play_lease(struct play *play);
 void play_timer(struct play *play);
 void play_dispatch(struct play *play);
 void play_session(struct play *play);
+
+/* ---- Signals with start or a reply: play_signals.c. ---- */
+
+void play_signal(struct play *play);
+/* Checks what a decision does with those signals. */
+void play_signals_follow(struct play *play, const struct decision *decision);
 
 /* ---- What a person does: play_person.c. ---- */
 
