@@ -782,8 +782,9 @@ struct pawl_human_task_list {
     uint32_t limit;          /* 0: 50; at most 1000 */
     const char *after;       /* `next` of the previous page */
 };
-/* Lists the open tasks of which the caller is a candidate, by due time. `list` may be NULL.
- * Answer: tasks[], each with id, title, openedAt, and dueAt and claimedBy if set; next. */
+/* Lists the open tasks of which the caller is a candidate, by due time: in the handle's namespace,
+ * or in all in which the caller may work. `list` may be NULL. Answer: tasks[], each with id,
+ * namespace, title, openedAt, and dueAt and claimedBy if set; next. */
 enum pawl_error pawl_human_task_list(struct pawl *pawl, const struct pawl_human_task_list *list,
                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Answer: as in the list, and show and form. */

@@ -224,17 +224,18 @@ struct msg_task_act {
 struct task_viewer {
     struct bytes name;
     struct list groups; /* struct bytes */
+    struct list rights; /* struct right */
     bool is_admin;
 };
 struct task_viewer task_viewer_of(const struct credential_row *credential);
 
 struct msg_tasks {
-    struct bytes namespace_name;
-    struct bytes id;           /* empty: a page of all open tasks */
-    struct bytes workflow_id;  /* of a page: only the tasks of this workflow; empty: of all */
-    uint32_t limit;            /* 0: 50; at most 1000 */
-    struct bytes after;        /* `next` of the previous page */
-    struct task_viewer viewer; /* the node replaces what a client sends */
+    struct bytes namespace_name; /* empty: default; for a page, all in which the viewer may work */
+    struct bytes id;             /* empty: a page of all open tasks */
+    struct bytes workflow_id;    /* of a page: only the tasks of this workflow; empty: of all */
+    uint32_t limit;              /* 0: 50; at most 1000 */
+    struct bytes after;          /* `next` of the previous page */
+    struct task_viewer viewer;   /* the node replaces what a client sends */
 };
 extern const struct schema schema_finish, schema_task_act, schema_tasks;
 

@@ -29,7 +29,7 @@ const struct schema schema_task_act = SCHEMA("task-act", struct msg_task_act, ta
 
 static const struct field tasks_fields[] = {
     FIELD(struct msg_tasks, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
-          .meaning = "empty: default"),
+          .meaning = "empty: default, or for a page all that are permitted"),
     FIELD(struct msg_tasks, id, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "of one human task; empty: a page"),
     FIELD(struct msg_tasks, limit, 3, FIELD_U32, .meaning = "of the page"),
@@ -42,6 +42,8 @@ static const struct field tasks_fields[] = {
     FIELD(struct msg_tasks, viewer.is_admin, 7, FIELD_BOOL, .meaning = "set by the node"),
     FIELD(struct msg_tasks, workflow_id, 8, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "only the tasks of this workflow"),
+    FIELD(struct msg_tasks, viewer.rights, 9, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_right, .meaning = "set by the node"),
 };
 const struct schema schema_tasks = SCHEMA("tasks", struct msg_tasks, tasks_fields);
 
@@ -49,5 +51,6 @@ struct task_viewer task_viewer_of(const struct credential_row *credential)
 {
     return (struct task_viewer){.name = credential->name,
                                 .groups = credential->groups,
+                                .rights = credential->rights,
                                 .is_admin = rights_have(&credential->rights, VERB_ADMIN)};
 }

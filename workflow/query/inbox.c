@@ -1,5 +1,6 @@
-/* The human tasks of a candidate. A page merges the inbox rows of the candidate's name and groups,
- * which sort by due time, so its cost does not depend on the number of open tasks. */
+/* The human tasks of a candidate. A page merges the inbox rows of the candidate's name and groups
+ * in each namespace. They sort by due time, so its cost does not depend on the number of tasks. */
+#include <assert.h>
 #include <stdio.h>
 
 #include "workflow/query/scan/answer.h"
@@ -7,7 +8,7 @@
 #include "workflow/run/state/human.h"
 #include "workflow/time/time.h"
 
-enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000, EXCLUDED_MAX = 1000 };
+enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000, EXCLUDED_MAX = 1000, STREAMS_MAX = 1000 };
 
 struct open_task {
     struct query_run run;
@@ -44,14 +45,16 @@ static void part_pack(struct buffer *out, struct bytes arguments, const char *ke
 static enum pawl_error task_pack(struct query *query, const struct open_task *found, bool is_whole)
 {
     struct buffer *out = query->scratch;
+    assert(found->step != NULL);
     struct bytes arguments = found->step->arguments;
     char id[HUMAN_ID_BYTES];
     if (found->step->arguments_value != 0)
         TRY(query_value(query, found->run.id, &found->run.row.values, found->step->arguments_value,
                         &arguments));
     wf_human_id_format(found->run.id, found->task.number, id);
-    pack_map(out, 3u + (found->task.due_us != 0) + (found->task.by.size > 0) + 2u * is_whole);
+    pack_map(out, 4u + (found->task.due_us != 0) + (found->task.by.size > 0) + 2u * is_whole);
     pack_pair_string(out, "id", bytes_string(id));
+    pack_pair_string(out, "namespace", found->run.row.namespace_name);
     part_pack(out, arguments, "title");
     pack_text(out, "openedAt");
     time_pack(found->task.opened_us, out);
@@ -85,6 +88,7 @@ static enum pawl_error one_show(struct query *query, const struct msg_tasks *ask
 
 /* The rows of one name, or the tasks of one run. */
 struct stream {
+    struct bytes space;
     bool is_of_run;
     struct bytes tails; /* of a run's tasks, unsorted */
     enum inbox_kind kind;
@@ -108,12 +112,11 @@ static void tails_seek(struct stream *stream, struct bytes after)
 
 /* Collects only the viewer's tasks, so that `next` reveals nothing about the others. */
 static enum pawl_error tails_collect(struct query *query, const struct msg_tasks *asked,
-                                     struct bytes *tails_out)
+                                     struct bytes space, struct bytes *tails_out)
 {
     struct id128 run;
     struct run_row row;
-    const enum pawl_error error =
-        find_workflow(&query->rows, asked->namespace_name, asked->workflow_id, &run);
+    const enum pawl_error error = find_workflow(&query->rows, space, asked->workflow_id, &run);
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
     TRY(find_run(&query->rows, run, &row));
@@ -135,14 +138,14 @@ static enum pawl_error tails_collect(struct query *query, const struct msg_tasks
 }
 
 /* Moves to the first row after `tail`, or to the first of all if `tail` is empty. */
-static enum pawl_error stream_seek(struct query *query, struct bytes space, struct stream *stream,
-                                   struct bytes tail)
+static enum pawl_error stream_seek(struct query *query, struct stream *stream, struct bytes tail)
 {
     if (stream->is_of_run) {
         tails_seek(stream, tail);
         return PAWL_OK;
     }
     const struct view *view = query->rows.view;
+    const struct bytes space = stream->space;
     const struct bytes prefix =
         wf_inbox_key(query->arena, space, stream->kind, stream->name, bytes_of(NULL, 0));
     const struct bytes last = wf_inbox_key(query->arena, space, stream->kind, stream->name, tail);
@@ -162,8 +165,9 @@ static enum pawl_error stream_seek(struct query *query, struct bytes space, stru
 }
 
 struct merge {
-    struct stream streams[1 + GROUPS_MAX];
+    struct stream *streams;
     size_t count;
+    struct bytes after; /* empty on the first page */
     uint8_t last[INBOX_TAIL_BYTES];
 };
 
@@ -181,11 +185,47 @@ static int digit_of(uint8_t c)
     return c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
 }
 
+/* Keeps the stream if it has a row for this page or a later one. */
+static enum pawl_error stream_add(struct query *query, struct merge *merge, struct stream stream)
+{
+    TRY(stream_seek(query, &stream, merge->after));
+    if (stream.has_head && merge->count == STREAMS_MAX)
+        return diag_fail(query->diag, PAWL_E_LIMIT,
+                         "you have tasks in more than %d combinations of namespace and group; "
+                         "specify a namespace",
+                         STREAMS_MAX);
+    if (stream.has_head)
+        merge->streams[merge->count++] = stream;
+    return PAWL_OK;
+}
+
+static enum pawl_error space_add(struct query *query, const struct msg_tasks *asked,
+                                 struct bytes space, struct merge *merge)
+{
+    const struct task_viewer *viewer = &asked->viewer;
+    const struct bytes *groups = viewer->groups.elements;
+    struct stream stream = {.space = space, .kind = INBOX_ALL};
+    stream.is_of_run = asked->workflow_id.size > 0;
+    if (stream.is_of_run)
+        TRY(tails_collect(query, asked, space, &stream.tails));
+    if (stream.is_of_run || viewer->is_admin)
+        return stream_add(query, merge, stream);
+    TRY(stream_seek(query, &stream, merge->after));
+    if (!stream.has_head) /* the namespace has no more tasks for any candidate */
+        return PAWL_OK;
+    TRY(stream_add(query, merge,
+                   (struct stream){.space = space, .kind = INBOX_USER, .name = viewer->name}));
+    for (size_t i = 0; i < viewer->groups.count && i < GROUPS_MAX; i++)
+        TRY(stream_add(query, merge,
+                       (struct stream){.space = space, .kind = INBOX_GROUP, .name = groups[i]}));
+    return PAWL_OK;
+}
+
 static enum pawl_error merge_open(struct query *query, const struct msg_tasks *asked,
                                   struct merge *merge)
 {
-    const struct task_viewer *viewer = &asked->viewer;
-    const struct bytes *groups = viewer->groups.elements, after = asked->after;
+    const struct bytes after = asked->after;
+    struct bytes space = asked->namespace_name;
     bool is_valid = after.size == 0 || after.size == 2 * sizeof merge->last;
     for (size_t i = 0; is_valid && i < after.size; i++) {
         is_valid = digit_of(after.data[i]) >= 0;
@@ -194,33 +234,34 @@ static enum pawl_error merge_open(struct query *query, const struct msg_tasks *a
     if (!is_valid)
         return diag_fail(query->diag, PAWL_E_INVALID,
                          "'after' must be the `next` of an earlier page");
-    if (asked->workflow_id.size > 0) {
-        merge->streams[merge->count++] = (struct stream){.is_of_run = true};
-        TRY(tails_collect(query, asked, &merge->streams[0].tails));
-    } else if (viewer->is_admin) {
-        merge->streams[merge->count++] = (struct stream){.kind = INBOX_ALL};
-    } else {
-        merge->streams[merge->count++] = (struct stream){.kind = INBOX_USER, .name = viewer->name};
-        for (size_t i = 0; i < viewer->groups.count && i < GROUPS_MAX; i++)
-            merge->streams[merge->count++] =
-                (struct stream){.kind = INBOX_GROUP, .name = groups[i]};
+    merge->after = bytes_of(merge->last, after.size / 2);
+    merge->streams = arena_array(query->arena, space.size > 0 ? 1 + GROUPS_MAX : STREAMS_MAX,
+                                 sizeof *merge->streams);
+    if (merge->streams == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (space.size > 0)
+        return space_add(query, asked, space, merge);
+    for (;;) {
+        TRY(query_namespace_next(query->rows.view, query->arena, TABLE_SEARCH, &space));
+        if (space.size == 0)
+            return PAWL_OK;
+        if (rights_allow(&asked->viewer.rights, VERB_WORK, space, bytes_of(NULL, 0)))
+            TRY(space_add(query, asked, space, merge));
     }
-    for (size_t i = 0; i < merge->count; i++)
-        TRY(stream_seek(query, asked->namespace_name, &merge->streams[i],
-                        bytes_of(merge->last, after.size / 2)));
-    return PAWL_OK;
 }
 
 /* Finds the task of the first row, and moves past all of its rows. */
-static enum pawl_error merge_take(struct query *query, struct bytes space, struct merge *merge,
-                                  struct open_task *found)
+static enum pawl_error merge_take(struct query *query, struct merge *merge, struct open_task *found)
 {
+    const struct stream *first = merge_first(merge);
+    assert(first != NULL);
+    const struct bytes space = first->space;
     struct id128 run;
-    memcpy(merge->last, merge_first(merge)->head, sizeof merge->last);
+    memcpy(merge->last, first->head, sizeof merge->last);
     memcpy(run.byte, merge->last + 8, sizeof run.byte);
     for (struct stream *at = merge->streams; at < merge->streams + merge->count; at++)
         if (at->has_head && memcmp(at->head, merge->last, sizeof at->head) == 0)
-            TRY(stream_seek(query, space, at, bytes_of(merge->last, sizeof merge->last)));
+            TRY(stream_seek(query, at, bytes_of(merge->last, sizeof merge->last)));
     TRY(task_find(query, space, run, be32_get(merge->last + 24), found));
     if (found->step == NULL)
         return diag_fail(query->diag, PAWL_E_INTERNAL, "the inbox lists a task that is not open");
@@ -242,7 +283,7 @@ static enum pawl_error page_show(struct query *query, const struct msg_tasks *as
     while (merge_first(&merge) != NULL && count < limit && excluded_count < EXCLUDED_MAX &&
            query->arena->used < ARENA_BYTES_MAX / 2) {
         struct open_task found;
-        TRY(merge_take(query, asked->namespace_name, &merge, &found));
+        TRY(merge_take(query, &merge, &found));
         const bool is_shown = wf_human_standing(&found.task, &asked->viewer) == HUMAN_CANDIDATE;
         if (is_shown)
             TRY(task_pack(query, &found, false));
@@ -270,7 +311,7 @@ enum pawl_error query_tasks(struct query *query, struct bytes body, struct bytes
     const size_t begin = query->scratch->size;
     struct msg_tasks asked;
     TRY(codec_decode(&schema_tasks, body, query->arena, &asked, query->diag));
-    if (asked.namespace_name.size == 0)
+    if (asked.namespace_name.size == 0 && asked.id.size > 0)
         asked.namespace_name = BYTES_LITERAL("default");
     TRY(asked.id.size > 0 ? one_show(query, &asked) : page_show(query, &asked));
     return query_answer_take(query, begin, answer_out);

@@ -295,7 +295,7 @@ enum pawl_error wf_query_scope(enum request_kind kind, struct bytes body, struct
         struct msg_tasks tasks;
         TRY(codec_decode(schema, body, arena, &tasks, NULL));
         *namespace_out = tasks.namespace_name;
-        is_one = true;
+        is_one = tasks.id.size > 0;
     } else if (schema == &schema_incidents) {
         TRY(codec_decode(schema, body, arena, &incidents, NULL));
         *namespace_out = incidents.namespace_name;

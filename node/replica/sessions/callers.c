@@ -85,6 +85,9 @@ enum pawl_error caller_permit_read(const struct credential_row *by, uint8_t requ
         return PAWL_OK;
     if (verb_rule((uint8_t)verb)->scope == IN_NAMESPACE)
         TRY(wf_query_scope((enum request_kind)request, body, arena, &namespace_name));
+    /* That query leaves out the namespaces in which its viewer may not work. */
+    if (namespace_name.size == 0 && request == REQUEST_TASKS && rights_have(&by->rights, verb))
+        return PAWL_OK;
     if (namespace_name.size == 0 && !rights_allow(&by->rights, verb, none, none) &&
         rights_have(&by->rights, verb))
         return diag_fail(diag, PAWL_E_FORBIDDEN,

@@ -10,8 +10,9 @@
 
 static void page_print(struct bytes answer)
 {
-    static const struct column columns[] = {
-        {"ID", "id"}, {"DUE", "dueAt"}, {"CLAIMED BY", "claimedBy"}, {"TITLE", "title"}, {0}};
+    static const struct column columns[] = {{"ID", "id"},       {"NAMESPACE", "namespace"},
+                                            {"DUE", "dueAt"},   {"CLAIMED BY", "claimedBy"},
+                                            {"TITLE", "title"}, {0}};
     table_print(value_map_part(answer, BYTES_LITERAL("tasks")), columns);
 }
 

@@ -6,7 +6,12 @@ paths:
       summary: List the caller's open human tasks by due time
       x-permission: work
       parameters:
-        - &namespace {$ref: '#/components/parameters/Namespace'}
+        - name: namespace
+          in: path
+          required: true
+          description: The namespace, or `-` for all in which the caller may work.
+          schema: {type: string, pattern: '^(-|[A-Za-z0-9][A-Za-z0-9-]{0,62})$'}
+          example: shop
         - name: workflowId
           in: query
           description: Only the tasks of this workflow's latest run.
@@ -25,7 +30,7 @@ paths:
       summary: Get a human task with its data and its form
       x-permission: work
       parameters:
-        - *namespace
+        - &namespace {$ref: '#/components/parameters/Namespace'}
         - &task
           name: taskId
           in: path
@@ -76,16 +81,18 @@ components:
   schemas:
     HumanTask:
       type: object
-      required: [id, title, openedAt]
+      required: [id, namespace, title, openedAt]
       properties:
         id: {type: string}
+        namespace: {type: string}
         title: {type: string}
         openedAt: {type: string, format: date-time}
         dueAt: {type: string, format: date-time, description: When the task times out.}
         claimedBy: {type: string, description: The user who has reserved the task.}
         show: {description: The data to show. A list omits it.}
         form: {description: The JSON Schema of the decision. A list omits it.}
-      example: &example {id: *id, title: Refund 40 for o-7, openedAt: '2026-12-01T09:00:00.000Z'}
+      example: &example
+        {id: *id, namespace: shop, title: Refund 40 for o-7, openedAt: '2026-12-01T09:00:00.000Z'}
     HumanTaskList:
       type: object
       required: [tasks, next]

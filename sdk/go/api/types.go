@@ -362,9 +362,10 @@ type HumanTask struct {
 	// When the task times out.
 	DueAt *time.Time `json:"dueAt,omitempty"`
 	// The JSON Schema of the decision. A list omits it.
-	Form     json.RawMessage `json:"form,omitempty"`
-	ID       string          `json:"id"`
-	OpenedAt *time.Time      `json:"openedAt"`
+	Form      json.RawMessage `json:"form,omitempty"`
+	ID        string          `json:"id"`
+	Namespace string          `json:"namespace"`
+	OpenedAt  *time.Time      `json:"openedAt"`
 	// The data to show. A list omits it.
 	Show  json.RawMessage `json:"show,omitempty"`
 	Title string          `json:"title"`

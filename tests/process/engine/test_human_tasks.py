@@ -62,7 +62,7 @@ def _deciding(office):
     assert [name for name in PEOPLE if name != 'ops' and office.inbox(name) == [task]] == [
         'root', 'ada', 'bob', 'una']
     shown = office.ok('una', f'task show {task}')
-    assert set(shown) == {'id', 'title', 'openedAt', 'show', 'form'}
+    assert set(shown) == {'id', 'namespace', 'title', 'openedAt', 'show', 'form'}
     assert (shown['title'], shown['form']) == ('Refund 1', FORM)
     for line in (f'task show {task}', f'task complete {task} {YES}', f'task claim {task}'):
         office.fails('sam', line, 'no open task')
@@ -147,6 +147,33 @@ def _paging(office):
     assert rest['next'] is None
 
 
+def _namespaces(office):
+    """Without a namespace, the pages merge those in which the caller may work."""
+    test = office.test
+    for namespace, after in (('bank-a', 'PT3H'), ('bank-b', 'PT2H'), ('vault', 'PT1H')):
+        document = {'dsl': '1.0.3', 'namespace': namespace, 'name': 'ask', 'version': '1.0.0'}
+        tasks = [{'ask': {**ASK, 'timeout': {'after': after}}}]
+        test.pawl_ok('def', 'deploy', '-', stdin=json.dumps({'document': document, 'do': tasks}))
+        test.pawl_ok('--connection', test.path('root'), 'wf', 'start', 'ask', '--id', 'far',
+                     '-i', '{"n": 1}', namespace=namespace)
+
+    def ask(name, *words):
+        return test.pawl('--connection', test.path(name), '-o', 'json', 'task', 'ls', *words)
+
+    def listed(name, *words):
+        page = ask(name, '--limit', '1', *words).json
+        rest = ask(name, '--after', page['next'], *words).json['tasks'] if page['next'] else []
+        return [task['namespace'] for task in page['tasks'] + rest]
+
+    for name, can in (('teller', 'bank-*/work,vault/read'), ('roamer', '*/work')):
+        test.pawl_ok('auth', 'create', name, '--out', test.path(name), '--can', can,
+                     '--groups', 'finance,legal')
+    assert listed('teller') == listed('teller', 'far') == ['bank-b', 'bank-a']
+    assert listed('roamer') == ['vault', 'bank-b', 'bank-a', 'shop', 'shop', 'shop']
+    assert listed('ada') == ['shop'] * 3 and listed('ada', 'far') == []
+    assert 'no permission' in ask('ops').err
+
+
 def case_human_tasks(test):
     office = Office(test)
     office.fails('root', f'auth create x --can read --groups a --out {test.path("x")}', 'need')
@@ -157,5 +184,5 @@ def case_human_tasks(test):
         outcome = test.pawl('def', 'lint', office.file('bad', {'a': {**ASK, 'with': arguments}}))
         assert outcome.code != 0 and message in outcome.out + outcome.err, outcome.err
     office.deploy('ask', {'ask': ASK})
-    for part in (_deciding, _repairing, _ending, _paging):
+    for part in (_deciding, _repairing, _ending, _paging, _namespaces):
         part(office)

@@ -96,3 +96,20 @@ bool query_number_take(struct bytes *text, uint64_t most, uint64_t *number_out)
     *number_out = number;
     return digits > 0;
 }
+
+enum pawl_error query_namespace_next(const struct view *view, struct arena *arena,
+                                     enum row_table table, struct bytes *name)
+{
+    const struct bytes none = {NULL, 0};
+    struct bytes begin = none;
+    struct row row;
+    size_t count;
+    if (name->size > 0) {
+        begin = key_end(arena, key_name(arena, *name, none));
+        if (begin.data == NULL)
+            return PAWL_E_NO_MEMORY;
+    }
+    TRY(view->scan(view->self, table, begin, none, 1, &row, &count));
+    *name = count > 0 ? arena_copy(arena, key_namespace(row.key)) : none;
+    return count > 0 && name->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+}

@@ -37,6 +37,10 @@ MUST_USE enum pawl_error query_attributes_pack(struct query *query, const struct
 /* How many rows have keys that begin with prefix, up to max. */
 MUST_USE enum pawl_error query_count(struct query *query, enum row_table table, struct bytes prefix,
                                      uint32_t max, uint32_t *count_out);
+/* Advances `name` to the next namespace that has a row in the table. An empty name is before the
+ * first namespace and after the last. */
+MUST_USE enum pawl_error query_namespace_next(const struct view *view, struct arena *arena,
+                                              enum row_table table, struct bytes *name);
 /* The number with which a place as text begins, at most so large; it and the hyphen behind it are
  * taken off. False: it does not begin with one. */
 bool query_number_take(struct bytes *text, uint64_t most, uint64_t *number_out);

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/descendants.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"
@@ -292,26 +293,6 @@ static void picked_sort(struct source *source)
     qsort(source->runs, source->run_count, sizeof *source->runs, newest_first);
 }
 
-/* Advances `name` to the next namespace that has a row in the table. An empty name is before the
- * first namespace and after the last. */
-static enum pawl_error namespace_next(struct search *search, enum row_table table,
-                                      struct bytes *name)
-{
-    const struct view *view = search->view;
-    const struct bytes none = {NULL, 0};
-    struct bytes begin = none;
-    struct row row;
-    size_t count;
-    if (name->size > 0) {
-        begin = key_end(search->arena, key_name(search->arena, *name, none));
-        if (begin.data == NULL)
-            return PAWL_E_NO_MEMORY;
-    }
-    TRY(view->scan(view->self, table, begin, none, 1, &row, &count));
-    *name = count > 0 ? arena_copy(search->arena, key_namespace(row.key)) : none;
-    return count > 0 && name->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
-}
-
 /* Adds the run that has the ID in the namespace, and the one that has it from its request. */
 static enum pawl_error holders_pick(struct search *search, struct bytes namespace_name,
                                     struct bytes id, struct source *picked)
@@ -339,7 +320,7 @@ static enum pawl_error all_holders_pick(struct search *search, struct bytes id,
     if (name.size > 0)
         return holders_pick(search, name, id, picked);
     for (size_t i = 0;; i++) {
-        TRY(namespace_next(search, TABLE_DEFINITION, &name));
+        TRY(query_namespace_next(search->view, search->arena, TABLE_DEFINITION, &name));
         if (name.size == 0 || i == SPACES_MAX)
             return name.size == 0 ? PAWL_OK : PAWL_E_LIMIT;
         TRY(holders_pick(search, name, id, picked));
@@ -474,7 +455,7 @@ static enum pawl_error spaces_find(struct search *search)
 {
     struct bytes name = {NULL, 0};
     for (;;) {
-        TRY(namespace_next(search, TABLE_SEARCH, &name));
+        TRY(query_namespace_next(search->view, search->arena, TABLE_SEARCH, &name));
         search->has_more_spaces = name.size > 0 && search->space_count == SPACES_MAX;
         if (name.size == 0 || search->has_more_spaces)
             return PAWL_OK;

@@ -191,6 +191,7 @@ class HistoryEvent(TypedDict):
 
 class HumanTask(TypedDict):
     id: str
+    namespace: str
     title: str
     openedAt: str
     dueAt: NotRequired[str]
