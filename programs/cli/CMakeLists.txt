@@ -2,7 +2,8 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 
 # The definitions of pawl dev --demo, as C strings in the order of their deployment.
 set(demo_texts "")
-foreach(name order/order demo/receipt demo/refund demo/restock-1.0.0 demo/restock-1.1.0)
+foreach(name order/order demo/receipt demo/refund demo/expense demo/restock-1.0.0
+    demo/restock-1.1.0)
   set(path ${PROJECT_SOURCE_DIR}/examples/${name}.yaml)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
   file(READ ${path} bytes HEX)

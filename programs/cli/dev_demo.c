@@ -190,6 +190,22 @@ static void refund_start(struct pawl *pawl, uint32_t sequence)
     workflow_start(pawl, "refund", number, input, NULL);
 }
 
+/* Each waits for a decision in the inbox. */
+static void expenses_start(struct pawl *pawl)
+{
+    static const char *const inputs[] = {
+        "{\"employee\": \"sales@example.com\", \"purpose\": \"a trade fair\", \"receipts\":"
+        " [{\"item\": \"Train to Lyon\", \"amount\": 184}, {\"item\": \"Hotel\", \"amount\": "
+        "260}]}",
+        "{\"employee\": \"warehouse@example.com\", \"purpose\": \"safety equipment\", \"receipts\":"
+        " [{\"item\": \"Gloves\", \"amount\": 38.5}]}",
+        "{\"employee\": \"support@example.com\", \"purpose\": \"a course\", \"receipts\":"
+        " [{\"item\": \"Course fee\", \"amount\": 900}]}",
+    };
+    for (uint32_t i = 0; i < sizeof inputs / sizeof inputs[0]; i++)
+        workflow_start(pawl, "expense", 1 + i, inputs[i], NULL);
+}
+
 static void *traffic_run(void *pawl)
 {
     for (uint32_t tick = 1;; tick++) {
@@ -244,6 +260,7 @@ enum pawl_error dev_demo_start(const char *connection, struct pawl_diag *diag)
         refund_start(pawl, i);
     for (uint32_t i = 0; i < FIRST_ORDERS; i++)
         order_start(pawl, i);
+    expenses_start(pawl);
     operations_seed(pawl);
     if (pthread_create(&traffic, NULL, traffic_run, pawl) != 0)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");

@@ -123,7 +123,7 @@ def case_kept(test):
 
 
 def case_demo(test):
-    """Each start of the demo in the same directory works, and has something to repair."""
+    """Each start of the demo in the same directory works, with tasks to repair and decide."""
     _begin(test)
 
     def count(query):
@@ -137,6 +137,13 @@ def case_demo(test):
                       'declined = true and status = completed'):
             test.check_soon(query, lambda query=query: count(query) > 0)
         test.check_soon('orders keep coming', lambda n=orders: count('definition = order') > n)
+        tasks = test.pawl_ok('-o', 'json', '-n', 'shop', 'task', 'ls').json['tasks']
+        test.check('three tasks wait', len(tasks) == 3, tasks)
+        done = 'definition = expense and status = completed'
+        decided = count(done)
+        test.pawl_ok('-n', 'shop', 'task', 'complete', tasks[0]['id'],
+                     '--data', '{"approved": true}')
+        test.check_soon('a decision completes its expense', lambda q=done, n=decided: count(q) > n)
         test.check('Ctrl-C ends it', dev.end() == 0, dev.program.log())
 
 
