@@ -315,3 +315,37 @@ test('a template of the cookbook is previewed and opened in the namespace', asyn
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('fan-out');
   expect(await downloaded(page)).toBe(file.replace('namespace: patterns', "namespace: 'shop'"));
 });
+
+test('forms set gather, record, attributes and a human task', async ({ page }) => {
+  await page.goto('/n/shop/designer');
+  await importFile(
+    page,
+    `document: { dsl: '1.0.3', namespace: shop, name: forms, version: '1.0.0' }
+do:
+  - collect: { listen: { to: { one: { with: { type: edit } } } } }
+  - mark: { call: pawl.attributes, with: { stage: new } }
+  - approve: { call: pawl.human, with: { title: Approve, users: [ clerk ] } }
+  - notify: { call: mail.office, with: { to: a@example.com } }
+`,
+  );
+  await task(page, 'collect').click();
+  await fill(page, { 'Gather until quiet for': 'PT5S', 'Gather up to': '10' });
+  await expect(task(page, 'collect')).toContainText('gather edit');
+  await task(page, 'mark').click();
+  await fill(page, { Attributes: 'stage: paid' });
+  await task(page, 'approve').click();
+  await fill(page, { Groups: '[ finance ]' });
+  await expect(task(page, 'approve')).toContainText('ask clerk, finance');
+  await task(page, 'notify').click();
+  await expect(task(page, 'notify')).toContainText('mail.office to a@example.com');
+  await section(page, 'Dispatch').click();
+  await page.getByLabel('Record what it is called with').check();
+  expect(parse(await downloaded(page))).toMatchObject({
+    do: [
+      { collect: { metadata: { pawl: { gather: { quiet: 'PT5S', count: 10 } } } } },
+      { mark: { with: { stage: 'paid' } } },
+      { approve: { with: { users: ['clerk'], groups: ['finance'] } } },
+      { notify: { metadata: { pawl: { record: ['arguments'] } } } },
+    ],
+  });
+});

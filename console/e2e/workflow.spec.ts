@@ -220,3 +220,38 @@ test('markup in IDs, payloads, errors and task names stays text', async ({ page,
   await expect(page.getByRole('tab', { name: 'Source' })).toBeVisible();
   await expectText(markup);
 });
+
+const COUNTER = `
+document: { dsl: '1.0.3', namespace: signals, name: counter, version: '1.0.0' }
+do:
+  - asked: { listen: { to: { one: { with: { type: ask } } } }, export: { as: '.[0]' } }
+  - busy: { wait: P1D }
+  - answer: { call: pawl.reply, with: { double: '\${ $context.n * 2 }' } }
+  - last: { listen: { to: { one: { with: { type: ask } } } } }
+`;
+
+test('a signal waits for its reply, or starts a run', async ({ page, cluster }) => {
+  const workflow = '/v1/namespaces/signals/workflows';
+  await cluster.api('POST', '/v1/namespaces/signals/definitions', COUNTER);
+  await cluster.api('POST', workflow, { definition: 'counter', workflowId: 'count' });
+  const dialog = page.getByRole('dialog');
+  const prepare = async (at: string, delivery: string) => {
+    await expect(why(page)).toContainText(`Waiting for an event at ${at}`);
+    await button(why(page), 'Send signal').click();
+    await dialog.getByRole('textbox', { name: 'Data' }).fill('{"n": 21}');
+    await dialog.getByLabel('Delivery').selectOption(delivery);
+  };
+  await page.goto(workflowUrl('signals', 'count'));
+  await prepare('asked', 'reply');
+  await button(dialog, 'Send signal').click();
+  await expect(dialog).toContainText('Waiting for the reply');
+  await cluster.api('POST', `${workflow}/count/skip`, {});
+  await expect(dialog.getByRole('group', { name: 'Reply' })).toContainText('"double": 42');
+  await submit(page, 'Close');
+
+  await prepare('last', 'start');
+  await cluster.api('POST', `${workflow}/count/signals`, { type: 'ask' });
+  await expectStatus(page, 'Completed');
+  await submit(page, 'Send signal');
+  await expect(page.getByText('The signal started a new run.')).toBeVisible();
+});

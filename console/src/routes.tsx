@@ -1,5 +1,6 @@
 import { lazy, type ComponentType } from 'react';
 import { createBrowserRouter, Link } from 'react-router-dom';
+import { InboxPage } from './inbox/InboxPage';
 import { AuditPage } from './pages/cluster/AuditPage';
 import { CredentialsPage } from './pages/cluster/CredentialsPage';
 import { NodesPage } from './pages/cluster/NodesPage';
@@ -15,7 +16,7 @@ import { SearchPage } from './pages/search/SearchPage';
 import { WorkflowPage } from './pages/workflow/WorkflowPage';
 import { NamespaceRedirect } from './shell/namespaces';
 import { PageError, Root } from './shell/Root';
-import { Shell } from './shell/Shell';
+import { OperatorPages, Shell } from './shell/Shell';
 import { Empty } from './ui';
 
 /** The pages under /n/{namespace}/. */
@@ -50,17 +51,23 @@ export const router = createBrowserRouter([
     element: <Root />,
     errorElement: <PageError />,
     children: [
-      { path: '/', element: <NamespaceRedirect /> },
+      { path: '/inbox', element: <InboxPage /> },
       {
-        path: '/n/:namespace',
-        element: <Shell />,
+        element: <OperatorPages />,
         children: [
-          ...Object.entries(PAGES).map(([path, Component]) => ({
-            path,
-            Component,
-            errorElement: <PageError />,
-          })),
-          { path: '*', element: notFound },
+          { path: '/', element: <NamespaceRedirect /> },
+          {
+            path: '/n/:namespace',
+            element: <Shell />,
+            children: [
+              ...Object.entries(PAGES).map(([path, Component]) => ({
+                path,
+                Component,
+                errorElement: <PageError />,
+              })),
+              { path: '*', element: notFound },
+            ],
+          },
         ],
       },
       { path: '*', element: notFound },

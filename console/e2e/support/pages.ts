@@ -48,6 +48,7 @@ export const DEMO_PAGES: [name: string, url: string, text: string | RegExp][] = 
   ['heat', '/n/shop/statistics?name=order&tab=tasks', 'inventory.reserve'],
   ['nodes', '/n/shop/nodes', 'Commit index'],
   ['credentials', '/n/shop/credentials', 'Revoke'],
+  ['inbox', '/inbox', 'a trade fair'],
   ['audit', '/n/shop/audit', 'Definition deployed'],
 ];
 

@@ -26,7 +26,7 @@ export type Options<P extends keyof paths, M extends Method> = paths[P][M] exten
 }
   ? Omit<Parameters, 'header' | 'cookie'> &
       BodyOf<paths[P][M]> &
-      Pick<RequestOptions, 'requestId' | 'signal' | 'slow'>
+      Pick<RequestOptions, 'requestId' | 'signal' | 'slow' | 'waitSeconds'>
   : never;
 
 export type Answer<P extends keyof paths, M extends Method> = paths[P][M] extends {

@@ -25,6 +25,8 @@ export interface RequestOptions {
   signal?: AbortSignal;
   /** Lets a read take longer than `READ_TIMEOUT_MS`. */
   slow?: boolean;
+  /** Asks the gateway to hold the response until there is a result. */
+  waitSeconds?: number;
 }
 
 /** Without a quorum the gateway holds requests, and the page would look current meanwhile. */
@@ -79,6 +81,7 @@ export async function request(
   if (body !== undefined) headers['Content-Type'] = 'application/json';
   if (yaml !== undefined) headers['Content-Type'] = 'application/yaml';
   if (requestId) headers['Idempotency-Key'] = requestId;
+  if (options.waitSeconds) headers.Prefer = `wait=${options.waitSeconds}`;
   let response: Response;
   let text: string;
   const abort = new AbortController();

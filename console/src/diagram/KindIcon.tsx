@@ -1,7 +1,11 @@
 import type { Kind } from './graph';
 
+type Role = 'human' | 'mail';
+
 // Outlines on a 16 by 16 grid.
-const PATHS: Record<Kind, string> = {
+const PATHS: Record<Kind | Role, string> = {
+  human: 'M8 2a2.75 2.75 0 1 0 0 5.5A2.75 2.75 0 0 0 8 2M2.75 14a5.25 4.5 0 0 1 10.5 0',
+  mail: 'M8 5.5a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5M10.5 5.5V9c0 2.25 3.75 2.25 3.75-1a6.25 6.25 0 1 0-2.5 5',
   call: 'M9 1.75 3.5 9H8l-1 5.25L12.5 7H8z',
   set: 'M5.5 2.5C3 2.5 5 8 2.5 8 5 8 3 13.5 5.5 13.5M10.5 2.5c2.5 0 .5 5.5 3 5.5-2.5 0-.5 5.5-3 5.5',
   switch: 'M8 1.75 14.25 8 8 14.25 1.75 8z',
@@ -18,11 +22,11 @@ const PATHS: Record<Kind, string> = {
   unknown: 'M5.5 5.5a2.5 2.5 0 1 1 3.5 2.3c-.7.3-1 .9-1 1.7M8 12.5v.1',
 };
 
-export function KindIcon({ kind }: { kind: Kind }) {
+export function KindIcon({ kind, role }: { kind: Kind; role?: Role }) {
   return (
     <span className="kind-icon" data-kind={kind}>
       <svg viewBox="0 0 16 16" aria-hidden="true">
-        <path d={PATHS[kind]} />
+        <path d={PATHS[role ?? kind]} />
       </svg>
     </span>
   );

@@ -1,6 +1,6 @@
 import { memo, type CSSProperties } from 'react';
 import { Icon } from '../ui/Icon';
-import { compensationOf, describeTask } from './describe';
+import { compensationOf, describeTask, roleOf } from './describe';
 import type { Task } from './graph';
 import { KindIcon } from './KindIcon';
 import { portOffset, type Box } from './layout';
@@ -63,7 +63,7 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
       data-drag={props.drag}
     >
       <div className="diagram-head">
-        <KindIcon kind={task.kind} />
+        <KindIcon kind={task.kind} role={roleOf(task)} />
         <div className="grow">
           <div className="diagram-name">
             <strong className="truncate">{task.name}</strong>

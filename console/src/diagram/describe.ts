@@ -33,6 +33,17 @@ function tryText({ body }: Task): string {
   return typeof count === 'number' ? `try, retry ${count}×` : 'try, retry';
 }
 
+/** Distinguishes the calls that involve people. */
+export function roleOf({ body }: Task): 'human' | 'mail' | undefined {
+  if (body.call === 'pawl.human') return 'human';
+  return stringAt(body, ['call'])?.startsWith('mail.') ? 'mail' : undefined;
+}
+
+function namesText({ body }: Task, ...keys: string[]): string {
+  const names = keys.flatMap((key) => valueAt(body, ['with', key]));
+  return names.filter((name) => typeof name === 'string').join(', ');
+}
+
 export function lastSegment(uri: string): string {
   return uri.slice(uri.lastIndexOf('/') + 1);
 }
@@ -42,6 +53,9 @@ export function describeTask(task: Task): string {
   const text = (...path: string[]) => stringAt(body, path) ?? '';
   switch (task.kind) {
     case 'call':
+      if (roleOf(task) === 'human') return `ask ${namesText(task, 'users', 'groups')}`;
+      if (roleOf(task) === 'mail' && namesText(task, 'to'))
+        return `${text('call')} to ${namesText(task, 'to')}`;
       if (body.call !== 'http') return text('call');
       return [
         text('with', 'method').toUpperCase(),

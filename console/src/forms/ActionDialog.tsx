@@ -1,9 +1,8 @@
 import { useMutation } from '@tanstack/react-query';
-import { useRef, type ReactNode } from 'react';
-import { ApiError, newRequestId } from '../api/client';
+import type { ReactNode } from 'react';
 import { refresh } from '../api/queries';
-import { stringifyJson } from '../lib/json';
 import { Button, Dialog, ErrorState } from '../ui';
+import { useRequestId } from './useRequestId';
 
 interface ActionDialogProps<Result> {
   title: string;
@@ -26,26 +25,14 @@ interface ActionDialogProps<Result> {
  */
 export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
   const { title, submitLabel, danger, values, send, onDone, onClose, children } = props;
-  const unsettled = useRef<{ values: string; requestId: string }>(undefined);
-  const key = stringifyJson(values);
+  const { isUnsettled, sendOnce } = useRequestId();
   const action = useMutation({
-    async mutationFn() {
-      const isRepeat = unsettled.current?.values === key;
-      const requestId = (isRepeat && unsettled.current?.requestId) || newRequestId();
-      try {
-        return await send(requestId);
-      } catch (error) {
-        if (error instanceof ApiError && error.outcome === 'unknown')
-          unsettled.current = { values: key, requestId };
-        throw error;
-      }
-    },
+    mutationFn: () => sendOnce(values, send),
     onSuccess: onDone,
     onSettled: () => void refresh(),
   });
   // A dry run may reject what has in fact been applied; the repetition then returns its answer.
-  const disabledReason =
-    action.error && unsettled.current?.values === key ? undefined : props.disabledReason;
+  const disabledReason = action.error && isUnsettled(values) ? undefined : props.disabledReason;
   return (
     <Dialog
       title={title}

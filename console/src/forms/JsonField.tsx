@@ -7,15 +7,18 @@ interface JsonFieldProps {
   hint?: ReactNode;
   required?: boolean;
   autoFocus?: boolean;
+  /** The cluster's reason to reject the value. */
+  error?: string;
   text: string;
   onChange: (text: string) => void;
 }
 
 /** A text area for JSON. While the text is invalid, its form cannot be submitted. */
-export function JsonField({ label, hint, required, autoFocus, text, onChange }: JsonFieldProps) {
+export function JsonField(props: JsonFieldProps) {
+  const { label, hint, required, autoFocus, text, onChange } = props;
   const { error } = tryParseJson(text);
   return (
-    <Field label={label} hint={hint} error={error}>
+    <Field label={label} hint={hint} error={error ?? props.error}>
       <TextArea
         ref={(element) => element?.setCustomValidity(error ?? '')}
         className="mono"

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defaultsOf, fieldsOf, numberError, type FormField } from './schema';
+import { defaultsOf, fieldErrorOf, fieldsOf, formOf, numberError, type FormField } from './schema';
 
 const fields = fieldsOf({
   $defs: { count: { type: 'integer', minimum: 1, default: 1 } },
@@ -38,4 +38,53 @@ test('numbers are checked', () => {
     'The minimum is 1.',
     'Enter a number, such as 12.5.',
   ]);
+});
+
+const line = { required: ['sku'], properties: { sku: { type: 'string' }, extra: {} } };
+const order = formOf({
+  required: ['lines', 'address'],
+  properties: {
+    lines: { type: 'array', items: line },
+    address: { properties: { country: { type: 'string', default: 'IE' } } },
+    billing: { properties: { country: { type: 'string', default: 'IE' } } },
+    due: { type: ['string', 'null'], format: 'date' },
+    'due date/time': { type: 'string', format: 'date-time' },
+    either: { type: ['string', 'number'] },
+  },
+});
+
+test('lists and objects have fields of their own, and start blank if they are optional', () => {
+  const kinds = order.fields.map(({ kind }) => kind);
+  expect(kinds).toEqual(['list', 'object', 'object', 'date', 'date-time', 'json']);
+  expect(order.fields[0]?.item?.fields.map(({ kind }) => kind)).toEqual(['string', 'json']);
+  expect(defaultsOf(order.fields)).toEqual({ lines: [], address: { country: 'IE' } });
+});
+
+test('recursion and huge forms end in JSON', () => {
+  const tree = {
+    properties: { next: { $ref: '#' }, all: { type: 'array', items: { $ref: '#' } } },
+  };
+  expect(fieldsOf(tree).map(({ kind }) => kind)).toEqual(['json', 'json']);
+  const levels = Array.from({ length: 40 }, (_, n) => {
+    const next = { $ref: `#/$defs/${n + 1}` };
+    return { properties: { left: next, right: next } };
+  });
+  const size = ({ fields }: FormField): number => fields.reduce((sum, f) => sum + size(f), 1);
+  expect(size(formOf({ $defs: { ...levels }, $ref: '#/$defs/0' }))).toBeLessThan(600);
+});
+
+test.each([
+  ["it must have 'lines'", ['lines'], 'This field is required.'],
+  ['/lines must have at least 1 element', ['lines'], 'Must have at least 1 element.'],
+  ["/lines/12 must have 'sku'", ['lines', '12', 'sku'], 'This field is required.'],
+  ["/lines/0/sku must match 'a; b'", ['lines', '0', 'sku'], "Must match 'a; b'."],
+  ['/lines/0/extra/a must not be there', ['lines', '0', 'extra'], '/a must not be there.'],
+  ['/due date/time must not be there', ['due date/time'], 'Must not be there.'],
+  ['/unknown must not be there', undefined, undefined],
+  ["it must fit one of the schemas of 'anyOf'", undefined, undefined],
+])('the error "%s" belongs to %j', (detail, path, message) => {
+  for (const end of ['', '; the task is still open'])
+    expect(
+      fieldErrorOf(order, new Error(`the data does not fit its schema: ${detail}${end}`)),
+    ).toEqual(path && { path, message });
 });

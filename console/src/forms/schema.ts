@@ -1,19 +1,30 @@
-/** Derives a flat form from a JSON Schema. The cluster remains the judge of the value. */
+/** Derives a form from a JSON Schema. The cluster remains the judge of the value. */
 
-import { sentence } from '../lib/format';
+import { capitalize, sentence } from '../lib/format';
 import { isObject, valueAt, valueAtPointer } from '../lib/json';
+
+type Scalar = 'string' | 'number' | 'integer' | 'boolean' | 'date' | 'date-time';
 
 export interface FormField {
   name: string;
   label: string;
   description?: string;
   required: boolean;
-  kind: 'string' | 'number' | 'integer' | 'boolean' | 'choice' | 'json';
+  kind: Scalar | 'choice' | 'list' | 'object' | 'json';
   choices: unknown[];
+  /** The members of an object. */
+  fields: FormField[];
+  /** Each element of a list. */
+  item?: FormField;
   default?: unknown;
   minimum?: number;
   maximum?: number;
+  isMultiline: boolean;
 }
+
+/** References can make a short schema describe a huge form. The remainder is entered as JSON. */
+const FIELDS_MAX = 500;
+const LINE_LENGTH_MAX = 200;
 
 const asString = (value: unknown) => (typeof value === 'string' ? value : undefined);
 const asNumber = (value: unknown) => (typeof value === 'number' ? value : undefined);
@@ -24,35 +35,70 @@ function resolve(root: unknown, schema: unknown): Record<string, unknown> {
   return isObject(target) ? { ...target, ...schema } : schema;
 }
 
-function kindOf({ type, enum: choices }: Record<string, unknown>): FormField['kind'] {
-  if (Array.isArray(choices)) return 'choice';
-  const isSimple =
-    type === 'string' || type === 'number' || type === 'integer' || type === 'boolean';
-  return isSimple ? type : 'json';
+function kindOf(schema: Record<string, unknown>, required: boolean): FormField['kind'] {
+  if (Array.isArray(schema.enum)) return 'choice';
+  // An optional member that may be null is omitted instead.
+  const types = [schema.type].flat().filter((type) => required || type !== 'null');
+  const type = types.length === 1 ? types[0] : 'mixed';
+  const { format, properties } = schema;
+  if (type === 'string') return format === 'date' || format === 'date-time' ? format : type;
+  if (type === 'number' || type === 'integer' || type === 'boolean') return type;
+  if (type === 'array') return schema.prefixItems ? 'json' : 'list';
+  const hasMembers = isObject(properties) && Object.keys(properties).length > 0;
+  return hasMembers && (type === 'object' || type === undefined) ? 'object' : 'json';
+}
+
+/** Returns the field for a whole value. */
+export function formOf(root: unknown): FormField {
+  let count = 0;
+  const fieldOf = (name: string, given: unknown, required: boolean, outer: unknown[]) => {
+    const schema = resolve(root, given);
+    const field: FormField = {
+      name,
+      label: asString(schema.title) ?? sentence(name),
+      description: asString(schema.description),
+      required,
+      kind: kindOf(schema, required),
+      choices: Array.isArray(schema.enum) ? schema.enum : [],
+      fields: [],
+      default: valueAt(schema, 'default') ?? schema.const,
+      minimum: asNumber(schema.minimum),
+      maximum: asNumber(schema.maximum),
+      isMultiline: (asNumber(schema.maxLength) ?? 0) > LINE_LENGTH_MAX,
+    };
+    const isPastLimit = ++count > FIELDS_MAX;
+    if (field.kind !== 'list' && field.kind !== 'object') return field;
+    const content = field.kind === 'list' ? schema.items : schema.properties;
+    const inner = [...outer, content];
+    if (isPastLimit || outer.includes(content)) field.kind = 'json';
+    else if (field.kind === 'list') field.item = fieldOf('', content, true, inner);
+    else {
+      const names: unknown[] = Array.isArray(schema.required) ? schema.required : [];
+      field.fields = Object.entries(content ?? {}).map(([key, member]) =>
+        fieldOf(key, member, names.includes(key), inner),
+      );
+    }
+    if (field.item?.kind === 'json') field.kind = 'json';
+    return field;
+  };
+  return fieldOf('value', root, true, []);
 }
 
 /** Returns a field for each property; none if the schema does not describe an object. */
 export function fieldsOf(schema: unknown): FormField[] {
-  const { properties, required } = resolve(schema, schema);
-  return Object.entries(isObject(properties) ? properties : {}).map(([name, given]) => {
-    const property = resolve(schema, given);
-    return {
-      name,
-      label: asString(property.title) ?? sentence(name),
-      description: asString(property.description),
-      required: Array.isArray(required) && required.includes(name),
-      kind: kindOf(property),
-      choices: Array.isArray(property.enum) ? property.enum : [],
-      default: valueAt(property, 'default') ?? property.const,
-      minimum: asNumber(property.minimum),
-      maximum: asNumber(property.maximum),
-    };
-  });
+  return formOf(schema).fields;
+}
+
+/** Returns the value with which a field starts; undefined if it starts blank. */
+export function defaultOf(field: FormField): unknown {
+  if (field.default !== undefined || !field.required) return field.default;
+  if (field.kind === 'object') return defaultsOf(field.fields);
+  return field.kind === 'list' ? [] : undefined;
 }
 
 export function defaultsOf(fields: FormField[]): Record<string, unknown> {
-  const given = fields.filter((field) => field.default !== undefined);
-  return Object.fromEntries(given.map((field) => [field.name, field.default]));
+  const members = fields.map((field) => [field.name, defaultOf(field)] as const);
+  return Object.fromEntries(members.filter(([, value]) => value !== undefined));
 }
 
 /** Returns what is wrong with the value of a number field, if anything. */
@@ -60,10 +106,38 @@ export function numberError(
   { kind, minimum, maximum }: FormField,
   value: unknown,
 ): string | undefined {
-  if (typeof value !== 'number' && typeof value !== 'bigint')
+  if (typeof value !== 'bigint' && (typeof value !== 'number' || !Number.isFinite(value)))
     return 'Enter a number, such as 12.5.';
   if (kind === 'integer' && !Number.isInteger(Number(value))) return 'Enter a whole number.';
   if (minimum !== undefined && value < minimum) return `The minimum is ${minimum}.`;
   if (maximum !== undefined && value > maximum) return `The maximum is ${maximum}.`;
   return undefined;
+}
+
+export interface FieldError {
+  /** The names and indexes that lead to the field. */
+  path: string[];
+  message: string;
+}
+
+/** `text` is `/items/0/sku must …`. Its names are not escaped, so they are matched, not split. */
+function locate(field: FormField, path: string[], text: string): FieldError | undefined {
+  const index = /^\/(\d+)[/ ]/.exec(text)?.[1];
+  if (field.kind === 'list' && field.item && index)
+    return locate(field.item, [...path, index], text.slice(index.length + 1));
+  const [member] = field.fields
+    .filter(({ name }) => text.startsWith(`/${name}/`) || text.startsWith(`/${name} `))
+    .sort((a, b) => b.name.length - a.name.length);
+  if (member) return locate(member, [...path, member.name], text.slice(member.name.length + 1));
+  const missing = field.fields.find(({ name }) => text === ` must have '${name}'`);
+  if (missing) return { path: [...path, missing.name], message: 'This field is required.' };
+  if (path.length === 0 && field.kind === 'object') return undefined;
+  return { path, message: `${capitalize(text.trim())}.` };
+}
+
+/** Finds the field that the cluster's rejection of a value refers to. */
+export function fieldErrorOf(form: FormField, error: unknown): FieldError | undefined {
+  const message = error instanceof Error ? error.message : '';
+  const found = /does not fit its schema: (?:it(?= ))?(.*?)(?:; [^;']*)?$/s.exec(message);
+  return found?.[1] ? locate(form, [], found[1]) : undefined;
 }

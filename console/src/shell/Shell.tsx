@@ -1,13 +1,14 @@
 import { useMutation } from '@tanstack/react-query';
 import { Fragment, Suspense, useEffect, useSyncExternalStore } from 'react';
-import { Link, Outlet, useLocation, useParams } from 'react-router-dom';
+import { Link, Navigate, Outlet, useLocation, useParams } from 'react-router-dom';
 import { api } from '../api/client';
 import { isOutage, queryClient } from '../api/queries';
 import { capitalize } from '../lib/format';
 import { useStore, writePreference } from '../lib/store';
 import { Button, Icon, Loading, toast, type IconName } from '../ui';
-import { pageLink } from './links';
+import { inboxLink, pageLink } from './links';
 import { NamespaceSwitch } from './namespaces';
+import { hasOnlyInbox } from './permissions';
 import { NamespaceContext, useSession } from './session';
 import { theme, toggleTheme } from './theme';
 import './shell.css';
@@ -77,7 +78,7 @@ function currentOutage(): string | undefined {
     .find(isOutage)?.message;
 }
 
-function Outage() {
+export function Outage() {
   const message = useSyncExternalStore(subscribe, currentOutage);
   return (
     <div className="grow" role="status">
@@ -91,7 +92,7 @@ function Outage() {
   );
 }
 
-function Account() {
+export function Account() {
   const { name, permissions } = useSession();
   const isDark = useStore(theme) === 'dark';
   const logout = useMutation({
@@ -115,6 +116,15 @@ function Account() {
   );
 }
 
+/** Sends a user who can only complete tasks to the inbox, before any other page makes a request. */
+export function OperatorPages() {
+  return hasOnlyInbox(useSession().permissions) ? (
+    <Navigate replace to={inboxLink()} />
+  ) : (
+    <Outlet />
+  );
+}
+
 export function Shell() {
   const { namespace = 'default' } = useParams();
   const page = useLocation().pathname.split('/')[3] ?? '';
@@ -130,6 +140,10 @@ export function Shell() {
         <header className="topbar">
           <NamespaceSwitch page={section} />
           <Outage />
+          <Link className="button ghost" to={inboxLink()}>
+            <Icon name="inbox" />
+            Inbox
+          </Link>
           <Account />
         </header>
         <main id="content" key={`${namespace}/${page}`} tabIndex={-1}>

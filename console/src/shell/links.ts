@@ -8,6 +8,11 @@ export function pageLink(namespace: string, page: string, query: Query = {}): st
   return urlOf(`/n/{namespace}${page && '/'}${page}`, { path: { namespace }, query });
 }
 
+/** `namespace` and `task` open one task; `workflow` filters the list. */
+export function inboxLink(query: Partial<Record<'workflow' | 'namespace' | 'task', string>> = {}) {
+  return urlOf('/inbox', { query });
+}
+
 export function searchLink(namespace: string, query: string): string {
   return pageLink(namespace, 'workflows', { q: query || undefined });
 }

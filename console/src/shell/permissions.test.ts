@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { allows, namedNamespaces } from './permissions';
+import { allows, hasOnlyInbox, namedNamespaces } from './permissions';
 
 const permissions = ['shop/read', 'team-*/control', 'bank/serve:a/read'];
 
@@ -15,6 +15,13 @@ test.each([
 });
 
 test('admin allows everything', () => expect(allows(['admin'], 'deploy', 'any')).toBe(true));
+
+test.each([
+  [['shop/work', '*/work', 'shop/start'], true],
+  [['shop/work', 'bank/read'], false],
+  [['admin'], false],
+  [['shop/start'], false],
+])('%j has only the inbox: %s', (own, expected) => expect(hasOnlyInbox(own)).toBe(expected));
 
 test('wildcards name no namespace', () => {
   expect(namedNamespaces([...permissions, 'admin'])).toEqual(['shop', 'bank']);

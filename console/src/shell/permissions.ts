@@ -1,4 +1,4 @@
-export type Verb = 'read' | 'start' | 'signal' | 'control' | 'deploy' | 'admin';
+export type Verb = 'read' | 'start' | 'signal' | 'control' | 'deploy' | 'work' | 'admin';
 
 function parse(permission: string): { namespace: string; verb: string } {
   const [, namespace = '', verb = ''] = /^(?:(.*?)\/)?([a-z]+)(?::.*)?$/s.exec(permission) ?? [];
@@ -16,6 +16,16 @@ export function allows(permissions: readonly string[], verb: Verb, namespace: st
     .some(
       (own) => own.verb === 'admin' || (own.verb === verb && matches(own.namespace, namespace)),
     );
+}
+
+export function allowsSomewhere(permissions: readonly string[], verb: Verb): boolean {
+  return permissions.map(parse).some((own) => own.verb === 'admin' || own.verb === verb);
+}
+
+/** Whether the inbox is the only page that works with these permissions. */
+export function hasOnlyInbox(permissions: readonly string[]): boolean {
+  const may = (verb: Verb) => allowsSomewhere(permissions, verb);
+  return may('work') && !may('read') && !may('deploy');
 }
 
 /** Returns the namespaces that the permissions name without a wildcard. */

@@ -1,12 +1,14 @@
 import { useState } from 'react';
 import { describeList } from '../../diagram/describe';
 import { contains, valueAt, type Task } from '../../diagram/graph';
+import { roleOf } from '../../diagram/describe';
 import { KindIcon } from '../../diagram/KindIcon';
 import { capitalize } from '../../lib/format';
 import { Button, Field, Select } from '../../ui';
 import { useDesigner } from '../context';
 import { moveTask, removeTask, renameTask } from '../edit/actions';
 import { FlagField, FormContext, Section, TextField, ValueField } from './fields';
+import { HumanForm } from './HumanForm';
 import { KIND_FORMS } from './kinds';
 import { CompensationSection, RetrySection, ThenField, TimeoutField } from './policies';
 
@@ -118,7 +120,8 @@ function MoveField({ task }: { task: Task }) {
 function TaskForm({ task }: { task: Task }) {
   const { attempt } = useDesigner();
   const { kind, list, index, path: base, body } = task;
-  const KindForm = KIND_FORMS[kind];
+  const isHuman = roleOf(task) === 'human';
+  const KindForm = isHuman ? HumanForm : KIND_FORMS[kind];
   const isStep = (kind === 'call' && body.call !== 'pawl.attributes') || kind === 'run';
   const has = (...keys: string[]) => keys.some((key) => key in body);
   const flags = ['atMostOnce', 'failFast', 'record'].map((flag) => ['metadata', 'pawl', flag]);
@@ -126,8 +129,10 @@ function TaskForm({ task }: { task: Task }) {
   return (
     <>
       <div className="form-head">
-        <KindIcon kind={kind} />
-        <h2 className="grow">{kind === 'do' ? 'Group' : capitalize(kind)}</h2>
+        <KindIcon kind={kind} role={roleOf(task)} />
+        <h2 className="grow">
+          {isHuman ? 'Human task' : kind === 'do' ? 'Group' : capitalize(kind)}
+        </h2>
         <Button
           variant="ghost"
           icon="up"
@@ -202,7 +207,7 @@ function TaskForm({ task }: { task: Task }) {
           placeholder="$context + { id: .id }"
         />
       </Section>
-      {isStep && (
+      {isStep && !isHuman && (
         <Section title="Dispatch" isUsed={flags.some((path) => valueAt(body, path))}>
           <FlagField
             label="At most once: never repeat it after a lost worker"

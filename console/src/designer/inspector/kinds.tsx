@@ -91,7 +91,9 @@ function CallForm({ task: { path: base, body } }: FormProps) {
           placeholder={
             isAttributes
               ? 'stage: paid\noverdue: null # removes it'
-              : '# Default: the input\namount: ${ .total }'
+              : type.startsWith('mail.')
+                ? 'to: ada@example.com\nsubject: Order ${ .order }\ntext: It has shipped.'
+                : '# Default: the input\namount: ${ .total }'
           }
         />
       )}

@@ -31,6 +31,7 @@ const PERMISSIONS = {
   signal: 'Send signals and events',
   control: 'Repair, pause and cancel workflows',
   deploy: 'Deploy definitions',
+  work: 'Complete human tasks in the inbox',
   admin: 'Everything, in all namespaces',
 };
 
@@ -73,7 +74,13 @@ function Secret({
 }
 
 function CreateDialog({ onClose }: { onClose: () => void }) {
-  const [form, setForm] = useState({ name: '', namespace: useNamespace(), serve: '', days: '0' });
+  const [form, setForm] = useState({
+    name: '',
+    namespace: useNamespace(),
+    serve: '',
+    groups: '',
+    days: '0',
+  });
   const [verbs, setVerbs] = useState(['read']);
   const [created, setCreated] = useState<Schemas['NewCredential']>();
   if (created) return <Secret credential={created} onClose={onClose} />;
@@ -82,6 +89,7 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
     onChange: ({ target }: { target: { value: string } }) =>
       setForm({ ...form, [name]: target.value }),
   });
+  const groups = form.groups.split(',').flatMap((group) => group.trim() || []);
   const body = {
     name: form.name.trim(),
     namespace: form.namespace.trim(),
@@ -92,6 +100,7 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
         .filter(Boolean)
         .map((type) => `serve:${type}`),
     ],
+    groups: verbs.includes('work') && groups.length ? groups : undefined,
     ttlMs: Number(form.days) * 86_400_000 || undefined,
   };
   return (
@@ -126,6 +135,14 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
           />
         ))}
       </fieldset>
+      {verbs.includes('work') && (
+        <Field
+          label="Groups (optional)"
+          hint="For human tasks, such as finance, separated by commas."
+        >
+          <Input {...bind('groups')} />
+        </Field>
+      )}
       <Field
         label="Step types to serve (optional)"
         hint="For a worker, such as payment.*, separated by commas."
@@ -176,6 +193,7 @@ const columns: Column<Credential>[] = [
       </div>
     ),
   },
+  { header: 'Groups', cell: (row) => row.groups?.join(', ') },
   { header: 'Created by', cell: (row) => row.createdBy },
   { header: 'Created', right: true, cell: (row) => <Time value={row.createdAt} /> },
   {

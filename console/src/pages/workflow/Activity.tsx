@@ -9,6 +9,7 @@ import { Children, childrenOf } from './Children';
 import { Data } from './Data';
 import { hasEarlier, type History, type HistoryEvent } from './history';
 import { HistoryList } from './HistoryList';
+import { HumanTasks } from './HumanTasks';
 import { useHistory } from './live';
 import { alignHistory, targetVersionOf } from './migrations';
 import { isWithin, overlayOf, spansOf } from './progress';
@@ -47,10 +48,15 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
     [aligned, hasFailed],
   );
   const children = useMemo(() => childrenOf(workflow, events), [workflow, events]);
+  const humanTasks = useMemo(
+    () => events.filter(({ event }) => event === 'human-task-opened').length,
+    [events],
+  );
   const tabs = [
     { id: 'timeline', label: 'Timeline' },
     { id: 'history', label: 'History' },
     { id: 'data', label: 'Data' },
+    ...(humanTasks ? [{ id: 'human', label: `Human tasks (${humanTasks})` }] : []),
     ...(children.length ? [{ id: 'children', label: `Children (${children.length})` }] : []),
   ];
   const tab = tabs.some(({ id }) => id === wantedTab) ? wantedTab : 'timeline';
@@ -61,9 +67,10 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
   );
   const spans = useMemo(
     () =>
-      (tab === 'timeline' ? spansOf(aligned.events, aligned.current) : []).filter(
-        ({ first }) => !selected || isWithin(first.task, selected),
-      ),
+      (tab === 'timeline' || tab === 'human'
+        ? spansOf(aligned.events, aligned.current)
+        : []
+      ).filter(({ first }) => !selected || tab === 'human' || isWithin(first.task, selected)),
     [tab, aligned, selected],
   );
   const omission = omissionOf(history.data);
@@ -86,6 +93,7 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
       <section className="card panel" aria-label="Activity">
         <Tabs label="Activity" tabs={tabs} value={tab} onChange={setTab}>
           {tab === 'data' && <Data workflow={workflow} />}
+          {tab === 'human' && <HumanTasks spans={spans.filter(({ opened }) => opened)} />}
           {tab === 'children' && <Children workflow={workflow} rows={children} />}
           {(tab === 'timeline' || tab === 'history') && (
             <>

@@ -7,6 +7,7 @@ import { sentence, taskName } from '../../lib/format';
 import { displayValue, stringifyJson, tryParseJson, valueAtPointer } from '../../lib/json';
 import { Facts, Field, Input, Notice, Select, toast } from '../../ui';
 import { andReload, type RunState } from './live';
+import { ReplyDialog, type SentSignal } from './ReplyDialog';
 import { dataSchemaOf, expectedEvents, type ExpectedEvent } from './signals';
 import { MovedOn, STALE_REASON, VisitFacts, visitOf } from './Visit';
 
@@ -24,11 +25,7 @@ const ANY_EVENT: ExpectedEvent = { type: '', data: {}, attributes: {} };
 
 type Mode = 'plain' | 'reply' | 'start';
 
-function outcomeOf({ started, replied, reply }: Schemas['EventReceipt']): string {
-  if (started) return 'The signal started a new run.';
-  if (replied) return `The workflow replied: ${displayValue(reply)}`;
-  return `The signal was sent.${replied === false ? ' The history will show its reply.' : ''}`;
-}
+const REPLY_WAIT_SECONDS = 20;
 
 export function SignalDialog({ opened, live, document, wait, onClose }: SignalDialogProps) {
   const { workflow } = opened;
@@ -46,14 +43,22 @@ export function SignalDialog({ opened, live, document, wait, onClose }: SignalDi
   const [mode, setMode] = useState<Mode>('plain');
   const query = { visit: at.visit, reply: mode === 'reply' || undefined };
   const isStale = at.isStale && mode !== 'start';
-  const send = (requestId: string) =>
+  const [sent, setSent] = useState<SentSignal>();
+  if (sent) return <ReplyDialog sent={sent} onClose={onClose} />;
+  const send = (requestId: string, waiting?: { waitSeconds: number; signal: AbortSignal }) =>
     mode === 'start'
       ? api.post('/v1/namespaces/{namespace}/workflows/{workflowId}/signal-with-start', {
           path: { namespace: workflow.namespace, workflowId: workflow.workflowId },
           body: { definition: workflow.definition, input: workflow.input, event: body },
           requestId,
         })
-      : api.post('/v1/namespaces/{namespace}/runs/{run}/signals', { path, query, body, requestId });
+      : api.post('/v1/namespaces/{namespace}/runs/{run}/signals', {
+          path,
+          query,
+          body,
+          requestId,
+          ...waiting,
+        });
   const others = live.waits
     .filter((other) => wait && other.reason === 'event' && other.task !== wait.task)
     .filter(({ detail = '' }) =>
@@ -66,10 +71,15 @@ export function SignalDialog({ opened, live, document, wait, onClose }: SignalDi
       disabledReason={isStale ? STALE_REASON : undefined}
       warning={isStale && <MovedOn opened={opened} live={live} />}
       values={{ body, mode }}
-      send={(requestId) => andReload(workflow.run, send(requestId))}
+      send={async (requestId): Promise<SentSignal> => ({
+        requestId,
+        receipt: await andReload(workflow.run, send(requestId)),
+        awaitReply: (signal) => send(requestId, { waitSeconds: REPLY_WAIT_SECONDS, signal }),
+      })}
       onClose={onClose}
-      onDone={(receipt) => {
-        toast(outcomeOf(receipt));
+      onDone={(result) => {
+        if (result.receipt.replied !== undefined) return setSent(result);
+        toast(result.receipt.started ? 'The signal started a new run.' : 'The signal was sent.');
         onClose();
       }}
     >
@@ -120,7 +130,7 @@ export function SignalDialog({ opened, live, document, wait, onClose }: SignalDi
       <Field label="Delivery">
         <Select value={mode} onChange={(event) => setMode(event.target.value as Mode)}>
           <option value="plain">Send to this run</option>
-          <option value="reply">Send to this run, and ask for a reply</option>
+          <option value="reply">Send to this run, and wait for its reply</option>
           <option value="start">Start another run with the same input if this one finishes</option>
         </Select>
       </Field>

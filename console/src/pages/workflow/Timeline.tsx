@@ -2,6 +2,7 @@ import type { Schemas } from '../../api/client';
 import { capitalize, formatDuration, taskName } from '../../lib/format';
 import { useNow } from '../../lib/hooks';
 import { Empty, Facts, JsonView, type Tone } from '../../ui';
+import { HumanTask } from './HumanTasks';
 import type { Span } from './progress';
 import { Rows } from './Rows';
 
@@ -15,12 +16,15 @@ function toneOf({ kind, state }: Span): Tone {
 }
 
 /** Says in words what the colour of the bar says. */
-function noteOf({ kind, state, first }: Span): string {
+function noteOf({ kind, state, first, last, opened }: Span): string {
+  if (opened && last?.event === 'step-completed') return `decided by ${last.actor}`;
   if (kind === 'operator') return first.actor ?? '';
   if (kind === 'task') return first.detail ? `→ ${first.detail}` : '';
   const attempt = kind === 'step' && (first.attempt ?? 1) > 1 && `attempt ${first.attempt}`;
   const outcome = (state === 'failed' || state === 'abandoned') && state;
-  return [kind !== 'step' && kind, attempt, outcome].filter(Boolean).join(', ');
+  return [kind !== 'step' && kind, opened && 'human task', attempt, outcome]
+    .filter(Boolean)
+    .join(', ');
 }
 
 function Details({ span, workflow, now }: { span: Span; workflow: Workflow; now: number }) {
@@ -120,7 +124,13 @@ export function Timeline({ workflow, spans }: { workflow: Workflow; spans: reado
             </>
           );
         }}
-        details={(span) => <Details span={span} workflow={workflow} now={now} />}
+        details={(span) =>
+          span.opened ? (
+            <HumanTask span={span} />
+          ) : (
+            <Details span={span} workflow={workflow} now={now} />
+          )
+        }
       />
     </>
   );

@@ -1,9 +1,10 @@
 import { Link } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
 import { capitalize, taskName, taskSelector } from '../../lib/format';
-import { pageLink, workflowLink } from '../../shell/links';
+import { inboxLink, pageLink, workflowLink } from '../../shell/links';
 import { useDenial } from '../../shell/session';
 import { Button, Notice, type Tone } from '../../ui';
+import { Candidates } from './HumanTasks';
 import { OPERATIONS, type Operation } from './operations';
 import { StepProgress } from './StepProgress';
 
@@ -29,6 +30,7 @@ const EXPLANATIONS: Partial<Record<Wait['reason'], Explanation>> = {
   paused: { title: 'Paused', tone: 'warning', operations: ['resume'] },
   timer: { title: 'Waiting for a timer', tone: 'accent', operations: ['skip'] },
   event: { title: 'Waiting for an event', tone: 'accent' },
+  'human-task': { title: 'Waiting for a decision', tone: 'accent' },
   'child-workflow': { title: 'Waiting for a child workflow', tone: 'accent' },
   queued: { title: 'Queued', tone: 'accent' },
   compensation: { title: 'Compensating', tone: 'warning' },
@@ -53,6 +55,7 @@ interface WhyProps {
 export function Why({ workflow, waits, onOperation, onSignal }: WhyProps) {
   const controlDenial = useDenial('control');
   const signalDenial = useDenial('signal');
+  const workDenial = useDenial('work');
   const explained = waits
     .filter(({ reason, step }) => reason !== 'paused' || !step) // The pause has its own notice.
     .map((wait) => ({ wait, ...(EXPLANATIONS[wait.reason] ?? RUNNING) }))
@@ -69,6 +72,14 @@ export function Why({ workflow, waits, onOperation, onSignal }: WhyProps) {
         {child?.childWorkflowId && (
           <Link className="button" to={childLink(workflow, child.type, child.childWorkflowId)}>
             Open child
+          </Link>
+        )}
+        {wait.reason === 'human-task' && !workDenial && (
+          <Link
+            className="button"
+            to={inboxLink({ namespace: workflow.namespace, task: wait.detail })}
+          >
+            Open in the inbox
           </Link>
         )}
         {operations.map((operation) => (
@@ -102,6 +113,7 @@ export function Why({ workflow, waits, onOperation, onSignal }: WhyProps) {
         actions={actions}
       >
         {capitalize(wait.message)}
+        {wait.reason === 'human-task' && <Candidates args={child?.input} />}
         <StepProgress progress={wait.progress} log={wait.log} />
       </Notice>
     );

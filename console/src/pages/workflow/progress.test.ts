@@ -149,3 +149,19 @@ test('a listen that gathers lasts until its quiet period ends', () => {
   );
   expect(bars(events)).toEqual(['/a listen completed 0-3']);
 });
+
+test('a human task has one span each time that it opens, also after a retry', () => {
+  const events = history(
+    ['step-scheduled', '/approve', 1],
+    ['human-task-opened', '/approve', 1, 'first'],
+    ['step-failed', '/approve', 1],
+    ['human-task-opened', '/approve', 1, 'second'],
+    ['human-task-claimed', '/approve', 1],
+    ['step-completed', '/approve', 1],
+  );
+  expect(spansOf(events, []).map(({ opened, state }) => [opened?.detail, state])).toEqual([
+    ['first', 'failed'],
+    ['second', 'completed'],
+  ]);
+  expect(overlayOf(events, []).path).toEqual(['/approve', '/approve']);
+});

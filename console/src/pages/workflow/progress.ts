@@ -5,6 +5,9 @@ import type { HistoryEvent } from './history';
 
 const isCompensation = (event: HistoryEvent) => event.detail === 'undo';
 
+const isDispatch = ({ event }: HistoryEvent) =>
+  event === 'step-dispatched' || event === 'human-task-opened';
+
 const isRequest = ({ event, type = '' }: HistoryEvent, ...operations: string[]) =>
   event === 'operator-request' && operations.includes(type);
 
@@ -40,7 +43,7 @@ export function overlayOf(events: readonly HistoryEvent[], current: readonly str
     if (isRequest(event, ...REOPENING)) fatal = '';
     if (!task) continue;
     // An operator's retry dispatches the step without scheduling it again.
-    const isRepeated = event.event === 'step-dispatched' && !scheduled.has(step);
+    const isRepeated = isDispatch(event) && !scheduled.has(step);
     if (isRepeated || event.event === 'step-scheduled') scheduled.set(step, event);
     else if (CLOSES[event.event] && scheduled.get(step)?.detail !== 'undo') scheduled.delete(step);
     const isVisit = isRepeated || (VISITS.has(event.event) && !isCompensation(event));
@@ -70,6 +73,8 @@ export interface Span {
   start: number;
   /** When a worker received the step. */
   dispatched?: number;
+  /** The event that opened the step as a human task. */
+  opened?: HistoryEvent;
   /** Missing while the span is open. */
   end?: number;
 }
@@ -142,7 +147,7 @@ class SpanList {
       this.open.set(key, { span, next });
     } else if (instant) {
       this.close(this.begin(instant, event), 'completed', event);
-    } else if (event.event === 'step-dispatched') {
+    } else if (isDispatch(event)) {
       this.dispatch(event, known?.span);
     } else if (!known && isGathering(event)) {
       this.prolong(event);
@@ -210,6 +215,7 @@ class SpanList {
       this.open.set(event.step, { span });
     }
     span.dispatched = timeOf(event);
+    if (event.event === 'human-task-opened') span.opened = event;
   }
 
   private followRun(event: HistoryEvent): void {

@@ -1,0 +1,187 @@
+/** A form for a value, with nested objects and lists. */
+
+import { useEffect, useId, useRef, useState, type ComponentType, type ReactNode } from 'react';
+import { isObject, valueAt } from '../lib/json';
+import { Button } from '../ui';
+import {
+  ChoiceControl,
+  ParsedControl,
+  StringControl,
+  TimeControl,
+  type ControlProps,
+} from './controls';
+import { defaultOf, type FieldError, type FormField } from './schema';
+import './forms.css';
+
+interface PartProps extends ControlProps {
+  /** The rejection, if it is about this value or a part of it. Its path starts here. */
+  rejection?: FieldError;
+}
+
+function below(rejection: FieldError | undefined, key: string): FieldError | undefined {
+  return rejection?.path[0] === key ? { ...rejection, path: rejection.path.slice(1) } : undefined;
+}
+
+function Group({ field, label, error, children }: PartProps & { children: ReactNode }) {
+  const id = useId();
+  const note = error ?? field.description;
+  return (
+    <fieldset
+      className="form-group stack"
+      tabIndex={-1}
+      data-invalid={error && true}
+      aria-describedby={note && id}
+    >
+      <legend>{label}</legend>
+      {note && (
+        <div id={id} className={error ? 'field-error' : 'field-hint'}>
+          {note}
+        </div>
+      )}
+      {children}
+    </fieldset>
+  );
+}
+
+/** An optional object is omitted while it is blank, and none of its members is required then. */
+function Members({ field, required, rejection, value, onChange }: PartProps) {
+  const change = (name: string, member: unknown) => {
+    const next = { ...(isObject(value) && value), [name]: member };
+    onChange(required || Object.values(next).some((each) => each !== undefined) ? next : undefined);
+  };
+  return field.fields.map((member) => (
+    <Part
+      key={member.name}
+      field={member}
+      label={member.required ? member.label : `${member.label} (optional)`}
+      required={member.required && (required || value !== undefined)}
+      rejection={below(rejection, member.name)}
+      value={valueAt(value, member.name)}
+      onChange={(next) => change(member.name, next)}
+    />
+  ));
+}
+
+function ObjectControl(props: PartProps) {
+  return (
+    <Group {...props}>
+      <Members {...props} />
+    </Group>
+  );
+}
+
+function ListControl(props: PartProps) {
+  const { field, required, rejection, value, onChange } = props;
+  const item = field.item as FormField;
+  const items: unknown[] = Array.isArray(value) ? value : [];
+  // The controls keep half-typed text, so each row needs a key that survives a removal.
+  const [keys, setKeys] = useState(() => items.map((_, index) => index));
+  const [added, setAdded] = useState<number>();
+  const addButton = useRef<HTMLButtonElement>(null);
+  const addedRow = useRef<HTMLDivElement>(null);
+  useEffect(
+    () => addedRow.current?.querySelector<HTMLElement>('input, select, textarea, button')?.focus(),
+    [added],
+  );
+  const add = () => {
+    const key = Math.max(added ?? 0, keys.at(-1) ?? 0) + 1;
+    setKeys([...keys, key]);
+    setAdded(key);
+    onChange([...items, defaultOf(item) ?? null]);
+  };
+  const remove = (index: number) => {
+    setKeys(keys.toSpliced(index, 1));
+    onChange(required || items.length > 1 ? items.toSpliced(index, 1) : undefined);
+    addButton.current?.focus();
+  };
+  return (
+    <Group {...props}>
+      {items.map((each, index) => {
+        const label = `${item.label || field.label || 'Item'} ${index + 1}`;
+        const key = keys[index];
+        return (
+          <div key={key} className="form-item" ref={key === added ? addedRow : undefined}>
+            <Part
+              field={item}
+              label={label}
+              required
+              rejection={below(rejection, String(index))}
+              value={each ?? undefined}
+              onChange={(next) => onChange(items.with(index, next ?? null))}
+            />
+            <Button
+              variant="ghost"
+              icon="trash"
+              aria-label={`Remove ${label}`}
+              onClick={() => remove(index)}
+            />
+          </div>
+        );
+      })}
+      <Button ref={addButton} icon="plus" aria-label={`Add to ${field.label}`} onClick={add}>
+        Add
+      </Button>
+    </Group>
+  );
+}
+
+const CONTROLS: Record<FormField['kind'], ComponentType<PartProps>> = {
+  string: StringControl,
+  date: StringControl,
+  'date-time': TimeControl,
+  number: ParsedControl,
+  integer: ParsedControl,
+  json: ParsedControl,
+  boolean: ChoiceControl,
+  choice: ChoiceControl,
+  list: ListControl,
+  object: ObjectControl,
+};
+
+/** Whether the field's own control can show the value. Otherwise it would hide what is sent. */
+function canShow({ kind }: FormField, value: unknown): boolean {
+  if (value === undefined) return true;
+  if (kind === 'list') return Array.isArray(value);
+  if (kind === 'object') return isObject(value);
+  if (kind === 'date') return typeof value === 'string' && /^\d{4}-\d\d-\d\d$/.test(value);
+  return kind !== 'date-time' || (typeof value === 'string' && !Number.isNaN(Date.parse(value)));
+}
+
+function Part(props: PartProps) {
+  const { field, value, rejection } = props;
+  const [kind] = useState(canShow(field, value) ? field.kind : 'json');
+  const Control = CONTROLS[kind];
+  const isOwn = rejection && (rejection.path.length === 0 || kind === 'json');
+  // An error takes the place of the description, which may say how to correct it.
+  const error = isOwn ? `${rejection.message} ${field.description ?? ''}`.trim() : undefined;
+  return <Control {...props} error={error} />;
+}
+
+interface SchemaFormProps {
+  form: FormField;
+  value: unknown;
+  /** Appears at its field, which takes the focus. */
+  rejection?: FieldError;
+  onChange: (value: unknown) => void;
+}
+
+export function SchemaForm({ form, value, rejection, onChange }: SchemaFormProps) {
+  const ref = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (rejection)
+      ref.current?.querySelector<HTMLElement>('[aria-invalid=true], [data-invalid]')?.focus();
+  }, [rejection]);
+  const Root = form.kind === 'object' ? Members : Part;
+  return (
+    <div ref={ref} className="stack">
+      <Root
+        field={form}
+        label={form.label}
+        required
+        rejection={rejection}
+        value={value}
+        onChange={onChange}
+      />
+    </div>
+  );
+}

@@ -1,0 +1,39 @@
+import { sentence } from '../lib/format';
+import { displayValue, isObject } from '../lib/json';
+import './shown.css';
+
+/** Only names such as `orderId` are reworded; any other key may be data. */
+const labelOf = (key: string) => (/^[a-z][a-zA-Z_]*$/.test(key) ? sentence(key) : key);
+
+/** Shows a value as labelled text, without JSON's punctuation. */
+export function Shown({ value }: { value: unknown }) {
+  if (Array.isArray(value) && value.length > 0)
+    return (
+      <ol className="shown-list">
+        {value.map((item: unknown, index) => (
+          <li key={index}>
+            <Shown value={item} />
+          </li>
+        ))}
+      </ol>
+    );
+  if (isObject(value) && Object.keys(value).length > 0)
+    return (
+      <dl className="shown">
+        {Object.entries(value).map(([key, member]) => (
+          <div key={key} className={typeof member === 'object' && member ? 'nested' : undefined}>
+            <dt>{labelOf(key)}</dt>
+            <dd>
+              <Shown value={member} />
+            </dd>
+          </div>
+        ))}
+      </dl>
+    );
+  if (typeof value === 'object' || value === '') return <span className="muted">–</span>;
+  return (
+    <bdi className="shown-text">
+      {typeof value === 'boolean' ? (value ? 'Yes' : 'No') : displayValue(value)}
+    </bdi>
+  );
+}

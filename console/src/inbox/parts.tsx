@@ -1,0 +1,47 @@
+/** What the list and the page of a task have in common. */
+
+import { useEffect, useRef } from 'react';
+import type { Schemas } from '../api/client';
+import { formatRelative } from '../lib/format';
+import { useNow } from '../lib/hooks';
+import { useSession } from '../shell/session';
+import { Badge, useTitle } from '../ui';
+
+export const LIST_KEY = 'inbox';
+
+const SOON_MS = 86_400_000;
+const dates = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+
+/** Takes the focus, so that a keyboard or a screen reader continues at the top of the new view. */
+export function Heading({ children }: { children: string }) {
+  const ref = useRef<HTMLHeadingElement>(null);
+  useTitle(children);
+  useEffect(() => ref.current?.focus(), []);
+  return (
+    <h1 ref={ref} className="wrap" tabIndex={-1}>
+      {children}
+    </h1>
+  );
+}
+
+export function TaskStatus({
+  dueAt,
+  claimedBy,
+}: Pick<Schemas['HumanTask'], 'dueAt' | 'claimedBy'>) {
+  const { name } = useSession();
+  const now = useNow();
+  const due = dueAt ? Date.parse(dueAt) : undefined;
+  return (
+    <span className="row muted small">
+      {due === undefined ? 'No due date' : <time dateTime={dueAt}>Due {dates.format(due)}</time>}
+      {due !== undefined && due - now < SOON_MS && (
+        <Badge tone="warning">{formatRelative(due, now)}</Badge>
+      )}
+      {claimedBy && (
+        <Badge tone={claimedBy === name ? 'accent' : 'neutral'}>
+          Claimed by {claimedBy === name ? 'you' : claimedBy}
+        </Badge>
+      )}
+    </span>
+  );
+}
