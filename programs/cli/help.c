@@ -98,9 +98,7 @@ static void overview_write(FILE *file)
         }
         fprintf(file, "  %-10s%s\n", at->name, at->summary);
     }
-    fputs("\npawl COMMAND --help   Show a command's subcommands, options and an example\n"
-          "pawl help             List all commands, global options and exit codes\n",
-          file);
+    fputs("pawl COMMAND --help shows details; pawl help lists all commands and exit codes\n", file);
 }
 
 void help_write(FILE *file, const struct arguments *arguments)
