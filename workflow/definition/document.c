@@ -3,6 +3,7 @@
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/analysis/connector_check.h"
 #include "workflow/definition/analysis/dead_code.h"
+#include "workflow/definition/analysis/sql_check.h"
 #include "workflow/definition/analysis/trap.h"
 #include "workflow/definition/analysis/unread.h"
 #include "workflow/definition/calls/connector.h"
@@ -334,6 +335,7 @@ enum pawl_error compile_document(struct compile *compile)
         TRY(traps_find(compile));
         TRY(dead_code_find(compile));
         TRY(connector_arguments_check(compile));
+        TRY(sql_calls_check(compile));
     }
     if (compile->findings == NULL || compile->findings->error_count == 0)
         unread_outputs_find(compile);
